@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { LongFirst } from './test/support/runner/long-first.ts';
 
 /** One project per suite, so that the runner can time them apart and `npm run check` stays quick. */
 const suite = (name: string, extra: object = {}) => ({
@@ -9,17 +10,15 @@ const suite = (name: string, extra: object = {}) => ({
 const onHosts = (name: string, extra: object) =>
   suite(name, { include: [`test/e2e/${name}/**/*.test.ts`], ...extra });
 
-/** Suites that share real hosts or one emulator run their files one after another. */
-const serial = { fileParallelism: false, testTimeout: 120_000, hookTimeout: 600_000 };
-
-/** Where files have everything to themselves, and half of the time wait. */
-const pairs = { ...serial, fileParallelism: true, maxWorkers: 2 };
+/** Real hosts and servers wait half of the time: more than two files at once take each other's. */
+const pairs = { fileParallelism: true, maxWorkers: 2, testTimeout: 120_000, hookTimeout: 600_000 };
 
 /** Each worker has one emulator of AWS for all of its files: half of the time one waits for the other. */
 const contract = { ...pairs, isolate: false, globalSetup: ['test/support/contract/ahead.ts'] };
 
 export default defineConfig({
   test: {
+    sequence: { sequencer: LongFirst },
     // The list of failures at the end has only messages: they say what was found.
     chaiConfig: { truncateThreshold: 3_000 },
     projects: [
@@ -30,22 +29,24 @@ export default defineConfig({
           setupFiles: ['test/support/seed.ts'],
           // Loading the same modules for each file anew would take as long as the tests do.
           isolate: false,
+          maxWorkers: '100%',
           // Random histories take long where other work is going on.
           testTimeout: 60_000,
         },
       },
       suite('contract', contract),
       suite('integration', pairs),
-      // Each test has three databases and up to four Orchestrators of its own, and the recordings' times to keep.
+      // Each test has three databases and up to four Orchestrators of its own, which keep the recordings' times: half of it is waiting.
       suite('conformance', {
         ...pairs,
+        maxWorkers: 3,
         maxConcurrency: 2,
         globalSetup: ['test/support/orchestrator/lab/ahead.ts'],
       }),
       onHosts('image', pairs),
       onHosts('pulsar', pairs),
-      // Nothing else may take the machine's time: boots are counted here.
-      onHosts('forming', serial),
+      onHosts('pulsar-life', pairs),
+      onHosts('forming', pairs),
       onHosts('failover', pairs),
       onHosts('trouble', pairs),
     ],

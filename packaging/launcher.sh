@@ -152,11 +152,11 @@ main() {
     exec "$node" --disable-warning=ExperimentalWarning "$dir/copy.mjs" "${1%-copy}" "${@:2}"
   fi
 
-  # The daemon is idle most of its life, so it is kept small: it collects its garbage early, and does without the second of
-  # the two compilers, which weighs more than what it would make quicker. So is a backup, through which all data goes for hours.
-  # Every other verb lives for a moment and is spared collections.
+  # The daemon is idle most of its life, so it is kept small: it collects its garbage early. So is a backup, through which all
+  # data goes for hours. Every other verb lives for a moment and is spared collections. Flags that change how V8 compiles would
+  # have Node compile its own modules anew at each start.
   local memory=(--min-semi-space-size=16)
-  [[ $1 != @(run|backup|restore) ]] || memory=(--max-semi-space-size=1 --optimize-for-size --no-turbofan)
+  [[ $1 != @(run|backup|restore) ]] || memory=(--max-semi-space-size=1)
 
   # node:ffi, which serves sd_notify and flock, says at each start that it is experimental; the version is pinned.
   exec "$node" --disable-warning=ExperimentalWarning "${memory[@]}" "$dir/agent.mjs" "$@"

@@ -6,6 +6,7 @@
 import { readFileSync, writeSync } from 'node:fs';
 import { serverKiller } from './compose/kill.ts';
 import { climb } from './failover/ladder.ts';
+import { unrenewed } from './failover/lease.ts';
 import { systemClock } from './host/clock/system.ts';
 import { tmpfsLease } from './host/lease/tmpfs.ts';
 import { systemProcesses } from './host/processes/system.ts';
@@ -36,7 +37,7 @@ const close = async (runtime: string): Promise<readonly [code: 0 | 1, line: stri
     kill: serverKiller(systemdUnits(processes, clock), processes),
   };
   const { by, because, ms, wasOpen } = await climb(guarded, ports, closeMs);
-  const why = `no agent renewed its lease, which was over since ${((since.mono - end) / 1_000).toFixed(1)} s`;
+  const why = unrenewed(since.mono - end);
   if (by === 'nothing') return [1, `${service} could not be closed: ${because}; ${why}`];
   // What somebody else had closed is not the agent's to open again.
   if (by === 'read_only' && wasOpen)

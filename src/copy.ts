@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { giveCopy } from './data/give.ts';
 import { takeClone } from './data/mysql/take.ts';
-import { Progress } from './data/progress.ts';
+import { type Progress, whileTold } from './data/progress.ts';
 import { takeCopy } from './data/take.ts';
 import { askForCopy, secured } from './data/wire.ts';
 import { systemClock } from './host/clock/system.ts';
@@ -64,19 +64,11 @@ const give = async ([
 
 type Taking = (progress: Progress, signal: AbortSignal) => Promise<void>;
 
-/** Tells how it is and how it ended. */
-const told = async (directory: string, name: string, taking: Taking): Promise<void> => {
-  const broken = new AbortController();
-  const progress = new Progress(directory, name, (error) => broken.abort(error));
-  try {
-    await progress.say({});
-    await taking(progress, AbortSignal.any([signal, broken.signal]));
-    await progress.end({ phase: 'done' });
-  } catch (error) {
-    await progress.end({ phase: 'failed', because: messageOf(error) });
-    throw error;
-  }
-};
+const told = (directory: string, name: string, taking: Taking): Promise<void> =>
+  whileTold(directory, name, signal, async (...how) => {
+    await taking(...how);
+    return {};
+  });
 
 const take = (args: readonly string[]): Promise<void> => {
   const [directory = '', name = '', place = '', service = '', user = '', runtime = runtimeDirectory] = args;

@@ -1,10 +1,25 @@
 # Why a new agent could keep no lease (docs/roles.md R6), with the remedy. systemctl show tells of the running one's watchdog.
 unguarded() {
+  nobody='and nobody would close the server after the end of its agent'
   load=$(systemctl show -P LoadState hostkeel-close.service)
-  if [ "$load" != loaded ]; then
-    echo "hostkeel-close.service is $load, and nobody would close the server after the end of its agent: systemctl unmask hostkeel-close.service"
-    return
-  fi
+  case $load:$(systemctl show -P ExecStart hostkeel-close.service) in
+    loaded:*close-after-lease*) ;;
+    masked:*)
+      echo "hostkeel-close.service is masked, $nobody: systemctl unmask hostkeel-close.service"
+      return
+      ;;
+    *)
+      echo "hostkeel-close.service ($load) does not run agent close-after-lease, $nobody: remove the drop-in that changes it (systemctl cat hostkeel-close.service), then systemctl daemon-reload"
+      return
+      ;;
+  esac
+  case $(systemctl show -P ExecStopPost hostkeel.service) in
+    *'start '*hostkeel-close*) ;;
+    *)
+      echo "hostkeel.service does not start hostkeel-close.service at its end, $nobody: remove the drop-in that changes it (systemctl cat hostkeel.service), then systemctl daemon-reload"
+      return
+      ;;
+  esac
   watchdog=$(systemctl cat hostkeel.service | sed -n 's/^[[:space:]]*WatchdogSec[[:space:]]*=[[:space:]]*//p' | grep . | tail -n 1)
   case $watchdog in
     *[1-9]* | infinity) ;;

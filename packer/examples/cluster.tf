@@ -1,5 +1,5 @@
-# A cluster of three: launch template, Auto Scaling group, and a load balancer that leads to the writer. An example to
-# start from.
+# A cluster of three: launch template, Auto Scaling group, a bucket for backups, and a load balancer that leads to the writer. An
+# example to start from.
 
 variable "image" {
   type        = string
@@ -18,6 +18,46 @@ variable "vpc" {
 variable "security_groups" {
   type        = list(string)
   description = "Members reach each other on 3306, 3000, 10008 and 8701; the load balancer needs 3306 and 8701."
+}
+
+# Names of buckets are unique among all customers of AWS: choose one, also in user-data.yaml, and make policy.json anew.
+resource "aws_s3_bucket" "backups" {
+  bucket = "company-backups"
+
+  # What is left when all hosts are lost: Terraform refuses to remove it.
+  lifecycle {
+    prevent_destroy = true
+  }
+}
+
+resource "aws_s3_bucket_server_side_encryption_configuration" "backups" {
+  bucket = aws_s3_bucket.backups.id
+  rule {
+    apply_server_side_encryption_by_default {
+      sse_algorithm = "AES256" # With a key of your own in KMS the role needs kms:GenerateDataKey and kms:Decrypt for it.
+    }
+  }
+}
+
+resource "aws_s3_bucket_public_access_block" "backups" {
+  bucket                  = aws_s3_bucket.backups.id
+  block_public_acls       = true
+  block_public_policy     = true
+  ignore_public_acls      = true
+  restrict_public_buckets = true
+}
+
+# The agents remove old backups (`keep`), and their own uploads that failed. This is for those whose hosts are gone.
+resource "aws_s3_bucket_lifecycle_configuration" "backups" {
+  bucket = aws_s3_bucket.backups.id
+  rule {
+    id     = "abort-incomplete-uploads"
+    status = "Enabled"
+    filter {}
+    abort_incomplete_multipart_upload {
+      days_after_initiation = 3 # A backup may take two.
+    }
+  }
 }
 
 resource "aws_iam_role" "host" {
@@ -80,8 +120,35 @@ resource "aws_autoscaling_group" "orders" {
   # A balanced group is not worth a writer: rebalancing terminates members that are well.
   suspended_processes = ["AZRebalance"]
 
-  # Nobody is taken away by scaling in, the writer least of all. Who is to go is moved away from first: agent switchover.
+  # Nobody is taken away by scaling in, the writer least of all. An instance refresh may do it.
   protect_from_scale_in = true
+
+  # A new host is in service once it has the data, and an old one goes once the others can do without it: their agents complete
+  # these hooks, which the configuration names, and prolong them until then.
+  initial_lifecycle_hook {
+    name                 = "hostkeel-launch"
+    lifecycle_transition = "autoscaling:EC2_INSTANCE_LAUNCHING"
+    heartbeat_timeout    = 3600
+    default_result       = "ABANDON"
+  }
+
+  initial_lifecycle_hook {
+    name                 = "hostkeel-leave"
+    lifecycle_transition = "autoscaling:EC2_INSTANCE_TERMINATING"
+    heartbeat_timeout    = 3600
+    default_result       = "ABANDON"
+  }
+
+  # A new version of the launch template replaces all hosts, one after the other.
+  instance_refresh {
+    strategy = "Rolling"
+    preferences {
+      min_healthy_percentage       = 100
+      max_healthy_percentage       = 110
+      instance_warmup              = 0
+      scale_in_protected_instances = "Refresh"
+    }
+  }
 
   launch_template {
     id      = aws_launch_template.orders.id

@@ -12,6 +12,8 @@ write_files:
         name: orders
         provider: aws-asg
         expected: 3
+        launch_hook: hostkeel-launch
+        termination_hook: hostkeel-leave
       secrets:
         provider: aws-secrets-manager
         credentials: orders/mysql
@@ -20,6 +22,8 @@ write_files:
       services:
         mysql:
           profile: mysql
+          options:
+            backup: { target: "s3://company-backups/databases", every: 24h, logs: 1m, keep: 14, begin: latest }
         orchestrator:
           profile: orchestrator
           depends_on: [mysql]

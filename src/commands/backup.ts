@@ -68,12 +68,19 @@ const list = async (ctx: CommandContext): Promise<Exit> => {
 };
 
 const verify = async (ctx: CommandContext): Promise<Exit> => {
-  const report = await (await restoring()).proveBackup({
-    ...ctx,
-    id: ctx.args[1],
-    scratch: optionText(ctx.options, 'scratch') ?? '/var/tmp',
-    doing: (words) => void ctx.stderr.write(`${words}\n`),
-  });
+  const [id, scratch] = [ctx.args[1], optionText(ctx.options, 'scratch')];
+  const doing = (words: string) => void ctx.stderr.write(`${words}\n`);
+  if (optionFlag(ctx.options, 'due')) {
+    if (id !== undefined || scratch !== undefined)
+      throw new UsageError('--due decides by itself: leave out the ID and --scratch');
+    const { proveWhenDue } = await import('../compose/proof-due.ts');
+    const proved = await proveWhenDue({ ...ctx, doing });
+    if (proved !== undefined) emit(ctx, proved, () => provedText(proved, styled(ctx.colour)));
+    return 'ok';
+  }
+  const remedy = 'name a directory with more room: --scratch DIR';
+  const how = { id, scratch: scratch ?? '/var/tmp', remedy, by: 'person', doing } as const;
+  const report = await (await restoring()).proveBackup({ ...ctx, ...how });
   emit(ctx, report, () => provedText(report, styled(ctx.colour)));
   return 'ok';
 };
@@ -86,7 +93,14 @@ const actions: { readonly [action: string]: (ctx: CommandContext) => Promise<Exi
 };
 
 export const command: Command = {
-  usage: ['now [--here] [--unencrypted]', 'now --due', 'logs [--due]', 'list', 'verify [ID] [--scratch DIR]'],
+  usage: [
+    'now [--here] [--unencrypted]',
+    'now --due',
+    'logs [--due]',
+    'list',
+    'verify [ID] [--scratch DIR]',
+    'verify --due',
+  ],
   about:
     'Backups go where services.mysql.options.backup.target says, compressed, and encrypted when the secret has a key "backup-encryption".\n' +
     'now reads the server of this host, best a replica, and removes old backups as backup.keep says. logs stores the\n' +
@@ -111,7 +125,7 @@ export const command: Command = {
       name: 'due',
       type: 'boolean',
       summary:
-        "with now and logs: only when backup.every or backup.logs says so and it is this host's turn; timers do this",
+        "with now, logs and verify: only when backup.every, .logs or .verify says so and it is this host's turn; timers do this",
     },
     {
       name: 'scratch',

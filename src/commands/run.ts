@@ -14,6 +14,7 @@ import { systemClock } from '../host/clock/system.ts';
 import { tmpfsLease } from '../host/lease/tmpfs.ts';
 import { acquireLock } from '../host/lock/agent.ts';
 import { notifier } from '../host/native/notify.ts';
+import { measure } from '../host/processes/size.ts';
 import { holdProgram } from '../host/program/hold.ts';
 import { cycleSentence } from '../report/sentence.ts';
 import { programVersion } from './version.ts';
@@ -62,10 +63,12 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
         own,
         service: adapters,
         roles: () => agent.assembled && writingOf(agent.assembled),
+        departs: async (limits) => agent.assembled?.ports.cloud.departs(limits) ?? false,
         keyOf: peerKeyOf,
         proofs,
-        guard: guardOf(opened, log, ctx.paths.runtime),
+        guard: guardOf(opened, log, { runtime: ctx.paths.runtime, environment: ctx.env }),
         journal,
+        measure: (directory) => measure(directory, ctx.signal),
         sentence: cycleSentence,
         ended: ({ facts }) => keepVeto(adapters, facts),
         onHangup: (reload) => {

@@ -17,6 +17,7 @@ export const table: readonly CommandEntry[] = [
   { name: 'failovers', summary: "the journal of Orchestrator's hooks", load: () => import('./failovers.ts') },
   { name: 'switchover', summary: 'move the writes to another host', load: () => import('./switchover.ts') },
   { name: 'promote', summary: 'last resort: the writer is gone', load: () => import('./promote.ts') },
+  { name: 'rebuild', summary: 'a replica begins anew', load: () => import('./rebuild.ts') },
   { name: 'drill', summary: 'rehearse a failover; changes nothing', load: () => import('./drill.ts') },
   { name: 'backup', summary: 'store all data elsewhere, and prove it', load: () => import('./backup.ts') },
   { name: 'restore', summary: 'a backup as a data directory of its own', load: () => import('./restore.ts') },

@@ -9,7 +9,6 @@ import { Governor } from '../daemon/governor.ts';
 import { Collector, type CollectPorts } from '../facts/collect.ts';
 import { decodeRecord } from '../failover/record.ts';
 import type { StateHolder } from '../host/state/holder.ts';
-import { leavingStages } from '../membership/leaving.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import type { Identity } from '../model/membership.ts';
@@ -20,9 +19,10 @@ import { createPeers } from '../providers/peers/index.ts';
 import { createRoleStore } from '../providers/roles/index.ts';
 import type { RoleStore } from '../providers/roles/port.ts';
 import { createSecrets } from '../providers/secrets/index.ts';
-import { type BoundService, bindServices, hasDrain, hasLeader } from '../services/bind.ts';
+import { type BoundService, bindServices, hasLeader } from '../services/bind.ts';
 import { profiles } from '../services/index.ts';
 import type { Adapters } from './adapters.ts';
+import { awaitedStages } from './awaited.ts';
 
 export interface Assembly {
   readonly config: AgentConfig;
@@ -106,11 +106,7 @@ export const assemble = async (options: AssembleOptions, signal: AbortSignal): P
     collector,
     engine,
     governor,
-    // Where no host has to be drained, as with a writer, a hook that is configured is somebody else's to complete.
-    leaving: (facts) => {
-      const needed = services.filter((s) => !s.drained(facts)).map(({ name }) => name);
-      return hasDrain(config, profiles) ? leavingStages(config.cluster, facts, needed) : [];
-    },
+    awaited: (facts) => awaitedStages(config, services, facts, governor.status),
     check: (base, ctx) => runChecks(services, base, ports.service, ctx),
     see: (facts) => options.see(facts, assembly),
     own: options.own,

@@ -3,23 +3,34 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { lookAround, type Notes } from '../data/backup/look.ts';
 import { type Moving, whileItMoves } from '../data/backup/moving.ts';
-import { begun, failedLooking, failedMaking, firstNotes, isResting, made } from '../data/backup/notes.ts';
-import { begunAt, isDue, type Speaker, say } from '../data/backup/turn.ts';
-import { isHeldUp, type Part } from '../data/mariadb/source.ts';
+import {
+  begun,
+  failedLooking,
+  failedMaking,
+  firstNotes,
+  isResting,
+  made,
+  putOff,
+} from '../data/backup/notes.ts';
+import { isShut } from '../data/backup/sealing.ts';
+import { begunAt, isDue, type Seen, type Speaker, say } from '../data/backup/turn.ts';
+import { isHeldUp, type Part } from '../data/source.ts';
 import { replaceFile } from '../host/files/atomic.ts';
 import { messageOf } from '../lib/message.ts';
 import type { Schedule } from '../model/backup.ts';
 import { type BackupLook, decodeLook, lookFile } from '../model/backup-look.ts';
+import { OperatorError } from '../model/errors.ts';
 import type { BackupReport } from '../report/backup.ts';
 import { lockBackups, makeBackup } from './backup.ts';
 import {
   type BackupOptions,
+  dialectHere,
   findTarget,
   needTools,
-  partNow,
   type Target,
   unlessTaken,
 } from './backup-target.ts';
+import { partForBackups } from './part-to-store.ts';
 
 class NotesFile implements Notes {
   readonly #path: string;
@@ -75,20 +86,27 @@ export const makeDue = async (run: Run, speaker: Speaker, part: Part): Promise<B
     await notes.write(made(notes.now, report.backups[0]?.id ?? '', Date.now()));
     return report;
   } catch (error) {
-    return noteFailure(run, (look, ...why) => failedMaking(look, schedule, ...why), error);
+    // MySQL makes one copy at a time, and a new member may have begun to take one since this host looked.
+    const isBusy = error instanceof OperatorError && error.exit === 'tempfail';
+    return noteFailure(run, isBusy ? putOff : (look, ...why) => failedMaking(look, schedule, ...why), error);
   }
 };
 
 const partOrRest = async ({ target, schedule, notes }: Run): Promise<Part> =>
   isResting(notes.now, schedule, Date.now())
     ? { is: 'idle', because: 'a backup failed, and the next one is for other hosts' }
-    : partNow(target);
+    : partForBackups(target);
 
 interface Turn {
   readonly run: Run;
   readonly speaker: Speaker;
   readonly part: Part;
 }
+
+/** One that nobody can open any more counts as none: binary logs wait for the next one. */
+const isWanted = async ({ schedule, target }: Run, { newest, now }: Seen): Promise<boolean> =>
+  isDue(schedule, newest && begunAt(newest), now) ||
+  (newest !== undefined && (await isShut(newest.manifest, await target.keys())));
 
 /** Undefined where no backup is due, or where it is for another host to make it. */
 const lookWhenAsked = async (options: BackupOptions, notes: NotesFile): Promise<Turn | undefined> => {
@@ -97,12 +115,11 @@ const lookWhenAsked = async (options: BackupOptions, notes: NotesFile): Promise<
   if (target === undefined || schedule === undefined) return undefined;
   const run: Run = { ...options, target, schedule, notes };
   notes.now = begun(notes.now, schedule, Date.now());
-  await needTools();
+  await needTools(await dialectHere(target.settings));
   const part = await partOrRest(run);
   const speaker = { host: target.host, life: await target.life() };
   const seen = await lookAround(target.shelf, notes, speaker, part, options.signal);
-  const isNow = seen.isTurn && isDue(schedule, seen.newest && begunAt(seen.newest), seen.now);
-  return isNow ? { run, speaker, part } : undefined;
+  return seen.isTurn && (await isWanted(run, seen)) ? { run, speaker, part } : undefined;
 };
 
 /** Undefined where nothing was to be done. */

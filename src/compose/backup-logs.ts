@@ -2,25 +2,23 @@
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { endOf } from '../data/backup/logs/entry.ts';
-import { hasAllOf, type LogsEnd, logShelf, readEnd, writeEnd } from '../data/backup/logs/shelf.ts';
+import type { Binlogs, LocalLog, LogKind } from '../data/backup/logs/kind.ts';
+import { beforeLog, closeBinlog, logsSince } from '../data/backup/logs/local.ts';
+import { isSamePoint, type Point, parsePoint, sharedWith, showPoint } from '../data/backup/logs/point.ts';
+import { hasAllOf, type LogsEnd, logShelf, writeEnd } from '../data/backup/logs/shelf.ts';
 import { storeLog } from '../data/backup/logs/store.ts';
 import type { Life, Manifest } from '../data/backup/manifest.ts';
-import { refusePlain } from '../data/backup/sealing.ts';
-import { lookAt, wholeOf } from '../data/backup/shelf.ts';
+import { refusePlain, refuseShut } from '../data/backup/sealing.ts';
+import { lastWhole, lookAt, wholeOf } from '../data/backup/shelf.ts';
 import { hostZstd } from '../data/codec/zstd.ts';
-import {
-  type Binlogs,
-  beforeLog,
-  closeBinlog,
-  logsSince,
-  lookAtBinlogs,
-  sharedWith,
-} from '../data/mariadb/binlogs.ts';
-import { type Gtid, isSameGtid, parseGtid, showGtid } from '../data/mariadb/gtid.ts';
 import { acquireLock, type Lock } from '../host/lock/agent.ts';
 import { OperatorError } from '../model/errors.ts';
+import type { Secret } from '../model/secret.ts';
 import type { LogsReport } from '../report/backup-logs.ts';
-import { type BackupOptions, niceness, openTarget, type Target } from './backup-target.ts';
+import { type BackupOptions, logKindOf, niceness, openTarget, type Target } from './backup-target.ts';
+import { endHere } from './logs-end.ts';
+import { type Hole, holeBefore, holeBetween, isJoined } from './logs-hole.ts';
+import { refuseApart } from './part-to-store.ts';
 
 /**
  * Without a backup to begin with, nothing can be done with a log. The first logs begin at the newest: since they are to be stored
@@ -32,26 +30,41 @@ const backupBefore = async (
   end: LogsEnd | undefined,
   signal: AbortSignal,
 ): Promise<Pick<Manifest, 'position'> | undefined> =>
-  wholeOf(await lookAt(shelf, signal), life).own.at(end === undefined ? -1 : 0);
+  wholeOf(await lookAt(shelf, signal), life).own.at(end === undefined || end.since !== undefined ? -1 : 0);
 
 /** The active log is closed only when it has something new: each minute of a cluster that rests would leave a file. */
-const closedSince = async ({ settings, sql, ctx }: Target, start: Gtid | undefined, seen: Binlogs) => {
+const closedSince = async (
+  { settings, sql, ctx }: Target,
+  kind: LogKind,
+  start: Point | undefined,
+  seen: Binlogs,
+) => {
+  const before = (log: LocalLog) => beforeLog(log, kind);
   const { socket } = settings.server;
   const closed = new Date();
   const active = seen.logs.at(-1);
-  if (active === undefined || isSameGtid(await beforeLog(active), seen.position))
-    return { closed, found: await logsSince(seen.logs, start) };
+  if (active === undefined || isSamePoint(await before(active), seen.position))
+    return { closed, found: await logsSince(seen.logs, start, before) };
   await closeBinlog(sql, socket, ctx);
-  return { closed, found: await logsSince((await lookAtBinlogs(sql, socket, ctx)).logs, start) };
+  return { closed, found: await logsSince((await kind.look(sql, socket, ctx)).logs, start, before) };
 };
 
-type Hole = NonNullable<LogsReport['hole']>;
-
-/** The server may have removed logs that were not stored yet. */
-const holeBetween = (start: Gtid | undefined, before: Gtid | undefined): Hole | undefined =>
-  before === undefined || before.number <= (start?.number ?? 0)
-    ? undefined
-    : { from: start === undefined ? '' : showGtid(start), to: showGtid(before) };
+/** Refused where a change of the secret would make what is stored useless, or readable to everybody. */
+const keyToStore = async (
+  { shelf, ...target }: Target,
+  life: Life,
+  end: LogsEnd | undefined,
+  signal: AbortSignal,
+): Promise<Secret | undefined> => {
+  const keys = await target.keys();
+  if (keys.secret === undefined) {
+    if (end?.isEncrypted !== false) refusePlain(await lookAt(shelf, signal), life);
+    return undefined;
+  }
+  const newest = await lastWhole(shelf, await shelf.store.list(shelf.folder, signal), life, signal);
+  if (newest !== undefined) await refuseShut(newest.manifest, keys);
+  return keys.secret;
+};
 
 interface News extends LogsReport {
   /** Nothing was stored, since another host may have what is missing here. */
@@ -68,35 +81,43 @@ export const storeNews = async (
   const life = await target.life();
   const shelf = logShelf(target.shelf.store, life);
   const { socket } = settings.server;
-  const [end, seen] = [await readEnd(shelf, signal), await lookAtBinlogs(sql, socket, ctx)];
+  const kind = await logKindOf(target);
+  const seen = await kind.look(sql, socket, ctx);
+  const end = await endHere(target, life, seen, signal);
   const about = { schema: 'hostkeel/backup-logs/1', target: shelf.store.where, cluster } as const;
-  const upTo = seen.position === undefined ? {} : { position: showGtid(seen.position) };
+  const upTo = seen.position === undefined ? {} : { position: showPoint(seen.position) };
   if (end !== undefined && hasAllOf(end, seen.position))
     return { ...about, ...upTo, logs: 0, storedBytes: 0 };
   const shared = end && sharedWith(seen.state, end.position);
   const backup = shared === undefined ? await backupBefore(target, life, end, signal) : undefined;
   if (shared === undefined && backup === undefined) return undefined;
-  const start = shared ?? parseGtid(backup?.position ?? '');
-  const secret = await target.secret();
-  if (secret === undefined && end?.isEncrypted !== false)
-    refusePlain(await lookAt(target.shelf, signal), life);
-  let [logs, storedBytes, last]: [number, number, Gtid | undefined] = [0, 0, end?.position];
+  const start = shared ?? parsePoint(backup?.position ?? '');
+  const secret = await keyToStore(target, life, end, signal);
+  let [logs, storedBytes, last]: [number, number, Point | undefined] = [0, 0, end?.position];
   setPriority(niceness);
   const zstd = await hostZstd();
-  const { closed, found } = await closedSince(target, start, seen);
-  const hole = found[0] && holeBetween(start, await beforeLog(found[0]));
-  if (hole !== undefined && leaves(hole))
-    return { ...about, ...upTo, logs: 0, storedBytes: 0, hole, isLeft: true };
-  const common = { shelf, life, host, secret, zstd, closed, now: () => new Date(), signal };
+  const { closed, found } = await closedSince(target, kind, start, seen);
+  const before = found[0] && (await beforeLog(found[0], kind));
+  const gone = holeBetween(start, before);
+  if (gone !== undefined && leaves(gone))
+    return { ...about, ...upTo, logs: 0, storedBytes: 0, hole: gone, isLeft: true };
+  const since = end?.since;
+  const common = { since, kind, shelf, life, host, secret, zstd, closed, now: () => new Date(), signal };
+  const next = {
+    state: seen.state,
+    isEncrypted: secret !== undefined,
+    ...(since !== undefined && { since }),
+  };
   for (const log of found) {
     const stored = await storeLog(log, common);
     last = endOf(stored);
-    if (last !== undefined)
-      await writeEnd(shelf, { position: last, state: seen.state, isEncrypted: secret !== undefined }, signal);
+    if (last !== undefined) await writeEnd(shelf, { ...next, position: last }, signal);
     logs += 1;
     storedBytes += stored.volumes.reduce((sum, { bytes }) => sum + bytes, 0);
   }
-  return { ...about, ...(last && { position: showGtid(last) }), logs, storedBytes, ...(hole && { hole }) };
+  const isCertain = end === undefined || logs === 0 || isJoined(end.position, start, before);
+  const hole = gone ?? (isCertain || !last ? undefined : await holeBefore(target, life, last, signal));
+  return { ...about, ...(last && { position: showPoint(last) }), logs, storedBytes, ...(hole && { hole }) };
 };
 
 /** A host stores them one run after another. */
@@ -107,6 +128,7 @@ export const storeLogs = async (options: BackupOptions): Promise<LogsReport> => 
   const target = await openTarget(options);
   const lock = lockLogs(options);
   try {
+    await refuseApart(target);
     const report = await storeNews(target, options.signal);
     if (report !== undefined) return report;
   } finally {

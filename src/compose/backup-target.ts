@@ -1,14 +1,18 @@
 /** The place for backups that the configuration of this host names, and who asks. */
 import { access } from 'node:fs/promises';
-import { type Life, type Manifest, storedBytes } from '../data/backup/manifest.ts';
+import { serverKinds } from '../data/backup/kinds.ts';
+import type { LogKind } from '../data/backup/logs/kind.ts';
+import { type DialectName, type Life, type Manifest, storedBytes } from '../data/backup/manifest.ts';
 import type { Shelf } from '../data/backup/shelf.ts';
+import type { Keys } from '../data/codec/key.ts';
 import { mariadbPrograms } from '../data/mariadb/programs.ts';
-import { lookAtSource, type Part, partOf } from '../data/mariadb/source.ts';
+import { lookAtSource, type Part, partOf } from '../data/source.ts';
 import { openStore } from '../data/store/index.ts';
 import { mountPointOf } from '../data/store/mounts.ts';
 import { freeBytes } from '../data/store/room.ts';
 import type { Lock } from '../host/lock/agent.ts';
 import { type BackupSettings, folderOf } from '../model/backup.ts';
+import { poolBytesOf } from '../model/buffer-pool.ts';
 import type { Paths } from '../model/config.ts';
 import { OperatorError, ProviderError } from '../model/errors.ts';
 import type { Secret } from '../model/secret.ts';
@@ -65,9 +69,25 @@ export const findTarget = async ({ paths, env, signal }: BackupOptions) => {
       incarnation:
         state.now().members?.value.incarnation ?? (await ports.cloud.members(identity, ctx)).incarnation,
     }),
+    /** What the server of this host will have for the pages of tables, and nobody uses before it runs. */
+    poolBytes: async (): Promise<number> => {
+      const { memoryBytes } = await adapters.machine.facts(config.host.memoryBytes);
+      return poolBytesOf(settings.server, memoryBytes);
+    },
+    /** The cluster wants no second host. */
+    isAlone: async (): Promise<boolean> =>
+      (state.now().members?.value ?? (await ports.cloud.members(identity, ctx))).desired <= 1,
     /** Where it cannot be read nothing is stored: nobody would notice that it is not encrypted any more. */
     secret: async (): Promise<Secret | undefined> =>
       (await ports.secrets.bundle(ctx)).credentials['backup-encryption']?.password,
+    /** For what is stored already: some of it may be older than the present key. */
+    keys: async (): Promise<Keys> => {
+      const { credentials } = await ports.secrets.bundle(ctx);
+      return {
+        secret: credentials['backup-encryption']?.password,
+        former: credentials['backup-encryption-before']?.password,
+      };
+    },
   };
 };
 
@@ -93,6 +113,9 @@ export const unlessTaken = (lock: () => Lock): Lock | undefined => {
   }
 };
 
+export const logKindOf = async ({ sql, settings, ctx }: Target): Promise<LogKind> =>
+  serverKinds[(await lookAtSource(sql, settings.server.socket, ctx)).dialect].logs;
+
 /** Whether a schedule may read the server of this host. */
 export const partNow = async (
   { settings, sql, ctx }: Target,
@@ -116,15 +139,32 @@ export const lineOf = (manifest: Manifest): BackupLine => ({
   cluster: manifest.cluster,
   incarnation: manifest.incarnation,
   serverVersion: manifest.serverVersion,
+  dialect: manifest.dialect,
   position: manifest.position,
   dataBytes: manifest.dataBytes,
   storedBytes: storedBytes(manifest),
   encrypted: manifest.encryption !== undefined,
 });
 
-export const needTools = async (): Promise<void> => {
-  for (const program of [mariadbPrograms.backup, mariadbPrograms.stream])
+/** For a server that runs, or for one that is only installed here. */
+export const needTools = async (dialect: DialectName): Promise<void> => {
+  const { programs, remedy } = serverKinds[dialect].needs;
+  for (const program of programs)
     await access(program).catch(() => {
-      throw new OperatorError('unavailable', `${program} is missing`, 'apt-get install mariadb-backup');
+      throw new OperatorError('unavailable', `${program} is missing`, remedy);
     });
+};
+
+const isThere = (path: string): Promise<boolean> =>
+  access(path).then(
+    () => true,
+    () => false,
+  );
+
+/** What the configuration says, else what is installed, whether the server runs or not. MariaDB brings a mysqld, too. */
+export const dialectHere = async ({ server }: BackupSettings): Promise<DialectName> => {
+  const { dialect = 'auto' } = server;
+  if (dialect !== 'auto') return dialect;
+  const isMysql = !(await isThere(mariadbPrograms.server)) && (await isThere('/usr/sbin/mysqld'));
+  return isMysql ? 'mysql' : 'mariadb';
 };

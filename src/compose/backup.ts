@@ -2,8 +2,11 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
-import { newId } from '../data/backup/id.ts';
+import { tryLogs } from '../data/backup/begin.ts';
+import { markOf, newId } from '../data/backup/id.ts';
+import { serverKinds } from '../data/backup/kinds.ts';
 import { wayFrom } from '../data/backup/logs/plan.ts';
+import { showPoint } from '../data/backup/logs/point.ts';
 import { logShelf } from '../data/backup/logs/shelf.ts';
 import { tidyLogs } from '../data/backup/logs/tidy.ts';
 import type { Life } from '../data/backup/manifest.ts';
@@ -13,14 +16,21 @@ import { lookAt, type Shelf, type Shelved, wholeOf } from '../data/backup/shelf.
 import { takeBackup } from '../data/backup/take.ts';
 import { tidy } from '../data/backup/tidy.ts';
 import { hostZstd } from '../data/codec/zstd.ts';
-import { backUpMariadb } from '../data/mariadb/back-up.ts';
-import { showGtid } from '../data/mariadb/gtid.ts';
-import { lookAtSource, refuseWriter } from '../data/mariadb/source.ts';
+import { lookAtSource, partOf, refuseStale, refuseWriter } from '../data/source.ts';
 import { acquireLock, type Lock } from '../host/lock/agent.ts';
+import { copyNoteFile } from '../model/backup-copy.ts';
 import { ProviderError } from '../model/errors.ts';
 import { type BackupReport, diskText, type Until } from '../report/backup.ts';
 import { counted } from '../report/style.ts';
-import { type BackupOptions, lineOf, needTools, niceness, openTarget, type Target } from './backup-target.ts';
+import {
+  type BackupOptions,
+  dialectHere,
+  lineOf,
+  needTools,
+  niceness,
+  openTarget,
+  type Target,
+} from './backup-target.ts';
 
 /** Leftovers stay where this host may remove nothing: without `keep` the policy does not allow it. */
 const tidyIfAllowed = (...args: Parameters<typeof tidy>): Promise<readonly string[]> =>
@@ -63,25 +73,28 @@ export const makeBackup = async (target: Target, options: NowOptions): Promise<B
     await tidyIfAllowed(shelf, { host, life, keep: undefined, now: Date.now() }, signal);
     await rm(scratch, { recursive: true, force: true });
     await mkdir(scratch, { recursive: true, mode: 0o700 });
+    const kind = serverKinds[server.dialect];
+    const note = join(paths.state, copyNoteFile);
+    const copy = { top: settings.scratch ?? '/var/tmp', mark: markOf(host), note };
+    const zstd = await hostZstd();
+    const reading = { sql, server: settings.server, scratch, copy, zstd, signal, onBytes };
     const manifest = await takeBackup({
       shelf,
-      source: backUpMariadb({ socket, scratch, signal }),
+      source: await kind.open(reading),
       about: {
         id: newId(host, new Date()),
         ...life,
         host: host.instance,
-        dialect: 'mariadb',
+        dialect: server.dialect,
         serverVersion: server.version,
         stateBefore: server.state,
         nameCase: server.nameCase,
         fromWriter: server.open,
-        tool: 'mariadb-backup',
+        tool: kind.tool,
       },
       secret,
-      zstd: await hostZstd(),
       now: () => new Date(),
       signal,
-      onBytes,
     });
     const { keep } = settings;
     const keeping = { host, life, keep, now: Date.now(), made: manifest.id };
@@ -94,10 +107,13 @@ export const makeBackup = async (target: Target, options: NowOptions): Promise<B
 };
 
 export const backUpNow = async (options: NowOptions): Promise<BackupReport> => {
-  await needTools();
   const target = await openTarget(options);
+  await needTools(await dialectHere(target.settings));
   const lock = lockBackups(options);
   try {
+    const { settings, sql, ctx } = target;
+    const { isCopied: _, ...server } = await lookAtSource(sql, settings.server.socket, ctx);
+    if (!options.here) refuseStale(await partOf(sql, settings.server.socket, server, ctx));
     return await makeBackup(target, options);
   } finally {
     lock.release();
@@ -106,12 +122,14 @@ export const backUpNow = async (options: NowOptions): Promise<BackupReport> => {
 
 /** For `agent doctor`: whether this host may do with the target what backups need. Answers what there is. */
 export const tryTarget = async (options: BackupOptions): Promise<string> => {
-  await needTools();
   const { settings, shelf, life, ...ask } = await openTarget(options);
+  await needTools(await dialectHere(settings));
   const present = await life();
   const places = [shelf, ...(settings.logs === undefined ? [] : [logShelf(shelf.store, present)])];
   for (const place of places) await rehearse(place, settings.keep !== undefined, options.signal);
-  const { own } = wholeOf(await lookAt(shelf, options.signal), present);
+  const shelved = await lookAt(shelf, options.signal);
+  if (settings.begin !== undefined) await tryLogs(shelf, shelved, options.signal);
+  const { own } = wholeOf(shelved, present);
   const ended = own.at(-1)?.ended;
   const last = ended === undefined ? '' : `, the newest of ${ended}`;
   const { disk } = await ask.disk();
@@ -131,7 +149,7 @@ const reachNow = async (
   const at = shelved.find(({ id }) => id === last?.id)?.at;
   if (last === undefined || at === undefined) return undefined;
   const { reach } = (await unlessDenied(wayFrom(store, { at, manifest: last }, signal))) ?? {};
-  return reach && { at: new Date(reach.at).toISOString(), position: showGtid(reach.position) };
+  return reach && { at: new Date(reach.at).toISOString(), position: showPoint(reach.position) };
 };
 
 export const listBackups = async (options: BackupOptions): Promise<BackupReport> => {

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Guard, type GuardDeps, type Present } from '../daemon/guard.ts';
 import type { Log } from '../daemon/loop.ts';
 import type { SeenServer } from '../daemon/open-watch.ts';
-import { askForProof } from '../daemon/proof.ts';
+import { askForProof, type ProofDeps } from '../daemon/proof.ts';
 import { Prober } from '../daemon/write-probe.ts';
 import { climb } from '../failover/ladder.ts';
 import { defaultTerms } from '../failover/lease.ts';
@@ -67,7 +67,7 @@ export const withClosed =
 export const guardOf = (
   opened: Opened,
   log: Log,
-  runtime: string,
+  { runtime, environment }: { readonly runtime: string; readonly environment: ProofDeps['environment'] },
 ): ((hooks: Pick<GuardDeps, 'wake' | 'keeps'>) => Guard) => {
   const { adapters, state, agent, proofs } = opened;
   const { clock, sql, units, processes } = adapters;
@@ -92,7 +92,7 @@ export const guardOf = (
         const cluster = assembled.config.cluster.name;
         // This host is a voter itself.
         proofs.gave(guarded.epoch, clock.now().mono);
-        const deps = { clock, state: state.now, cluster, witnesses: assembled.ports };
+        const deps = { clock, state: state.now, cluster, witnesses: assembled.ports, environment };
         // The lease that a new agent finds may end before its first pass does.
         return askForProof(guarded, latest, deps, terms.deadlineMs);
       },

@@ -89,7 +89,7 @@ const open = ({ paths, env, signal, doing, onBug }: ImageOptions, spec: ImageSpe
   const packages = unstarted(systemPackages(paths.root, processes, scratch), files);
   const ports = { ...adapters, packages };
   const state = stateHolder({ load: async () => emptyState, save: async () => {} }, emptyState);
-  const cloud = { tag: notHere, release: notHere };
+  const cloud = { tag: notHere, release: notHere, prolong: notHere };
   const executors = {
     ...makeExecutors({ ...ports, cloud, store: notHere, times: timings }),
     ...(paths.root === '/' ? {} : noArchives(paths.root)),

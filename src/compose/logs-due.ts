@@ -1,20 +1,23 @@
 /** `agent backup logs --due`: a timer runs it on every host. One of them stores what is new; each notes what it saw. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Binlogs } from '../data/backup/logs/kind.ts';
+import { lookForMemoryTables, memoryTables } from '../data/backup/logs/memory-tables.ts';
 import { failed, isResting, looked, resting, stored } from '../data/backup/logs/notes.ts';
-import { endOfBackup, type LogsEnd, logShelf, readEnd } from '../data/backup/logs/shelf.ts';
+import { endOfBackup, type LogsEnd, logShelf } from '../data/backup/logs/shelf.ts';
 import type { Life } from '../data/backup/manifest.ts';
 import { lastWhole } from '../data/backup/shelf.ts';
-import { isTurnNow, say } from '../data/backup/turn.ts';
-import { lookAtBinlogs } from '../data/mariadb/binlogs.ts';
-import type { Part } from '../data/mariadb/source.ts';
+import { begunAt, isTurnNow, say } from '../data/backup/turn.ts';
+import type { Part } from '../data/source.ts';
 import { replaceFile } from '../host/files/atomic.ts';
 import { messageOf } from '../lib/message.ts';
 import { ProviderError } from '../model/errors.ts';
 import { decodeLogsLook, type LogsLook, logsLookFile } from '../model/logs-look.ts';
 import type { LogsReport } from '../report/backup-logs.ts';
 import { lockLogs, storeNews } from './backup-logs.ts';
-import { type BackupOptions, findTarget, partNow, type Target, unlessTaken } from './backup-target.ts';
+import { type BackupOptions, findTarget, logKindOf, type Target, unlessTaken } from './backup-target.ts';
+import { endHere } from './logs-end.ts';
+import { partToStore } from './part-to-store.ts';
 
 export interface LogsNotes {
   readonly now: LogsLook;
@@ -47,27 +50,40 @@ export interface LogsRun {
 const partOrRest = async ({ target, every, notes }: LogsRun): Promise<Part> =>
   isResting(notes.now, every, Date.now())
     ? { is: 'idle', because: 'it is for other hosts to store them' }
-    : partNow(target, { maxLagMs: every });
+    : partToStore(target, { maxLagMs: every });
 
-const endNow = async ({ target, signal }: LogsRun, life: Life): Promise<LogsEnd | undefined> => {
+/** Undefined for a server that is down: that is its agent's matter. */
+const lookHere = async ({ target }: LogsRun): Promise<Binlogs | undefined> => {
+  const { settings, sql, ctx } = target;
+  try {
+    return await (await logKindOf(target)).look(sql, settings.server.socket, ctx);
+  } catch (error) {
+    if (error instanceof ProviderError) return undefined;
+    throw error;
+  }
+};
+
+const endNow = async (
+  { target, notes, signal }: LogsRun,
+  life: Life,
+  seen: Binlogs,
+): Promise<Pick<LogsLook, 'upTo'> & { readonly end?: LogsEnd }> => {
   const { shelf } = target;
-  const end = await readEnd(logShelf(shelf.store, life), signal);
-  if (end !== undefined) return end;
+  const end = await endHere(target, life, seen, signal);
+  // Another host may have just begun to store them, from the newest backup on.
+  if (end !== undefined && notes.now.upTo !== undefined) return { end };
   const newest = await lastWhole(shelf, await shelf.store.list(shelf.folder, signal), life, signal);
-  return newest && endOfBackup(newest.manifest);
+  if (newest === undefined) return end === undefined ? {} : { end };
+  return { end: end ?? endOfBackup(newest.manifest), upTo: begunAt(newest) };
 };
 
 const noteLook = async (run: LogsRun, life: Life): Promise<void> => {
-  const { target, notes } = run;
-  const { settings, sql, ctx } = target;
-  const end = await endNow(run, life);
-  try {
-    const { position } = await lookAtBinlogs(sql, settings.server.socket, ctx);
-    await notes.note(looked(notes.now, end, position, Date.now()));
-  } catch (error) {
-    // A server that is down is its agent's matter.
-    if (!(error instanceof ProviderError)) throw error;
-  }
+  const { notes } = run;
+  const now = Date.now();
+  const seen = await lookHere(run);
+  if (seen === undefined) return;
+  const { end, ...begin } = await endNow(run, life, seen);
+  await notes.note(looked({ ...notes.now, ...begin }, end, seen.position, now));
 };
 
 /** The first run may have days of logs to store: the others, whose turn may come meanwhile, hear of it after so long; ms. */
@@ -87,13 +103,14 @@ export const storeInTurn = async (run: LogsRun): Promise<LogsReport | undefined>
   };
   const tell = (): void => void say(shelf, speaker, 'making', signal).catch(() => undefined);
   const telling = setInterval(tell, longMs);
+  const began = Date.now();
   try {
     const report = await storeNews(target, signal, ({ from }) => hasOthers && notes.now.left !== from);
     if (report?.isLeft) {
       await rest({ left: report.hole?.from ?? '' });
       return undefined;
     }
-    if (report !== undefined) await notes.note(stored(notes.now, report.hole, Date.now()));
+    if (report !== undefined) await notes.note(stored(notes.now, report.hole, began, Date.now()));
     return report?.logs === 0 ? undefined : report;
   } catch (error) {
     signal.throwIfAborted();
@@ -102,6 +119,13 @@ export const storeInTurn = async (run: LogsRun): Promise<LogsReport | undefined>
   } finally {
     clearInterval(telling);
   }
+};
+
+const noteTables = async ({ target, notes }: LogsRun): Promise<void> => {
+  const { sql, settings, ctx } = target;
+  const ask = (): Promise<readonly string[]> => memoryTables(sql, settings.server.socket, ctx);
+  const memory = await lookForMemoryTables(notes.now, Date.now(), ask);
+  if (memory !== undefined) await notes.note({ ...notes.now, memory });
 };
 
 export const storeLogsWhenDue = async (options: BackupOptions): Promise<LogsReport | undefined> => {
@@ -113,7 +137,9 @@ export const storeLogsWhenDue = async (options: BackupOptions): Promise<LogsRepo
     const target = await findTarget(options);
     const every = target?.settings.logs;
     if (target === undefined || every === undefined) return undefined;
-    return await storeInTurn({ target, every, notes, signal });
+    const run = { target, every, notes, signal };
+    await noteTables(run);
+    return await storeInTurn(run);
   } catch (error) {
     signal.throwIfAborted();
     await notes.note(failed(notes.now, messageOf(error), Date.now()));

@@ -1,121 +1,185 @@
 /** `agent backup verify` and `agent restore`: a backup comes back, beside whatever runs here. */
 import { setPriority } from 'node:os';
-import { join, resolve } from 'node:path';
-import { type Plan, planFor } from '../data/backup/logs/plan.ts';
+import { resolve } from 'node:path';
+import { nameOf, type Transaction } from '../data/backup/logs/kind.ts';
+import type { Plan } from '../data/backup/logs/plan.ts';
+import { planTo } from '../data/backup/logs/plan-to.ts';
+import { showPoint } from '../data/backup/logs/point.ts';
 import { type Replayed, replayLogs } from '../data/backup/logs/replay.ts';
 import { logShelf } from '../data/backup/logs/shelf.ts';
-import type { Manifest } from '../data/backup/manifest.ts';
-import { type RestoreOptions, restoreTo } from '../data/backup/restore.ts';
+import type { To } from '../data/backup/logs/to.ts';
+import { UnreplayableError } from '../data/backup/logs/unreplayable.ts';
+import { isOfLife, type Manifest } from '../data/backup/manifest.ts';
+import { noteProved, proofShelf } from '../data/backup/proofs.ts';
+import { checkRestore, kindOf, type RestoreOptions, restoreTo } from '../data/backup/restore.ts';
 import type { Room } from '../data/backup/room.ts';
 import { lookAt, newest, pick, wholeOf } from '../data/backup/shelf.ts';
 import { type VerifyOptions, verifyBackup } from '../data/backup/verify.ts';
 import { hostZstd } from '../data/codec/zstd.ts';
-import type { Transaction } from '../data/mariadb/binlog-scan.ts';
-import { showGtid } from '../data/mariadb/gtid.ts';
-import { acquireLock } from '../host/lock/agent.ts';
+import type { Lock } from '../host/lock/agent.ts';
+import { messageOf } from '../lib/message.ts';
+import { showMoment } from '../lib/moment.ts';
+import { OperatorError } from '../model/errors.ts';
 import type { BackupReport, Until } from '../report/backup.ts';
+import { planText } from '../report/restore-plan.ts';
 import { type BackupOptions, lineOf, needTools, niceness, openTarget, type Target } from './backup-target.ts';
+import { lockForPerson } from './proof-lock.ts';
+import { planAhead } from './restore-plan.ts';
 
 interface FetchOptions extends BackupOptions {
   /** The newest of this life of the cluster when there is none. */
   readonly id: string | undefined;
-  /** Up to where the data is to go, ms since 1970; undefined for what the backup has. */
-  readonly moment?: number | undefined;
+  /** Up to where the data is to go; undefined for what the backup has. */
+  readonly to?: To | undefined;
   readonly doing: (words: string) => void;
 }
 
-interface Own extends Pick<VerifyOptions, 'sql' | 'cluster' | 'host'>, Pick<Plan, 'steps' | 'whole'> {}
+interface Own extends Target, Pick<Plan, 'steps' | 'whole' | 'isCut'> {}
 
 const backupFor = async (
-  { id, moment, signal }: FetchOptions,
+  { id, to, signal }: FetchOptions,
   { shelf, life }: Target,
 ): Promise<Plan & { readonly isMore: boolean }> => {
   const shelved = await lookAt(shelf, signal);
   const isMore = id === undefined && wholeOf(shelved, await life()).others.length > 0;
-  const { store } = shelf;
-  if (moment !== undefined)
-    return { ...(await planFor(store, shelved, { id, moment, life: await life() }, signal)), isMore };
-  const manifest =
-    id === undefined ? newest(shelved, await life(), store.where) : pick(shelved, id, store.where);
-  return { manifest, steps: [], whole: 0, isMore };
+  if (to !== undefined)
+    return { ...(await planTo(shelf, shelved, { id, to, life: await life() }, signal)), isMore };
+  const { where } = shelf.store;
+  const manifest = id === undefined ? newest(shelved, await life(), where) : pick(shelved, id, where);
+  return { manifest, steps: [], whole: Number.POSITIVE_INFINITY, isMore };
 };
 
-/** One at a time: each takes away what another may have left behind. */
+/** `take`: one at a time, since each takes away what another may have left behind. */
 const fetched = async <T>(
   options: FetchOptions,
   use: (restore: RestoreOptions, own: Own) => Promise<T>,
+  take: (options: FetchOptions) => Promise<Lock> = lockForPerson,
 ): Promise<readonly [BackupReport, T]> => {
-  const { paths, signal, doing } = options;
-  await needTools();
+  const { signal, doing } = options;
   const target = await openTarget(options);
-  const { settings, shelf, sql, cluster, host, report, secret } = target;
-  const lock = acquireLock(join(paths.runtime, 'backup-verify.lock'));
+  const { settings, shelf, report } = target;
+  const lock = await take(options);
   try {
-    const { manifest, steps, whole, isMore } = await backupFor(options, target);
+    const { manifest, isMore, ...plan } = await backupFor(options, target);
+    const { steps } = plan;
+    await needTools(manifest.dialect);
     setPriority(niceness);
     doing(`backup ${manifest.id}${isMore ? '; agent backup list shows those of other incarnations' : ''}`);
     // A log may be encrypted though its backup is not: the key came in between.
     const isSealed = [manifest, ...steps.map(({ log }) => log)].some(
       ({ encryption }) => encryption !== undefined,
     );
-    const key = isSealed ? await secret() : undefined;
-    const common = { shelf, manifest, secret: key, zstd: await hostZstd(), signal, doing };
+    const keys = isSealed ? await target.keys() : { secret: undefined };
+    const common = { ...keys, shelf, manifest, zstd: await hostZstd(), signal, doing };
     return [
       report([lineOf(manifest)]),
-      await use({ ...common, like: settings.server.datadir }, { sql, cluster, host, steps, whole }),
+      await use({ ...common, like: settings.server.datadir }, { ...target, ...plan }),
     ];
   } finally {
     lock.release();
   }
 };
 
-export interface ProveOptions extends FetchOptions {
-  readonly scratch: string;
-}
+export interface ProveOptions extends FetchOptions, Pick<VerifyOptions, 'scratch' | 'remedy' | 'by'> {}
+
+/** For all hosts, where they want proofs. Another life's backup says nothing of this one's. */
+const tellProved = async (
+  manifest: Manifest,
+  { settings, shelf, life }: Target,
+  signal: AbortSignal,
+): Promise<void> => {
+  if (settings.verify === undefined) return;
+  const own = await life();
+  if (isOfLife(manifest, own)) await noteProved(proofShelf(shelf, own), manifest.id, signal);
+};
+
+/** Who asks by a timer holds a lock of his own. */
+const noLock = async (): Promise<Lock> => ({ release: () => undefined });
 
 export const proveBackup = async (options: ProveOptions): Promise<BackupReport> => {
-  const { scratch } = options;
-  const [report, { tables }] = await fetched(options, (restore, own) =>
-    verifyBackup({ ...restore, ...own, scratch }),
-  );
+  const { scratch, remedy, by, signal, doing } = options;
+  const prove = async (restore: RestoreOptions, own: Own) => {
+    const { sql, cluster, host } = own;
+    const proof = await verifyBackup({ ...restore, sql, cluster, host, scratch, remedy, by });
+    await tellProved(restore.manifest, own, signal).catch((error: unknown) => {
+      // A person has the answer; a host that is in no group cannot tell the others, for one.
+      if (by === 'timer') throw error;
+      doing(`the hosts do not hear of this proof: ${messageOf(error)}`);
+    });
+    return proof;
+  };
+  const [report, { tables }] = await fetched(options, prove, by === 'timer' ? noLock : lockForPerson);
   return { ...report, tables };
 };
 
 export interface RestoreToOptions extends FetchOptions {
   readonly into: string;
+  /** Nothing is done but to say what would be. */
+  readonly isDry?: boolean;
 }
 
-const upTo = (whole: number, { position }: Manifest, { last, next }: Replayed = {}): Until => {
+/** Undefined where the backup is all that there is. */
+const upTo = (whole: number, { position }: Manifest, { last, next }: Replayed = {}): Until | undefined => {
+  const at = Number.isFinite(whole) ? whole : last && last.at * 1_000;
+  if (at === undefined) return undefined;
   const told = (transaction: Transaction) => ({
-    position: showGtid(transaction),
+    position: nameOf(transaction),
     at: new Date(transaction.at * 1_000).toISOString(),
   });
   return {
-    at: new Date(whole).toISOString(),
-    position: last === undefined ? position : showGtid(last),
+    at: new Date(at).toISOString(),
+    position: last === undefined ? position : showPoint(last),
     ...(last && { last: told(last) }),
     ...(next && { next: told(next) }),
   };
 };
 
-const replayed = (moment: number, restore: RestoreOptions, { steps, sql }: Own) => {
+/** What a replay leaves out. */
+const endOf = (to: To | undefined) => ({
+  moment: typeof to === 'object' && 'moment' in to ? to.moment : Number.POSITIVE_INFINITY,
+  through: typeof to === 'object' && 'gtid' in to ? to.gtid : undefined,
+});
+
+/** Where logs cannot be replayed, no attempt gets further: it names what can be had. */
+const orBefore = async <T>(run: () => Promise<T>): Promise<T> => {
+  try {
+    return await run();
+  } catch (error) {
+    if (!(error instanceof UnreplayableError) || error.at === undefined) throw error;
+    const second = showMoment(error.at).replace(' UTC', '');
+    const instead = `take what was written before: --to '${second}', or without --to the backup alone`;
+    throw new OperatorError(error.exit, error.message, instead);
+  }
+};
+
+const replayed = (to: To | undefined, restore: RestoreOptions, { steps, sql }: Own) => {
   const done: { now?: Replayed } = {};
   const bytes = steps.reduce((sum, { log }) => sum + log.dataBytes, 0);
   const run = async (directory: string, room: Room): Promise<void> => {
     const shelf = logShelf(restore.shelf.store, restore.manifest);
-    done.now = await replayLogs(directory, { ...restore, shelf, steps, moment, room, sql });
+    const logs = { ...restore, ...endOf(to), kind: kindOf(restore).logs, shelf, steps, room, sql };
+    done.now = await orBefore(() => replayLogs(directory, logs));
   };
   return { done, finish: { bytes, run } };
 };
 
 export const restoreBackup = async (options: RestoreToOptions): Promise<BackupReport> => {
   const into = resolve(options.into);
-  const { moment } = options;
-  const [report, until] = await fetched(options, async (restore, own) => {
-    if (moment === undefined) return restoreTo(into, restore);
-    const { done, finish } = replayed(moment, restore, own);
-    await restoreTo(into, { ...restore, finish });
-    return upTo(own.whole, restore.manifest, done.now);
-  });
-  return { ...report, directory: into, ...(until && { until }) };
+  const { to, isDry = false, doing } = options;
+  const restoring = async (restore: RestoreOptions, own: Own) => {
+    const { done, finish } = replayed(to, restore, own);
+    const whole = { ...restore, finish };
+    const plan = await planAhead(into, whole, { ...own, to });
+    for (const line of planText(plan, restore.manifest)) doing(line);
+    if (isDry) {
+      await checkRestore(into, whole);
+      return { plan };
+    }
+    await restoreTo(into, whole);
+    const until = upTo(own.whole, restore.manifest, done.now);
+    return { plan, directory: into, ...(until && { until }) };
+  };
+  // A look at what would be done is no reason to end a timed proof.
+  const [report, more] = await fetched(options, restoring, isDry ? noLock : lockForPerson);
+  return { ...report, ...more };
 };

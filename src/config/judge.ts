@@ -153,7 +153,6 @@ export const judge = (
   const named = services.map(({ name }) => own(value, 'services', name, 'profile'));
   const used = profiles.filter((p) => named.includes(p.name));
   const votes = used.some((p) => p.votes === true);
-  const drains = used.some((p) => p.drains === true);
   j.findings.push(...checkRules(value, parts, votes), ...checkServices(value, names));
   const config = complete(parts, services);
   const rendered = config === undefined ? [] : services.flatMap((s) => tryOut(j, config, s));
@@ -161,7 +160,7 @@ export const judge = (
     config,
     findings: j.findings,
     advice: [
-      ...adviceOf(value, parts, drains),
+      ...adviceOf(value, parts),
       ...services.flatMap(({ advise }) => (config === undefined ? [] : (advise?.(config) ?? []))),
     ],
     references: resolved.leaves.map((l) => showPath(l.path)),

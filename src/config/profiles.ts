@@ -10,8 +10,6 @@ export interface ProfileSchema {
   readonly options: z.ZodType;
   /** Hosts of such a service decide by majority, so there must be an odd number of them. */
   readonly votes?: boolean;
-  /** Its services see to it that others can do without their host when it leaves. */
-  readonly drains?: boolean;
   /**
    * Problems that the schema cannot say. A method, so that a profile whose options have a type of their own
    * fits: `options` is always what that profile's own schema made.

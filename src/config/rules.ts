@@ -102,7 +102,7 @@ const providerCombinations: Rule = (value) => {
       ),
     );
   }
-  for (const key of ['group', 'group_tags', 'termination_hook']) {
+  for (const key of ['group', 'group_tags', 'termination_hook', 'launch_hook']) {
     if (provider === 'static' && has(value, ['cluster', key]))
       findings.push(finding(['cluster', key], 'only provider aws-asg has a group: remove it', 'key'));
   }
@@ -169,11 +169,12 @@ const shortSettle: Rule = (_value, { cluster, timing }) => {
   return [finding(['cluster', 'settle'], why)];
 };
 
-const idleHook: Rule = (_value, { cluster }) => {
-  if (cluster?.terminationHook === undefined) return [];
-  const why = 'no service here has to be drained, so no agent completes it';
-  const message = `${why}, and each termination lasts until its time-out: remove it, and the hook itself`;
-  return [finding(['cluster', 'termination_hook'], message, 'key')];
+/** A group's hook is for one of the two transitions. */
+const sameHook: Rule = (_value, { cluster }) => {
+  const { launchHook, terminationHook } = cluster ?? {};
+  if (launchHook === undefined || launchHook !== terminationHook) return [];
+  const why = `"${launchHook}" is cluster.termination_hook, too, and a lifecycle hook is for launches or for terminations`;
+  return [finding(['cluster', 'launch_hook'], `${why}: make two hooks, and name each here`)];
 };
 
 const noServices: Rule = (value) => {
@@ -183,9 +184,9 @@ const noServices: Rule = (value) => {
   return [finding(['services'], `${why}, and closes a database server of its own that is open here`, 'key')];
 };
 
-/** What is allowed, but probably not meant. `drains`: a configured service sees to it that its host may leave. */
-export const adviceOf = (value: unknown, sections: Sections, drains: boolean): readonly Finding[] =>
-  [noServices, shortSettle, ...(drains ? [] : [idleHook])].flatMap((rule) => rule(value, sections));
+/** What is allowed, but probably not meant. */
+export const adviceOf = (value: unknown, sections: Sections): readonly Finding[] =>
+  [noServices, shortSettle].flatMap((rule) => rule(value, sections));
 
 /** Where nobody votes, any number of hosts will do. */
 const votersRules: readonly Rule[] = [oddNumbers, staticVoters, votersOfGroups];
@@ -194,6 +195,7 @@ const rules: readonly Rule[] = [
   staticMembers,
   uniqueMembers,
   providerCombinations,
+  sameHook,
   severalGroups,
   fileRoles,
   ports,

@@ -32,7 +32,10 @@ const cluster = z
       .optional()
       .describe('provider aws-asg: the cluster is every group that has all of these tags'),
     termination_hook: text(
-      'provider aws-asg: the lifecycle hook to complete once a leaving host is drained',
+      'provider aws-asg: the lifecycle hook to complete once nobody needs a leaving host any more',
+    ).optional(),
+    launch_hook: text(
+      'provider aws-asg: the lifecycle hook to complete once a new host is ready to take the place of another',
     ).optional(),
     settle: duration().prefault('10s').describe('how long a member list must stay the same'),
     bootstrap_timeout: duration()
@@ -40,12 +43,22 @@ const cluster = z
       .describe('how long one of the agreed first voters may be missing before that is a failure'),
   })
   .transform(
-    ({ bootstrap_timeout, settle, incarnation, group, group_tags, termination_hook: hook, ...rest }) => ({
+    ({
+      bootstrap_timeout,
+      settle,
+      incarnation,
+      group,
+      group_tags,
+      termination_hook: leaving,
+      launch_hook: launching,
+      ...rest
+    }) => ({
       ...rest,
       ...(incarnation === undefined ? {} : { incarnation }),
       ...(group === undefined ? {} : { group }),
       ...(group_tags === undefined ? {} : { groupTags: group_tags }),
-      ...(hook === undefined ? {} : { terminationHook: hook }),
+      ...(leaving === undefined ? {} : { terminationHook: leaving }),
+      ...(launching === undefined ? {} : { launchHook: launching }),
       settleMs: settle,
       bootstrapTimeoutMs: bootstrap_timeout,
     }),

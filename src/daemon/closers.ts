@@ -6,11 +6,13 @@ import type { Clock } from '../host/clock/port.ts';
 import type { Units } from '../host/units/port.ts';
 import { messageOf } from '../lib/message.ts';
 import type { Guarded } from '../model/lease.ts';
+import type { UnitCommands } from '../model/units.ts';
 
-type Asked = Pick<Units, 'states'>;
-type Environment = { readonly [name: string]: string | undefined };
+type Asked = Pick<Units, 'commands'>;
+export type Environment = { readonly [name: string]: string | undefined };
 
-const unit = 'hostkeel-close.service';
+const closing = 'hostkeel-close.service';
+const own = 'hostkeel.service';
 /** Between two looks, ms: each starts a process. */
 const lookMs = 5_000;
 /** A busy machine may take so long to answer, ms. */
@@ -27,12 +29,36 @@ interface Look {
 
 const looks = new WeakMap<Asked, Look>();
 
+/** In any path and below any wrapper. Later versions keep these words: the running agent outlives the unit files of its package. */
+const closes = /\bclose-after-lease\b/;
+const startsCloser = /\b(re)?start\b.*\bhostkeel-close\b/s;
+
+const undone = (unit: string): string =>
+  `remove the drop-in that changes it (systemctl cat ${unit}), then systemctl daemon-reload`;
+
+const faultOf = ({ load, start }: UnitCommands): readonly [what: string, remedy: string] | undefined => {
+  if (load === 'masked') return ['is masked', `systemctl unmask ${closing}`];
+  if (load === 'not-found') return ['is not-found', 'install the package again'];
+  // Without any command it is bad-setting.
+  if (load !== 'loaded') return [`is ${load}`, undone(closing)];
+  return start.some((command) => closes.test(command))
+    ? undefined
+    : ['does not run agent close-after-lease', undone(closing)];
+};
+
+/** One that was masked or removed while it ran has no commands any more: hostkeel-end.service follows its end. */
+const startsNobody = ({ load, stopPost }: UnitCommands): boolean =>
+  load === 'loaded' && !stopPost.some((command) => startsCloser.test(command));
+
 const lackOf = async (units: Asked): Promise<string | undefined> => {
-  const [state] = await units.states([unit], { signal: AbortSignal.timeout(askMs), deadlineMs: askMs });
-  const load = state?.load ?? 'not-found';
-  if (load === 'loaded') return undefined;
-  const remedy = load === 'masked' ? `systemctl unmask ${unit}` : 'install the package again';
-  return `${unit} is ${load}, and nobody would close the server after the end of its agent: ${remedy}`;
+  const limits = { signal: AbortSignal.timeout(askMs), deadlineMs: askMs };
+  const [closer, agent] = await units.commands([closing, own], limits);
+  const fault = closer && faultOf(closer);
+  const soNobody = 'and nobody would close the server after the end of its agent';
+  if (fault !== undefined) return `${closing} ${fault[0]}, ${soNobody}: ${fault[1]}`;
+  return agent !== undefined && startsNobody(agent)
+    ? `${own} does not start ${closing} at its end, ${soNobody}: ${undone(own)}`
+    : undefined;
 };
 
 const lookAt = (units: Asked, now: number): Look => {
@@ -49,7 +75,7 @@ const lookAt = (units: Asked, now: number): Look => {
       (error: unknown) => {
         // What was known stands.
         if (before === undefined || before.doubt !== undefined)
-          look.doubt = `${unit} could not be asked for: ${messageOf(error)}`;
+          look.doubt = `${closing} could not be asked for: ${messageOf(error)}`;
       },
     ),
   };
@@ -58,17 +84,20 @@ const lookAt = (units: Asked, now: number): Look => {
 };
 
 /** systemd tells whom it starts with Type=notify whether it watches it. */
-const unwatched = ({ NOTIFY_SOCKET, WATCHDOG_USEC }: Environment): string | undefined =>
-  NOTIFY_SOCKET !== undefined && WATCHDOG_USEC === undefined
-    ? 'systemd does not watch the agent, and nobody would close the server while it hangs: remove WatchdogSec= from the drop-ins of hostkeel.service'
+const unwatched = ({ NOTIFY_SOCKET, WATCHDOG_USEC }: Environment): string | undefined => {
+  if (NOTIFY_SOCKET === undefined)
+    return `this agent runs outside of ${own}, and nobody would close the server after its end or while it hangs: end it, then systemctl start ${own}`;
+  return WATCHDOG_USEC === undefined
+    ? `systemd does not watch the agent, and nobody would close the server while it hangs: remove WatchdogSec= from the drop-ins of ${own}`
     : undefined;
+};
 
 /** What is missing. An open server is not closed for an answer that is late, and a closed one not opened without one. */
 export const missingCloser = async (
   units: Asked,
   { open }: Pick<Guarded, 'open'>,
   clock: Pick<Clock, 'now'>,
-  environment: Environment = process.env,
+  environment: Environment,
 ): Promise<string | undefined> => {
   const look = lookAt(units, clock.now().mono);
   if (!open) await look.answer;

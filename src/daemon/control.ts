@@ -59,7 +59,7 @@ export const controlOf = ({
   state,
   agent,
   version,
-}: ControlDeps): Omit<Control, 'switchover' | 'promotion' | 'cluster' | 'drill'> => ({
+}: ControlDeps): Omit<Control, 'switchover' | 'promotion' | 'rebuild' | 'cluster' | 'drill'> => ({
   async plan(of, signal): Promise<Plan> {
     if (of.version !== version || of.digest !== agent.digest) throw stranded();
     return agent.plan(signal);

@@ -46,7 +46,7 @@ export interface Engine {
 }
 
 /** What only a daemon can tell: the lease of its server, and what a person asked it for. */
-export type OwnFacts = Pick<Facts, 'lease' | 'failedSwitchover' | 'promotion'>;
+export type OwnFacts = Pick<Facts, 'lease' | 'failedSwitchover' | 'promotion' | 'rebuild' | 'dataBytes'>;
 
 export interface CycleDeps {
   readonly clock: Clock;
@@ -55,8 +55,8 @@ export interface CycleDeps {
   readonly collector: Collector;
   readonly engine: Engine;
   readonly governor: Governor;
-  /** What is to be said to the cloud while this host leaves. */
-  readonly leaving?: (facts: Facts) => readonly DesiredStage[];
+  /** What is to be said to the cloud while it waits for this host's word. */
+  readonly awaited?: (facts: Facts) => readonly DesiredStage[];
   readonly check: (base: BaseFacts, ctx: CallContext) => Promise<readonly Verdict[]>;
   /** Told after each reading, so that peers see this host's news before the cycle ends; answers whether it is news. */
   readonly see: (facts: Facts) => boolean;
@@ -142,7 +142,7 @@ export class Cycle {
     const desired = [
       ...services.flatMap((s) => s.desired(facts)),
       ...stages,
-      ...(this.#deps.leaving?.(facts) ?? []),
+      ...(this.#deps.awaited?.(facts) ?? []),
     ];
     const current = await engine.inspect(desired, ctx);
     return { facts, plan: engine.plan(desired, current, facts, grants) };

@@ -16,7 +16,7 @@ import type { SecretBundle } from '../model/secret.ts';
 import type { AgentState } from '../model/state.ts';
 import type { Peers } from '../providers/peers/port.ts';
 import type { RoleStore } from '../providers/roles/port.ts';
-import { missingCloser } from './closers.ts';
+import { type Environment, missingCloser } from './closers.ts';
 
 /** The ports that a proof is asked from. */
 export interface Witnesses {
@@ -24,7 +24,7 @@ export interface Witnesses {
   readonly store: (incarnation: string) => RoleStore;
   readonly decode: (entries: readonly { readonly key: string; readonly value: string }[]) => RoleRecord;
   /** Who would close the server in this agent's place stands there. */
-  readonly service?: { readonly units: Pick<Units, 'states'> };
+  readonly service?: { readonly units: Pick<Units, 'commands'> };
 }
 
 /** What has to have been read before. */
@@ -35,6 +35,8 @@ export interface ProofDeps {
   readonly state: () => AgentState;
   readonly cluster: string;
   readonly witnesses: Witnesses;
+  /** The agent's own, in which systemd tells whether it watches it. */
+  readonly environment: Environment;
 }
 
 interface Asking {
@@ -171,7 +173,7 @@ export const askForProof = async (
     return await withDeadline(limits, async (signal) => {
       const { clock, witnesses } = deps;
       const units = list.members.length > 1 ? witnesses.service?.units : undefined;
-      const closer = units === undefined ? undefined : missingCloser(units, guarded, clock);
+      const closer = units === undefined ? undefined : missingCloser(units, guarded, clock, deps.environment);
       const [proof, missing] = await Promise.all([askAll(asking, { signal, deadlineMs }), closer]);
       return proof.kind === 'proved' && missing !== undefined ? none(missing) : proof;
     });

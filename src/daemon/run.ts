@@ -15,6 +15,8 @@ import { ClusterPauses, type ClusterPausesDeps } from './cluster-pause.ts';
 import { controlOf } from './control.ts';
 import { copiesOf } from './copies.ts';
 import type { OwnFacts } from './cycle.ts';
+import { DataSize } from './data-size.ts';
+import { type DepartureDeps, watchDeparture } from './departure.ts';
 import { drillOf } from './drill.ts';
 import type { Guard, GuardDeps } from './guard.ts';
 import type { Control } from './http/routes.ts';
@@ -22,8 +24,10 @@ import { InboxWatch } from './inbox.ts';
 import { Launched, launchedFile } from './launched.ts';
 import { openListeners } from './listeners.ts';
 import { type Log, Loop, type LoopDeps } from './loop.ts';
+import { Parting } from './parting.ts';
 import { Promotion } from './promotion.ts';
-import { Board, withLease } from './snapshot.ts';
+import { Rebuild, type RebuildDeps } from './rebuild.ts';
+import { Board, type Snapshot, withLease } from './snapshot.ts';
 import { type Notify, Supervision } from './supervision.ts';
 import { Switchover } from './switchover.ts';
 import { type ViewDeps, viewOf } from './view.ts';
@@ -47,10 +51,12 @@ export interface DaemonDeps {
   readonly own: OwnBoard;
   readonly service: ServicePorts;
   readonly roles: ClusterPausesDeps['roles'];
+  readonly departs: DepartureDeps['departs'];
   readonly keyOf: ViewDeps['keyOf'];
   readonly proofs: ViewDeps['proofs'];
   readonly guard: (hooks: Pick<GuardDeps, 'wake' | 'keeps'>) => Guard;
   readonly journal: () => Promise<readonly JournaledEvent[]>;
+  readonly measure: RebuildDeps['measure'];
   readonly sentence: (outcome: Outcome) => string;
   /** After each cycle. */
   readonly ended: LoopDeps['ended'];
@@ -104,6 +110,13 @@ const reload = async (
   }
 };
 
+/** Of the first stage of a service that is not through; its others wait for that one. */
+const waitingOf = (snapshot: Snapshot | undefined, service: string, since: number): string | undefined =>
+  snapshot === undefined || snapshot.at.mono < since
+    ? undefined
+    : snapshot.outcome.stages.find((s) => s.service === service && ['waiting', 'failed'].includes(s.result))
+        ?.reason;
+
 /** All that root may ask for, and how each pass hears of it. */
 const controlsOf = (deps: DaemonDeps, board: Board, wakeups: Wakeups, guard: Guard): Control => {
   const { clock, log, agent, service, roles, state, version } = deps;
@@ -118,17 +131,31 @@ const controlsOf = (deps: DaemonDeps, board: Board, wakeups: Wakeups, guard: Gua
     cycle,
     waiting: () => board.latest && epochsReport(board.latest.facts, board.latest.outcome).waiting,
   });
+  const rebuild = new Rebuild({
+    clock,
+    log,
+    wakeups,
+    agent,
+    cycle,
+    waiting: (service, since) => waitingOf(board.latest, service, since),
+    retry: () => control.retry(undefined),
+    measure: deps.measure,
+  });
+  const size = new DataSize({ clock, agent, measure: deps.measure });
   deps.own.facts = () => {
-    const [failedSwitchover, order] = [switchover.failed(), promotion.order()];
+    const [failedSwitchover, order, anew] = [switchover.failed(), promotion.order(), rebuild.order()];
+    const dataBytes = size.read();
     return {
       lease: guard.view,
       ...(failedSwitchover === undefined ? {} : { failedSwitchover }),
       ...(order === undefined ? {} : { promotion: order }),
+      ...(anew === undefined ? {} : { rebuild: anew }),
+      ...(dataBytes === undefined ? {} : { dataBytes }),
     };
   };
   const services = () => agent.assembled?.services ?? [];
   const cluster = new ClusterPauses({ clock, log, roles, services, control, cycle });
-  return { ...control, switchover, promotion, cluster, drill: drillOf({ agent, service, cycle }) };
+  return { ...control, switchover, promotion, rebuild, cluster, drill: drillOf({ agent, service, cycle }) };
 };
 
 /** Until the signal; the lock is the caller's. Rejects only when it could not start. */
@@ -152,15 +179,18 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     // The lease of the last cycle may be over.
     snapshot: () => board.latest && withLease(board.latest, guard.view),
   };
+  const controls = controlsOf(deps, board, wakeups, guard);
+  const parting = new Parting({ clock, log, config: () => agent.config, switchover: controls.switchover });
   const listeners = await openListeners(
     { api: agent.config.api, socket: join(paths.runtime, 'agent.sock') },
     view,
-    controlsOf(deps, board, wakeups, guard),
+    controls,
     (error) => log.error({ err: error }, 'a request failed'),
     copiesOf({ agent, log, key: () => view.peerKey()?.copyKey() }),
   );
   const stopTicking = keepTicking(supervision);
   const stopGuarding = keepGuarding(guard);
+  void watchDeparture({ clock, agent, wakeups, departs: deps.departs }, signal);
   try {
     const loop = new Loop({
       clock,
@@ -174,6 +204,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
       journal: deps.journal,
       ended: (snapshot) => {
         launched.tell();
+        parting.look(snapshot.facts);
         return deps.ended(snapshot);
       },
       present: () => ({ config: agent.config, cycle: agent }),

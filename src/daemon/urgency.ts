@@ -17,32 +17,40 @@ export const hookMs = 60_000;
 /** How long one cause hastens, ms. */
 export const patienceMs = 600_000;
 
+interface Cause {
+  readonly kind: 'epoch' | 'voters' | 'recovery' | 'hook' | 'promotion';
+  /** Another one of its kind reads differently. */
+  readonly what: string;
+}
+
 export interface Urgency {
-  /** Each present cause with the monotonic instant at which it came up. */
-  readonly since: ReadonlyMap<string, number>;
+  /** Those that are present, each with the monotonic instant at which it came up. */
+  readonly causes: readonly (Cause & { readonly since: number })[];
   readonly urgent: boolean;
 }
 
-export const calm: Urgency = { since: new Map(), urgent: false };
+export const calm: Urgency = { causes: [], urgent: false };
 
 const nothing: RoleRecord = { writers: [], opened: [], voters: [], serverIds: [], foreign: [] };
 
 /** Running, or it named a successor that no epoch is from. A person's acknowledgement settles both. */
-const recoveryCauses = ({ roles, arbiter }: Pick<Facts, 'roles' | 'arbiter'>): readonly string[] => {
+const recoveryCauses = ({ roles, arbiter }: Pick<Facts, 'roles' | 'arbiter'>): readonly Cause[] => {
   if (arbiter?.kind !== 'known') return [];
   return unsettled(lastKnown(roles)?.value ?? nothing, arbiter.value)
     .filter((recovery) => !recovery.acknowledged && recovery.kind !== 'other')
     .flatMap((recovery) => {
       const successor = successorOf(recovery);
-      if (successor !== undefined) return [`recovery ${recovery.uid} names ${successor.host}`];
-      return isRunning(recovery) ? [`recovery ${recovery.uid} runs`] : [];
+      const kind = 'recovery';
+      if (successor !== undefined)
+        return [{ kind, what: `recovery ${recovery.uid} names ${successor.host}` }];
+      return isRunning(recovery) ? [{ kind, what: `recovery ${recovery.uid} runs` }] : [];
     });
 };
 
-const epochCauses = (record: RoleRecord | undefined): readonly string[] => {
+const epochCauses = (record: RoleRecord | undefined): readonly Cause[] => {
   const top = record === undefined ? undefined : highestWriter(record);
   if (record === undefined || top === undefined || openedOf(record, top.epoch) !== undefined) return [];
-  return [`epoch ${top.epoch} is not open`];
+  return [{ kind: 'epoch', what: `epoch ${top.epoch} is not open` }];
 };
 
 /** A new list of voters counts only once it is acknowledged, and the next change waits for that (docs/roles.md R1). */
@@ -50,15 +58,25 @@ const votersCauses = ({
   roles,
   peers,
   state,
-}: Pick<Facts, 'roles' | 'peers' | 'state'>): readonly string[] => {
+}: Pick<Facts, 'roles' | 'peers' | 'state'>): readonly Cause[] => {
   const read = newestVoters(lastKnown(roles)?.value ?? nothing)?.number ?? 0;
   const told = [state.acknowledged?.voters, ...peers.map(({ status }) => status?.voters)];
   const known = told.map((number) => number ?? 0).filter((number) => number > 0);
   const newest = Math.max(read, ...known);
   return newest > 1 && [read, ...known].some((number) => number < newest)
-    ? [`voters/${newest} is not known to all`]
+    ? [{ kind: 'voters', what: `voters/${newest} is not known to all` }]
     : [];
 };
+
+const hookCauses = (now: number, hookedMono: number | undefined): readonly Cause[] =>
+  hookedMono !== undefined && now - hookedMono < hookMs
+    ? [{ kind: 'hook', what: `a hook came at ${hookedMono}` }]
+    : [];
+
+const promotionCauses = ({ promotion }: Pick<Facts, 'promotion'>): readonly Cause[] =>
+  promotion === undefined
+    ? []
+    : [{ kind: 'promotion', what: `a person promotes this host over epoch ${promotion.epoch}` }];
 
 /** `hookedMono`: when the last hook came. A silent arbiter takes back nothing of what it said. */
 export const trackUrgency = (
@@ -67,27 +85,22 @@ export const trackUrgency = (
   hookedMono?: number,
 ): Urgency => {
   const now = facts.at.mono;
-  const kept =
-    facts.arbiter?.kind === 'unknown'
-      ? [...before.since.keys()].filter((c) => c.startsWith('recovery '))
-      : [];
-  const hooked =
-    hookedMono !== undefined && now - hookedMono < hookMs ? [`a hook came at ${hookedMono}`] : [];
-  const { promotion } = facts;
-  const ordered =
-    promotion === undefined ? [] : [`a person promotes this host over epoch ${promotion.epoch}`];
-  const causes = [
+  const isKept = ({ kind }: Cause): boolean => kind === 'recovery' && facts.arbiter?.kind === 'unknown';
+  const present = [
     ...epochCauses(lastKnown(facts.roles)?.value),
     ...votersCauses(facts),
     ...recoveryCauses(facts),
-    ...kept,
-    ...hooked,
-    ...ordered,
+    ...before.causes.filter(isKept),
+    ...hookCauses(now, hookedMono),
+    ...promotionCauses(facts),
   ];
-  const since = new Map(causes.map((cause) => [cause, before.since.get(cause) ?? now]));
-  return { since, urgent: [...since.values()].some((first) => now - first < patienceMs) };
+  const causes = present.map(({ kind, what }) => {
+    const since = before.causes.find((cause) => cause.what === what)?.since ?? now;
+    return { kind, what, since };
+  });
+  return { causes, urgent: causes.some(({ since }) => now - since < patienceMs) };
 };
 
 /** Something came up that the others may not know yet. */
 export const isNews = (before: Urgency, after: Urgency): boolean =>
-  [...after.since.keys()].some((cause) => !before.since.has(cause));
+  after.causes.some(({ what }) => !before.causes.some((cause) => cause.what === what));

@@ -27,7 +27,7 @@ export interface OwnServerInput {
 /** Bytes of a path that the kernel takes for a socket. */
 const maxSocket = 107;
 /** It may have to recover; ms. */
-const startMs = 600_000;
+export const startMs = 600_000;
 const lookMs = 100;
 
 /** Runs what follows as whoever owns the directory. The kernel forgets whom a process ends with when it changes its user itself. */

@@ -1,8 +1,9 @@
 /** Tells each second how far a copy is, and sees to it that the disk is never filled to its end. */
 import { rename, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { messageOf } from '../lib/message.ts';
 import { showSize } from '../lib/quantity.ts';
-import { type CopyProgress, progressFile } from '../model/copy.ts';
+import { type CopyProgress, copyReserve, progressFile } from '../model/copy.ts';
 import { OperatorError } from '../model/errors.ts';
 
 const everyMs = 1_000;
@@ -19,10 +20,7 @@ export const spaceOf = async (path: string): Promise<Space> => {
   return { free: bavail * bsize, total: blocks * bsize };
 };
 
-const GiB = 1024 ** 3;
-
-/** What a copy leaves free: the server that opens it writes logs at once. */
-export const reserveOf = ({ total }: Space): number => Math.min(10 * GiB, Math.max(GiB / 4, total * 0.05));
+export const reserveOf = ({ total }: Space): number => copyReserve(total);
 
 /** Undefined when there is room for so many bytes. */
 export const tooFull = (path: string, space: Space, bytes: number): OperatorError | undefined => {
@@ -48,7 +46,8 @@ export class Progress {
   constructor(directory: string, from: string, fail: (error: Error) => void) {
     this.#directory = directory;
     this.#fail = fail;
-    this.#now = { v: 1, phase: 'connecting', from, bytes: 0, total: 0, bytesPerSecond: 0 };
+    const nothing = { bytes: 0, total: 0, bytesPerSecond: 0 } as const;
+    this.#now = { v: 1, phase: 'connecting', from, ...nothing, movedAt: Date.now() };
     this.#timer = setInterval(() => void this.#tick().catch(fail), everyMs);
   }
 
@@ -69,6 +68,7 @@ export class Progress {
 
   async #tick(): Promise<void> {
     const { bytes } = this.#now;
+    if (bytes !== (this.#rates.at(-1) ?? 0)) this.#now = { ...this.#now, movedAt: Date.now() };
     this.#rates.push(bytes);
     if (this.#rates.length > window + 1) this.#rates.shift();
     const seconds = Math.max(1, this.#rates.length - 1);
@@ -91,3 +91,22 @@ export class Progress {
     return next;
   }
 }
+
+/** Tells how it is and how it ended; `taking` answers what is said at the end, `done` unless it names another phase. */
+export const whileTold = async (
+  directory: string,
+  from: string,
+  signal: AbortSignal,
+  taking: (progress: Progress, signal: AbortSignal) => Promise<Partial<CopyProgress>>,
+): Promise<void> => {
+  const broken = new AbortController();
+  const progress = new Progress(directory, from, (error) => broken.abort(error));
+  try {
+    await progress.say({});
+    const end = await taking(progress, AbortSignal.any([signal, broken.signal]));
+    await progress.end({ phase: 'done', ...end });
+  } catch (error) {
+    await progress.end({ phase: 'failed', because: messageOf(error) });
+    throw error;
+  }
+};

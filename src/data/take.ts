@@ -6,13 +6,13 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { runChild } from '../host/processes/child.ts';
 import type { Fields } from '../lib/json.ts';
 import { OperatorError } from '../model/errors.ts';
 import { encodeMessage, type Frame, framesIn } from './frames.ts';
 import { setPosition } from './mariadb/position.ts';
 import { type MariadbPrograms, mariadbPrograms } from './mariadb/programs.ts';
 import { prepareMariadb, tidyMariadb, unpackMariadb } from './mariadb/restore.ts';
+import { assertSameSeries } from './mariadb/series.ts';
 import { type Progress, spaceOf, tooFull } from './progress.ts';
 import { runTool } from './tool.ts';
 
@@ -42,20 +42,6 @@ const messageFrom = async (frames: Frames, name: string): Promise<Fields> => {
     if (typeof value.message['failed'] === 'string') throw failed(`${name}: ${value.message['failed']}`);
     if (Object.keys(value.message).length > 0) return value.message;
   }
-};
-
-const seriesOf = (version: string): string => /\d+\.\d+/.exec(version)?.[0] ?? version;
-
-/** A server opens only data of its own series, and upgrades it when somebody asks for that. */
-const assertSameSeries = async (theirs: string, { server }: MariadbPrograms, signal: AbortSignal) => {
-  const { stdout } = await runChild([server, '--version'], { signal, deadlineMs: 30_000 });
-  const own = seriesOf(stdout.replace(/^.*?Ver /, ''));
-  if (own === seriesOf(theirs)) return;
-  throw new OperatorError(
-    'refused',
-    `its server is ${theirs}, and here is ${own}: a copy is only taken within one series`,
-    `install a server of series ${seriesOf(theirs)} here`,
-  );
 };
 
 /** Ends only after the giver has said that all was sent, and that much came. `trailer` is that word. */

@@ -98,7 +98,7 @@ export const askForCopy = async (giver: Giver, key: string): Promise<TLSSocket> 
       pskCallback: () => ({ psk, identity }),
       checkServerIdentity: () => undefined,
     });
-    secure.once('secureConnect', resolve).once('error', reject);
+    secure.once('secureConnect', resolve).on('error', reject);
     await promise;
     return secure;
   } catch (error) {

@@ -8,6 +8,7 @@ import type { CallContext } from '../model/call.ts';
 import type { AgentConfig, Paths } from '../model/config.ts';
 import type { Identity, MemberList } from '../model/membership.ts';
 import type { UnitState } from '../model/units.ts';
+import { hooksOf } from '../providers/aws/actions.ts';
 import type { Cloud } from '../providers/cloud/port.ts';
 import type { RoleStore } from '../providers/roles/port.ts';
 import type { Secrets } from '../providers/secrets/port.ts';
@@ -73,20 +74,18 @@ const rehearsals = ({ cloud, tags }: DoctorPorts, { cluster }: AgentConfig, seen
       return ok(`this host may ${may} it`);
     },
   });
-  const { terminationHook: name } = cluster;
   return [
     ...tags.map((key) =>
       rehearse(`tag ${key}`, 'set', (self, limits) =>
         cloud.tag(self, { key, value: 'replica', rehearsed: true }, limits),
       ),
     ),
-    ...(name === undefined
-      ? []
-      : [
-          rehearse(`hook ${name}`, 'complete', (self, limits) =>
-            cloud.release(self, { name, rehearsed: true }, limits),
-          ),
-        ]),
+    ...hooksOf(cluster).map((name) =>
+      rehearse(`hook ${name}`, 'prolong and complete', async (self, limits) => {
+        await cloud.prolong(self, { name, rehearsed: true }, limits);
+        await cloud.release(self, { name, rehearsed: true }, limits);
+      }),
+    ),
   ];
 };
 

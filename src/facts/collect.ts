@@ -166,7 +166,7 @@ export class Collector {
     const seen = { ...base, observed: Object.fromEntries(observed) };
     const published = services.map((s) => [s.name, s.publish(seen)] as const);
     this.memory.openness = trackOpenness(this.memory.openness, published, base.at.mono);
-    const facts = { ...seen, openness: this.memory.openness };
+    const facts = { ...seen, published: Object.fromEntries(published), openness: this.memory.openness };
     const arbiter = services.map((s) => s.arbiter(facts)).find((view) => view !== undefined);
     const servers = trackServers(this.memory.servers, arbiter, base.roles, base.at.mono);
     this.memory.servers = servers;

@@ -46,6 +46,10 @@ const byRecord = (input: RoleInput, record: RoleRecord, top: WriterEntry): strin
     : undefined;
 };
 
+/** By this agent, at this start of the server: after any other one somebody else has opened it. */
+const hasOpenedFor = ({ opening, local }: RoleInput, epoch: number): boolean =>
+  opening?.epoch === epoch && (local.start === '' || opening.start === local.start);
+
 /** Undefined when it may stay open. */
 export const mustClose = (input: RoleInput): string | undefined => {
   const record = lastKnown(input.roles)?.value;
@@ -59,7 +63,7 @@ export const mustClose = (input: RoleInput): string | undefined => {
   const top = record?.writers.find((entry) => entry.epoch === highest);
   if (record === undefined || top === undefined) {
     // Acknowledged and not readable now: it is this server's if this server opened for it.
-    return input.opening?.epoch === highest ? undefined : `epoch ${highest} is not known to be this server's`;
+    return hasOpenedFor(input, highest) ? undefined : `epoch ${highest} is not known to be this server's`;
   }
   const because = byRecord(input, record, top);
   if (because === undefined) return undefined;

@@ -5,15 +5,16 @@
  * holder is gone for good, and never when it has opened.
  */
 import { showDuration } from '../lib/quantity.ts';
-import { nameOfVoter, quorumOf } from '../membership/digest.ts';
+import { nameOfVoter } from '../membership/digest.ts';
 import { lastKnown } from '../model/reading.ts';
 import type { Voter, VotersEntry, WriterEntry } from '../model/roles.ts';
 import { stateOf, untoldData } from './decide-adopted.ts';
 import { settledNow } from './decide-claimant.ts';
 import { sameHolder } from './decide-epochs.ts';
+import { beginAnew, leftOf, majorityLost, whyOff } from './decide-left.ts';
 import { decideOpening } from './decide-open.ts';
 import { type RoleDecision, type RoleInput, wait } from './decide-types.ts';
-import { isGone, peerOf, publishedBy, unacknowledged } from './decide-voters.ts';
+import { isLeaving, isTerminated, peerOf, publishedBy, unacknowledged } from './decide-voters.ts';
 import { holderTerms } from './lease.ts';
 import { encode } from './record.ts';
 
@@ -30,12 +31,13 @@ const absence = (input: RoleInput, voter: Voter): string | undefined => {
   const peer = peerOf(input, voter.instance);
   const status = peer?.status;
   if (status === undefined)
-    return `${name}: its agent has not answered (${peer?.because ?? 'not asked yet'})`;
+    return `${name}: ${whyOff(input, voter) ?? `its agent has not answered (${peer?.because ?? 'not asked yet'})`}`;
   if (status.cluster !== input.cluster || status.incarnation !== input.incarnation)
     return `${name}: belongs to ${status.cluster}/${status.incarnation}`;
   if (status.digest !== input.digest) return `${name}: sees another member list`;
   if (status.record !== 'read') return `${name}: has not read the role store yet`;
-  const { blank, server } = publishedBy(peer, input.service);
+  const { blank, server, awaitsData } = publishedBy(peer, input.service);
+  if (awaitsData) return undefined;
   return blank === undefined || server === undefined ? `${name}: its server does not answer yet` : undefined;
 };
 
@@ -53,16 +55,21 @@ const late = (input: RoleInput, entry: VotersEntry, missing: readonly string[]):
     kind: 'refuse',
     exit: 'tempfail',
     because: `${timeout} after voters/${entry.number} was claimed not every voter is present: ${missing.join('; ')}`,
-    remedy:
-      'start the missing hosts; when one is lost for good before the cluster held data, delete the group and make a new one, or set cluster.incarnation to a new value on all hosts',
+    remedy: `start the missing hosts; when one is lost for good before the cluster held data, ${beginAnew}`,
   };
 };
 
-/** Whose turn it is: the one server that already has data when there is one, else the lowest instance id. */
+/**
+ * Whose turn it is: the one server that already has data when there is one, else the lowest instance id. One that leaves comes last:
+ * the group need not wait for it, and it may be taken away right after it was opened.
+ */
 const claimant = (input: RoleInput, rest: readonly Voter[]): Voter | RoleDecision => {
   const filled = rest.filter((v) => stateOf(input, v).blank === false);
   const adopted = filled.filter((v) => stateOf(input, v).adopted);
-  const [first] = rest.toSorted((a, b) => (a.instance < b.instance ? -1 : 1));
+  const staying = rest.filter((v) => !isLeaving(input, v.instance));
+  const [first] = (staying.length === 0 ? rest : staying).toSorted((a, b) =>
+    a.instance < b.instance ? -1 : 1,
+  );
   if (filled.length === 0 && first !== undefined) return first;
   const [only] = adopted;
   if (filled.length === 1 && only !== undefined) return only;
@@ -75,6 +82,26 @@ const claimant = (input: RoleInput, rest: readonly Voter[]): Voter | RoleDecisio
   };
 };
 
+const reasonOf = ({ adopted, blank, restored }: RoleInput['local']): string => {
+  if (blank || !adopted) return 'first epoch';
+  return `first epoch, ${restored ?? 'adopted data'}`;
+};
+
+/** An empty server whose configuration knows of no backup would have the others begin without their data. */
+const overlooksBackup = (input: RoleInput, others: readonly Voter[]): RoleDecision | undefined => {
+  const { blank, unpreceded } = input.local;
+  if (!blank || unpreceded) return undefined;
+  const waiting = others.filter((v) => publishedBy(peerOf(input, v.instance), input.service).awaitsData);
+  if (waiting.length === 0) return undefined;
+  return {
+    kind: 'refuse',
+    exit: 'refused',
+    because: `${waiting.map(nameOfVoter).join(', ')} would begin with a backup (backup.begin), and this host began with an empty server`,
+    remedy:
+      'set backup.begin on this host, too, and empty its data directory (docs/backups.md); or leave it out on all hosts for a cluster without data',
+  };
+};
+
 const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: string): RoleDecision => ({
   kind: 'create',
   entry: encode.writer({
@@ -84,7 +111,7 @@ const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: str
     recoveryUid: null,
     // Orchestrator may have watched adopted data for years: what it recovered then says nothing of this record.
     recoveries: settledNow(input, lastKnown(input.roles)?.value),
-    reason: input.local.adopted && !input.local.blank ? 'first epoch, adopted data' : 'first epoch',
+    reason: reasonOf(input.local),
     terms: holderTerms(),
     baseGtid: input.local.executed,
     voters: entry.number,
@@ -93,27 +120,24 @@ const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: str
   because,
 });
 
-/** Nobody has claimed, or who had is gone for good: `gone` are left out, all the others must be there. */
-const elect = (
-  input: RoleInput,
-  entry: VotersEntry,
-  epoch: number,
-  gone: readonly string[],
-): RoleDecision => {
-  const rest = entry.members.filter((v) => !gone.includes(v.instance));
+/** Nobody has claimed, or who had cannot open any more: terminated voters are left out, all the others must be there. */
+const elect = (input: RoleInput, entry: VotersEntry, epoch: number): RoleDecision => {
+  const rest = leftOf(input, entry.members);
+  const gone = entry.members.filter((v) => !rest.includes(v)).map((v) => v.instance);
   const others = rest.filter((v) => v.instance !== input.self.instance);
   const missing = others.map((v) => absence(input, v)).filter((reason) => reason !== undefined);
   if (missing.length > 0) return late(input, entry, missing);
-  if (rest.length < quorumOf(entry.members.length)) {
-    return wait('a majority of the voters is left', gone, `${rest.length} of ${entry.members.length} are`);
-  }
   const turn = claimant(input, rest);
   if ('kind' in turn) return turn;
   if (turn.instance !== input.self.instance) {
     return wait(`writer/${epoch} is claimed`, [nameOfVoter(turn)], 'its turn is first');
   }
+  const overlooked = overlooksBackup(input, others);
+  if (overlooked !== undefined) return overlooked;
   const because =
-    gone.length === 0 ? 'all voters are present' : `${gone.join(', ')} is gone and never opened`;
+    gone.length === 0
+      ? 'all voters are present'
+      : `${gone.join(', ')} ${gone.length === 1 ? 'is' : 'are'} gone and never opened`;
   return claim(input, entry, epoch, `${because}, and this host is the first of them`);
 };
 
@@ -144,13 +168,13 @@ export const decideFirstEpoch = (
   entry: VotersEntry,
   top: WriterEntry | undefined,
 ): RoleDecision => {
-  const untold = untoldData(input, entry.members);
-  if (untold !== undefined) return untold;
-  if (top === undefined) return elect(input, entry, 1, []);
+  const refusal = majorityLost(input, entry.members) ?? untoldData(input, entry.members);
+  if (refusal !== undefined) return refusal;
+  if (top === undefined) return elect(input, entry, 1);
   if (sameHolder(top.holder, input.self)) return ownClaim(input, entry, top);
   const { instance } = top.holder;
-  if (dataReplaced(input, top)) return elect(input, entry, top.epoch + 1, []);
-  if (!isGone(input, instance)) {
+  if (dataReplaced(input, top)) return elect(input, entry, top.epoch + 1);
+  if (!isTerminated(input, instance)) {
     const voter = entry.members.find((v) => v.instance === instance);
     return wait(
       `opened/${top.epoch}`,
@@ -158,6 +182,5 @@ export const decideFirstEpoch = (
       'it claimed the first epoch and has not opened yet',
     );
   }
-  const gone = entry.members.map((v) => v.instance).filter((id) => isGone(input, id));
-  return elect(input, entry, top.epoch + 1, gone);
+  return elect(input, entry, top.epoch + 1);
 };

@@ -46,11 +46,16 @@ export const proofFromVoters = (input: WitnessInput): Proof => {
   if (agreeing.length >= needed) {
     return { kind: 'proved', because: `${agreeing.length} of ${members.length} voters know no higher epoch` };
   }
-  const silent = members.filter((v) => !agreeing.includes(v)).map(nameOfVoter);
-  return {
-    kind: 'none',
-    because: `${agreeing.length} of ${members.length} voters of list ${number} answer, ${needed} are needed; no answer of ${silent.join(', ')}`,
-  };
+  const silent = members.filter((v) => v.instance !== input.self && !agreeing.includes(v));
+  const lacks = [
+    `${agreeing.length} of ${members.length} voters of list ${number} answer, ${needed} are needed`,
+    ...(silent.length === 0 ? [] : [`no answer of ${silent.map(nameOfVoter).join(', ')}`]),
+    // As after the loss of its state, until it has read the record.
+    ...(members.some((v) => v.instance === input.self && !agreeing.includes(v))
+      ? ['this host itself has acknowledged no epoch under that list']
+      : []),
+  ];
+  return { kind: 'none', because: lacks.join('; ') };
 };
 
 /** `record` was read after the proof was asked for, and lacks none of `epoch` and what comes after it. */

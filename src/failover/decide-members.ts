@@ -3,7 +3,8 @@
  * host that is proved gone makes room, one that follows the writer takes its place. Pure.
  */
 import { isFields } from '../lib/json.ts';
-import { type MembershipChange, planMembershipChange } from '../membership/change.ts';
+import { planMembershipChange } from '../membership/change.ts';
+import type { MembershipChange } from '../membership/change-view.ts';
 import { uncounted } from '../membership/counts.ts';
 import { newestVoters } from '../membership/listed.ts';
 import type { MemberList } from '../model/membership.ts';
@@ -13,13 +14,15 @@ import type { RoleRecord, Voter, VotersEntry, WriterEntry } from '../model/roles
 import type { Instant } from '../model/time.ts';
 import { doubtOf, type RecordInput } from './decide-acknowledge.ts';
 import { acknowledgedBy, highestWriter, kinOf, openedOf } from './decide-epochs.ts';
-import { publishedBy, serviceOf, staleAfterMs, successorLagSeconds } from './decide-voters.ts';
+import { lagOf, publishedBy, serviceOf, staleAfterMs, successorLagSeconds } from './decide-voters.ts';
 
 export interface MembersInput
   extends Pick<RecordInput, 'cluster' | 'incarnation' | 'peers' | 'acknowledged'> {
   readonly at: Instant;
   /** This host. */
   readonly self: Voter;
+  /** What its services tell the others. */
+  readonly published?: PeerStatus['services'] | undefined;
   /** Both read in this pass. */
   readonly record: RoleRecord;
   readonly members: Known<MemberList>;
@@ -31,6 +34,8 @@ export interface MembersInput
   readonly writer: string;
   /** Addresses of raft's peers, and under which name its service publishes. */
   readonly raft: { readonly service: string; readonly peers: readonly string[] };
+  /** Addresses of the servers that raft's leader sees alive: the writer's, and those that follow it. */
+  readonly following: readonly string[];
 }
 
 /** Other agents of this cluster in this incarnation whose loop comes round. */
@@ -43,13 +48,16 @@ const runsRaft = ({ raft: { service } }: MembersInput, { services }: PeerStatus)
   return isFields(raft) && raft['known'] === true;
 };
 
-/** In service, its agent knows the record, and its server has what the writer has. */
+/**
+ * In service, or held back by a launch hook until it has a vote; its agent knows the record, and its server has what the writer
+ * has.
+ */
 const isSettled = ({ members, writer }: MembersInput, top: WriterEntry, status: PeerStatus): boolean => {
   const { instance, address, paused, record, acknowledged } = status;
   const member = members.value.members.find((m) => m.id === instance);
   const told = publishedBy({ instance, address, status }, serviceOf(status) ?? '');
   return (
-    member?.lifecycle === 'active' &&
+    (member?.lifecycle === 'active' || member?.launching === true) &&
     paused !== true &&
     record === 'read' &&
     acknowledged === top.epoch &&
@@ -59,14 +67,33 @@ const isSettled = ({ members, writer }: MembersInput, top: WriterEntry, status: 
   );
 };
 
-/** Who writes keeps its vote, also when it was taken out of the group: the writes are moved first. */
-const withWriter = (members: Known<MemberList>, holder: string): Known<MemberList> => {
-  const { value } = members;
-  const list = value.members.map((m) => (m.id === holder ? { ...m, lifecycle: 'active' as const } : m));
-  return { ...members, value: { ...value, members: list } };
+const placeOf = ({ instance, address }: PeerStatus): Voter => ({ instance, address });
+
+/**
+ * The writer's, and those that are not far behind by the word of their agents. Raft's leader alone does not tell: it sees a server
+ * whose replication was stopped alive and below the same writer.
+ */
+const wholeOf = (
+  { following, writer, self, published = {} }: MembersInput,
+  words: readonly PeerStatus[],
+): readonly string[] => {
+  const told = [{ address: self.address, services: published }, ...words];
+  return following.filter((address) => {
+    if (address === writer) return true;
+    const services = told.find((word) => word.address === address)?.services ?? {};
+    return lagOf(services) <= successorLagSeconds;
+  });
 };
 
-const placeOf = ({ instance, address }: PeerStatus): Voter => ({ instance, address });
+/**
+ * Who writes keeps its vote, also when it was taken out of the group: the writes are moved first. So does this host while it
+ * leads raft: another one has to take it.
+ */
+const withKept = (members: Known<MemberList>, kept: readonly string[]): Known<MemberList> => {
+  const { value } = members;
+  const list = value.members.map((m) => (kept.includes(m.id) ? { ...m, lifecycle: 'active' as const } : m));
+  return { ...members, value: { ...value, members: list } };
+};
 
 /** Undefined while the writes are elsewhere than the record says, or the reading of it is old. */
 export const decideMembers = (input: MembersInput): MembershipChange | undefined => {
@@ -86,7 +113,8 @@ export const decideMembers = (input: MembersInput): MembershipChange | undefined
     uncounted: uncounted(voters, top.epoch, (instance) =>
       acknowledgedBy(instance, words, { instance: self.instance, acknowledged }),
     ),
-    members: withWriter(members, holder),
+    members: withKept(members, [holder, self.instance]),
+    whole: wholeOf(input, words),
     peers: known(raft.peers, at),
     answering: [self, ...words.filter((status) => runsRaft(input, status)).map(placeOf)],
     settled: words.filter((status) => isSettled(input, top, status)).map(placeOf),

@@ -29,7 +29,9 @@ const newerThan = (look: SwitchoverLook, voter: Voter): string | undefined => {
 const byAgent = (look: SwitchoverLook, voter: Voter): string | undefined => {
   const { facts, statuses, top } = look;
   const member = lastKnown(facts.members)?.value.members.find((m) => m.id === voter.instance);
-  if (member?.lifecycle !== 'active') return `it is ${member?.lifecycle ?? 'not listed'} by the cloud`;
+  // One that a launch hook holds back is in service as soon as its agent says that it is settled.
+  if (member?.lifecycle !== 'active' && member?.launching !== true)
+    return `it is ${member?.lifecycle ?? 'not listed'} by the cloud`;
   const status = statuses.get(voter.instance);
   if (status === undefined) return 'its agent does not answer';
   if (status.paused === true) return 'its agent is paused';
@@ -70,7 +72,7 @@ export const withErrant = (look: SwitchoverLook, voter: Voter): Objection | unde
   return {
     because: `${nameOfVoter(voter)}: it has errant transactions, which the writer lacks: ${errant.join(', ')}`,
     remedy:
-      'look at them in its binary log, apply what matters on the writer, then move its data directory away so that it starts blank',
+      'look at them in its binary log, apply what matters on the writer, then run agent rebuild on that host',
   };
 };
 

@@ -19,10 +19,14 @@ export interface LocalServer {
   readonly open: boolean;
   readonly blank: boolean;
   readonly executed: string;
-  /** Differs for each start of the server. */
+  /** Differs for each start of the server; empty where systemd does not tell. */
   readonly start: string;
-  /** Its data was there before the agent. */
+  /** Its data was there before the agent, or before the cluster. */
   readonly adopted: boolean;
+  /** Of which backup it is, and up to where that goes. */
+  readonly restored?: string;
+  /** It is empty because no backup was ever made that the cluster could begin with. */
+  readonly unpreceded?: true;
   /** It may listen to the network, and does. */
   readonly reachable: boolean;
   /** Whether everything it received from its old master is applied (R3). */

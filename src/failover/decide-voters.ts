@@ -19,15 +19,19 @@ export const publishedBy = (peer: PeerAnswer | undefined, service: string) => {
     const value = fields?.[name];
     return typeof value === 'boolean' ? value : undefined;
   };
-  const lagSeconds = fields?.['lagSeconds'];
+  const { lagSeconds, dataBytes } = fields ?? {};
   return {
     dialect: text('dialect'),
     version: text('version'),
     replicatesFrom: text('replicatesFrom'),
     /** Absent where replication does not run. */
     lagSeconds: typeof lagSeconds === 'number' ? lagSeconds : undefined,
+    /** What a copy of it takes; absent until that is measured. */
+    dataBytes: typeof dataBytes === 'number' ? dataBytes : undefined,
     blank: flag('blank'),
     adopted: flag('adopted') === true,
+    /** It has no server yet, and an empty data directory: that is filled once there is a writer. */
+    awaitsData: flag('awaitsData') === true,
     readOnly: flag('readOnly'),
     server: text('server'),
     executed: text('executed'),
@@ -51,8 +55,14 @@ export const executedOpen = (
 };
 
 /** A service with a writer tells its server's identity. */
-export const serviceOf = ({ services }: PeerStatus): string | undefined =>
+export const serviceOf = ({ services }: Pick<PeerStatus, 'services'>): string | undefined =>
   Object.keys(services).find((name) => typeof services[name]?.['server'] === 'string');
+
+/** How far a host's server is behind the one that it follows, s; infinite where its replication does not run. */
+export const lagOf = (services: PeerStatus['services']): number => {
+  const lag = services[serviceOf({ services }) ?? '']?.['lagSeconds'];
+  return typeof lag === 'number' ? lag : Number.POSITIVE_INFINITY;
+};
 
 /** What a successor is behind is what clients wait for: more is waited for before, not in between; s. */
 export const successorLagSeconds = 10;
@@ -139,6 +149,10 @@ export const isGone = (input: Pick<RoleInput, 'members'>, instance: string): boo
 
 const memberOf = (input: Pick<RoleInput, 'members'>, instance: string): Member | undefined =>
   input.members.kind === 'known' ? input.members.value.members.find((m) => m.id === instance) : undefined;
+
+/** The group takes it away. */
+export const isLeaving = (input: Pick<RoleInput, 'members'>, instance: string): boolean =>
+  memberOf(input, instance)?.lifecycle === 'leaving';
 
 /** Nobody waits for it: it is terminated, or the cloud has not known it for long. The latter may run on, and be open. */
 export const isGivenUp = (input: Pick<RoleInput, 'members'>, instance: string): boolean =>

@@ -59,6 +59,10 @@ export const termsOf = (
 /** End of the lease that a proof gives; `t0` is the instant before the proof was asked for. */
 export const leaseEnd = (t0: number, terms: LeaseTerms): number => t0 + terms.leaseMs;
 
+/** What a person reads of a lease that ended without an agent, ms ago. */
+export const unrenewed = (ago: number): string =>
+  `no agent renewed its lease, which was over since ${(ago / 1_000).toFixed(1)} s`;
+
 /** After this instant no older writer acknowledges anything; `claimed` is t_claim (R2), on the successor's clock. */
 export const lastAcknowledgement = (claimed: number, terms: LeaseTerms): number => {
   const { staleMs, leaseMs, noticeMs, drift, closeMs } = terms;

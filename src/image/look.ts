@@ -42,10 +42,18 @@ export const lastingLog = async (files: Files, path: string): Promise<FileState 
   return state.type === 'file' && state.owner !== 'root' ? state : undefined;
 };
 
-/** Data directories have to be empty whatever their files are called; a new volume has its lost+found. */
+/** A new volume has its lost+found; data that a rebuild has kept lies there, too. */
+const namesIn = async (files: Files, path: string): Promise<readonly string[]> => {
+  const names = await files.list(path);
+  const found = names.includes('lost+found') ? await files.list(`${path}/lost+found`) : [];
+  const kept = found.filter((name) => name.startsWith('hostkeel-')).map((name) => `lost+found/${name}`);
+  return [...names.filter((name) => name !== 'lost+found'), ...kept];
+};
+
+/** Data directories have to be empty whatever their files are called. */
 const dataIn = async (files: Files, { data }: ImageSpec): Promise<readonly ImageFinding[]> => {
   const findings = data.map(async ({ path }): Promise<readonly ImageFinding[]> => {
-    const names = (await files.list(path)).filter((name) => name !== 'lost+found');
+    const names = await namesIn(files, path);
     const few = names.length > 3 ? [...names.slice(0, 3), '…'] : names;
     return names.length === 0
       ? []

@@ -5,88 +5,19 @@
  *     counting nobody who is just being added;
  *  2. no list is shorter than a quorum of the expected size, but for one whose place a settled joiner takes next; none is
  *     a list of one;
- *  3. only what is proved gone is removed, only what is settled is added;
+ *  3. only what is proved gone is removed, or leaves and waits for that while a quorum of others has the data, one that takes its
+ *     place included; only what is settled is added;
  *  4. an unfinished change is finished before another is begun, and no list is made before the one before it counts.
  */
-import type { Member, MemberList } from '../model/membership.ts';
-import type { Reading } from '../model/reading.ts';
-import type { Voter, VotersEntry } from '../model/roles.ts';
+import type { Voter } from '../model/roles.ts';
+import { look, type MembershipChange, type MembershipView, type World, wait } from './change-view.ts';
 import type { Uncounted } from './counts.ts';
 import { nameOf, nameOfVoter, quorumOf } from './digest.ts';
 import { joinersOf, readyOf } from './joiners.ts';
 
-export interface MembershipView {
-  /** The newest list. */
-  readonly voters: VotersEntry;
-  /** Why it does not count yet; absent when it does. */
-  readonly uncounted?: Uncounted | undefined;
-  readonly members: Reading<MemberList>;
-  /** Addresses of raft's live peers, as the leader says. */
-  readonly peers: Reading<readonly string[]>;
-  /**
-   * Whose Orchestrator answered just now while its agent said who it is, this host included: an address alone proves
-   * nothing, because a replacement may have it.
-   */
-  readonly answering: readonly Voter[];
-  /** In service, with an agent that has read the record and a server that follows the writer: fit to be a voter. */
-  readonly settled: readonly Voter[];
-  /** Whether raft on this host leads and says that it is part of a quorum. */
-  readonly leads: boolean;
-  /** How many voters there should be. */
-  readonly expected: number;
-}
-
-/**
- * One step of a change, in one place: the next list in the record, or a peer of raft. Who comes is recorded first, because
- * its Orchestrator starts with the recorded list; who is gone leaves raft first, because a new instance may come to its
- * address. So a voter that raft lacks is an unfinished addition when it lives, and an unfinished removal when it is gone.
- */
-export type MembershipChange =
-  | { readonly kind: 'none'; readonly because: string }
-  | {
-      readonly kind: 'remove' | 'add';
-      readonly where: 'raft' | 'record';
-      readonly voter: Voter;
-      readonly because: string;
-    }
-  | {
-      readonly kind: 'wait';
-      readonly until: string;
-      readonly for: readonly string[];
-      readonly because: string;
-    }
-  | { readonly kind: 'refuse'; readonly because: string; readonly remedy: string };
-
 const manual =
   'when the lost voters will not come back: stop Orchestrator on every survivor, set RaftNodes to the survivors ' +
   'only on each of them, start them together; never do it while a lost voter may still run';
-
-interface World {
-  readonly voters: readonly Voter[];
-  readonly peers: readonly string[];
-  readonly members: readonly Member[];
-  readonly living: readonly Voter[];
-  readonly gone: readonly Voter[];
-  readonly expected: number;
-  readonly settled: readonly Voter[];
-}
-
-const look = (view: MembershipView, members: readonly Member[], peers: readonly string[]): World => {
-  const { answering, settled, expected } = view;
-  const voters = view.voters.members;
-  const stateOf = (voter: Voter) => members.find((m) => m.id === voter.instance)?.lifecycle;
-  const gone = voters.filter((v) => stateOf(v) === 'gone');
-  const alive = new Set(answering.map((v) => `${v.instance} ${v.address}`));
-  const living = voters.filter((v) => alive.has(`${v.instance} ${v.address}`) && !gone.includes(v));
-  return { voters, peers, members, living, gone, expected, settled };
-};
-
-const wait = (until: string, whom: readonly string[], because: string): MembershipChange => ({
-  kind: 'wait',
-  until,
-  for: whom,
-  because,
-});
 
 /** Raft alone: one would elect itself. */
 const fewest = 2;
@@ -146,9 +77,11 @@ const finishExtra = ({ members }: World, address: string): MembershipChange => {
 };
 
 const finishAbsent = (world: World, voter: Voter): MembershipChange => {
-  if (world.gone.includes(voter))
-    return removal(world, voter, 'raft has removed it and the record has not', fewest);
   const others = world.living.filter((v) => v !== voter).length;
+  // Who leaves does not come back: it was removed from raft for that, or need not be added any more.
+  const isLeaving = world.leaving.includes(voter) && others >= quorumOf(world.voters.length - 1);
+  if (world.gone.includes(voter) || isLeaving)
+    return removal(world, voter, 'raft has removed it and the record has not', fewest);
   // Its Orchestrator has only begun to start. Waiting for it would leave raft without a majority if a peer were lost now.
   const isThere =
     others < world.living.length ||
@@ -204,7 +137,53 @@ const next = (world: World, open: Uncounted | undefined): MembershipChange => {
   if (pending !== undefined && !(isRecord && open !== undefined)) return pending;
   if (open !== undefined) return { kind: 'wait', ...open };
   const [gone] = world.gone;
-  return gone === undefined ? admit(world) : replace(world, gone);
+  if (gone !== undefined) return replace(world, gone);
+  return world.held.length === 0 ? admit(world) : letGo(world, world.held);
+};
+
+/**
+ * Who is there for the rest when that voter has gone, and which of them have the data. Not who goes without waiting: the group may
+ * take it away right after. Others that wait for their own turn do count.
+ */
+const restWithout = ({ living, leaving, held, whole }: World, voter: Voter) => {
+  const there = living.filter((v) => v !== voter && (held.includes(v) || !leaving.includes(v)));
+  return { there, whole: there.filter(({ address }) => whole.includes(address)) };
+};
+
+/**
+ * The group waits until they have no vote any more: whoever can be done without goes first. Where a voter that stays lacks the
+ * data, a settled joiner counts for it and takes the place of the one that leaves: else both would wait for each other.
+ */
+const letGo = (world: World, held: readonly Voter[]): MembershipChange => {
+  const instead = admit(world);
+  if (instead.kind === 'add') return instead;
+  const needed = Math.max(quorumOf(world.voters.length), quorumOf(world.expected));
+  const free = held.find((voter) => restWithout(world, voter).whole.length >= needed);
+  if (free !== undefined)
+    return removal(world, free, 'it leaves the group, and a quorum of others has the data');
+  const heir = readyOf(world, world.voters);
+  const replaced = held.find((voter) => {
+    const { there, whole } = restWithout(world, voter);
+    return heir !== undefined && there.length >= needed && whole.length + 1 >= needed;
+  });
+  return heir === undefined || replaced === undefined
+    ? kept(world, held, needed)
+    : removal(
+        world,
+        replaced,
+        `it leaves the group, and ${nameOfVoter(heir)} has the data and takes its place`,
+      );
+};
+
+const kept = (world: World, held: readonly Voter[], needed: number): MembershipChange => {
+  const most = Math.max(...held.map((voter) => restWithout(world, voter).whole.length));
+  const who = `${held.map(nameOfVoter).join(', ')} ${held.length === 1 ? 'leaves' : 'leave'} the group`;
+  const joiners = joinersOf(world).map(nameOf);
+  return wait(
+    `${needed} voters without it have the data`,
+    joiners.length > 0 ? joiners : ['a new instance'],
+    `${who}, and ${most} of the others have the data`,
+  );
 };
 
 /**

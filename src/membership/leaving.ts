@@ -1,10 +1,11 @@
 /** A host that the cloud takes away, and for whose word it waits: it may go once nobody needs it any more. Pure. */
 import type { ClusterConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
-import type { Identity } from '../model/membership.ts';
+import type { Identity, Member } from '../model/membership.ts';
 import { lastKnown } from '../model/reading.ts';
 import { pauseInForce } from '../model/state.ts';
 import type { DesiredStage } from '../model/want.ts';
+import { hookStage, isReleased, type Open } from './hook-wait.ts';
 
 /** Why this host leaves, by a person's order or the cloud's; undefined while it stays. */
 export const leavingBecause = (
@@ -17,33 +18,52 @@ export const leavingBecause = (
   return member?.lifecycle === 'leaving' ? `this host leaves the group: ${member.because}` : undefined;
 };
 
-/** No service has a name with a slash. */
-const stageName = 'agent/leaving';
+type HookFacts = Pick<Facts, 'at' | 'identity' | 'members' | 'state'>;
 
-/** `needed`: services that still hold what others need. Only while there is something to say; a host is whole without it. */
+/** As long as a drain by a person takes at most. Whoever cannot leave by then needs a person. */
+const leavingPatienceMs = 4 * 3_600_000;
+/** A copy of much data takes hours. */
+const launchPatienceMs = 24 * 3_600_000;
+
+/** By a reading of now: what was read before may be over, as it is once the group was told to go on. */
+const ownMember = (
+  hook: string | undefined,
+  facts: HookFacts,
+): { self: Identity; member: Member } | undefined => {
+  const { identity, members } = facts;
+  const self = lastKnown(identity)?.value;
+  if (hook === undefined || members.kind === 'unknown' || isReleased(facts, hook, members.at.wall))
+    return undefined;
+  const member = members.value.members.find(({ id }) => id === self?.instance);
+  return self === undefined || member === undefined ? undefined : { self, member };
+};
+
+/** `open`: what has to come before this host may go. Only while there is something to say; a host is whole without it. */
 export const leavingStages = (
   { terminationHook: hook }: Pick<ClusterConfig, 'terminationHook'>,
-  { identity, members }: Pick<Facts, 'identity' | 'members'>,
-  needed: readonly string[],
+  facts: HookFacts,
+  open: () => Open | undefined,
 ): readonly DesiredStage[] => {
-  const self = lastKnown(identity)?.value;
-  const member =
-    members.kind === 'known' ? members.value.members.find(({ id }) => id === self?.instance) : undefined;
-  if (hook === undefined || self === undefined || member?.held !== true || needed.length > 0) return [];
-  const { instance, region, group } = self;
-  const because = `this host leaves the group (${member.because}), and nobody needs what it holds`;
-  const place = { ...(region === undefined ? {} : { region }), ...(group === undefined ? {} : { group }) };
-  const id = `${stageName}/cloud.release/${hook}`;
-  return [
-    {
-      name: stageName,
-      service: 'agent',
-      dependsOn: [],
-      required: false,
-      timeoutMs: 60_000,
-      shouldRun: { run: true, because },
-      prerequisites: [],
-      wants: [{ kind: 'do', step: { id, kind: 'cloud.release', instance, ...place, hook, because } }],
-    },
-  ];
+  const own = ownMember(hook, facts);
+  if (hook === undefined || own?.member.held !== true) return [];
+  const needed = open();
+  const rest = needed === undefined ? ', and nobody needs what it holds' : '';
+  const because = `this host leaves the group (${own.member.because})${rest}`;
+  const wait = { stage: 'agent/leaving', hook, because, open: needed, patienceMs: leavingPatienceMs };
+  return [hookStage(wait, own.self, facts)];
+};
+
+/** `open`: what has to come before this host can take the place of another. */
+export const launchStages = (
+  { launchHook: hook }: Pick<ClusterConfig, 'launchHook'>,
+  facts: HookFacts,
+  open: () => Open | undefined,
+): readonly DesiredStage[] => {
+  const own = ownMember(hook, facts);
+  if (hook === undefined || own?.member.launching !== true) return [];
+  const needed = open();
+  const rest = needed === undefined ? ', and can take the place of another' : '';
+  const because = `this host is new in the group (${own.member.because})${rest}`;
+  const wait = { stage: 'agent/launch', hook, because, open: needed, patienceMs: launchPatienceMs };
+  return [hookStage(wait, own.self, facts)];
 };

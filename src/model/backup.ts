@@ -16,8 +16,10 @@ export type Retention = { readonly count: number } | { readonly ms: number };
 
 /** When the agents make backups by themselves. */
 export interface Schedule {
-  /** From the beginning of one to that of the next, ms. */
+  /** From the beginning of one to that of the next, ms; by `cron` at most so long. */
   readonly every: number;
+  /** The times themselves, in the five words of a crontab, in UTC. */
+  readonly cron?: string;
   /** Counted from this time of the day in UTC, ms since midnight; absent: from the last one. */
   readonly at?: number;
 }
@@ -30,8 +32,40 @@ export interface BackupSettings {
   readonly schedule?: Schedule;
   /** How often binary logs are stored, ms; absent: only when a person does it. */
   readonly logs?: number;
-  readonly server: { readonly socket: string; readonly datadir: string };
+  /** How often the newest backup is restored and checked, ms; absent: only when a person does it. */
+  readonly verify?: number;
+  /** What a new cluster without data begins with, as `parseBegin` reads it. Absent: with nothing. */
+  readonly begin?: string;
+  /** Where there is room for all data: MySQL's is copied there on the way, and timed proofs restore there; absent: /var/tmp. */
+  readonly scratch?: string;
+  readonly server: {
+    readonly socket: string;
+    readonly datadir: string;
+    /** `auto` or absent: what is installed. */
+    readonly dialect?: 'auto' | 'mariadb' | 'mysql';
+    /** Part of the host's memory that it has for the pages of tables. */
+    readonly poolShare?: number;
+    /** Bytes of it, where the operator has set them. */
+    readonly poolBytes?: number;
+  };
 }
+
+/** `20261224-034100-3fa9c2d1`: when it began, and on which host. */
+export const isBackupId = (text: string): boolean => /^\d{8}-\d{6}-[0-9a-f]{8}$/.test(text);
+
+/** What a new cluster begins with. */
+export interface Begin {
+  /** `latest`, or the id of a backup. */
+  readonly which: string;
+  /** Without the binary logs behind it. */
+  readonly alone?: true;
+  /** With what was written before this second, ms since 1970; absent: with all that is stored. */
+  readonly moment?: number;
+}
+
+/** How messages name it. */
+export const describeBegin = (text: string): string =>
+  text.startsWith('latest') ? `the newest backup${text.slice('latest'.length)}` : `backup ${text}`;
 
 /** How messages and reports name it. */
 export const describeTarget = (target: BackupTarget): string =>

@@ -18,6 +18,8 @@ export interface ClusterConfig {
   readonly groupTags?: { readonly [key: string]: string };
   /** aws-asg only: the lifecycle hook by which the group waits for this agent's word before it terminates an instance. */
   readonly terminationHook?: string;
+  /** aws-asg only: the lifecycle hook by which the group waits for this agent's word before a new instance is in service. */
+  readonly launchHook?: string;
   readonly settleMs: number;
   readonly bootstrapTimeoutMs: number;
 }

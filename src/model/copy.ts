@@ -20,20 +20,46 @@ export const copyProof = (key: string, nonce: string): string =>
 /** The giver's word that it begins; any other line says why not. */
 export const copyBegins = 'go';
 
+const GiB = 1024 ** 3;
+
+/** Bytes that a copy leaves free: the server that opens it writes logs at once. */
+export const copyReserve = (totalBytes: number): number =>
+  Math.min(10 * GiB, Math.max(GiB / 4, totalBytes * 0.05));
+
 /** Written by the process that takes a copy, once a second, and read by each pass. */
 export interface CopyProgress {
   readonly v: 1;
-  /** `done`: whole, opened once by a closed server, and on disk. */
-  readonly phase: 'connecting' | 'receiving' | 'preparing' | 'done' | 'failed';
-  /** The instance that gives it. */
+  /** `done`: whole, opened once by a closed server, and on disk. `none`: there is nothing to begin with. */
+  readonly phase: 'connecting' | 'receiving' | 'preparing' | 'done' | 'failed' | 'none';
+  /** The instance that gives it, or the backup that it is. */
   readonly from: string;
   readonly bytes: number;
   /** What the data took on the other host when it began; logs of what is written meanwhile come on top. */
   readonly total: number;
   /** Of the last seconds. */
   readonly bytesPerSecond: number;
+  /** When the last bytes came, or it was begun, ms since 1970. */
+  readonly movedAt?: number;
   /** Why it failed. */
   readonly because?: string;
+  /** What is done with what came, where that takes long by itself. */
+  readonly doing?: string;
+  /** Of a backup: which one it was, and up to where the data goes. */
+  readonly restored?: string;
+  /** Of a backup with which a server joins a cluster that has data. */
+  readonly joining?: JoiningBackup;
+}
+
+export interface JoiningBackup {
+  /** Up to where its data goes. */
+  readonly position: string;
+  /** What the server that it is of had before: gtid_binlog_state or gtid_executed. */
+  readonly before: string;
+  /** When somebody began to make it, and when this host began to fetch it, ms since 1970. */
+  readonly made: number;
+  readonly began: number;
+  /** What the disk has left beside its data and the reserve. */
+  readonly spareBytes: number;
 }
 
 /**
@@ -45,3 +71,6 @@ export const leftOutByClone = `SELECT CONCAT(table_schema, '.', table_name, ' ('
  AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') LIMIT 1`;
 
 export const progressFile = 'copy.json';
+
+/** Where a copy is made: inside the data directory that it is for, which may be a disk of its own. */
+export const copyDirectory = '.hostkeel-init';

@@ -1,11 +1,13 @@
 /** Everything that is known at the start of one pass: immutable, with the time as a field. */
 import type { ArbiterView } from './arbiter.ts';
 import type { HostFacts } from './host.ts';
+import type { JsonObject } from './json.ts';
 import type { LeaseView } from './lease.ts';
 import type { Identity, MemberList } from './membership.ts';
 import type { PeerAnswer, RestartTicket } from './peer.ts';
 import type { PromotionOrder } from './promotion.ts';
 import type { Reading } from './reading.ts';
+import type { RebuildOrder } from './rebuild.ts';
 import type { RoleRecord } from './roles.ts';
 import type { SecretBundle } from './secret.ts';
 import type { AgentState } from './state.ts';
@@ -46,6 +48,8 @@ export interface Facts {
   readonly roles: Reading<RoleRecord>;
   /** What each service's profile observed, by service name; only that profile reads its own. */
   readonly observed: { readonly [service: string]: unknown };
+  /** What each service tells the other hosts, by service name: any profile may read it, as it reads that of the peers. */
+  readonly published?: { readonly [service: string]: JsonObject };
   /** What recovers the cluster says of it, asked after `roles` was read; absent when no service here does that. */
   readonly arbiter?: Reading<ArbiterView>;
   /**
@@ -63,6 +67,10 @@ export interface Facts {
   readonly failedSwitchover?: number;
   /** A person wants this host's server promoted (docs/failover.md). */
   readonly promotion?: PromotionOrder;
+  /** A person wants this host's server to begin anew with the data of the others, or asks what that would do. */
+  readonly rebuild?: RebuildOrder;
+  /** What a copy of this host's server takes, measured by the daemon now and then. */
+  readonly dataBytes?: number;
   /** Given by this agent while it coordinates the restarts, and not yet back. */
   readonly ticket?: RestartTicket;
   readonly state: AgentState;

@@ -4,6 +4,8 @@ export interface LogsLook {
   readonly v: 1;
   /** When the target was last seen from here: ms since 1970 by this host's clock, as all times of it. */
   readonly at: number;
+  /** What this server wrote before then is stored, or is in the backup that the stored logs begin with. Absent until that was seen. */
+  readonly upTo?: number;
   /** A transaction of this server that was not stored when it was last looked for, and since when the server has it. */
   readonly waiting?: { readonly position: string; readonly since: number };
   /** The last run here failed. */
@@ -12,6 +14,8 @@ export interface LogsLook {
   readonly hole?: { readonly at: number; readonly from: string; readonly to: string };
   /** Where a hole begins that was left to other hosts: who meets it again stores what is behind it. */
   readonly left?: string;
+  /** Tables whose changes cannot be replayed, and when this server was last asked for them. */
+  readonly memory?: { readonly at: number; readonly tables: readonly string[] };
   /** Until then it is for other hosts to store them. */
   readonly rests?: number;
 }

@@ -24,6 +24,13 @@ export interface Member {
   /** It leaves, and the cloud waits for somebody's word before it takes the machine away. */
   readonly held?: true;
   /**
+   * It begins to leave and runs on: a load balancer may send its last clients away for minutes before the cloud waits for somebody's
+   * word, if it does at all.
+   */
+  readonly draining?: true;
+  /** It is new, and the cloud waits for somebody's word before it counts it as in service. */
+  readonly launching?: true;
+  /**
    * Set by the agent, never by a cloud: when a complete reading first lacked this member, ms of the monotonic
    * clock. It stays listed as `unknown`, then as `gone` (docs/roles.md, members and voters).
    */

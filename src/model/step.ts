@@ -80,12 +80,23 @@ export interface StepKinds {
     readonly key: string;
     readonly value: string;
   };
+  /** The cloud waits for this instance once more as long as its hook says. */
+  'cloud.prolong': {
+    readonly instance: string;
+    readonly region?: string;
+    readonly group?: string;
+    readonly hook: string;
+    /** It was completed before, and the cloud may wait by another one. */
+    readonly again?: true;
+  };
   /** The cloud need not wait for this instance any longer. */
   'cloud.release': {
     readonly instance: string;
     readonly region?: string;
     readonly group?: string;
     readonly hook: string;
+    /** It was completed before, and the cloud may wait by another one. */
+    readonly again?: true;
   };
   /**
    * Statements in order, on one connection; the first error ends it. `notAfter`: ms since boot; from then on none is
@@ -129,6 +140,8 @@ interface StepBase {
    * to promote, pausing the cluster (docs/roles.md R11).
    */
   readonly evenPaused?: true;
+  /** Also while the agent cannot write its state: it makes room, and whoever forgets it does it again. */
+  readonly evenFull?: true;
   /** It follows from an opened epoch: what came of it is noted with its time (docs/roles.md R8). */
   readonly effect?: EffectRef;
 }

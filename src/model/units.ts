@@ -21,6 +21,15 @@ export interface UnitState {
   readonly restarts: number;
 }
 
+/** What systemd would run for a unit: each command with its arguments in one line. */
+export interface UnitCommands {
+  readonly load: LoadState;
+  /** ExecStart= */
+  readonly start: readonly string[];
+  /** ExecStopPost= */
+  readonly stopPost: readonly string[];
+}
+
 /** A process of it lives and is not ready yet: slow, for all that anybody knows. Between two tries of systemd there is none. */
 export const isStarting = (unit: Pick<UnitState, 'active' | 'sub'> | undefined): boolean =>
   unit?.active === 'activating' && !unit.sub.startsWith('auto-restart');

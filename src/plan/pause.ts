@@ -20,10 +20,10 @@ const held = (stage: PlannedStage, because: string): PlannedStage => {
   };
 };
 
-/** What may not wait, and nothing else: without memory for what it begins, the agent begins nothing. */
+/** What may not wait, or makes room, and nothing else: without memory for what it begins, the agent begins nothing. */
 export const onlyUrgent = ({ stages }: Plan): Plan => ({
   stages: stages
-    .map((stage) => ({ ...stage, steps: stage.steps.filter((step) => !mayWait(step)) }))
+    .map((stage) => ({ ...stage, steps: stage.steps.filter((step) => !mayWait(step) || step.evenFull) }))
     .filter(({ steps }) => steps.length > 0),
 });
 

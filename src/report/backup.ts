@@ -1,6 +1,7 @@
 /** Backups for people: `agent backup`. */
 import { columns } from '../lib/columns.ts';
 import { showDuration, showSize } from '../lib/quantity.ts';
+import type { RestorePlan } from './restore-plan.ts';
 import { counted, type Style } from './style.ts';
 
 export interface BackupLine {
@@ -14,6 +15,7 @@ export interface BackupLine {
   readonly cluster?: string;
   readonly incarnation?: string;
   readonly serverVersion?: string;
+  readonly dialect?: 'mariadb' | 'mysql';
   /** GTIDs up to which the data goes. */
   readonly position?: string;
   readonly dataBytes?: number;
@@ -56,7 +58,9 @@ export interface BackupReport {
   readonly removed?: readonly string[];
   /** Of `now` where the target is a directory. */
   readonly disk?: BackupDisk;
-  /** Of a restore: where the data is now. */
+  /** Of a restore: what it was to do. */
+  readonly plan?: RestorePlan;
+  /** Of a restore that was done: where the data is now. */
   readonly directory?: string;
   /** Of `list`: up to when one can go back. Of a restore to a moment: up to where the data goes. */
   readonly until?: Until;
@@ -122,20 +126,40 @@ export const provedText = ({ backups, tables = 0 }: BackupReport, style: Style):
     )
     .join('\n');
 
+/** Where a second is cut, or none was named, the data goes beyond its beginning. */
 const untilText = ({ at, position, last, next }: Until): readonly string[] => [
-  `its data is that before ${second(at)} UTC, up to ${position || 'no transaction'}${last === undefined ? '' : ` of ${second(last.at)}`}`,
+  last !== undefined && second(last.at) >= second(at)
+    ? `its last transaction is ${last.position} of ${second(last.at)} UTC`
+    : `its data is that before ${second(at)} UTC, up to ${position || 'no transaction'}${last === undefined ? '' : ` of ${second(last.at)}`}`,
   ...(next === undefined ? [] : [`the next one, ${next.position} of ${second(next.at)}, is left out`]),
 ];
 
+/** A server on restored data that nobody else reaches, and a dump of a table out of it. */
+const startOf = {
+  mariadb: {
+    server: 'mariadbd',
+    alone: '--skip-networking --skip-grant-tables --skip-slave-start',
+    dump: 'mariadb-dump',
+  },
+  mysql: {
+    server: 'mysqld',
+    alone: '--skip-networking --skip-grant-tables --skip-replica-start --skip-log-bin',
+    // Else the dump would say of the writer that it has all transactions of the backup.
+    dump: 'mysqldump --set-gtid-purged=OFF',
+  },
+} as const;
+
 /** With the next thing to type: nobody remembers it on the day on which it is needed. */
-export const restoredText = ({ backups, directory = '', until }: BackupReport, style: Style): string =>
-  [
+export const restoredText = ({ backups, directory = '', until }: BackupReport, style: Style): string => {
+  const { server, alone, dump } = startOf[backups[0]?.dialect ?? 'mariadb'];
+  return [
     ...backups.map(({ id, position }) =>
       style.good(`backup ${id} is in ${directory}, up to ${until?.position ?? position}`),
     ),
     ...(until === undefined ? [] : untilText(until)),
     'a server on it that nobody else reaches, and a table out of it:',
-    `  mariadbd --defaults-file=${directory}/backup-my.cnf --user=mysql --datadir=${directory} \\`,
-    `    --socket=${directory}/s.sock --skip-networking --skip-grant-tables --skip-slave-start &`,
-    `  mariadb-dump --socket=${directory}/s.sock DATABASE TABLE > table.sql`,
+    `  ${server} --defaults-file=${directory}/backup-my.cnf --user=mysql --datadir=${directory} \\`,
+    `    --socket=${directory}/s.sock ${alone} &`,
+    `  ${dump} --socket=${directory}/s.sock DATABASE TABLE > table.sql`,
   ].join('\n');
+};

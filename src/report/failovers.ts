@@ -109,7 +109,7 @@ const head = (f: Failover): string => {
 
 const block = (failover: Failover, known: EpochsReport | undefined): string => {
   const epoch = known?.epochs.find((e) => e.epoch === failover.epoch);
-  return [head(failover), ...timelineText(failover.timeline, epoch, known)].join('\n');
+  return [head(failover), ...timelineText(failover, epoch, known)].join('\n');
 };
 
 const troubleLines = ({ trouble }: EpochsReport): readonly string[] => [

@@ -3,7 +3,7 @@ import { isFromTakeover } from '../failover/decide-epochs.ts';
 import { factsOf, showEndpoint } from '../failover/decode.ts';
 import { showDuration } from '../lib/quantity.ts';
 import type { EpochReport, EpochsReport } from './epochs.ts';
-import type { ShownEvent } from './failovers.ts';
+import type { Failover, ShownEvent } from './failovers.ts';
 
 export interface TimelineEntry {
   /** ms since the epoch. */
@@ -110,19 +110,15 @@ const missing = (epoch: EpochReport | undefined, known: EpochsReport | undefined
 };
 
 /** The journal of hooks is not told to other agents; who acknowledged the recovery led then. */
-const hooksElsewhere = (
-  timeline: readonly TimelineEntry[],
-  epoch: EpochReport | undefined,
-): readonly string[] => {
+const hooksElsewhere = (events: readonly ShownEvent[], epoch: EpochReport | undefined): readonly string[] => {
   const leader = epoch?.effects.find(({ name }) => name === `acknowledge ${epoch.recoveryUid}`)?.by;
-  const isHere = timeline.some(({ what }) => what.startsWith('hook '));
-  return leader === undefined || isHere
+  return leader === undefined || events.length > 0
     ? []
     : [`  hooks run where Orchestrator leads, at last on ${leader}: agent failovers there shows them`];
 };
 
 export const timelineText = (
-  timeline: readonly TimelineEntry[],
+  { timeline, events }: Pick<Failover, 'timeline' | 'events'>,
   epoch: EpochReport | undefined,
   known: EpochsReport | undefined,
-): readonly string[] => [...timeline.map(line), ...hooksElsewhere(timeline, epoch), ...missing(epoch, known)];
+): readonly string[] => [...timeline.map(line), ...hooksElsewhere(events, epoch), ...missing(epoch, known)];

@@ -12,6 +12,7 @@ import type { JsonObject } from '../model/json.ts';
 import type { Guarded, GuardedView } from '../model/lease.ts';
 import type { PromotionDecision, PromotionWish } from '../model/promotion.ts';
 import type { Reading } from '../model/reading.ts';
+import type { RebuildView } from '../model/rebuild.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../model/switchover.ts';
 import type { Serving, Verdict } from '../model/verdict.ts';
 import type { DesiredStage, WaitWant } from '../model/want.ts';
@@ -42,6 +43,8 @@ export interface BoundService {
   /** Undefined when the service has no writer. */
   promotion(facts: Facts, wish: PromotionWish): PromotionDecision | undefined;
   /** Undefined when the service has no writer. */
+  rebuild(facts: Facts): RebuildView | undefined;
+  /** Undefined when the service has no writer. */
   errant(facts: Facts): FindErrant | undefined;
   /** The program that gives a copy of its data; undefined when there is none to give. */
   copies(facts: Facts): readonly string[] | undefined;
@@ -69,8 +72,6 @@ export interface BoundService {
 export interface AnyProfile extends ProfileSchema {
   /** Its services elect a leader, whose agent coordinates the cluster's restarts. */
   readonly elects: boolean;
-  /** Its services hold what others need, and see to it that these can do without when their host leaves. */
-  readonly drains: boolean;
   /** Undefined where no server of such a service takes writes here; whatever the configuration says. */
   unspoken(ports: ServicePorts, ctx: CallContext): Promise<Guarded | undefined>;
   bind(service: string, config: AgentConfig): BoundService;
@@ -98,7 +99,6 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
   options: profile.options,
   votes: profile.votes === true,
   elects: profile.coordination !== undefined,
-  drains: profile.drained !== undefined,
   // The caller parsed them with this profile's own schema.
   validate: ({ service, options, config }) =>
     profile.validate({ service, options: options as Options, config }),
@@ -138,7 +138,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
         const stages = profile.desired(input, facts, own(facts));
         return held === undefined ? stages : [...stages, heldStage(service, held)];
       },
-      publish: (facts) => profile.publish(at(facts), own(facts)),
+      publish: (facts) => profile.publish(at(facts), own(facts), facts),
       check: async (base, ports, ctx) => profile.check(await settled(base, ports, ctx), base, ports, ctx),
       cluster: async (base, ports, ctx) => profile.cluster?.(whole.input, base, ports, ctx) ?? [],
       coordination: (facts) => profile.coordination?.(at(facts), facts, own(facts)),
@@ -148,6 +148,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
       recovers: (facts) => profile.recovers?.(at(facts), facts, own(facts)),
       takeover: (facts, plan, ports, ctx) => profile.takeover?.(at(facts), facts, plan, ports, ctx),
       promotion: (facts, wish) => profile.promotion?.(at(facts), facts, own(facts), wish),
+      rebuild: (facts) => profile.rebuild?.(at(facts), facts, own(facts)),
       copies: (facts) => profile.copies?.(at(facts), facts, own(facts)),
       errant: (facts) => profile.errant?.(at(facts), facts, own(facts)),
       ...(profile.guarded === undefined ? {} : { guards: true as const }),
@@ -163,10 +164,6 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
 /** Whether any service of the cluster elects a leader, on this host or on others: all must take their turns alike. */
 export const hasLeader = (config: AgentConfig, profiles: readonly AnyProfile[]): boolean =>
   Object.values(config.services).some(({ profile }) => profiles.some((p) => p.name === profile && p.elects));
-
-/** Whether any service of the cluster sees to it that a host may leave. */
-export const hasDrain = (config: AgentConfig, profiles: readonly AnyProfile[]): boolean =>
-  Object.values(config.services).some(({ profile }) => profiles.some((p) => p.name === profile && p.drains));
 
 /** Of the one that has a writer. Without one nothing can be compared. */
 export const errantOf = (services: readonly BoundService[], facts: Facts): FindErrant =>

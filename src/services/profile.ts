@@ -16,6 +16,7 @@ import type { JsonObject } from '../model/json.ts';
 import type { Guarded, GuardedView } from '../model/lease.ts';
 import type { PromotionDecision, PromotionWish } from '../model/promotion.ts';
 import type { Reading } from '../model/reading.ts';
+import type { RebuildView } from '../model/rebuild.ts';
 import type { Specimen } from '../model/specimen.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../model/switchover.ts';
 import type { Serving, Verdict } from '../model/verdict.ts';
@@ -38,7 +39,7 @@ export interface ProfileInput<Options> {
 }
 
 /** Facts before any service was observed. */
-export type BaseFacts = Omit<Facts, 'observed' | 'arbiter' | 'openness' | 'servers'>;
+export type BaseFacts = Omit<Facts, 'observed' | 'published' | 'arbiter' | 'openness' | 'servers'>;
 
 /** I/O: asks the questions; the verdicts are judged by pure functions beside it. */
 export type Check<Options> = (
@@ -114,7 +115,7 @@ export interface Profile<Options, Observed> {
     observed: Observed,
   ) => readonly DesiredStage[];
   /** What peers may learn, without secrets. Pure. */
-  readonly publish: (input: ProfileInput<Options>, observed: Observed) => JsonObject;
+  readonly publish: (input: ProfileInput<Options>, observed: Observed, facts: Facts) => JsonObject;
   /** Of the service on this host; asked at the end of each cycle, too. */
   readonly check: Check<Options>;
   /**
@@ -160,6 +161,8 @@ export interface Profile<Options, Observed> {
     observed: Observed,
     wish: PromotionWish,
   ) => PromotionDecision;
+  /** For services with one writer: whether this host's server may begin anew with the data of the others. Pure. */
+  readonly rebuild?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => RebuildView;
   /** For services with one writer: compares what two of its servers executed. Pure. */
   readonly errant?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => FindErrant;
   /**

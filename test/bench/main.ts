@@ -5,6 +5,7 @@ import { ensurePackages } from '../support/apt.ts';
 import { withAlone, withGroup } from './lab.ts';
 import { machineLine } from './machine.ts';
 import type { Options, Part, Result } from './part.ts';
+import { streaming } from './parts/backup.ts';
 import { booting } from './parts/boot.ts';
 import { resting } from './parts/calls.ts';
 import { checks } from './parts/checks.ts';
@@ -35,6 +36,7 @@ const parts: readonly Part[] = [
   journaling,
   pulsar,
   pulsarStart,
+  streaming,
   failover,
 ];
 const file = join(import.meta.dirname, '../../docs/bench.md');

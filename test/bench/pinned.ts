@@ -7,12 +7,14 @@ import { ensureBuild } from '../support/build.ts';
 export const pinnedNode = join(import.meta.dirname, `../../node_modules/node-linux-${process.arch}/bin/node`);
 
 /** Runs with the path of `agent` in a folder that is gone afterwards. */
-export const withInstalled = async <T>(run: (agent: string, scratch: string) => T): Promise<T> => {
+export const withInstalled = async <T>(
+  run: (agent: string, scratch: string) => T | Promise<T>,
+): Promise<T> => {
   const scratch = mkdtempSync(join(tmpdir(), 'hostkeel-bench-'));
   try {
     cpSync(await ensureBuild(), join(scratch, 'hostkeel'), { recursive: true });
     symlinkSync(pinnedNode, join(scratch, 'hostkeel', 'node'));
-    return run(join(scratch, 'hostkeel', 'agent'), scratch);
+    return await run(join(scratch, 'hostkeel', 'agent'), scratch);
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }

@@ -53,7 +53,7 @@ export const sectionText = ({ name, title, about, machine, results }: Section): 
   ].join('\n');
 };
 
-/** `order`: names of all parts as they shall stand. */
+/** `order`: names of all parts as they shall stand. What other commands measured stays behind them. */
 export const merged = (before: string, sections: readonly Section[], order: readonly string[]): string => {
   const kept = (name: string): string | undefined => {
     const [from, to] = [before.indexOf(begin(name)), before.indexOf(end(name))];
@@ -64,7 +64,10 @@ export const merged = (before: string, sections: readonly Section[], order: read
     const text = fresh === undefined ? kept(name) : sectionText(fresh);
     return text === undefined ? [] : [text];
   });
-  return `${[head, ...texts].join('\n')}\n`;
+  const others = [...before.matchAll(/^<!-- ([^/ ]+) -->$/gm)]
+    .map(([, name = '']) => name)
+    .filter((name) => !order.includes(name));
+  return `${[head, ...texts, ...others.flatMap((name) => kept(name) ?? [])].join('\n')}\n`;
 };
 
 export const writeReport = (file: string, sections: readonly Section[], order: readonly string[]): void => {

@@ -41,6 +41,18 @@ describe('the timer of backups', () => {
     );
   });
 
+  it.each(['service', 'timer'])('has one beside it that proves backups, with a %s as agreed', async (end) => {
+    const file = stageOf({ verify: '7d' }, {}, 'mysql/proofs')?.wants.find(
+      (want) => want.kind === 'file' && want.path === `/etc/systemd/system/hostkeel-proof.${end}`,
+    );
+    if (file?.kind !== 'file') throw new Error(`no ${end}`);
+    await expect(describeText(file.content)).toMatchFileSnapshot(`mysql/hostkeel-proof.golden.${end}`);
+    expect(stageOf({ every: '24h' }, {}, 'mysql/proofs')).toBeUndefined();
+    expect(told(stageOf({}, { hasProofTimer: true }, 'mysql/proofs')?.wants ?? [])).toContain(
+      'absent /etc/systemd/system/hostkeel-proof.timer',
+    );
+  });
+
   it('is there only where backups are asked for', () => {
     expect(stageOf({})).toBeUndefined();
     expect(stageOf({ every: '24h' })?.required).toBe(false);

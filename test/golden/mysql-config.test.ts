@@ -69,11 +69,10 @@ describe('the settings of a server', () => {
     }
   });
 
-  it('keep the binary logs for whoever joins later, unless an operator says how long', () => {
-    const settings = { 'binlog-expire-logs-seconds': 600 };
+  it('leave the age of binary logs to the agent, also one that an operator names', () => {
     for (const dialect of ['mariadb', 'mysql'] as const) {
-      expect(textOf(dialect, '', /\.cnf$/, {})).toContain('\nbinlog_expire_logs_seconds = 0\n');
-      expect(textOf(dialect, '', /\.cnf$/, { settings })).toContain('\nbinlog_expire_logs_seconds = 600\n');
+      for (const settings of [{}, { 'binlog-expire-logs-seconds': 600 }])
+        expect(textOf(dialect, '', /\.cnf$/, { settings })).toContain('\nbinlog_expire_logs_seconds = 0\n');
     }
   });
 

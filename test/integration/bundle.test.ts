@@ -158,12 +158,12 @@ describe('a daemon with a list of members and a MySQL server', () => {
       return Object.keys(dependencies).filter((name) => all.includes(`\n// node_modules/${name}/`));
     };
     try {
-      const needed = ['diff', 'mysql2', 'pino', 'systeminformation', 'yaml', 'zod'];
+      const needed = ['croner', 'diff', 'mysql2', 'pino', 'systeminformation', 'yaml', 'zod'];
       await expect.poll(packages, { timeout: 30_000 }).toEqual(needed);
     } finally {
       daemon.kill('SIGTERM');
       await ended;
     }
-    expect(code().length / 1024).toBeLessThan(2_300);
+    expect(code().length / 1024).toBeLessThan(2_450);
   });
 });

@@ -86,7 +86,7 @@ const running =
 export interface CallPorts {
   readonly sql: Sql;
   readonly http: Http;
-  readonly cloud: Pick<Cloud, 'tag' | 'release'>;
+  readonly cloud: Pick<Cloud, 'tag' | 'release' | 'prolong'>;
   readonly store: () => RoleStore;
 }
 
@@ -97,7 +97,7 @@ export const callExecutors = ({
   store,
 }: CallPorts): Pick<
   Executors,
-  'sql.run' | 'api.call' | 'cloud.tag' | 'cloud.release' | 'store.create' | 'state.note'
+  'sql.run' | 'api.call' | 'cloud.tag' | 'cloud.prolong' | 'cloud.release' | 'store.create' | 'state.note'
 > => ({
   'sql.run': running(sql),
   'api.call': calling(http),
@@ -106,8 +106,12 @@ export const callExecutors = ({
     await cloud.tag(member, { key, value }, within(context, CLOUD_MS));
     return { changed: true };
   },
-  'cloud.release': async ({ hook, ...member }, context) => {
-    await cloud.release(member, { name: hook }, within(context, CLOUD_MS));
+  'cloud.prolong': async ({ hook, again, ...member }, context) => {
+    await cloud.prolong(member, { name: hook, ...(again && { again }) }, within(context, CLOUD_MS));
+    return { changed: true };
+  },
+  'cloud.release': async ({ hook, again, ...member }, context) => {
+    await cloud.release(member, { name: hook, ...(again && { again }) }, within(context, CLOUD_MS));
     return { changed: true };
   },
   'store.create': creating(store),

@@ -26,7 +26,7 @@ export interface ApplyPorts {
   readonly sql: Sql;
   readonly http: Http;
   readonly download: Downloads;
-  readonly cloud: Pick<Cloud, 'tag' | 'release'>;
+  readonly cloud: Pick<Cloud, 'tag' | 'release' | 'prolong'>;
   /** The store below the present incarnation's prefix; throws an OperatorError while that is not known. */
   readonly store: () => RoleStore;
   readonly times: UnitTimes;

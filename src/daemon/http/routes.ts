@@ -1,6 +1,5 @@
 /** What each listener answers. The peer listener has no details and no secrets; loopback has both but secrets. */
 import { epochAsked } from '../../failover/proofs-given.ts';
-import { OperatorError } from '../../model/errors.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { PromotionWish } from '../../model/promotion.ts';
@@ -19,7 +18,9 @@ import { statusReport } from '../../report/status.ts';
 import type { SwitchoverReport } from '../../report/switchover.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { type CopyKey, copyKeyRoute } from './copies.ts';
+import { done } from './done.ts';
 import { lagLimit, pauseOf, wishOf } from './orders.ts';
+import { type RebuildControl, rebuildRoutes } from './rebuild.ts';
 import { type Answer, type Ask, json, type Routes } from './server.ts';
 
 export interface PeerKey extends CopyKey {
@@ -86,6 +87,7 @@ export interface PromotionControl {
 export interface Control {
   readonly switchover: SwitchoverControl;
   readonly promotion: PromotionControl;
+  readonly rebuild: RebuildControl;
   drill(of: DrillOf): Promise<DrillReport>;
   readonly cluster: ClusterPauseControl;
   plan(of: PlanOf, signal: AbortSignal): Promise<Plan>;
@@ -168,17 +170,6 @@ export const localRoutes = (view: View): Routes => ({
   },
 });
 
-/** What cannot be done answers as the command would that did it itself. */
-const done = async (make: () => Promise<unknown>): Promise<Answer> => {
-  try {
-    return json(200, await make());
-  } catch (error) {
-    if (!(error instanceof OperatorError)) throw error;
-    const { message, remedy, exit } = error;
-    return json(503, { error: message, remedy, exit });
-  }
-};
-
 /** For all readings of one plan, ms. */
 const planMs = 12_000;
 
@@ -211,9 +202,11 @@ export const controlRoutes = (view: View, control: Control): Routes => ({
     '/drained': () => json(200, { drained: control.drained() }),
     '/switchover': () => done(async () => control.switchover.progress()),
     '/promotion': () => done(async () => control.promotion.progress()),
+    ...rebuildRoutes(control.rebuild).get,
   },
   post: {
     ...copyKeyRoute(() => view.peerKey()),
+    ...rebuildRoutes(control.rebuild).post,
     '/switchover': ({ query }) =>
       done(() => control.switchover.ask(query.get('to') ?? undefined, query.get('go') === 'yes')),
     '/promotion': ({ query }) => done(() => control.promotion.ask(wishOf(query), query.get('go') === 'yes')),

@@ -112,7 +112,8 @@ export const listen = (
 ): Promise<void> =>
   new Promise((resolve, reject) => {
     const name = 'path' in where ? where.path : `${where.host}:${where.port}`;
-    server.once('error', (error: NodeJS.ErrnoException) => {
+    // For good: a host out of files makes it tell of errors later on, too, and one that nobody hears ends the process.
+    server.on('error', (error: NodeJS.ErrnoException) => {
       reject(
         new OperatorError(
           'unavailable',

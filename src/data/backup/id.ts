@@ -1,5 +1,6 @@
 /** Names of backups: when they began, and on which host, so that a host knows its own leftovers. */
 import { createHash } from 'node:crypto';
+import { isBackupId } from '../../model/backup.ts';
 
 export interface Host {
   readonly instance: string;
@@ -17,6 +18,6 @@ export const newId = (host: Host, at: Date): string => {
   return `${digits.slice(0, 8)}-${digits.slice(9, 15)}-${markOf(host)}`;
 };
 
-export const isId = (text: string): boolean => /^\d{8}-\d{6}-[0-9a-f]{8}$/.test(text);
+export const isId = isBackupId;
 
 export const isOf = (id: string, host: Host): boolean => id.endsWith(`-${markOf(host)}`);

@@ -1,6 +1,6 @@
 /** One look at the target: this host says what it could do, hears the others, and notes what it saw. */
 import type { BackupLook } from '../../model/backup-look.ts';
-import type { Part } from '../mariadb/source.ts';
+import type { Part } from '../source.ts';
 import { aloneSince, isAloneForLong, seenFrom } from './notes.ts';
 import type { Shelf } from './shelf.ts';
 import { callRoll, type Seen, type Speaker } from './turn.ts';

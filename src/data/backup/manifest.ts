@@ -1,4 +1,5 @@
 /** What stands beside the data of a backup. It is written last: data without it is no backup. */
+import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
 
@@ -18,11 +19,11 @@ const schema = z.object({
   incarnation: z.string(),
   /** The instance that it was made on. */
   host: z.string(),
-  dialect: z.enum(['mariadb']),
+  dialect: z.enum(['mariadb', 'mysql']),
   serverVersion: z.string(),
   /** Up to where the data goes, as a replica would be told. */
   position: z.string(),
-  /** gtid_binlog_state before it began. */
+  /** gtid_binlog_state or gtid_executed before it began. */
   stateBefore: z.string(),
   /** The server's lower_case_table_names: with another value its statements do not find their tables. */
   nameCase: z.int().min(0).max(2).optional(),
@@ -39,6 +40,7 @@ const schema = z.object({
 });
 
 export type Manifest = z.output<typeof schema>;
+export type DialectName = Manifest['dialect'];
 export type Volume = z.output<typeof volume>;
 
 /** One life of a cluster. Another group may take up its name, and its folder with it, and begin with no data. */
@@ -46,6 +48,10 @@ export type Life = Pick<Manifest, 'cluster' | 'incarnation'>;
 
 export const isOfLife = (manifest: Manifest, { cluster, incarnation }: Life): boolean =>
   manifest.cluster === cluster && manifest.incarnation === incarnation;
+
+/** In the name of a folder: an incarnation is any text, and may be long. */
+export const markOfLife = ({ incarnation }: Pick<Life, 'incarnation'>): string =>
+  createHash('sha256').update(incarnation).digest('hex').slice(0, 8);
 
 export const showLife = ({ cluster, incarnation }: Life): string => `${cluster}, incarnation ${incarnation}`;
 

@@ -25,6 +25,9 @@ export const failedMaking = (
   now: number,
 ): BackupLook => ({ ...look, failed: { at: now, because }, rests: now + restOf(schedule) });
 
+/** The server was busy with something else: nothing failed, and this host tries again at its next look. */
+export const putOff = ({ making: _, ...look }: BackupLook): BackupLook => look;
+
 /** What is still being made when a run begins was killed, or its host was. */
 export const begun = (look: BackupLook, schedule: Schedule, now: number): BackupLook =>
   look.making === undefined ? look : failedMaking(look, schedule, 'it was interrupted', now);

@@ -1,26 +1,27 @@
 /** A backup as a data directory that a server may open. */
-import { appendFile, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { Readable } from 'node:stream';
 import { showSize } from '../../lib/quantity.ts';
 import { OperatorError } from '../../model/errors.ts';
-import type { Secret } from '../../model/secret.ts';
+import type { Keys } from '../codec/key.ts';
 import type { Zstd } from '../codec/zstd.ts';
-import { prepareMariadb, unpackMariadb } from '../mariadb/restore.ts';
 import { runTool } from '../tool.ts';
+import type { ServerKind, ServerKinds } from './kind.ts';
+import { serverKinds } from './kinds.ts';
 import type { Manifest } from './manifest.ts';
 import { openBackup } from './open.ts';
-import { checkRoom, type Room, whileRoom } from './room.ts';
+import { checkRoom, measureRoom, type Room, whileRoom } from './room.ts';
 import type { Shelf } from './shelf.ts';
 
-export interface RestoreOptions {
+export interface RestoreOptions extends Keys {
   readonly shelf: Shelf;
   readonly manifest: Manifest;
-  readonly secret: Secret | undefined;
   readonly zstd: Zstd;
   /** Whose owner gets the data, so that a server runs as that user: root where this is not there. */
   readonly like: string;
   readonly signal: AbortSignal;
+  readonly kinds?: ServerKinds;
   readonly doing: (words: string) => void;
   /** What is done to the data before it counts. */
   readonly finish?: {
@@ -30,25 +31,19 @@ export interface RestoreOptions {
   };
 }
 
+export const kindOf = ({
+  manifest,
+  kinds = serverKinds,
+}: Pick<RestoreOptions, 'manifest' | 'kinds'>): ServerKind => kinds[manifest.dialect];
+
 /** Into a directory that is empty. When it fails, what is there is nothing to open. */
 export const restoreInto = async (directory: string, room: Room, options: RestoreOptions): Promise<void> => {
   const { manifest, like, signal, doing } = options;
+  const kind = kindOf(options);
+  await kind.accept(manifest, signal);
   doing(`restoring ${showSize(manifest.dataBytes)}`);
   const data = whileRoom(await openBackup(options.shelf, manifest, options), room);
-  const position = await unpackMariadb(Readable.from(data, { objectMode: false }), directory, signal);
-  if (position !== manifest.position)
-    throw new OperatorError(
-      'failed',
-      `its data goes up to "${position}", its manifest says "${manifest.position}"`,
-      'use another backup',
-    );
-  doing('preparing it');
-  await prepareMariadb(directory, signal);
-  // What every server on this data reads; mariadb-backup writes there only what InnoDB needs.
-  if (manifest.nameCase !== undefined) {
-    const line = `lower_case_table_names=${manifest.nameCase}`;
-    await appendFile(join(directory, 'backup-my.cnf'), `\n[mysqld]\n${line}\n`);
-  }
+  await kind.fill(directory, Readable.from(data, { objectMode: false }), options);
   const { uid, gid } = await stat(like).catch(() => ({ uid: 0, gid: 0 }));
   await runTool(['chown', '-R', `${uid}:${gid}`, directory], signal);
 };
@@ -80,14 +75,36 @@ const checkPlace = async (directory: string): Promise<void> => {
     refuse(`${directory} is a mount point, which cannot be put in place as a whole`);
 };
 
+const roomFor = (directory: string): Room => ({
+  directory: dirname(directory),
+  remedy: 'name a directory on a larger disk: --into DIR',
+});
+
+type Sized = Pick<RestoreOptions, 'manifest' | 'finish'>;
+
+const sizeOf = ({ manifest, finish }: Sized): number => manifest.dataBytes + (finish?.bytes ?? 0);
+
+/** What it will take. Refuses a directory that it cannot be. */
+export const measureRestore = async (directory: string, options: Sized) => {
+  await checkPlace(directory);
+  const { neededBytes, freeBytes } = await measureRoom(sizeOf(options), roomFor(directory));
+  return { neededBytes, freeBytes };
+};
+
+/** Refuses what `restoreTo` would refuse before it fetches anything. */
+export const checkRestore = async (directory: string, options: Sized): Promise<void> => {
+  await checkPlace(directory);
+  await checkRoom({ id: options.manifest.id, dataBytes: sizeOf(options) }, roomFor(directory));
+};
+
 /** The directory is there only once it is whole; what was interrupted stands beside it, and goes when this is run again. */
 export const restoreTo = async (directory: string, options: RestoreOptions): Promise<void> => {
   const { manifest, signal, finish } = options;
   await checkPlace(directory);
   const draft = `${directory}.hostkeel-restoring`;
   await rm(draft, { recursive: true, force: true });
-  const room = { directory: dirname(directory), remedy: 'name a directory on a larger disk: --into DIR' };
-  await checkRoom({ id: manifest.id, dataBytes: manifest.dataBytes + (finish?.bytes ?? 0) }, room);
+  await checkRestore(directory, options);
+  const room = roomFor(directory);
   try {
     await named(manifest, signal, async () => {
       await mkdir(draft, { mode: 0o700 });

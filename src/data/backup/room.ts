@@ -1,4 +1,5 @@
 /** A restore beside a live server, on its disk as like as not, leaves that server the room it needs. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { showSize } from '../../lib/quantity.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { reserveOf, type Space, spaceOf } from '../progress.ts';
@@ -16,17 +17,27 @@ export interface Room {
   readonly space?: (path: string) => Promise<Space>;
 }
 
+/** What a restore of so much data takes, and what there is. */
+export const measureRoom = async (
+  dataBytes: number,
+  { directory, remedy, space = spaceOf }: Room,
+): Promise<{ readonly neededBytes: number; readonly freeBytes: number; readonly reserve: number }> => {
+  const found = await space(directory).catch(() => {
+    throw new OperatorError('unavailable', `there is no directory ${directory}`, remedy);
+  });
+  return { neededBytes: dataBytes + besides, freeBytes: found.free, reserve: reserveOf(found) };
+};
+
 export const checkRoom = async (
   { id, dataBytes }: Pick<Manifest, 'id' | 'dataBytes'>,
-  { directory, remedy, space = spaceOf }: Room,
+  room: Room,
 ): Promise<void> => {
-  const found = await space(directory);
-  const [reserve, needed] = [reserveOf(found), dataBytes + besides];
-  if (found.free >= needed + reserve) return;
+  const { neededBytes, freeBytes, reserve } = await measureRoom(dataBytes, room);
+  if (freeBytes >= neededBytes + reserve) return;
   throw new OperatorError(
     'unavailable',
-    `backup ${id} needs ${showSize(needed)}, and ${directory} has ${showSize(found.free)} free, of which ${showSize(reserve)} stay so`,
-    remedy,
+    `backup ${id} needs ${showSize(neededBytes)}, and ${room.directory} has ${showSize(freeBytes)} free, of which ${showSize(reserve)} stay so`,
+    room.remedy,
   );
 };
 
@@ -39,6 +50,35 @@ export const keepReserve = async ({ directory, remedy, space = spaceOf }: Room):
     `${directory} has only ${showSize(found.free)} left, and is not filled to its end`,
     remedy,
   );
+};
+
+const lookMs = 1_000;
+
+/** Rejects as soon as the reserve is touched. */
+export const watchRoom = async (room: Room, over: AbortSignal): Promise<void> => {
+  while (!over.aborted) {
+    await keepReserve(room);
+    await sleep(lookMs, undefined, { signal: over }).catch(() => undefined);
+  }
+};
+
+/** Ends `work` before the disk is full, whoever fills it, and whether data still comes or not. */
+export const whileSpared = async <T>(
+  room: Room,
+  signal: AbortSignal,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> => {
+  const [over, full] = [new AbortController(), new AbortController()];
+  const watching = watchRoom(room, over.signal).catch((error: unknown) => full.abort(error));
+  try {
+    return await work(AbortSignal.any([signal, full.signal]));
+  } catch (error) {
+    full.signal.throwIfAborted();
+    throw error;
+  } finally {
+    over.abort();
+    await watching;
+  }
 };
 
 /** `data` as long as there is room: others write there, too, and a restore takes hours. */

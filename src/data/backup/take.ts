@@ -1,19 +1,12 @@
-/** One backup: from the tool's stream to files that count. */
+/** One backup: from a server's data, compressed, to files that count. */
 import { OperatorError } from '../../model/errors.ts';
 import type { Secret } from '../../model/secret.ts';
 import { newKey } from '../codec/key.ts';
 import { encrypted } from '../codec/records.ts';
-import { compressed, type Zstd } from '../codec/zstd.ts';
+import type { Source } from './kind.ts';
 import { encodeManifest, type Manifest, manifestName } from './manifest.ts';
 import { problemOf, type Shelf } from './shelf.ts';
 import { storeVolumes } from './volumes.ts';
-
-export interface Source {
-  /** Fails unless all of it came. */
-  readonly output: AsyncIterable<Buffer>;
-  /** Once it has ended. */
-  readonly position: () => string;
-}
 
 export interface TakeOptions {
   readonly shelf: Shelf;
@@ -24,11 +17,8 @@ export interface TakeOptions {
   >;
   /** Without one it is stored as it is. */
   readonly secret: Secret | undefined;
-  readonly zstd: Zstd;
   readonly now: () => Date;
   readonly signal: AbortSignal;
-  /** Told of each piece: bytes of the data so far. */
-  readonly onBytes?: (bytes: number) => void;
   readonly volumeBytes?: number;
 }
 
@@ -36,19 +26,10 @@ export interface TakeOptions {
 const cleaningMs = 60_000;
 
 const store = async (options: TakeOptions): Promise<Manifest> => {
-  const { shelf, source, about, secret, zstd, now, signal, onBytes } = options;
+  const { shelf, source, about, secret, now, signal } = options;
   const began = now().toISOString();
   const sealing = secret === undefined ? undefined : await newKey(secret, about.id);
-  let dataBytes = 0;
-  async function* counted(): AsyncGenerator<Buffer> {
-    for await (const piece of source.output) {
-      dataBytes += piece.length;
-      onBytes?.(dataBytes);
-      yield piece;
-    }
-  }
-  const packed = compressed(counted(), zstd);
-  const data = sealing === undefined ? packed : encrypted(packed, sealing.key);
+  const data = sealing === undefined ? source.output : encrypted(source.output, sealing.key);
   const place = { store: shelf.store, folder: `${shelf.folder}/${about.id}`, signal };
   const volumes = await storeVolumes(data, place, options.volumeBytes);
   return {
@@ -57,24 +38,26 @@ const store = async (options: TakeOptions): Promise<Manifest> => {
     position: source.position(),
     began,
     ended: now().toISOString(),
-    dataBytes,
+    dataBytes: source.dataBytes(),
     compression: 'zstd',
     ...(sealing === undefined ? {} : { encryption: sealing.encryption }),
     volumes,
   };
 };
 
-/** Leaves nothing behind when it fails, as far as the store answers then. */
-export const takeBackup = async (options: TakeOptions): Promise<Manifest> => {
+/** After a clock was set back. What is there must neither be written over nor be removed with this one. */
+const refuseTaken = async ({ shelf, about, signal }: TakeOptions): Promise<void> => {
+  if ((await shelf.store.list(`${shelf.folder}/${about.id}`, signal)).length === 0) return;
+  throw new OperatorError(
+    'failed',
+    `there is a backup ${about.id} already: this host's clock was at this second before`,
+    'set the clock right (timedatectl), and run it again',
+  );
+};
+
+const storeWhole = async (options: TakeOptions): Promise<Manifest> => {
   const { shelf, about, signal } = options;
   const folder = `${shelf.folder}/${about.id}`;
-  // After a clock was set back. What is there must neither be written over nor be removed with this one.
-  if ((await shelf.store.list(folder, signal)).length > 0)
-    throw new OperatorError(
-      'failed',
-      `there is a backup ${about.id} already: this host's clock was at this second before`,
-      'set the clock right (timedatectl), and run it again',
-    );
   try {
     const manifest = await store(options);
     // Hours have passed since the first of them: whoever may write there may have removed it.
@@ -93,5 +76,15 @@ export const takeBackup = async (options: TakeOptions): Promise<Manifest> => {
     // What a stopped tool says is not why.
     signal.throwIfAborted();
     throw error;
+  }
+};
+
+/** Leaves nothing behind when it fails, as far as the store answers then. */
+export const takeBackup = async (options: TakeOptions): Promise<Manifest> => {
+  try {
+    await refuseTaken(options);
+    return await storeWhole(options);
+  } finally {
+    await options.source.close?.();
   }
 };

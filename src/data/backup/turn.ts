@@ -2,6 +2,7 @@
  * Whose turn it is to make the next backup. Each host leaves a small file beside the backups whenever it looks, so they all
  * decide by the same files and the same clock, that of the target.
  */
+import { nextAfter } from '../../lib/cron.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
 import type { Schedule } from '../../model/backup.ts';
 import type { StoredFile } from '../store/port.ts';
@@ -26,25 +27,30 @@ export interface Word {
 }
 
 /** `began`: when the newest one was begun; half a look early is on time, else each would be a look later than the last. */
-export const isDue = ({ every, at }: Schedule, began: number | undefined, now: number): boolean => {
+export const isDue = ({ every, at, cron }: Schedule, began: number | undefined, now: number): boolean => {
   if (began === undefined) return true;
+  if (cron !== undefined) return nextAfter(cron, began) <= now;
   if (at === undefined) return now - began >= every - lookEveryMs / 2;
   const sinceLastTime = (now - at) % every;
   return began < now - sinceLastTime;
 };
 
-/** The first replica in an order that is the same for all; the writer only where no replica is left. */
+/**
+ * The first replica in an order that is the same for all; the writer only where no replica is left. `turnMs`: after so long it is the
+ * next one's.
+ */
 export const isTurn = (
   own: string,
   words: readonly Word[],
   now: number,
   everyMs: number = lookEveryMs,
+  turnMs = Number.POSITIVE_INFINITY,
 ): boolean => {
   const heard = words.filter(({ at }) => now - at < silentFor(everyMs));
   if (heard.some(({ is }) => is === 'making')) return false;
   const replicas = heard.filter(({ is }) => is === 'replica');
   const able = replicas.length > 0 ? replicas : heard.filter(({ is }) => is === 'writer');
-  return able.map(({ host }) => host).toSorted()[0] === own;
+  return able.map(({ host }) => host).toSorted()[Math.floor(now / turnMs) % able.length] === own;
 };
 
 const folderOf = ({ folder }: Shelf): string => `${folder}/hosts`;
@@ -84,7 +90,7 @@ const hear = async (
   shelf: Shelf,
   { host, life }: Speaker,
   files: readonly StoredFile[],
-  everyMs: number,
+  [everyMs, turnMs]: readonly [everyMs: number, turnMs?: number | undefined],
   signal: AbortSignal,
 ): Promise<Heard> => {
   const own = markOf(host);
@@ -102,7 +108,7 @@ const hear = async (
   const hasOthers = words.some(
     (word) => word.host !== own && (word.is === 'replica' || word.is === 'writer'),
   );
-  return { isTurn: isTurn(own, words, now, everyMs), hasOthers, now };
+  return { isTurn: isTurn(own, words, now, everyMs, turnMs), hasOthers, now };
 };
 
 /** Says what this host could do, and hears the others. */
@@ -114,22 +120,23 @@ export const callRoll = async (
 ): Promise<Seen> => {
   await say(shelf, speaker, is, signal);
   const files = await shelf.store.list(shelf.folder, signal);
-  const heard = await hear(shelf, speaker, files, lookEveryMs, signal);
+  const heard = await hear(shelf, speaker, files, [lookEveryMs], signal);
   const newest = await lastWhole(shelf, files, speaker.life, signal);
   return { ...heard, ...(newest === undefined ? {} : { newest }) };
 };
 
-/** The same rule for what is done each minute, by words of its own. `shelf`: where they are left. */
+/** The same rule for what is done more often or less, by words of its own. `shelf`: where they are left. */
 export const isTurnNow = async (
   shelf: Shelf,
   speaker: Speaker,
   is: Doing,
   everyMs: number,
   signal: AbortSignal,
+  turnMs?: number,
 ): Promise<Heard> => {
   await say(shelf, speaker, is, signal);
   const files = await shelf.store.list(folderOf(shelf), signal);
-  return hear(shelf, speaker, files, everyMs, signal);
+  return hear(shelf, speaker, files, [everyMs, turnMs], signal);
 };
 
 /** When it was begun, by the target's clock: its host's tells how long it took, whatever the time is there. */

@@ -3,15 +3,18 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Sql } from '../../host/sql/port.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { checkTables } from '../mariadb/check-tables.ts';
-import { startScratch } from '../mariadb/scratch-server.ts';
+import { checkTables } from '../check-tables.ts';
 import { type Host, markOf } from './id.ts';
-import { named, type RestoreOptions, restoreInto } from './restore.ts';
-import { checkRoom } from './room.ts';
+import { kindOf, named, type RestoreOptions, restoreInto } from './restore.ts';
+import { checkRoom, whileSpared } from './room.ts';
 
 export interface VerifyOptions extends RestoreOptions {
   /** Where a directory for the restored data is made, and removed. */
   readonly scratch: string;
+  /** How the caller is told another directory. */
+  readonly remedy: string;
+  /** Tells apart what runs beside each other on one host. */
+  readonly by: 'person' | 'timer';
   readonly cluster: string;
   readonly host: Host;
   readonly sql: Sql;
@@ -22,16 +25,25 @@ export interface Proof {
   readonly tables: number;
 }
 
-/** Takes away what this host left behind: nobody else of it is at work, because who asks holds the lock. Others may be. */
-const clear = async (scratch: string, prefix: string): Promise<void> => {
-  const names = (await readdir(scratch)).filter((name) => name.startsWith(prefix));
+type Whose = Pick<VerifyOptions, 'host' | 'by'>;
+
+const prefixOf = ({ host, by }: Whose): string =>
+  `hostkeel-${by === 'timer' ? 'proof' : 'verify'}-${markOf(host)}-`;
+
+/**
+ * Takes away what a run that was killed left behind: nobody else of this host and kind is at work, because who asks holds the lock.
+ * Others may be.
+ */
+export const clearLeft = async (scratch: string, whose: Whose): Promise<void> => {
+  // Whether there is such a place is asked afterwards.
+  const names = (await readdir(scratch).catch(() => [])).filter((name) => name.startsWith(prefixOf(whose)));
   for (const name of names) await rm(join(scratch, name), { recursive: true, force: true });
 };
 
 const examine = async (options: VerifyOptions, directory: string): Promise<number> => {
   const { sql, signal, doing } = options;
   doing('starting a closed server on it');
-  const server = await startScratch(directory, { sql, signal });
+  const server = await kindOf(options).start(directory, options);
   try {
     const { tables, complaints } = await checkTables(sql, server.socket, signal, (done, of) => {
       if (done % 100 === 0) doing(`checking tables: ${done} of ${of}`);
@@ -47,23 +59,25 @@ const examine = async (options: VerifyOptions, directory: string): Promise<numbe
 
 /** Names the backup in every error. Whatever was made for it is gone afterwards; after a kill, after the next run. */
 export const verifyBackup = async (options: VerifyOptions): Promise<Proof> => {
-  const { manifest, scratch, cluster, host, signal } = options;
+  const { manifest, scratch, remedy, cluster, signal } = options;
   if (manifest.cluster !== cluster)
     throw new OperatorError(
       'failed',
       `backup ${manifest.id} is of cluster ${manifest.cluster}, not of ${cluster}`,
       'agent backup list shows what is there',
     );
-  const prefix = `hostkeel-verify-${markOf(host)}-`;
-  await clear(scratch, prefix);
-  const room = { directory: scratch, remedy: 'name a directory with more room: --scratch DIR' };
+  await clearLeft(scratch, options);
+  const room = { directory: scratch, remedy };
   await checkRoom(manifest, room);
-  const directory = await mkdtemp(join(scratch, prefix));
+  const directory = await mkdtemp(join(scratch, prefixOf(options)));
   try {
-    return await named(manifest, signal, async () => {
-      await restoreInto(directory, room, options);
-      return { position: manifest.position, tables: await examine(options, directory) };
-    });
+    return await named(manifest, signal, () =>
+      whileSpared(room, signal, async (spared) => {
+        const own = { ...options, signal: spared };
+        await restoreInto(directory, room, own);
+        return { position: manifest.position, tables: await examine(own, directory) };
+      }),
+    );
   } finally {
     await rm(directory, { recursive: true, force: true });
   }

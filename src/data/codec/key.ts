@@ -34,24 +34,56 @@ export const newKey = async (
   return { key, encryption: { cipher: 'aes-256-gcm', salt, check: checkOf(key) } };
 };
 
-/** Throws where the secret has no key, or not the one. */
-export const keyFor = async (
+/** What the secret has to open backups and binary logs with. */
+export interface Keys {
+  /** Whatever is stored now is encrypted with it. */
+  readonly secret: Secret | undefined;
+  /** The one before it, which older ones still need. */
+  readonly former?: Secret | undefined;
+}
+
+/** Of thousands of logs in a row nearly all have the same: each other try costs as much as the right one. */
+let fittedLast: Secret | undefined;
+
+/** Undefined where none of them fits. `make`: to count the tries. */
+export const findKey = async (
   { salt, check }: Encryption,
   id: string,
-  secret: Secret | undefined,
+  { secret, former }: Keys,
+  make: typeof keyOf = keyOf,
+): Promise<Buffer | undefined> => {
+  const known = [secret, former].filter((one) => one !== undefined);
+  const wanted = Buffer.from(check.padEnd(16).slice(0, 16));
+  for (const one of known.toSorted((a, b) => Number(b === fittedLast) - Number(a === fittedLast))) {
+    const key = await make(one, id, salt);
+    if (!timingSafeEqual(Buffer.from(checkOf(key)), wanted)) continue;
+    fittedLast = one;
+    return key;
+  }
+  return undefined;
+};
+
+/** Throws where the secret has no key, or not the one. */
+export const keyFor = async (
+  encryption: Encryption,
+  id: string,
+  keys: Keys,
+  make: typeof keyOf = keyOf,
 ): Promise<Buffer> => {
-  const remedy = 'put the key that it was made with into the secret, as "backup-encryption"';
-  if (secret === undefined)
+  const { secret, former } = keys;
+  const remedy =
+    'put the key that it was made with into the secret, as "backup-encryption", or beside a newer one as "backup-encryption-before"';
+  if (secret === undefined && former === undefined)
     throw new OperatorError(
       'config',
       `backup ${id} is encrypted, and the secret has no key "backup-encryption"`,
       remedy,
     );
-  const key = await keyOf(secret, id, salt);
-  if (timingSafeEqual(Buffer.from(checkOf(key)), Buffer.from(check.padEnd(16).slice(0, 16)))) return key;
+  const key = await findKey(encryption, id, keys, make);
+  if (key !== undefined) return key;
   throw new OperatorError(
     'refused',
-    `backup ${id} was encrypted with another key than "backup-encryption" of the secret, or under another name`,
+    `backup ${id} was encrypted with another key than "backup-encryption"${former === undefined ? '' : ' and "backup-encryption-before"'} of the secret, or under another name`,
     remedy,
   );
 };

@@ -3,21 +3,36 @@ import { access, constants } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createZstdCompress, createZstdDecompress, type ZstdCompress, constants as zlib } from 'node:zlib';
+import { runChild } from '../../host/processes/child.ts';
 import { filtered } from '../../host/processes/filter.ts';
 import { messageOf } from '../../lib/message.ts';
 import { OperatorError } from '../../model/errors.ts';
 
-/** `program`: of the host; undefined for Node's own. */
 export interface Zstd {
+  /** Of the host; undefined for Node's own. */
   readonly program: string | undefined;
+  /** The program says at its end how much it has read, which 1.4.8 to 1.5.2 do not. */
+  readonly tellsSize?: boolean;
 }
+
+/** As `/*stdin*\ : 44.19% (986841088 B => 436104811 B, /*stdout*\)`: in bytes as long as it is told to be this verbose. */
+export const telling: readonly string[] = ['-vv', '--no-progress', '-3', '-c'];
+
+export const sizeIn = (told: string): number | undefined => {
+  const size = /\(\s*(\d+)\s*B?\s*=>/.exec(told)?.[1];
+  return size === undefined ? undefined : Number(size);
+};
+
+const limits = { signal: new AbortController().signal, deadlineMs: 10_000 };
 
 export const hostZstd = async (program = '/usr/bin/zstd'): Promise<Zstd> => {
   const isThere = await access(program, constants.X_OK).then(
     () => true,
     () => false,
   );
-  return { program: isThere ? program : undefined };
+  if (!isThere) return { program: undefined };
+  const { stderr } = await runChild([program, ...telling], limits).catch(() => ({ stderr: '' }));
+  return { program, tellsSize: sizeIn(stderr) === 0 };
 };
 
 /** Threads of its own would break Node's compressor (nodejs/node issue 59899). The program writes a checksum unasked. */

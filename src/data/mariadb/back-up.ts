@@ -2,6 +2,8 @@
 import type { Readable } from 'node:stream';
 import { produce } from '../../host/processes/stream.ts';
 import { OperatorError } from '../../model/errors.ts';
+import type { Source } from '../backup/kind.ts';
+import { type PackOptions, packTool } from '../codec/packed.ts';
 import { type MariadbPrograms, mariadbPrograms } from './programs.ts';
 
 export interface BackUpOptions {
@@ -33,17 +35,23 @@ const positionIn = (said: string): string => {
   return position;
 };
 
+const argvOf = ({ socket, scratch, programs = mariadbPrograms }: BackUpOptions): readonly string[] => [
+  programs.backup,
+  '--no-defaults',
+  '--backup',
+  '--stream=mbstream',
+  `--target-dir=${scratch}`,
+  `--socket=${socket}`,
+];
+
 /** Needs a user who may read the data directory. Nothing waits for it but DDL and, at its end for a moment, commits. */
-export const backUpMariadb = ({ socket, scratch, signal, programs }: BackUpOptions): MariadbBackup => {
-  const { backup } = programs ?? mariadbPrograms;
-  const argv = [
-    backup,
-    '--no-defaults',
-    '--backup',
-    '--stream=mbstream',
-    `--target-dir=${scratch}`,
-    `--socket=${socket}`,
-  ];
-  const { output, said } = produce(argv, { signal });
+export const backUpMariadb = (options: BackUpOptions): MariadbBackup => {
+  const { output, said } = produce(argvOf(options), options);
   return { output, position: () => positionIn(said()) };
+};
+
+/** The same, compressed. */
+export const packMariadb = (options: BackUpOptions & PackOptions): Source => {
+  const { output, dataBytes, said, end } = packTool(argvOf(options), options);
+  return { output, dataBytes, position: () => positionIn(said()), close: end };
 };

@@ -15,5 +15,11 @@ export const parseGtid = (text: string): Gtid | undefined => {
 
 export const showGtid = ({ domain, server, number }: Gtid): string => `${domain}-${server}-${number}`;
 
-export const isSameGtid = (a: Gtid | undefined, b: Gtid | undefined): boolean =>
-  a === b || (a !== undefined && b !== undefined && showGtid(a) === showGtid(b));
+/**
+ * Where a server's own history leaves the one up to `reached`: a server that was lost may have written something that nobody else has.
+ * `state`: the last that it has of each server.
+ */
+export const lastShared = (state: readonly Gtid[], reached: Gtid): Gtid | undefined => {
+  const own = state.find(({ domain, server }) => domain === reached.domain && server === reached.server);
+  return own !== undefined && own.number < reached.number ? own : own && reached;
+};

@@ -5,6 +5,7 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
+import { startMs } from '../own-server.ts';
 import { runTool } from '../tool.ts';
 import { type MariadbPrograms, mariadbPrograms } from './programs.ts';
 
@@ -52,18 +53,22 @@ export interface PositionInput extends SourceStates {
   /** An own directory beside it, which the server may write to. */
   readonly scratch: string;
   readonly position: string;
+  /** Statements before that, of which nothing is left in a binary log. */
+  readonly first?: readonly string[];
   /** Whom the server runs as; the directories are this user's. */
   readonly user: string;
   readonly signal: AbortSignal;
   readonly programs?: MariadbPrograms;
+  /** For the server, from its start to its end. */
+  readonly limitMs?: number;
 }
 
 const isSame = (a: string, b: string): boolean =>
   a.split(',').toSorted().join(',') === b.split(',').toSorted().join(',');
 
 /**
- * The server itself writes it, started without network, closed, and following nobody; it ends with the last statement. It goes on
- * after one that failed, so what it says at the end is what counts.
+ * The server itself writes it, started without network, closed, and following nobody; it ends with the last statement. It reads none
+ * behind one that fails, and runs on until it is ended. What it says at the end is what counts.
  */
 export const setPosition = async (input: PositionInput): Promise<void> => {
   const { directory, scratch, position, user, signal } = input;
@@ -73,7 +78,7 @@ export const setPosition = async (input: PositionInput): Promise<void> => {
   await rm(answer, { force: true });
   await writeFile(
     statements,
-    `RESET MASTER;
+    `${(input.first ?? []).map((statement) => `${statement};\n`).join('')}RESET MASTER;
 SET GLOBAL gtid_binlog_state = '${state}';
 SET GLOBAL gtid_slave_pos = '${position}';
 SELECT @@global.gtid_slave_pos, @@global.gtid_binlog_state INTO OUTFILE '${answer}' FIELDS TERMINATED BY ' ';
@@ -97,7 +102,7 @@ SHUTDOWN;
     '--ignore-db-dirs=lost+found',
     `--init-file=${statements}`,
   ];
-  await runTool(argv, signal);
+  await runTool(argv, signal, input.limitMs ?? startMs);
   const [found = '', has = ''] = (await readFile(answer, 'utf8').catch(() => '')).trim().split(' ');
   if (isSame(found, position) && isSame(has, state)) return;
   throw new OperatorError(

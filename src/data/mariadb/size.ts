@@ -5,8 +5,8 @@ import { join } from 'node:path';
 /** Logs stay with their server: files beside the databases, which may have any name. */
 const isLog = /^(binlog|mysql-bin|[\w-]*relay|ib_buffer_pool|ibtmp)[^/]*$/;
 
-/** `path` in the data directory. What begins with a dot is the agent's. */
-const stays = (path: string): boolean => path.startsWith('.') || isLog.test(path);
+/** `path` in the data directory. What begins with a dot is the agent's, and data that was given up lies in lost+found. */
+const stays = (path: string): boolean => /^(\.|lost\+found\/)/.test(path) || isLog.test(path);
 
 /** Of the redo log only the end is sent; the server that opens the copy makes all of it anew. */
 const isRedo = (name: string): boolean => name.startsWith('ib_logfile');

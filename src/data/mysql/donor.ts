@@ -18,6 +18,12 @@ const ms = 10_000;
 export const askDonor = async (sql: Sql, endpoint: SqlEndpoint, signal: AbortSignal): Promise<Donor> => {
   const [[row = {}] = []] = await sql.query(endpoint, [[question]], { signal, deadlineMs: ms });
   const executed = String(row['executed'] ?? '').replaceAll(/\s/g, '');
+  if (executed === '')
+    throw new OperatorError(
+      'failed',
+      'its server has no transaction with a GTID yet',
+      'see that gtid_mode is ON, and write something first',
+    );
   if (!/^[\w:,-]+$/.test(executed))
     throw new OperatorError(
       'failed',

@@ -2,7 +2,7 @@
  * Opens copied data once, closed and without network. The server puts it in order then, and forgets whom the other one followed and
  * by which password: it would go on with that at its first start.
  */
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { leftOutByClone } from '../../model/copy.ts';
 import { OperatorError } from '../../model/errors.ts';
@@ -10,6 +10,7 @@ import { asOwnerOf } from '../own-server.ts';
 import { runTool } from '../tool.ts';
 import type { Donor } from './donor.ts';
 import type { MysqlPrograms } from './programs.ts';
+import { writeForServer } from './server-file.ts';
 
 export interface OpenInput {
   readonly data: string;
@@ -29,16 +30,16 @@ const nothing = '\\N';
 const lacks = (what: string, remedy: string): OperatorError =>
   new OperatorError('failed', `the copy lacks ${what}`, remedy);
 
-export const openOnce = async ({ data, scratch, donor, signal, programs }: OpenInput): Promise<void> => {
+/** Answers gtid_executed of the copy. */
+export const openOnce = async ({ data, scratch, donor, signal, programs }: OpenInput): Promise<string> => {
   const [statements, answer] = [join(scratch, 'open.sql'), join(scratch, 'position.txt')];
   await rm(answer, { force: true });
-  await writeFile(
+  await writeForServer(
     statements,
     `RESET REPLICA ALL;
-SELECT GTID_SUBSET('${donor.executed}', @@global.gtid_executed), (${leftOutByClone.replaceAll('\n', ' ')}) INTO OUTFILE '${answer}';
+SELECT GTID_SUBSET('${donor.executed}', @@global.gtid_executed), (${leftOutByClone.replaceAll('\n', ' ')}), REPLACE(@@global.gtid_executed, '\\n', '') INTO OUTFILE '${answer}';
 SHUTDOWN;
 `,
-    { mode: 0o644 },
   );
   const args = [
     '--no-defaults',
@@ -61,7 +62,9 @@ SHUTDOWN;
     `--init-file=${statements}`,
   ];
   await runTool([...(await asOwnerOf(scratch)), ...programs.server(args)], signal);
-  const [hasAll, leftOut] = (await readFile(answer, 'utf8').catch(() => '')).trim().split('\t');
+  const [hasAll, leftOut, executed = ''] = (await readFile(answer, 'utf8').catch(() => ''))
+    .trim()
+    .split('\t');
   if (hasAll !== '1')
     throw lacks(
       'something of what the other server had when it began',
@@ -70,4 +73,5 @@ SHUTDOWN;
   if (leftOut !== nothing)
     throw lacks(`${leftOut}: MySQL copies only InnoDB's tables`, 'make it one of InnoDB on the writer');
   await Promise.all(notShared.map((name) => rm(join(data, name), { force: true })));
+  return executed;
 };

@@ -4,14 +4,13 @@
  */
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runChild } from '../../host/processes/child.ts';
 import type { Sql } from '../../host/sql/port.ts';
 import { type Progress, spaceOf, tooFull } from '../progress.ts';
 import { runTool } from '../tool.ts';
 import { cloneInto, type DonorEndpoint } from './clone.ts';
 import { askDonor } from './donor.ts';
 import { openOnce } from './open.ts';
-import { type MysqlPrograms, mysqlPrograms } from './programs.ts';
+import { type MysqlPrograms, mysqlPrograms, versionOf } from './programs.ts';
 import { cloneRefusal } from './versions.ts';
 
 export interface TakeCloneInput {
@@ -29,11 +28,6 @@ export interface TakeCloneInput {
 
 /** What a blank server takes; MySQL's programs wait for ever on a full disk. */
 const blankBytes = 256 * 1024 * 1024;
-
-const versionOf = async ({ server }: MysqlPrograms, signal: AbortSignal): Promise<string> => {
-  const { stdout } = await runChild(server(['--no-defaults', '--version']), { signal, deadlineMs: 30_000 });
-  return stdout.replace(/^.*?Ver /, '');
-};
 
 export const takeClone = async (input: TakeCloneInput): Promise<void> => {
   const { from, directory, user, progress, sql, signal, programs = mysqlPrograms } = input;

@@ -28,3 +28,21 @@ export const cloneRefusal = (theirs: string, own: string): OperatorError | undef
     ? refused('8.0 does not open data of a later release', `install ${there} or a later one of 8.0 here`)
     : undefined;
 };
+
+/** `theirs`: the server's whose data it is, `own`: the one's that is to open it. Undefined when it can. */
+export const openRefusal = (theirs: string, own: string): OperatorError | undefined => {
+  const [major, minor, from] = numbersIn(theirs);
+  const [ownMajor, ownMinor, to] = numbersIn(own);
+  const [series, here] = [`${major}.${minor}`, `${ownMajor}.${ownMinor}.${to}`];
+  const refused = (rule: string, wanted: string) =>
+    new OperatorError(
+      'refused',
+      `its server was MySQL ${series}.${from}, and here is ${/mariadb/i.test(own) ? 'MariaDB' : 'MySQL'} ${here}: ${rule}`,
+      `use a host with MySQL ${wanted}`,
+    );
+  if (/mariadb/i.test(own) || major !== ownMajor || minor !== ownMinor)
+    return refused('only a server of the same series opens it', series);
+  return series === '8.0' && from > to
+    ? refused('8.0 does not open data of a later release', `${series}.${from} or a later one of 8.0`)
+    : undefined;
+};

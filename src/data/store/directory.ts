@@ -72,34 +72,37 @@ const draw = async <T>(
 
 const isDraft = (key: string): boolean => (key.split('/').at(-1) ?? '').startsWith(draftMark);
 
+/** Not made where it is missing: it may be a disk that is not mounted, and the one below it is the system's. */
+const needTop = async (top: string): Promise<void> => {
+  if ((await stat(top).catch(() => undefined))?.isDirectory()) return;
+  throw new OperatorError('unavailable', `there is no directory ${top}`, `mount or create ${top}`);
+};
+
+/** Drafts, too. */
+const filesBelow = async (top: string, folder: string): Promise<readonly StoredFile[]> => {
+  await needTop(top);
+  const found = await readdir(join(top, folder), { recursive: true, withFileTypes: true }).catch((error) => {
+    if (codeOf(error) === 'ENOENT') return [];
+    throw error;
+  });
+  const files = found.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
+  const looked = files.map(async (path): Promise<readonly StoredFile[]> => {
+    // Whoever writes there may take it away between the two looks.
+    const info = await stat(path).catch(() => undefined);
+    return info === undefined ? [] : [{ key: relative(top, path), bytes: info.size, at: info.mtimeMs }];
+  });
+  return (await Promise.all(looked)).flat().toSorted((a, b) => (a.key < b.key ? -1 : 1));
+};
+
 export const directoryStore = (top: string): Store => {
   const at = (key: string): string => join(top, key);
-  /** Not made where it is missing: it may be a disk that is not mounted, and the one below it is the system's. */
-  const needTop = async (): Promise<void> => {
-    if ((await stat(top).catch(() => undefined))?.isDirectory()) return;
-    throw new OperatorError('unavailable', `there is no directory ${top}`, `mount or create ${top}`);
-  };
-  const all = async (folder: string): Promise<readonly StoredFile[]> => {
-    await needTop();
-    const found = await readdir(at(folder), { recursive: true, withFileTypes: true }).catch((error) => {
-      if (codeOf(error) === 'ENOENT') return [];
-      throw error;
-    });
-    const files = found.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
-    const looked = files.map(async (path): Promise<readonly StoredFile[]> => {
-      // Whoever writes there may take it away between the two looks.
-      const info = await stat(path).catch(() => undefined);
-      return info === undefined ? [] : [{ key: relative(top, path), bytes: info.size, at: info.mtimeMs }];
-    });
-    return (await Promise.all(looked)).flat().toSorted((a, b) => (a.key < b.key ? -1 : 1));
-  };
   const told = <T>(verb: string, key: string, run: () => Promise<T>) => explained(verb, at(key), run);
 
   return {
     where: top,
     put: (key, body, signal) =>
       told('write', key, async () => {
-        await needTop();
+        await needTop(top);
         await draw(at(key), body, signal, (draft) => rename(draft, at(key)));
       }),
     async *get(key) {
@@ -111,10 +114,10 @@ export const directoryStore = (top: string): Store => {
       yield* file.createReadStream({ highWaterMark: 256 * 1024 }) as AsyncIterable<Buffer>;
     },
     list: async (folder) =>
-      (await told('list', folder, () => all(folder))).filter(({ key }) => !isDraft(key)),
+      (await told('list', folder, () => filesBelow(top, folder))).filter(({ key }) => !isDraft(key)),
     read: (key) =>
       told('read', key, async () => {
-        await needTop();
+        await needTop(top);
         return readFile(at(key), 'utf8').catch((error) => {
           if (codeOf(error) === 'ENOENT') return undefined;
           throw error;
@@ -122,7 +125,7 @@ export const directoryStore = (top: string): Store => {
       }),
     create: (key, text, signal) =>
       told('write', key, async () => {
-        await needTop();
+        await needTop(top);
         const body = (async function* () {
           yield Buffer.from(text);
         })();
@@ -138,7 +141,7 @@ export const directoryStore = (top: string): Store => {
       }),
     remove: (key) => told('remove', key, async () => void (await removeIfThere(at(key)))),
     drafts: async (folder) =>
-      (await told('list', folder, () => all(folder))).filter(({ key }) => isDraft(key)),
+      (await told('list', folder, () => filesBelow(top, folder))).filter(({ key }) => isDraft(key)),
     discard: (folder) => told('remove', folder, () => rm(at(folder), { recursive: true, force: true })),
   };
 };

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
 import { reveal } from '../reveal.ts';
 import { dress, type Look, removeIfThere, replaceFile, syncDirectory, temporaryName } from './atomic.ts';
-import { isThere, lookAt, readFlags, sha256, textAt, typeOf } from './look.ts';
+import { changedAt, isThere, lookAt, readFlags, sha256, textAt, typeOf } from './look.ts';
 import { type Owners, ownersOf } from './owners.ts';
 import type { Files } from './port.ts';
 import { previousVersions } from './previous.ts';
@@ -128,6 +128,7 @@ export const diskFiles = (options: DiskOptions): DiskFiles => {
     inspect: (path, want) =>
       explained('look at', path, async () => lookAt(path, await locate(path), owners, want?.text ?? false)),
     exists: (path) => explained('look at', path, async () => isThere(await locate(path))),
+    changedAt: (path) => explained('look at', path, async () => changedAt(await locate(path))),
     fingerprint: (content) => sha256(reveal(content)),
     keep: (path) =>
       explained('keep the previous version of', path, async () =>

@@ -79,6 +79,8 @@ const statOf = async (real: string): Promise<Stats | undefined> => {
 
 export const isThere = async (real: string): Promise<boolean> => (await statOf(real)) !== undefined;
 
+export const changedAt = async (real: string): Promise<number | undefined> => (await statOf(real))?.mtimeMs;
+
 /** `path` is the name to report, `real` the place on disk. */
 export const lookAt = async (
   path: string,

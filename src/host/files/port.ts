@@ -14,6 +14,8 @@ export interface Files {
   inspect(path: string, want?: { readonly text: boolean }): Promise<FileState>;
   /** Whether anything is there, without a look at its content. Rejects like `inspect`. */
   exists(path: string): Promise<boolean>;
+  /** When its content was written last, ms since 1970, without a look at it; undefined when absent. */
+  changedAt(path: string): Promise<number | undefined>;
   /** Hex sha256 of what the text would be when opened, without writing it. */
   fingerprint(content: Text): string;
   /**

@@ -18,7 +18,7 @@ const maxRedirects = 5;
 const answerOf = (url: URL, signal: AbortSignal): Promise<IncomingMessage> => {
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const get = url.protocol === 'https:' ? https.get : http.get;
-  get(url, { signal }, resolve).once('error', reject);
+  get(url, { signal }, resolve).on('error', reject);
   return promise;
 };
 

@@ -69,7 +69,8 @@ const ended = (child: ChildProcess): Promise<{ code: number | null; signal: stri
     code: number | null;
     signal: string | null;
   }>();
-  child.once('error', reject);
+  // It may tell of a second one, when it cannot be killed.
+  child.on('error', reject);
   child.once('close', (code, signal) => resolve({ code, signal }));
   child.once('exit', (code, signal) => setTimeout(() => resolve({ code, signal }), DRAIN).unref());
   return promise;

@@ -45,7 +45,7 @@ export const handOver = (
   child.stderr?.on('data', (chunk: Buffer) => {
     said = `${said}${chunk.toString('utf8')}`.slice(-MAX_SAID);
   });
-  child.once('error', (error) => reject(notStarted('systemd-run', error)));
+  child.on('error', (error) => reject(notStarted('systemd-run', error)));
   child.once('close', (code) => resolve(code === 0 ? '' : said.trim() || `exit code ${code}`));
   return promise;
 };

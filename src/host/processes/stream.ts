@@ -23,12 +23,15 @@ export interface Produced {
   readonly output: Readable;
   /** The last words on stderr; complete once the output has ended. */
   readonly said: () => string;
+  /** For who reads no further: resolves once nothing of it runs any more. */
+  readonly end: () => Promise<void>;
 }
 
-const started = (
+/** `stdin`: also the output of another process, of which this one then sees nothing. */
+export const started = (
   argv: readonly string[],
-  { env }: StreamedOptions,
-  stdin: 'ignore' | 'pipe',
+  { env }: Pick<StreamedOptions, 'env'>,
+  stdin: 'ignore' | 'pipe' | Readable,
 ): ChildProcess => {
   const [command = '', ...rest] = argv;
   const stdio = [stdin, stdin === 'pipe' ? 'ignore' : 'pipe', 'pipe'] as const;
@@ -57,7 +60,7 @@ export const troubleOf = (
   said: () => string,
 ): Promise<Error | undefined> => {
   const { promise, resolve } = Promise.withResolvers<Error | undefined>();
-  child.once('error', (error) => resolve(notStarted(name, error)));
+  child.on('error', (error) => resolve(notStarted(name, error)));
   child.once('close', (code, signal) => {
     if (code === 0) return resolve(undefined);
     const end = signal === null ? `exit code ${code}` : `ended by ${signal}`;
@@ -67,29 +70,50 @@ export const troubleOf = (
   return promise;
 };
 
-/** Starts a process whose output is read; back-pressure holds it. */
-export const produce = (argv: readonly string[], options: StreamedOptions): Produced => {
-  options.signal.throwIfAborted();
-  const child = started(argv, options, 'ignore');
-  const said = lastWords(child);
-  const trouble = troubleOf(child, argv[0] ?? '', said);
+interface Delivery {
+  /** Resolves at the end of all processes that are behind the output. */
+  readonly trouble: Promise<Error | undefined>;
+  readonly stopAll: () => void;
+  readonly signal: AbortSignal;
+}
+
+/** What a process writes. Ends only when there was no trouble; destroying it, or the signal, ends the processes. */
+export const deliver = (
+  child: ChildProcess,
+  { trouble, stopAll, signal }: Delivery,
+): Pick<Produced, 'output' | 'end'> => {
   const output = new Transform({
     highWaterMark: BUFFER,
     transform: (chunk: Buffer, _encoding, done) => done(null, chunk),
     flush: (done) => void trouble.then((error) => done(error)),
     destroy: (error, done) => {
-      stop(child);
+      stopAll();
       done(error);
     },
   });
-  const abort = (): void =>
-    void output.destroy(new Error('it was stopped', { cause: options.signal.reason }));
-  options.signal.addEventListener('abort', abort, { once: true });
-  output.once('close', () => options.signal.removeEventListener('abort', abort));
+  // Whoever comes to read later hears of it all the same.
+  output.on('error', () => undefined);
+  const abort = (): void => void output.destroy(new Error('it was stopped', { cause: signal.reason }));
+  signal.addEventListener('abort', abort, { once: true });
+  output.once('close', () => signal.removeEventListener('abort', abort));
   // A process that could not be started has no output that would end.
   void trouble.then((error) => error !== undefined && child.pid === undefined && output.destroy(error));
   child.stdout?.on('error', (error) => output.destroy(error)).pipe(output);
-  return { output, said };
+  const end = async (): Promise<void> => {
+    output.destroy();
+    await trouble;
+  };
+  return { output, end };
+};
+
+/** Starts a process whose output is read; back-pressure holds it. */
+export const produce = (argv: readonly string[], options: StreamedOptions): Produced => {
+  const { signal } = options;
+  signal.throwIfAborted();
+  const child = started(argv, options, 'ignore');
+  const said = lastWords(child);
+  const trouble = troubleOf(child, argv[0] ?? '', said);
+  return { ...deliver(child, { trouble, stopAll: () => stop(child), signal }), said };
 };
 
 /** How a pipe breaks whose reader has ended. */

@@ -87,6 +87,7 @@ export const shareLooks = (units: Units, clock: Pick<Clock, 'now'>): SharedUnits
     };
   const acting: Units = {
     states: units.states.bind(units),
+    commands: units.commands.bind(units),
     start: around(units.start.bind(units)),
     stop: around(units.stop.bind(units)),
     restart: around(units.restart.bind(units)),

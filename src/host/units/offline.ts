@@ -43,6 +43,13 @@ export const offlineUnits = (root: string, processes: Processes): Units => {
   };
   return {
     states: (names, ctx) => Promise.all(names.map((name) => one(name, ctx))),
+    // Nothing runs them.
+    commands: async (names, ctx) =>
+      (await Promise.all(names.map((name) => one(name, ctx)))).map(({ load }) => ({
+        load,
+        start: [],
+        stopPost: [],
+      })),
     start: nothingRuns,
     stop: nothingRuns,
     restart: nothingRuns,

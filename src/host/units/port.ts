@@ -1,5 +1,5 @@
 import type { CallContext } from '../../model/call.ts';
-import type { UnitState } from '../../model/units.ts';
+import type { UnitCommands, UnitState } from '../../model/units.ts';
 
 export interface JobResult {
   /** systemd's job result: done, canceled, timeout, failed, dependency, skipped. */
@@ -13,6 +13,8 @@ export interface JobResult {
 export interface Units {
   /** All of them in one call. A name that systemd does not know has `load: 'not-found'`. */
   states(names: readonly string[], ctx: CallContext): Promise<readonly UnitState[]>;
+  /** All of them in one call, as systemd has them in force, with their drop-ins. */
+  commands(names: readonly string[], ctx: CallContext): Promise<readonly UnitCommands[]>;
   /** Starts, stops, …: enqueued with --no-block and awaited by its result. */
   start(unit: string, ctx: CallContext): Promise<JobResult>;
   stop(unit: string, ctx: CallContext): Promise<JobResult>;

@@ -44,16 +44,20 @@ export const parseTimestamp = (text: string): number | undefined => {
   return Date.parse(`${found[1]}T${found[2]}Z`) + Number(found[3] ?? 0) * 1000;
 };
 
-const blocksOf = (text: string): readonly Block[] =>
-  text
-    .split(/\n\n/)
-    .filter((block) => block.trim() !== '')
-    .map((block) => {
-      const lines = block.split('\n').filter((line) => line.includes('='));
-      return new Map(
-        lines.map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
-      );
-    });
+/** One for each name, in their order. An argument of a command may have empty lines, too. */
+export const blocksOf = (names: readonly string[], text: string): readonly string[] => {
+  const blocks = text.split(/\n\n(?=\w+=)/).filter((block) => block.trim() !== '');
+  if (blocks.length === names.length) return blocks;
+  throw new Error(`systemctl show answered ${blocks.length} units for ${names.length} names`);
+};
+
+const propertiesOf = (block: string): Block => {
+  const lines = block.split('\n').filter((line) => line.includes('='));
+  return new Map(lines.map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]));
+};
+
+/** Words of a systemd newer than this agent: not usable, and said so, rather than taken for stopped. */
+export const loadOf = (word: string): LoadState => loadStates.find((state) => state === word) ?? 'error';
 
 /** A unit without processes (a timer, a target) started when it became active. */
 const startOf = (block: Block, active: ActiveState): number | undefined =>
@@ -64,15 +68,13 @@ const startOf = (block: Block, active: ActiveState): number | undefined =>
 
 const shownOf = (name: string, block: Block): Shown => {
   const value = (key: (typeof properties)[number]): string => block.get(key) ?? '';
-  // Words of a systemd newer than this agent: not usable, and said so, rather than taken for stopped.
-  const load = loadStates.find((state) => state === value('LoadState')) ?? 'error';
   const active = activeStates.find((state) => state === value('ActiveState')) ?? 'activating';
   const startedAt = startOf(block, active);
   const mainPid = Number(value('MainPID'));
   return {
     state: {
       name,
-      load,
+      load: loadOf(value('LoadState')),
       active,
       sub: value('SubState'),
       enabled: value('UnitFileState'),
@@ -90,9 +92,6 @@ const shownOf = (name: string, block: Block): Shown => {
 
 /** Blocks come in the order of the names; an alias shows its target's properties under the asked name. */
 export const parseShow = (names: readonly string[], text: string): readonly Shown[] => {
-  const blocks = blocksOf(text);
-  if (blocks.length !== names.length) {
-    throw new Error(`systemctl show answered ${blocks.length} units for ${names.length} names`);
-  }
-  return names.map((name, index) => shownOf(name, blocks[index] ?? new Map()));
+  const blocks = blocksOf(names, text);
+  return names.map((name, index) => shownOf(name, propertiesOf(blocks[index] ?? '')));
 };

@@ -3,6 +3,7 @@ import type { CallContext } from '../../model/call.ts';
 import type { Clock } from '../clock/port.ts';
 import { succeeded } from '../processes/failed.ts';
 import type { Processes } from '../processes/port.ts';
+import { showCommands } from './commands.ts';
 import { runJob, type Verb } from './job.ts';
 import type { Units } from './port.ts';
 import { bounded, show, systemctlBy } from './systemctl.ts';
@@ -31,6 +32,7 @@ export const systemdUnits = (processes: Processes, clock: Clock): Units => {
     runJob({ systemctl, clock, journal }, verb, unit, ctx);
   return {
     states: async (names, ctx) => (await show(systemctl, names, ctx)).map((shown) => shown.state),
+    commands: (names, ctx) => showCommands(systemctl, names, ctx),
     start: job('start'),
     stop: job('stop'),
     restart: job('restart'),

@@ -22,7 +22,7 @@ export const iamActions = {
     'aws-asg': ['ec2:CreateTags'],
   },
   hooks: {
-    'aws-asg': ['autoscaling:CompleteLifecycleAction'],
+    'aws-asg': ['autoscaling:CompleteLifecycleAction', 'autoscaling:RecordLifecycleActionHeartbeat'],
   },
   backups: {
     s3: [
@@ -46,12 +46,23 @@ export type IamAction = ActionsOf<Table[keyof Table]>;
 
 /** What of a configuration decides which actions it needs. */
 export interface Providers {
-  readonly cluster: { readonly provider: keyof Table['cloud']; readonly terminationHook?: string };
+  readonly cluster: {
+    readonly provider: keyof Table['cloud'];
+    readonly terminationHook?: string;
+    readonly launchHook?: string;
+  };
   readonly secrets: { readonly provider: keyof Table['secrets'] };
   readonly roles: { readonly provider: keyof Table['roles'] };
   /** Tags that the services set on members. */
   readonly tags?: readonly string[];
 }
+
+/** The lifecycle hooks that a configuration names. */
+export const hooksOf = ({
+  launchHook,
+  terminationHook,
+}: Pick<Providers['cluster'], 'launchHook' | 'terminationHook'>): readonly string[] =>
+  [launchHook, terminationHook].filter((name) => name !== undefined);
 
 /** Who removes no old backups needs no right to remove any. */
 export const backupActions = (removes: boolean): readonly IamAction[] =>
@@ -64,5 +75,5 @@ export const actionsFor = (config: Providers): readonly IamAction[] =>
     ...iamActions.secrets[config.secrets.provider],
     ...iamActions.roles[config.roles.provider],
     ...((config.tags ?? []).length > 0 ? iamActions.tags['aws-asg'] : []),
-    ...(config.cluster.terminationHook === undefined ? [] : iamActions.hooks['aws-asg']),
+    ...(hooksOf(config.cluster).length > 0 ? iamActions.hooks['aws-asg'] : []),
   ].sort();

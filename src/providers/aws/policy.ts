@@ -51,6 +51,16 @@ const recordOf = ({ roles, cluster }: PolicyNames): string =>
 /** AWS has no narrower resource for them. */
 const group = (): Scope => ({ Sid: 'ReadGroup', Resource: '*' });
 
+/** Hooks have no names of their own here: each is its group's. */
+const hook = (names: PolicyNames): Scope => ({
+  Sid: 'LeaveGroup',
+  Resource: arn(
+    names,
+    'autoscaling',
+    `autoScalingGroup:*:autoScalingGroupName/${names.cluster.group ?? '*'}`,
+  ),
+});
+
 /** Secrets Manager puts a dash and six characters behind each name. */
 const secret = (names: PolicyNames): Scope => {
   const { credentials } = names.secrets;
@@ -86,14 +96,8 @@ const scopes: { readonly [A in IamAction]: (names: PolicyNames) => Scope } = {
   'autoscaling:DescribeAutoScalingGroups': group,
   'autoscaling:DescribeAutoScalingInstances': group,
   'ec2:DescribeInstances': group,
-  'autoscaling:CompleteLifecycleAction': (names) => ({
-    Sid: 'LeaveGroup',
-    Resource: arn(
-      names,
-      'autoscaling',
-      `autoScalingGroup:*:autoScalingGroupName/${names.cluster.group ?? '*'}`,
-    ),
-  }),
+  'autoscaling:CompleteLifecycleAction': hook,
+  'autoscaling:RecordLifecycleActionHeartbeat': hook,
   'secretsmanager:GetSecretValue': secret,
   'ssm:GetParameter': readParameters,
   'ssm:GetParametersByPath': readParameters,

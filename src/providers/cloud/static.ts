@@ -43,6 +43,13 @@ const findSelf = (cluster: ClusterConfig, local: Local): StaticMember => {
   return self;
 };
 
+const withoutHooks = (instance: string): ProviderError =>
+  new ProviderError(
+    'invalid',
+    `static member ${instance} has no hooks`,
+    'remove cluster.termination_hook and cluster.launch_hook',
+  );
+
 /** `local` is read at each call: an address may come late at boot. */
 export const createStatic = (cluster: ClusterConfig, local: () => Local): Cloud => ({
   async identify(ctx) {
@@ -56,6 +63,11 @@ export const createStatic = (cluster: ClusterConfig, local: () => Local): Cloud 
       group: cluster.name,
       tags: {},
     };
+  },
+
+  async departs(ctx) {
+    ctx.signal.throwIfAborted();
+    return false;
   },
 
   async members(_identity, ctx) {
@@ -83,10 +95,10 @@ export const createStatic = (cluster: ClusterConfig, local: () => Local): Cloud 
   },
 
   async release({ instance }) {
-    throw new ProviderError(
-      'invalid',
-      `static member ${instance} has no hooks`,
-      'remove cluster.termination_hook',
-    );
+    throw withoutHooks(instance);
+  },
+
+  async prolong({ instance }) {
+    throw withoutHooks(instance);
   },
 });

@@ -17,6 +17,7 @@ export const purposes = [
   'monitor',
   'peer',
   'backup-encryption',
+  'backup-encryption-before',
   'pulsar-client',
   'pulsar-admin',
 ] as const;

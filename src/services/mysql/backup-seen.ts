@@ -1,18 +1,28 @@
-/** The check of backups: by what the timed runs of this host have left, so that nobody asks the target in between. */
+/** The checks of backups: by what the timed runs of this host have left, so that nobody asks the target in between. */
 import type { Files } from '../../host/files/port.ts';
 import { type BackupLook, decodeLook, lookFile } from '../../model/backup-look.ts';
-import { decodeLogsLook, logsLookFile } from '../../model/logs-look.ts';
+import { decodeLogsLook, type LogsLook, logsLookFile } from '../../model/logs-look.ts';
 import { stateDirectory } from '../../model/places.ts';
+import { decodeProofLook, proofLookFile } from '../../model/proof-look.ts';
 import type { Instant } from '../../model/time.ts';
 import type { Outcome } from '../../model/verdict.ts';
 import type { Judgement } from '../judgement.ts';
-import { logTimerPath, timerPath } from './desired/backup-timer.ts';
+import { logTimerPath, proofTimerPath, timerPath } from './desired/backup-timer.ts';
 import type { MysqlOptions } from './options.ts';
 import { judgeBackup, judgeUnseen } from './verdict-backup.ts';
 import { judgeLogs } from './verdict-logs.ts';
+import { judgeProof } from './verdict-proof.ts';
 
 const noted = (files: Files, name: string): Promise<string | undefined> =>
   files.read(`${stateDirectory}/${name}`).catch(() => undefined);
+
+/** Undefined while no timed run has looked for binary logs to store. */
+export const logsSeen = async (files: Files): Promise<LogsLook | undefined> =>
+  decodeLogsLook(await noted(files, logsLookFile));
+
+/** Undefined while no timed run has looked for backups. */
+export const backupsSeen = async (files: Files): Promise<BackupLook | undefined> =>
+  decodeLook(await noted(files, lookFile));
 
 /** When a run could look at the earliest: the timer's file may be older than the host, as in an image. */
 const beganAt = async (files: Files, path: string, { wall, mono }: Instant): Promise<number> => {
@@ -28,14 +38,13 @@ const worse = (backup: Judgement, logs: Judgement): Judgement => {
   return isLogs ? { ...logs, ...(backup.measure && { measure: backup.measure }) } : backup;
 };
 
-/** None where nobody asked for a schedule. */
-export const checkBackups = async (
+const checkMade = async (
   { backup }: MysqlOptions,
   files: Files,
   at: Instant,
 ): Promise<readonly Judgement[]> => {
   const { every, logs } = backup ?? {};
-  const look: BackupLook | undefined = decodeLook(await noted(files, lookFile));
+  const look = await backupsSeen(files);
   const found: Judgement[] = [];
   if (every !== undefined)
     found.push(
@@ -46,7 +55,7 @@ export const checkBackups = async (
   if (logs !== undefined)
     found.push(
       judgeLogs({
-        look: decodeLogsLook(await noted(files, logsLookFile)),
+        look: await logsSeen(files),
         every: logs,
         began: await beganAt(files, logTimerPath, at),
         backup: look?.newest?.at,
@@ -55,3 +64,24 @@ export const checkBackups = async (
     );
   return found.length < 2 ? found : [found.reduce(worse)];
 };
+
+const checkProofs = async (
+  { backup }: MysqlOptions,
+  files: Files,
+  at: Instant,
+): Promise<readonly Judgement[]> => {
+  const verify = backup?.verify;
+  if (verify === undefined) return [];
+  const look = decodeProofLook(await noted(files, proofLookFile));
+  return [judgeProof({ look, verify, began: await beganAt(files, proofTimerPath, at), now: at.wall })];
+};
+
+/** None where nobody asked for a schedule. */
+export const checkBackups = async (
+  options: MysqlOptions,
+  files: Files,
+  at: Instant,
+): Promise<readonly Judgement[]> => [
+  ...(await checkMade(options, files, at)),
+  ...(await checkProofs(options, files, at)),
+];

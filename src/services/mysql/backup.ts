@@ -1,8 +1,12 @@
 /** What may be said of backups in the options, and what it comes to. */
 import * as z from 'zod';
+import { parseBegin } from '../../config/begin.ts';
 import { parsed } from '../../config/values.ts';
+import { pausesOf } from '../../lib/cron.ts';
 import { parseDuration, showDuration } from '../../lib/quantity.ts';
-import { type BackupSettings, parseTarget, type Retention } from '../../model/backup.ts';
+import { type BackupSettings, parseTarget, type Retention, type Schedule } from '../../model/backup.ts';
+import { variableName } from './reserved.ts';
+import { bytesOf } from './sizes.ts';
 
 const retention = (value: string | number): Retention | undefined => {
   if (typeof value === 'number') return Number.isInteger(value) && value > 0 ? { count: value } : undefined;
@@ -20,9 +24,19 @@ const described = {
     example: 'https://placeholder',
   },
   keep: { wanted: 'how many backups (14), or for how long (30d, at least 1h)', example: 14 },
-  every: { wanted: 'a duration of at least 1h, such as 24h', example: '24h' },
+  every: {
+    wanted:
+      'a duration of at least 1h, such as 24h, or five words of cron for times so far apart, such as "30 2 * * *"',
+    example: '24h',
+  },
   logs: { wanted: 'a duration from 1m to 1h', example: '1m' },
+  verify: { wanted: 'a duration of at least 1d, such as 7d', example: '7d' },
+  scratch: { wanted: 'the absolute path of a directory', example: '/placeholder' },
   at: { wanted: 'a time of the day in UTC, such as "02:30"', example: '02:30' },
+  begin: {
+    wanted: 'latest or the id of a backup, if wanted followed by "alone" or "to 2026-12-24 08:15:00"',
+    example: 'latest',
+  },
 };
 
 const hour = 3_600_000;
@@ -31,6 +45,16 @@ const day = 24 * hour;
 const timeOfDay = (value: string): number | undefined => {
   const [, hours, minutes] = /^([01]\d|2[0-3]):([0-5]\d)$/.exec(value) ?? [];
   return hours === undefined ? undefined : Number(hours) * hour + Number(minutes) * 60_000;
+};
+
+/** So often, or at the times that cron has for it. */
+const frequency = (value: string): Pick<Schedule, 'every' | 'cron'> | undefined => {
+  const every = parseDuration(value);
+  if (every !== undefined) return every < hour ? undefined : { every };
+  const pauses = pausesOf(value);
+  return pauses === undefined || pauses.shortest < hour
+    ? undefined
+    : { every: pauses.longest, cron: value.trim() };
 };
 
 const text =
@@ -53,11 +77,12 @@ export const backupSchema = z
     ).optional(),
     every: parsed(
       'text',
-      { ...described.every, description: 'from one to the next, at least 1h; absent: only by hand' },
-      text((value) => {
-        const ms = parseDuration(value) ?? 0;
-        return ms < hour ? undefined : ms;
-      }),
+      {
+        ...described.every,
+        description:
+          'from one to the next, at least 1h, or the times in five words of cron, in UTC ("30 2 * * *"); absent: only by hand',
+      },
+      text(frequency),
     ).optional(),
     at: parsed(
       'text',
@@ -75,47 +100,117 @@ export const backupSchema = z
         return ms < 60_000 || ms > hour ? undefined : ms;
       }),
     ).optional(),
+    verify: parsed(
+      'text',
+      {
+        ...described.verify,
+        description: 'how often the newest one is restored and checked, such as 7d; absent: only by hand',
+      },
+      text((value) => {
+        const ms = parseDuration(value) ?? 0;
+        return ms < day ? undefined : ms;
+      }),
+    ).optional(),
+    scratch: parsed(
+      'text',
+      {
+        ...described.scratch,
+        description:
+          'a directory on a disk of this host with room for all data: verify restores it there, and MySQL copies it there before it is stored; absent: /var/tmp',
+      },
+      text((value) => (/^\/[\w.@/-]*[\w.@-]$/.test(value) ? value : undefined)),
+    ).optional(),
+    begin: parsed(
+      'text',
+      { ...described.begin, description: 'what a new cluster begins with; absent: with no data' },
+      text((value) => (parseBegin(value) === undefined ? undefined : value.trim())),
+    ).optional(),
   })
-  .transform(({ target, endpoint, keep, every, at, logs }) => ({
+  .transform(({ target, endpoint, keep, every, at, logs, verify, scratch, begin }) => ({
     target: target.kind === 's3' && endpoint !== undefined ? { ...target, endpoint } : target,
     ...(keep === undefined ? {} : { keep }),
-    ...(every === undefined ? {} : { every }),
+    ...every,
     ...(at === undefined ? {} : { at }),
     ...(logs === undefined ? {} : { logs }),
+    ...(verify === undefined ? {} : { verify }),
+    ...(scratch === undefined ? {} : { scratch }),
+    ...(begin === undefined ? {} : { begin }),
   }));
 
 interface Options {
-  readonly dialect: string;
+  readonly dialect: 'auto' | 'mariadb' | 'mysql';
   readonly socket: string;
   readonly datadir: string;
+  readonly buffer_pool_share: number;
+  readonly settings: { readonly [variable: string]: string | number | boolean };
   readonly backup?: Backup | undefined;
 }
 
 type Backup = z.output<typeof backupSchema>;
 
 /** Backups at a time of the day are as many on each day, or some days apart. */
-const timeProblem = ({ every, at }: Backup): string | undefined => {
+const timeProblem = ({ every, cron, at }: Backup): string | undefined => {
   if (at === undefined) return undefined;
+  if (cron !== undefined) return `backup.at: every: "${cron}" says when already: leave out at`;
   if (every === undefined) return 'backup.at: it says when, and nothing says how often: add every: 24h';
   if (day % every === 0 || every % day === 0) return undefined;
   return `backup.at: with every: ${showDuration(every)} the time is another one each day: use 24h, a part of it such as 6h, or whole days`;
 };
 
-export const backupProblems = ({ dialect, datadir, backup }: Options): readonly string[] => {
+/** What the server's unit keeps it from writing to. */
+const closedToServers = [
+  '/boot',
+  '/dev',
+  '/efi',
+  '/etc',
+  '/home',
+  '/proc',
+  '/root',
+  '/run/user',
+  '/sys',
+  '/usr',
+];
+
+const isBelow = (path: string, top: string): boolean => `${path}/`.startsWith(`${top}/`);
+
+const scratchProblems = (scratch: string | undefined, datadir: string): readonly string[] => {
+  if (scratch === undefined) return [];
+  if (isBelow(scratch, datadir))
+    return [`backup.scratch: ${datadir} is the server's own: name a directory outside of it`];
+  const closed = closedToServers.find((top) => isBelow(scratch, top));
+  return closed === undefined
+    ? []
+    : [`backup.scratch: the server may not write below ${closed}: name a directory such as /srv/scratch`];
+};
+
+export const backupProblems = ({
+  datadir,
+  backup,
+}: Pick<Options, 'datadir' | 'backup'>): readonly string[] => {
   if (backup === undefined) return [];
   const { target } = backup;
   const time = timeProblem(backup);
-  const isInside = target.kind === 'directory' && `${target.path}/`.startsWith(`${datadir}/`);
+  const isInside = target.kind === 'directory' && isBelow(target.path, datadir);
   return [
-    ...(dialect === 'mysql' ? ['backup: only MariaDB is backed up so far'] : []),
+    ...scratchProblems(backup.scratch, datadir),
     ...(isInside ? [`backup.target: ${datadir} is the server's own: name a directory on another disk`] : []),
     ...(time === undefined ? [] : [time]),
   ];
 };
 
-export const backupOf = ({ socket, datadir, backup }: Options): BackupSettings | undefined => {
+/** What the operator has set comes before the share. */
+const poolOf = ({ buffer_pool_share: poolShare, settings }: Options) => {
+  const [, set] =
+    Object.entries(settings).findLast(([key]) => variableName(key) === 'innodb_buffer_pool_size') ?? [];
+  const poolBytes = set === undefined ? undefined : bytesOf(set);
+  return poolBytes === undefined ? { poolShare } : { poolShare, poolBytes };
+};
+
+export const backupOf = (options: Options): BackupSettings | undefined => {
+  const { dialect, socket, datadir, backup } = options;
   if (backup === undefined) return undefined;
-  const { every, at, ...place } = backup;
-  const schedule = every === undefined ? {} : { schedule: { every, ...(at === undefined ? {} : { at }) } };
-  return { ...place, ...schedule, server: { socket, datadir } };
+  const { every, cron, at, ...place } = backup;
+  const more = { ...(cron === undefined ? {} : { cron }), ...(at === undefined ? {} : { at }) };
+  const schedule = every === undefined ? {} : { schedule: { every, ...more } };
+  return { ...place, ...schedule, server: { socket, datadir, dialect, ...poolOf(options) } };
 };

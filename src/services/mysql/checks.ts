@@ -2,7 +2,7 @@
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
-import { known, lastKnown, type Reading } from '../../model/reading.ts';
+import { lastKnown } from '../../model/reading.ts';
 import type { Serving, Verdict } from '../../model/verdict.ts';
 import { type Judgement, timed } from '../judgement.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
@@ -10,6 +10,7 @@ import { checkBackups } from './backup-seen.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { dialects } from './dialect/index.ts';
 import { findErrant } from './errant.ts';
+import { holdOf, tellHold } from './log-hold.ts';
 import { names, parseMarker } from './marker.ts';
 import { askBriefly, bounded, observe, observedDialect } from './observe.ts';
 import type { Observed } from './observed.ts';
@@ -61,9 +62,6 @@ const selfOf = (base: BaseFacts, observed: Observed) => {
     : undefined;
 };
 
-const spaceOf = (observed: Observed): Reading<{ freeBytes: number; totalBytes: number }> =>
-  observed.datadir.kind === 'unknown' ? observed.datadir : known(observed.datadir.value, observed.datadir.at);
-
 const judgeAll = async (
   input: Input,
   base: BaseFacts,
@@ -83,6 +81,7 @@ const judgeAll = async (
   );
   const dialect = dialects[observed.dialect];
   const { server } = observed;
+  const hold = holdOf(input, base, observed);
   const find = findErrant(dialect, lastKnown(base.roles)?.value);
   const errant: Dialect['errant'] = (own, writers) => writer && find(writer, own, writers);
   return [
@@ -95,7 +94,7 @@ const judgeAll = async (
     judgeErrant(server, role, writersExecuted, { errant }, isOpen),
     judgeReadOnly(server, role),
     judgeSettings(server),
-    judgeDisk(spaceOf(observed), input.options.datadir),
+    judgeDisk(observed.datadir, input.options.datadir, hold && tellHold(hold, base.at.wall)),
     ...(await checkBackups(input.options, ports.files, base.at)),
   ];
 };

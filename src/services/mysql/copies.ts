@@ -1,6 +1,7 @@
 /** Whether this host's server can give copies, whether it needs one itself, and how far that is. */
 import { highestWriter, lastOpened } from '../../failover/decide-epochs.ts';
 import type { Files } from '../../host/files/port.ts';
+import type { SqlEndpoint } from '../../host/sql/port.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
 import { parseSize } from '../../lib/quantity.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -34,18 +35,16 @@ export interface CopyPlace {
 /** One at a time, and the same for every agent of this host. */
 export const takingUnit = (service: string): string => `hostkeel-take-${service}.service`;
 
-/**
- * Whether the writer's binary logs hold all that was ever written, by its server itself: what its agent told may be a minute old,
- * and a server that was begun blank without them stays so. Undefined where the record names no other writer. Rejects when it does
- * not answer, and while the record cannot say.
- */
-export const observeSource = async (
-  { sql }: Pick<ServicePorts, 'sql'>,
+interface Writer {
+  readonly instance: string;
+  readonly endpoint: SqlEndpoint;
+}
+
+/** Undefined where the record names no other writer. Throws while that is not known. */
+export const otherWriter = (
   { identity, roles, peers, secrets }: BaseFacts,
-  dialect: Dialect,
   port: number,
-  ctx: CallContext,
-): Promise<SourceLogs | undefined> => {
+): Writer | undefined => {
   const record = lastKnown(roles)?.value;
   if (record === undefined) {
     const because = roles.kind === 'unknown' ? `: ${roles.because}` : '';
@@ -59,13 +58,33 @@ export const observeSource = async (
   if (host === undefined) throw new Error(`the address of ${writer} is not known`);
   const credential = lastKnown(secrets)?.value.credentials['monitor'];
   if (credential === undefined) throw new Error('the secret has no key monitor, or was not read');
-  const [rows = []] = await sql.query({ host, port, credential }, [dialect.logsQuestion], ctx);
-  const logs = dialect.readLogs(rows);
-  if (logs === undefined) throw new Error(`the binary log of ${writer} does not say what came before it`);
+  return { instance: writer, endpoint: { host, port, credential } };
+};
+
+/**
+ * Whether the writer's binary logs hold all that was ever written, by its server itself: what its agent told may be a minute old,
+ * and a server that was begun blank without them stays so. Undefined where the record names no other writer. Rejects when it does
+ * not answer, and while the record cannot say.
+ */
+export const observeSource = async (
+  { sql }: Pick<ServicePorts, 'sql'>,
+  base: BaseFacts,
+  dialect: Dialect,
+  port: number,
+  ctx: CallContext,
+): Promise<SourceLogs | undefined> => {
+  const writer = otherWriter(base, port);
+  if (writer === undefined) return undefined;
+  // On a full disk MariaDB answers neither, and removes no log whose events somebody waits for: so the list is asked for first.
+  const first = dialect.name === 'mariadb' ? [['SHOW BINARY LOGS']] : [];
+  const answers = await sql.query(writer.endpoint, [...first, dialect.logsQuestion], ctx);
+  const logs = dialect.readLogs(answers.at(-1) ?? []);
+  if (logs === undefined)
+    throw new Error(`the binary log of ${writer.instance} does not say what came before it`);
   return logs;
 };
 
-const phases = ['connecting', 'receiving', 'preparing', 'done', 'failed'];
+const phases = ['connecting', 'receiving', 'preparing', 'done', 'failed', 'none'];
 
 const isProgress = (value: unknown): value is CopyProgress =>
   isFields(value) &&

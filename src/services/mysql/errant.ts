@@ -11,13 +11,26 @@ export interface Errant {
   readonly name: string;
 }
 
+type Names = Pick<Dialect, 'errant' | 'nameErrant'>;
+
+/**
+ * All of it: a server that receives nothing has no more than the writer told, unless that lost what it had made (a volume that was
+ * restored, RESET MASTER).
+ */
+export const errantApart = (
+  { errant, nameErrant }: Names,
+  own: string,
+  writers: string,
+): readonly Errant[] | undefined =>
+  errant(own, writers)?.map((gtid) => ({ gtid, name: nameErrant(gtid, own, writers) }));
+
 /**
  * Without what the writer made itself: a replica that streams, directly or through another, has more of that than the
  * writer's agent told a while ago, and has it from nobody else. A writer that lost what it had made refuses the replica
  * that has it. Undefined when one of the texts cannot be read.
  */
 export const errantBeside = (
-  { errant, nameErrant, madeBy }: Pick<Dialect, 'errant' | 'nameErrant' | 'madeBy'>,
+  { errant, nameErrant, madeBy }: Names & Pick<Dialect, 'madeBy'>,
   record: RoleRecord | undefined,
   writer: Holder,
   own: string,
@@ -47,6 +60,9 @@ const showing: { readonly [name in DialectName]: (gtid: string) => string } = {
   mysql: (gtid) => `mysqlbinlog --include-gtids=${gtid}`,
 };
 
-/** `gtid`: one of them, as `errant` of the dialect has it. */
+/** `gtid`: one of them, as `errant` of the dialect has it. The names of the binary logs follow. */
+export const showErrant = (dialect: DialectName, gtid: string): string =>
+  `${showing[dialect](gtid)} -v --base64-output=decode-rows`;
+
 export const remedyOf = (dialect: DialectName, datadir: string, gtid: string): string =>
-  `look at them (${showing[dialect](gtid)} -v --base64-output=decode-rows ${datadir}/binlog.[0-9]*), apply what matters on the writer, then stop the server and move its data directory away: it starts blank and gets all from the writer`;
+  `look at them (${showErrant(dialect, gtid)} ${datadir}/binlog.[0-9]*), apply what matters on the writer, then let this server begin anew with the data of the others: agent rebuild`;

@@ -1,49 +1,41 @@
-/** When a server removes its binary logs. Pure. */
+/**
+ * For how long binary logs stay that nobody needs. Servers are told never to remove any: they go by their own clock, also right after
+ * a start, when nobody can say yet who needs them. Their agent removes them instead (desired/log-expiry.ts). Pure.
+ */
+import { encodeText, type Text } from '../../model/secret.ts';
 import { isExpiry } from './misread.ts';
 import type { MysqlOptions } from './options.ts';
 import { spellings, variableName } from './reserved.ts';
 
-const expiryVariable = 'binlog_expire_logs_seconds';
-/** From 11.4 on logs stay where fewer replicas read them, which is so on each replica. */
-const readersVariable = 'slave_connections_needed_for_purge';
+type Settings = Pick<MysqlOptions, 'settings'>;
 
-const week = 604_800;
-
-type ExpiryOptions = Pick<MysqlOptions, 'adopt' | 'backup' | 'settings'>;
-
-/** The agent's own values, between which it changes while the server runs. */
-const ownExpiries: readonly number[] = [0, week];
-
-/**
- * Never: who joins reads them from the beginning. Where they are stored elsewhere each minute makes a file, and thousands of them
- * would slow the server down: they go after a week. But adopted data is nowhere else until the others have read all its logs.
- * An operator's own expiry counts before all of that.
- */
-export const expirySeconds = ({ adopt, backup, settings }: ExpiryOptions): number =>
-  backup?.logs !== undefined && !adopt && !isExpiryNamed(settings) ? week : 0;
-
-/** For the file: older servers pass over what they do not know. */
-export const expirySettings = (options: ExpiryOptions): readonly (readonly [string, string])[] => {
-  const seconds = expirySeconds(options);
-  const expiry = [expiryVariable, String(seconds)] as const;
-  return seconds === 0 ? [expiry] : [expiry, [`loose_${readersVariable}`, '0']];
+/** By the variables that name an age, their unit, ms. */
+const units: { readonly [name: string]: number } = {
+  binlog_expire_logs_seconds: 1_000,
+  expire_logs_days: 86_400_000,
 };
 
-/** For a server that runs. */
-export const expiryStatement = (seconds: number): string => {
-  const expiry = `SET GLOBAL ${expiryVariable} = ${seconds}`;
-  return seconds === 0 ? expiry : `${expiry} /*M!110402 , GLOBAL ${readersVariable} = 0 */`;
+const unitOf = (key: string): number | undefined =>
+  spellings(variableName(key))
+    .map((name) => units[name])
+    .find((unit) => unit !== undefined);
+
+/** An operator's age is the agent's to keep: the server has none of its own. */
+export const isAge = (key: string): boolean => unitOf(key) !== undefined;
+
+/** ms. */
+const week = 604_800_000;
+
+/** ms; infinite where the operator wants all, or limits their size, which the server does by itself. */
+export const ageOf = ({ settings }: Settings): number => {
+  const named = Object.entries(settings).filter(([key]) => spellings(variableName(key)).some(isExpiry));
+  if (named.length === 0) return week;
+  const [key = '', value] = named.findLast(([name]) => isAge(name)) ?? [];
+  const age = Number(value) * (unitOf(key) ?? 0);
+  return age > 0 ? age : Number.POSITIVE_INFINITY;
 };
 
-/** What it sets. */
-export const expiryVariables: readonly string[] = [expiryVariable, readersVariable];
+export const neverExpire: Text = ['SET GLOBAL binlog_expire_logs_seconds = 0'];
 
-/** Whether it is to be run. `found`: what the server has; what somebody else set is left to them, and reported. */
-export const isExpiryDue = (found: number | undefined, options: ExpiryOptions): boolean =>
-  found !== undefined &&
-  found !== expirySeconds(options) &&
-  ownExpiries.includes(found) &&
-  !isExpiryNamed(options.settings);
-
-const isExpiryNamed = (settings: MysqlOptions['settings']): boolean =>
-  Object.keys(settings).some((key) => spellings(variableName(key)).some(isExpiry));
+/** All before that file; none from the first one on that a connected replica still reads. */
+export const purgeTo = (file: string): Text => [`PURGE BINARY LOGS TO '${encodeText(file, 'sql')}'`];

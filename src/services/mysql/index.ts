@@ -8,7 +8,11 @@ import { check, isOpen, serving } from './checks.ts';
 import { noCloneBecause } from './clones.ts';
 import { giverOf, givesCopies } from './copies.ts';
 import { backupStages } from './desired/backup-timer.ts';
+import { tellBeginning } from './desired/beginning.ts';
 import { errantStages } from './desired/errant.ts';
+import { leftCopyStages } from './desired/left-copy.ts';
+import { logExpiryStages } from './desired/log-expiry.ts';
+import { forgetStages } from './desired/removal.ts';
 import { desired } from './desired.ts';
 import { render } from './desired-specimen.ts';
 import { dialects } from './dialect/index.ts';
@@ -20,6 +24,7 @@ import { observe } from './observe.ts';
 import { type Observed, receivedOf } from './observed.ts';
 import { type MysqlOptions, optionsSchema, problemsOf, tagsOf } from './options.ts';
 import { promotion } from './promotion.ts';
+import { rebuild } from './rebuild.ts';
 
 /** What the other agents decide by: identity, whether it is blank, what it executed, whether that is all, and who can be made of it. */
 export const publish = (observed: Observed): JsonObject => {
@@ -28,11 +33,26 @@ export const publish = (observed: Observed): JsonObject => {
   const own = marker?.kind === 'ok' ? { server: marker.value.server, adopted: marker.value.adopted } : {};
   const noCopies = dialect === 'mysql' ? noCloneBecause(observed) : undefined;
   const reason = noCopies === undefined ? {} : { noCopies };
-  const told = { dialect, ...own, givesCopies: givesCopies(observed), ...reason };
+  const rebuilds = observed.rebuilds === undefined ? {} : { rebuilds: true };
+  const size = observed.dataBytes === undefined ? {} : { dataBytes: observed.dataBytes };
+  // A backup with which it joins: it needs the binary logs since then.
+  const made = observed.copy && lastKnown(observed.copy)?.value.progress?.joining?.made;
+  const lacks = made === undefined ? {} : { lacksSince: made };
+  const told = {
+    dialect,
+    ...own,
+    givesCopies: givesCopies(observed),
+    ...reason,
+    ...rebuilds,
+    ...size,
+    ...lacks,
+  };
   if (server.kind === 'unknown') return told;
   const { blank, executed, readOnly, version, replication } = server.value;
+  const { watchedSince } = observed;
   return {
     ...told,
+    ...(watchedSince === undefined ? {} : { watchedSince }),
     version,
     blank,
     executed,
@@ -49,19 +69,24 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
   options: optionsSchema,
   votes: true,
   validate: problemsOf,
-  advise: ({ options }) => [
-    ...misreadAdvice(options.settings, options.dialect),
-    ...actionAdvice(options.actions),
-  ],
+  advise: ({ options }) => [...misreadAdvice(options.settings), ...actionAdvice(options.actions)],
   render,
   observe,
-  desired: (...seen) => [...desired(...seen), ...errantStages(...seen), ...backupStages(...seen)],
-  publish: (_input, observed) => publish(observed),
+  desired: (input, facts, observed) => [
+    ...desired(input, facts, observed),
+    ...errantStages(input, facts, observed),
+    ...forgetStages(input, facts, observed),
+    ...backupStages(input, facts, observed),
+    ...leftCopyStages(input, observed),
+    ...logExpiryStages(input, facts, observed),
+  ],
+  publish: (input, observed, facts) => ({ ...publish(observed), ...tellBeginning(input, observed, facts) }),
   check,
   serving,
   guarded,
   isOpen,
   promotion,
+  rebuild,
   copies: ({ options }, _facts, observed) => giverOf(options, observed),
   errant: (_input, { roles }, { dialect }) => findErrant(dialects[dialect], lastKnown(roles)?.value),
   tags: tagsOf,

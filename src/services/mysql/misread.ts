@@ -1,6 +1,5 @@
 /** Settings that a server would not start with, or would take for something else, as far as that is known without one. Pure. */
 import { distance } from '../../lib/suggest.ts';
-import type { DialectName } from './observed.ts';
 import { variableName } from './reserved.ts';
 
 /** What people set, in the names that MariaDB and MySQL share. No other variable of theirs is within two letters of one. */
@@ -69,11 +68,7 @@ const asTime = (variable: string, text: string): string | undefined => {
 export const isExpiry = (variable: string): boolean =>
   /^(expire_logs_days|binlog_expire_logs_seconds|max_binlog_total_size|binlog_space_limit)$/.test(variable);
 
-const adviceFor = (
-  variable: string,
-  value: string | number | boolean,
-  dialect: DialectName | 'auto',
-): string | undefined => {
+const adviceFor = (variable: string, value: string | number | boolean): string | undefined => {
   const text = String(value);
   if (/^(yes|y)$/i.test(text)) {
     return `the server reads ${value} as OFF where it expects ON or OFF: write true`;
@@ -83,9 +78,6 @@ const adviceFor = (
   }
   if (/^(transaction|tx)_isolation$/.test(variable) && /\s/.test(text.trim())) {
     return `the server does not start with a space in it: write ${text.trim().replaceAll(/\s+/g, '-')}`;
-  }
-  if (isExpiry(variable) && Number(value) !== 0 && dialect !== 'mariadb') {
-    return 'new members of MySQL fetch everything from the binary logs: once some are removed, none can join (docs/failover.md). MariaDB gives them a copy: if this is one, say dialect: mariadb';
   }
   return asTime(variable, text);
 };
@@ -100,10 +92,10 @@ const writtenTwice = (settings: Settings): readonly string[] =>
   });
 
 /** What is accepted, and hardly meant. Of most values that it cannot read the server itself tells, before they are used. */
-export const misreadAdvice = (settings: Settings, dialect: DialectName | 'auto'): readonly string[] => [
+export const misreadAdvice = (settings: Settings): readonly string[] => [
   ...writtenTwice(settings),
   ...Object.entries(settings).flatMap(([key, value]) => {
-    const advice = adviceFor(variableName(key).replace(/^loose_/, ''), value, dialect);
+    const advice = adviceFor(variableName(key).replace(/^loose_/, ''), value);
     return advice === undefined ? [] : [`settings.${key}: ${advice}`];
   }),
 ];

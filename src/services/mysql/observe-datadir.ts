@@ -1,6 +1,6 @@
 /** Looks at the data directory without touching it. */
 import type { Files } from '../../host/files/port.ts';
-import { names, parseInit, parseMarker } from './marker.ts';
+import { isKept, keptFolder, names, parseInit, parseMarker } from './marker.ts';
 import type { DatadirState } from './observed.ts';
 
 const listIf = async (files: Files, path: string): Promise<readonly string[] | undefined> =>
@@ -9,6 +9,12 @@ const listIf = async (files: Files, path: string): Promise<readonly string[] | u
 const uuidIn = (auto: string | undefined): string | undefined =>
   /^\s*server[-_]uuid\s*=\s*([0-9a-f-]{36})\s*$/im.exec(auto ?? '')?.[1]?.toLowerCase();
 
+/** What cannot be looked into keeps no server from anything. */
+const keptIn = async (files: Files, datadir: string): Promise<readonly string[]> => {
+  const all = await listIf(files, `${datadir}/${keptFolder}`).catch(() => undefined);
+  return (all ?? []).filter(isKept).toSorted();
+};
+
 /** Rejects when it could not look; an absent directory is an answer. */
 export const observeDatadir = async (files: Files, datadir: string): Promise<DatadirState> => {
   const at = await files.inspect(datadir);
@@ -16,7 +22,7 @@ export const observeDatadir = async (files: Files, datadir: string): Promise<Dat
     throw new Error(`${datadir} is no directory`);
   }
   const scratchData = `${datadir}/${names.scratch}/data`;
-  const [space, entries, marker, init, auto, scratch, scratchThere] = await Promise.all([
+  const [space, entries, marker, init, auto, scratch, scratchThere, kept] = await Promise.all([
     files.space(datadir),
     at.type === 'absent' ? [] : files.list(datadir),
     files.read(`${datadir}/${names.marker}`),
@@ -24,6 +30,7 @@ export const observeDatadir = async (files: Files, datadir: string): Promise<Dat
     files.read(`${datadir}/auto.cnf`),
     listIf(files, scratchData),
     files.inspect(`${datadir}/${names.scratch}`),
+    keptIn(files, datadir),
   ]);
   const autoUuid = uuidIn(auto);
   const present = scratch ?? (scratchThere.type === 'absent' ? undefined : []);
@@ -34,6 +41,7 @@ export const observeDatadir = async (files: Files, datadir: string): Promise<Dat
     marker: parseMarker(marker),
     init: parseInit(init),
     ...(autoUuid === undefined ? {} : { autoUuid }),
+    ...(kept.length === 0 ? {} : { kept }),
     ...space,
   };
 };

@@ -9,7 +9,6 @@ import type { ServicePorts } from '../profile.ts';
 import { bootDropIn, lastFile } from './desired/boot-files.ts';
 import { type ConfigInput, coldOf, settingsOf } from './desired/config-file.ts';
 import { readRunning, runningQuestion, type Source } from './dialect/running.ts';
-import { expirySeconds, expiryVariables, isExpiryDue } from './expiry.ts';
 import type { Override, ServerState, SettingsState } from './observed.ts';
 import { comparable, type Differing, differing, isSame } from './overrides.ts';
 import { spellings, variableName } from './reserved.ts';
@@ -70,14 +69,15 @@ const overrideOf = (
 
 const unitPlaces = ['/etc/systemd/system', '/run/systemd/system', '/usr/lib/systemd/system'];
 
-/** A drop-in that is read after the agent's and takes its command line or its environment away. */
+/** A drop-in that is read after the agent's and takes its command line, its environment or what guards both away. */
 const findOverruling = async (files: Files, unit: string): Promise<string | undefined> => {
   const names = new Set([unit, 'mysql.service', 'mysqld.service', 'service']);
   for (const directory of unitPlaces.flatMap((place) => [...names].map((name) => `${place}/${name}.d`))) {
     const later = (await files.list(directory)).filter((name) => name > bootDropIn && name.endsWith('.conf'));
     for (const name of later) {
       const content = (await textOf(files, `${directory}/${name}`)) ?? '';
-      if (/^\s*(ExecStart\s*=|Environment\s*=\s*$)/m.test(content)) return `${directory}/${name}`;
+      if (/^\s*(ExecStart\s*=|(Environment|ExecStartPre)\s*=\s*$)/m.test(content))
+        return `${directory}/${name}`;
     }
   }
   return undefined;
@@ -86,7 +86,6 @@ const findOverruling = async (files: Files, unit: string): Promise<string | unde
 const look = async (
   { files, sql }: Pick<ServicePorts, 'files' | 'sql'>,
   config: ConfigInput,
-  start: Pick<ServerState, 'logExpiry'>,
   isPending: boolean,
   ctx: CallContext,
 ): Promise<SettingsState> => {
@@ -97,9 +96,7 @@ const look = async (
     isPending ? [] : sql.query({ socket: options.socket }, [question], ctx),
     findOverruling(files, dialect.unit),
   ]);
-  // What the agent sets in this very pass nobody overrides.
-  const own = isExpiryDue(start.logExpiry, options) ? expiryVariables : [];
-  const found = differing(wanted, readRunning(rows)).filter(({ name }) => !own.includes(name));
+  const found = differing(wanted, readRunning(rows));
   const winner = found.length === 0 ? () => undefined : await winnersIn(files, dialect.name);
   const overrides = found.flatMap((one) => overrideOf(one, winner(one.name), config) ?? []);
   return { overrides, isPending, ...(overruling === undefined ? {} : { overruling }) };
@@ -109,7 +106,7 @@ const look = async (
 export const observeSettings = async (
   ports: Pick<ServicePorts, 'files' | 'sql'>,
   config: ConfigInput,
-  /** A number that was put right is looked at anew. */
+  /** What was put right while it runs is looked at anew. */
   start: Pick<UnitState, 'invocation'> & Pick<ServerState, 'serverId' | 'logExpiry'>,
   loaded: LoadedRecord | undefined,
   { mono }: Instant,
@@ -117,13 +114,12 @@ export const observeSettings = async (
 ): Promise<SettingsState | undefined> => {
   const cold = coldOf(config);
   const isPending = loaded?.invocation === start.invocation && loaded.cold !== cold;
-  const expiry = `${start.logExpiry} of ${expirySeconds(config.options)}`;
-  const key = [start.invocation, start.serverId, expiry, cold, isPending].join(' ');
+  const key = [start.invocation, start.serverId, start.logExpiry, cold, isPending].join(' ');
   const ours = looks.get(ports.sql) ?? new Map<string, Look>();
   looks.set(ports.sql, ours);
   const last = ours.get(config.options.socket);
   if (last?.key === key && mono - last.at < restMs) return last.state;
-  const state = await look(ports, config, start, isPending, ctx).catch(() => undefined);
+  const state = await look(ports, config, isPending, ctx).catch(() => undefined);
   ours.set(config.options.socket, { key, at: mono, state });
   return state;
 };

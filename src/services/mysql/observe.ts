@@ -9,15 +9,22 @@ import type { UnitState } from '../../model/units.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { observeLeftOut } from './clones.ts';
 import { copyTool, observeCopy, observeSource } from './copies.ts';
-import { logTimerPath, timerPath } from './desired/backup-timer.ts';
+import { logTimerPath, proofTimerPath, timerPath } from './desired/backup-timer.ts';
+import { removingUnit } from './desired/removal.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { chooseDialect, dialects } from './dialect/index.ts';
 import { text } from './dialect/rows.ts';
+import { observeLacking } from './lacking.ts';
+import { observeLeftCopy } from './left-copy.ts';
+import { isFetched } from './marker.ts';
 import { observeDatadir } from './observe-datadir.ts';
+import { observeLogs } from './observe-logs.ts';
 import { isPortTaken } from './observe-port.ts';
 import { observeSettings } from './observe-settings.ts';
 import type { AccountRow, Observed, ServerState } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
+import { observeReach } from './reach.ts';
+import { watchedSince } from './watched.ts';
 
 /** Shorter than what a profile is given: a server that hangs must not hide the rest, ms. */
 const callMs = 1_500;
@@ -99,6 +106,12 @@ const observeUnit = async (ports: ServicePorts, unit: string, ctx: CallContext):
   return state;
 };
 
+/** Of data that was given up. Who cannot say begins it again, which does no harm. */
+const isRemoving = async (ports: ServicePorts, service: string, ctx: CallContext): Promise<boolean> => {
+  const state = await observeUnit(ports, removingUnit(service), ctx).catch(() => undefined);
+  return state !== undefined && !['inactive', 'failed'].includes(state.active);
+};
+
 /** Not `inspect`: that would read all of a server's binary for its hash, at every look. */
 const isThere = (ports: ServicePorts, path: string): Promise<boolean> =>
   ports.files.exists(path).catch(() => false);
@@ -138,18 +151,34 @@ const copiesSeen = async (
   dialect: Dialect,
   datadir: Observed['datadir'],
   ctx: CallContext,
-): Promise<Pick<Observed, 'hasCopyTool' | 'source' | 'copy'>> => {
+): Promise<Pick<Observed, 'hasCopyTool' | 'source' | 'copy' | 'reach'>> => {
   const tool = dialect.name === 'mariadb' ? { hasCopyTool: await isThere(ports, copyTool) } : {};
-  if (datadir.kind === 'unknown' || datadir.value.marker.kind !== 'absent') return tool;
+  // A server that is to begin anew needs somebody who gives it its data.
+  const isAsked = base.rebuild?.kind === 'look' || base.rebuild?.kind === 'go';
+  if (datadir.kind === 'unknown' || (datadir.value.marker.kind !== 'absent' && !isAsked)) return tool;
   const { init } = datadir.value;
-  if (init.kind === 'ok' && init.value.phase === 'copying' && datadir.value.scratch !== undefined)
+  if (isFetched(init) && datadir.value.scratch !== undefined)
     return {
       ...tool,
       copy: await attempt(base.at, () => observeCopy(ports, service, options.datadir, ctx)),
+      ...(init.kind === 'ok' && init.value.phase === 'joining'
+        ? { reach: await attempt(base.at, () => observeReach(ports, base, dialect, options.port, ctx)) }
+        : {}),
     };
   const source = await attempt(base.at, () => observeSource(ports, base, dialect, options.port, ctx));
   if (source.kind === 'unknown') return { ...tool, source: unknown(source.because) };
   return source.value === undefined ? tool : { ...tool, source: known(source.value, base.at) };
+};
+
+const watch = (
+  { sql }: ServicePorts,
+  { socket }: MysqlOptions,
+  { dialect, datadir, server }: Pick<Observed, 'datadir' | 'server'> & { readonly dialect: Dialect },
+): Pick<Observed, 'watchedSince'> => {
+  const marker = lastKnown(datadir)?.value.marker;
+  if (server.kind === 'unknown' || marker?.kind !== 'ok') return {};
+  const look = { server: marker.value.server, executed: server.value.executed, at: server.at };
+  return { watchedSince: watchedSince(sql, socket, dialect, look) };
 };
 
 /** Never throws. */
@@ -174,13 +203,19 @@ export const observe = async (
   const isTaken = isDown && server.kind === 'unknown' && (await isPortTaken(ports.files, options.port));
   // Only the server's core package may be there: a program without its unit.
   const unitless = dialect.name === 'mariadb' && unit.kind === 'known' && unit.value.load === 'not-found';
+  // A server that is ending answers nobody, and may still write one.
+  const asksCopy =
+    dialect.name === 'mysql' && !(unit.kind === 'known' && unit.value.active === 'deactivating');
   const asksTables = dialect.name === 'mysql' && server.kind === 'known' && server.value.clones === true;
-  const [whole, copies, leftOut] = await Promise.all([
+  const kept = lastKnown(datadir)?.value.kept;
+  const [whole, copies, leftOut, leftCopy, removing] = await Promise.all([
     server.kind === 'unknown' && because !== undefined
       ? unknown<ServerState>(because)
       : withSettings(input, base, ports, { dialect, unit, datadir, server }, ctx),
     copiesSeen(input, base, ports, dialect, datadir, ctx),
     asksTables ? observeLeftOut(ports.sql, options.socket, base.at, ctx) : undefined,
+    asksCopy ? observeLeftCopy(ports, options.socket, base.host.bootId, ctx) : undefined,
+    kept !== undefined && isRemoving(ports, input.service, ctx),
   ]);
   return {
     dialect: dialect.name,
@@ -190,8 +225,20 @@ export const observe = async (
     ...(isTaken ? { portTaken: true as const } : {}),
     server: whole,
     ...copies,
+    ...watch(ports, options, { dialect, datadir, server: whole }),
     ...((await isThere(ports, timerPath)) ? { hasBackupTimer: true as const } : {}),
+    ...((await isThere(ports, proofTimerPath)) ? { hasProofTimer: true as const } : {}),
     ...(leftOut === undefined ? {} : { leftOut }),
+    ...(leftCopy === undefined ? {} : { leftCopy }),
+    ...(base.rebuild?.kind === 'go' ? { rebuilds: true as const } : {}),
+    ...(removing ? { removing: true as const } : {}),
+    ...(base.dataBytes === undefined ? {} : { dataBytes: base.dataBytes }),
     ...((await isThere(ports, logTimerPath)) ? { hasLogTimer: true as const } : {}),
+    ...(whole.kind === 'known'
+      ? {
+          lacking: await observeLacking(input, base, ports),
+          ...(await observeLogs(ports, dialect, options.socket, whole.value, datadir, base.at.wall, ctx)),
+        }
+      : {}),
   };
 };

@@ -16,6 +16,8 @@ export interface DatadirState {
   readonly init: Parsed<InitRecord>;
   /** MySQL: the server_uuid in auto.cnf. */
   readonly autoUuid?: string;
+  /** Names of the directories with data that was given up; absent where there are none. */
+  readonly kept?: readonly string[];
   readonly freeBytes: number;
   readonly totalBytes: number;
 }
@@ -92,8 +94,10 @@ export interface ServerState {
   readonly clones?: boolean;
   /** Semi-synchronous replication's source side is on. */
   readonly semiSyncSource: boolean;
-  /** MariaDB: after how many seconds binary logs go; 0 for never. */
+  /** After how many seconds binary logs go; 0 for never. */
   readonly logExpiry?: number;
+  /** What the paths of its binary logs begin with; absent where it writes none. */
+  readonly logBase?: string;
   /** Names of variables that SET PERSIST left in the data directory. */
   readonly persisted: readonly string[];
   /** Accounts, but root and our own, that write in spite of read_only. */
@@ -112,11 +116,40 @@ export const receivedOf = ({ replication }: ServerState): Received => replicatio
 /** `whole`: the writer's binary logs hold all from the first transaction on. */
 export type SourceLogs = 'whole' | 'cut';
 
+/** What a server can go on from that follows the writer, in GTIDs as the writer's server says them. */
+export interface LogReach {
+  /** Its binary logs begin behind these. */
+  readonly gone: string;
+  readonly executed: string;
+  /** After how many seconds binary logs go; 0 for never. */
+  readonly expiry: number;
+  /** What all of them take. */
+  readonly logBytes: number;
+}
+
 /** A copy that is taken for this host's empty data directory. */
 export interface CopyState {
   readonly runs: boolean;
   /** Absent until it has said something. */
   readonly progress?: CopyProgress;
+}
+
+/** By instance, or by what stores them: it may lack what was written from then on, ms since 1970. Just now, where it has all. */
+export type Lacking = { readonly [whom: string]: number };
+
+/** A binary log that is complete. */
+export interface OldLog {
+  /** ms since 1970: when its last transaction was written. */
+  readonly written: number;
+  /** The name of the one after it. */
+  readonly next: string;
+}
+
+/** A copy of MySQL's data that a killed backup left. */
+export interface LeftCopy {
+  readonly directory: string;
+  /** The connection over which the server still fills it; 0 while that ends. */
+  readonly filledBy?: number;
 }
 
 export interface Observed {
@@ -132,12 +165,31 @@ export interface Observed {
   readonly hasCopyTool?: boolean;
   /** What makes backups when they are due; absent where it is not there. */
   readonly hasBackupTimer?: true;
+  /** The same of what proves them. */
+  readonly hasProofTimer?: true;
   /** MySQL: the first table that a copy of its data would lack, empty when there is none; absent while not known. */
   readonly leftOut?: string;
-  /** The same of binary logs. */
+  readonly leftCopy?: LeftCopy;
+  /** What stores binary logs when there are new ones. */
   readonly hasLogTimer?: true;
   /** Only where an empty data directory is to be filled in a cluster that has data. */
   readonly source?: Reading<SourceLogs>;
   /** Only where one was begun. */
   readonly copy?: Reading<CopyState>;
+  /** Only while that copy is a backup with which this server joins. */
+  readonly reach?: Reading<LogReach>;
+  /** A person wants this server's data replaced: others wait with theirs. */
+  readonly rebuilds?: true;
+  /** What a copy of the data takes, as of the last hour; absent until it is measured. */
+  readonly dataBytes?: number;
+  /** Data that was given up is being removed. */
+  readonly removing?: true;
+  /** From when on its GTIDs have only grown, as far as this agent saw it, ms since 1970; absent while it does not answer. */
+  readonly watchedSince?: number;
+  /** Up to when the others have what this server wrote; absent while it does not answer. */
+  readonly lacking?: Lacking;
+  /** The oldest binary logs, as many as may go at once, oldest first; absent where there are none. */
+  readonly oldLogs?: readonly OldLog[];
+  /** Whether this server's own binary logs begin with the first transaction; absent while not known. */
+  readonly ownLogs?: SourceLogs;
 }

@@ -92,6 +92,12 @@ export const optionsSchema = z.strictObject({
     .boolean()
     .default(true)
     .describe('those that a recovery without a successor stopped, once the writer is open again'),
+  rebuild: z
+    .enum(['manual', 'automatic'])
+    .default('manual')
+    .describe(
+      'automatic: a replica begins anew by itself where the writer has purged what it needs (docs/failover.md)',
+    ),
   buffer_pool_share: z
     .number()
     .min(0.05)

@@ -6,7 +6,7 @@ type Value = string | number | boolean;
 const units = ['', 'K', 'M', 'G', 'T', 'P', 'E'];
 
 /** Bytes of a size as the server writes it, -1 for "as it likes"; undefined when the server would not start with it. */
-const bytesOf = (value: Value): number | undefined => {
+export const bytesOf = (value: Value): number | undefined => {
   const [, digits, unit = ''] = /^(-?\d+)([kmgtpe]?)$/i.exec(String(value)) ?? [];
   return digits === undefined ? undefined : Number(digits) * 1024 ** units.indexOf(unit.toUpperCase());
 };

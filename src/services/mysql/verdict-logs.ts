@@ -47,13 +47,19 @@ export const judgeLogs = ({ look, every, began, backup, now }: LogsInput): Judge
       `late by ${showDuration(age)}`,
       reasonOf(look, late, now),
     );
-  const { hole } = look;
+  const { hole, memory } = look;
   // Where no timed run looks for backups it is told for a day.
   if (hole !== undefined && hole.at > (backup ?? now - 86_400_000))
     return say(
       'degraded',
       `those from ${hole.from || 'the first transaction'} to ${hole.to} are lost`,
       'no moment since then can be restored before the next backup: agent backup now',
+    );
+  if (memory !== undefined && memory.tables.length > 0)
+    return say(
+      'degraded',
+      `a replay ends at the first change of ${memory.tables.join(', ')}`,
+      'a backup has no rows of the engine MEMORY: ALTER TABLE … ENGINE=InnoDB on the writer, then agent backup now',
     );
   return say('pass', 'stored in time', 'the last run here saw it');
 };

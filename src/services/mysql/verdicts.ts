@@ -5,7 +5,7 @@ import { maxLagSeconds } from '../../model/verdict.ts';
 import { type Judgement, judge, judgeUnit } from '../judgement.ts';
 import { bootDropIn } from './desired/boot-files.ts';
 import type { Dialect } from './dialect/dialect.ts';
-import type { ReplicationState, ServerState } from './observed.ts';
+import type { DatadirState, ReplicationState, ServerState } from './observed.ts';
 import { describeOverride } from './overrides.ts';
 
 /** What is on record for this server. */
@@ -177,7 +177,9 @@ export const judgeSettings = (server: Reading<ServerState>): Judgement => {
     ...new Set(overrides.map(({ remedy }) => remedy)),
     ...(overruling === undefined
       ? []
-      : [`a start may let writes in: rename it to sort before ${bootDropIn}, or use MYSQLD_OPTS`]),
+      : [
+          `the next start may be refused, or let writes in: rename it to sort before ${bootDropIn}, or use MYSQLD_OPTS`,
+        ]),
   ];
   if (found.length > 0) return say('degraded', found.join('; '), remedies.join('; '));
   return isPending
@@ -187,15 +189,28 @@ export const judgeSettings = (server: Reading<ServerState>): Judgement => {
 
 export const minFreeShare = 0.1;
 
+/** Whom binary logs are kept for, and for whom not any more. */
+export interface LogsTold {
+  readonly held: readonly string[];
+  readonly dropped: readonly string[];
+}
+
 export const judgeDisk = (
-  space: Reading<{ readonly freeBytes: number; readonly totalBytes: number }>,
+  space: Reading<Pick<DatadirState, 'freeBytes' | 'totalBytes' | 'kept'>>,
   datadir: string,
+  { held, dropped }: LogsTold = { held: [], dropped: [] },
 ): Judgement => {
   const say = judge('disk', 'self', `${minFreeShare * 100} % free below ${datadir}`, 'that it lasts');
   if (space.kind === 'unknown') return say('unknown', 'not seen', space.because);
-  const { freeBytes, totalBytes } = space.value;
+  const { freeBytes, totalBytes, kept } = space.value;
   const share = totalBytes === 0 ? 0 : freeBytes / totalBytes;
   const found = `${(share * 100).toFixed(1)} % free`;
   const outcome = share >= minFreeShare ? 'pass' : share >= 0.02 ? 'degraded' : 'fail';
-  return say(outcome, found, 'a full disk stops every write');
+  const because = ['a full disk stops every write', ...dropped];
+  if (outcome === 'pass') return say(outcome, found, because.join('; '));
+  const room = [
+    'PURGE BINARY LOGS removes old binary logs, and binlog_expire_logs_seconds in settings does so after a time',
+    ...(kept === undefined ? [] : ['agent rebuild --forget removes the data that a rebuild has kept']),
+  ];
+  return say(outcome, found, [...because, ...held, ...room].join('; '));
 };

@@ -153,12 +153,16 @@ const voters = (input: Input, facts: Facts, observed: Observed, caller: Caller):
     configured: cluster.expected,
     unproved: cluster.provider === 'static',
     self: { instance: self.instance, address: self.address },
+    published: facts.published,
     peers,
     ...(state.acknowledged?.incarnation === incarnation ? { acknowledged: state.acknowledged } : {}),
     record: roles.value,
     members,
     writer,
     raft: { service: input.service, peers: raft.map((peer) => peer.replace(/:\d+$/, '')) },
+    following: view.value.servers
+      .filter(({ alive, address, master }) => alive && [address.host, master?.host].includes(writer))
+      .map(({ address }) => address.host),
   });
 };
 

@@ -1,7 +1,7 @@
 /**
  * Where raft's leader should not stay. On the writer's host: one that dies with the writer leaves a recovery that nobody
  * ends, and the next leader waits out its block. Where Orchestrator never saw the writer, because it has just joined: it
- * would not notice that it is lost. Beside an agent that is silent, or whose host left the group: what the agent beside
+ * would not notice that it is lost. On a host that leaves: nobody would take its vote. Beside an agent that is silent, or whose host left the group: what the agent beside
  * raft's leader does for the cluster, nobody would do. Yielding is asked of the leader, which names nobody as the next one
  * for sure: who leads afterwards is read, and trying has a limit.
  */
@@ -9,6 +9,7 @@ import { isGone } from '../../failover/decide-voters.ts';
 import { isFields } from '../../lib/json.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Json, JsonObject } from '../../model/json.ts';
+import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import { pauseInForce } from '../../model/state.ts';
 import type { Want } from '../../model/want.ts';
@@ -68,9 +69,15 @@ interface Misplaced {
   readonly afterMs: number;
 }
 
+/** Its vote is taken by the agent beside raft's leader, so that has to be another one. */
+const leaves = ({ members }: Facts, { instance }: Voter): boolean =>
+  lastKnown(members)?.value.members.find(({ id }) => id === instance)?.lifecycle === 'leaving';
+
 /** Undefined where it is well, and where another agent asks it to go. */
 const misplaced = (input: PlacementInput): Misplaced | undefined => {
   const { facts, self, leader, voters, writer, unseen } = input;
+  if (leader.address === self && leaves(facts, leader))
+    return { because: "raft's leader is on this host, which leaves the group", afterMs: 0 };
   if (leader.address === self && writer === self)
     return { because: "raft's leader and the writer are on this host", afterMs: settleMs };
   if (leader.address === self && unseen)
@@ -89,7 +96,7 @@ const target = (input: PlacementInput): Voter | undefined => {
   const { facts, service, self, leader, voters, peers, writer } = input;
   const able = voters.flatMap((voter) => {
     const isPeer = peers.some((peer) => peer.replace(/:\d+$/, '') === voter.address);
-    if (voter.address === leader.address || !isPeer) return [];
+    if (voter.address === leader.address || !isPeer || leaves(facts, voter)) return [];
     const apart = voter.address === writer ? 0 : 2;
     if (voter.address === self) return [{ voter, rank: apart + 1 }];
     const status = facts.peers.find((p) => p.instance === voter.instance)?.status;

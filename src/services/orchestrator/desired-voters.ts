@@ -1,9 +1,9 @@
 /** A change of the voters as steps, in raft or in the record: one, and everything is read again before the next. */
 import { decideMembers, type MembersInput, nextList } from '../../failover/decide-members.ts';
 import { encode } from '../../failover/record.ts';
-import type { MembershipChange } from '../../membership/change.ts';
+import type { MembershipChange } from '../../membership/change-view.ts';
 import { nameOfVoter } from '../../membership/digest.ts';
-import { expectedMembers } from '../../membership/expected.ts';
+import { type Expected, expectedMembers } from '../../membership/expected.ts';
 import { newestVoters } from '../../membership/listed.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { DoWant, Want } from '../../model/want.ts';
@@ -52,9 +52,21 @@ const inRecord = ({ caller, record, at }: VotersInput, change: Change): readonly
   ];
 };
 
+/**
+ * How many voters there should be. A group that is made smaller by hand may want a number that no quorum is made of: who leaves
+ * it may go all the same, as far as the present list allows.
+ */
+const expectedOf = ({ configured, members, record }: VotersInput): Expected => {
+  const { desired, members: all } = members.value;
+  const expected = expectedMembers(configured, desired);
+  const voters = newestVoters(record)?.members ?? [];
+  const isLeft = voters.some(({ instance }) => all.some(({ id, held }) => id === instance && held === true));
+  return expected.kind === 'refuse' && isLeft ? { kind: 'ok', count: voters.length } : expected;
+};
+
 /** Pure. For the agent beside raft's leader alone, while nothing moves the writer. */
 export const votersWants = (input: VotersInput): readonly Want[] => {
-  const expected = expectedMembers(input.configured, input.members.value.desired);
+  const expected = expectedOf(input);
   if (expected.kind === 'refuse') return [{ ...expected, exit: 'refused' }];
   const change = decideMembers({ ...input, expected: expected.count });
   if (change === undefined) return [];

@@ -22,6 +22,8 @@ export const publish = (observed: Observed): JsonObject => {
     version: version.kind === 'known' ? version.value : null,
     token: token.kind === 'known' ? token.value : null,
     orphans: ownOrphans(observed),
+    // Whoever is new may count on it that it gets a vote before its group has it in service.
+    admitsLaunching: true,
     raft:
       raft.kind === 'unknown'
         ? { known: false, because: raft.because }

@@ -77,7 +77,6 @@ const measure = async (cluster: Cluster, { failovers }: Options): Promise<readon
 export const failover: Part = {
   name: 'failover',
   title: 'Failover',
-  about:
-    "A group of three on one machine, MariaDB and the stand-in for Orchestrator, `fencing: strict`. Hooks, claim and opening are the instants that `agent failovers` shows; `/primary` is asked each 20 ms from outside. An instant may come before the one above it: the claim waits for Orchestrator's record of the recovery, not for its hooks.",
+  about: `A group of three on one machine, MariaDB and ${hasOrchestrator() ? 'the real Orchestrator' : 'the stand-in for Orchestrator'}, \`fencing: strict\`. Hooks, claim and opening are the instants that \`agent failovers\` shows; \`/primary\` is asked each 20 ms from outside. An instant may come before the one above it: the claim waits for Orchestrator's record of the recovery, not for its hooks.`,
   grouped: measure,
 };

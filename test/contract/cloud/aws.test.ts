@@ -107,6 +107,32 @@ describe('Cloud: aws-asg, who is in the group', () => {
     expect(error.remedy).toContain('allow ec2:CreateTags');
   });
 
+  it('tells one that only begins to leave from one for which the group waits', async () => {
+    const agent = world.h.agent();
+    const second = world.h.ids()[1] ?? '';
+    const found = async () => {
+      const { members } = await agent.members(await agent.identify(soon()), soon());
+      return members.find((m) => m.id === second);
+    };
+    await emulator().world.setLifecycle(second, 'Terminating');
+    expect(await found()).toMatchObject({ lifecycle: 'leaving', draining: true });
+    await emulator().world.setLifecycle(second, 'Terminating:Wait');
+    expect(await found()).toMatchObject({ lifecycle: 'leaving', held: true });
+    expect(await found()).not.toHaveProperty('draining');
+  });
+
+  it('says of a hook for which the group does not wait that it may be completed already', async () => {
+    const instance = world.h.ids()[1] ?? '';
+    await emulator().world.setLifecycle(instance, 'Pending:Wait', { hook: 'join' });
+    const member = { instance, group, region: 'eu-west-1' };
+    for (const name of ['join', 'joni']) {
+      if (name === 'join') await world.h.agent().release(member, { name }, soon());
+      const error = await expectFault(world.h.agent().release(member, { name }, soon()), 'invalid');
+      expect(error.remedy).toContain('nothing to do when the hook was completed a moment ago; else see');
+      expect(error.remedy).toContain(`${name} is none`);
+    }
+  });
+
   it('falls back on the configured group when the API may not be asked, else names the action', async () => {
     await emulator().world.showTags(world.h.ids()[0] ?? '', false);
     const asked = {

@@ -19,6 +19,7 @@ const make = async (): Promise<CloudHarness> => {
       fake.put({
         ...fakeMember(id, addressOf(id), meaning),
         ...(words === 'Terminating:Wait' ? { held: true } : {}),
+        ...(words === 'Pending:Wait' ? { launching: true } : {}),
       }),
     terminate: async (id) => fake.put(fakeMember(id, addressOf(id), 'gone')),
     desire: async (count) => {

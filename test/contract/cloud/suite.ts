@@ -103,12 +103,38 @@ export const cloudSuite = (name: string, make: () => Promise<CloudHarness>): voi
       const member = { instance: second(), group, ...(region === undefined ? {} : { region }) };
       const isHeld = async () => (await read(agent)).members.find((m) => m.id === second())?.held;
       await expectFault(agent.release(member, { name: 'hook' }, soon()), 'invalid');
+      await agent.release(member, { name: 'hook', again: true }, soon());
       await world.h.lifecycle(second(), 'Terminating:Wait', 'leaving');
       expect(await isHeld()).toBe(true);
       await agent.release(member, { name: 'hook', rehearsed: true }, soon());
       expect(await isHeld()).toBe(true);
       await agent.release(member, { name: 'hook' }, soon());
       expect(await isHeld()).toBeUndefined();
+    });
+
+    it('waits longer for a new member when it is asked to, and counts it as in service once it is let go', async () => {
+      const agent = world.h.agent();
+      const { region } = await agent.identify(soon());
+      const member = { instance: second(), group, ...(region === undefined ? {} : { region }) };
+      const found = async () => (await read(agent)).members.find((m) => m.id === second());
+      await expectFault(agent.prolong(member, { name: 'hook' }, soon()), 'invalid');
+      await agent.prolong(member, { name: 'hook', rehearsed: true }, soon());
+      await agent.prolong(member, { name: 'hook', again: true }, soon());
+      await world.h.lifecycle(second(), 'Pending:Wait', 'joining');
+      await agent.prolong(member, { name: 'hook' }, soon());
+      expect(await found()).toMatchObject({ lifecycle: 'joining', launching: true });
+      await agent.release(member, { name: 'hook' }, soon());
+      expect(await found()).toMatchObject({ lifecycle: 'active' });
+      expect(await found()).not.toHaveProperty('launching');
+    });
+
+    it('tells a host that it is taken away, and no other', async () => {
+      const agent = world.h.agent();
+      expect(await agent.departs(soon())).toBe(false);
+      await world.h.lifecycle(second(), 'Terminating:Wait', 'leaving');
+      expect(await agent.departs(soon())).toBe(false);
+      await world.h.lifecycle(world.h.ids()[0] ?? '', 'Terminating:Wait', 'leaving');
+      expect(await agent.departs(soon())).toBe(true);
     });
 
     it('gives the same list whatever the order of the answers', async () => {

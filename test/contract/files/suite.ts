@@ -29,10 +29,12 @@ export const filesContract = (name: string, make: () => Promise<FilesSubject>): 
       files = subject.files;
     });
 
-    it('existence is told without a look at the content', async () => {
+    it('existence and age are told without a look at the content', async () => {
       await files.write(request('hello\n'));
       expect(await files.exists(path)).toBe(true);
       expect(await files.exists(`${path}/not`)).toBe(false);
+      expect(await files.changedAt(path)).toBe((await files.inspect(path)).changedAt);
+      expect(await files.changedAt(`${path}/not`)).toBeUndefined();
     });
 
     it('an absent path is an answer', async () => {

@@ -58,7 +58,7 @@ it('closes a writer that is cut off from its peers and reaches such an SSM, befo
       askForProof(
         guarded,
         facts,
-        { clock, state: () => state, cluster: 'orders', witnesses },
+        { clock, state: () => state, cluster: 'orders', witnesses, environment: {} },
         defaultTerms.deadlineMs,
       ),
   });

@@ -26,7 +26,7 @@ const malformed: readonly (readonly [string, string, string])[] = [
   [
     'nothing',
     '{}',
-    'has none of the keys orchestrator, orchestrator-api, replication, monitor, peer, backup-encryption, pulsar-client, pulsar-admin',
+    'has none of the keys orchestrator, orchestrator-api, replication, monitor, peer, backup-encryption, backup-encryption-before, pulsar-client, pulsar-admin',
   ],
   [
     'a number',

@@ -38,6 +38,14 @@ export const unitsContract = (name: string, make: () => Promise<Units>): void =>
       ]);
     });
 
+    it('commands are told as drop-ins have made them, and none of what is masked or unknown', async () => {
+      expect(await units.commands([missing, hangs, masked], ctx)).toEqual([
+        { load: 'not-found', start: [], stopPost: [] },
+        { load: 'loaded', start: ['/bin/sleep 1000'], stopPost: ['/bin/echo it has ended'] },
+        { load: 'masked', start: [], stopPost: [] },
+      ]);
+    });
+
     it('a start ends with a running unit of a new invocation', async () => {
       const { result, unit, journal } = await units.start(well, ctx);
       expect({ result, active: unit.active, journal }).toEqual({

@@ -16,7 +16,7 @@ const unitFiles: { readonly [name: string]: string } = {
     'ExecStart=/bin/sh -c "trap : HUP; while :; do sleep 1000 & wait; done"\nExecReload=/bin/kill -HUP $MAINPID',
   ),
   [fails]: unitFile('Type=notify\nExecStart=/bin/sh -c "echo it did not work; exit 3"'),
-  [hangs]: unitFile('Type=notify\nExecStart=/bin/sleep 1000'),
+  [hangs]: unitFile('Type=notify\nExecStart=/bin/sleep 1000\nExecStopPost=/bin/true'),
   [dies]: unitFile(
     'ExecStart=/bin/sleep 1000\nExecReload=/bin/kill -HUP $MAINPID\nRestart=always\nRestartSec=100ms',
   ),
@@ -34,6 +34,10 @@ unitsContract('systemd on a host', async () => {
   await host.boot();
   for (const [name, content] of Object.entries(unitFiles))
     await host.writeFile(`/usr/lib/systemd/system/${name}`, content);
+  await host.writeFile(
+    `/etc/systemd/system/${hangs}.d/end.conf`,
+    '[Service]\nExecStopPost=\nExecStopPost=-/bin/echo it has ended\n',
+  );
   await host.run(['systemctl', 'daemon-reload']);
   await host.run(['systemctl', 'mask', masked]);
   return systemdUnits(bedProcesses(host), systemClock());

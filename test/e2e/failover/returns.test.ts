@@ -3,14 +3,14 @@
  * never mixed in, and never served.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { countSet, parseGtidSet } from '../../../src/services/mysql/gtid/mysql-set.ts';
+import { countSet, parseGtidSet } from '../../../src/lib/gtid-set.ts';
 import type { Host } from '../../support/bed/index.ts';
 import { numbersOn } from '../../support/client/client.ts';
 import { type Load, startLoad } from '../../support/client/load.ts';
-import { castOf, endMoved, idOf, switchover } from '../../support/client/moved.ts';
-import { startBlank } from '../../support/cluster/blank.ts';
-import { type Cluster, formedCluster } from '../../support/cluster/cluster.ts';
+import { castOf, endMoved, switchover } from '../../support/client/moved.ts';
+import { type Cluster, formedCluster, idOf } from '../../support/cluster/cluster.ts';
 import { agent, isRefused, sql, statusOf, until, untilConverged } from '../../support/cluster/look.ts';
+import { dropIn, isClosedAtStart, openEverywhere } from '../../support/cluster/opening.ts';
 import { topEpoch } from '../../support/cluster/record.ts';
 import {
   orchestratorApi,
@@ -35,12 +35,14 @@ afterAll(async () => {
 
 const rest = (lost: Host): readonly Host[] => cluster.hosts.filter((h) => h !== lost);
 
-/** The writer acknowledges some rows that nobody receives, and loses its power. */
+/** The writer acknowledges some rows that nobody receives, is left with settings that would open it, and loses its power. */
 const loseWithRows = async (load: Load): Promise<{ readonly lost: Host; readonly since: number }> => {
   const { writer: lost } = load;
   const since = Date.now();
   await cluster.bed.partition([lost.name], [...rest(lost).map((h) => h.name)]);
   await load.untilAcknowledged(Date.now() + 500, [lost]);
+  // Too late for its agent to undo any of it.
+  await openEverywhere(lost);
   await lost.pullPlug();
   await cluster.bed.heal();
   return { lost, since };
@@ -133,8 +135,16 @@ describe('a lost writer with rows of its own', () => {
       return `${code} ${stdout}`;
     };
     const named = new RegExp(`^[1-9].*errant.*${server}:`, 's');
-    // One that takes too long is unknown.
-    await until('the check names them', async () => named.test(await check()), check);
+    const overruled = `${dropIn} changes how the server is started`;
+    // What takes too long on a busy machine is unknown.
+    await until(
+      'the check names them, and who changes the start',
+      async () => {
+        const told = await check();
+        return named.test(told) && told.includes(overruled);
+      },
+      check,
+    );
 
     // It is no successor of anybody, and stands closed.
     const [asked] = rest(lost).filter((h) => h !== writer);
@@ -146,6 +156,7 @@ describe('a lost writer with rows of its own', () => {
     });
     expect(await isDowntimed(asked, lost)).toBe(true);
     expect(await sql(lost, 'SELECT @@read_only')).toBe('1');
+    expect(await isClosedAtStart(lost)).toBe(true);
     const told = await load.stop();
     console.log(
       `returned with ${told.losses.ofOld.length} rows of its own: ${told.outageMs} ms without an acknowledged row; ${describeGaps(told.verdict)}`,
@@ -164,7 +175,17 @@ describe('a lost writer with rows of its own', () => {
     expect(ofOld.filter((n) => !kept.has(n))).toEqual([]);
 
     // What it was told to do.
-    await startBlank(lost);
+    expect(refusal).toContain('agent rebuild');
+    const would = await agent(lost, 'rebuild');
+    expect(would).toMatchObject({ code: 2, stdout: expect.stringContaining(`${server}:`) });
+    // Stopped, put aside, copied, caught up: minutes where the machine is busy.
+    const argv = ['agent', 'rebuild', '--yes', '--timeout', '5m'];
+    const rebuilt = await lost.exec(argv, { timeoutMs: 330_000 });
+    console.log(`${would.stdout}${rebuilt.stderr}${rebuilt.stdout}`);
+    expect(rebuilt).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('this server follows the writer again'),
+    });
     await untilConverged(cluster.hosts);
     await untilStreamed(cluster.hosts, 'after it started blank');
     expect(await streamsFrom(lost)).toBe(writer.address);
@@ -173,8 +194,28 @@ describe('a lost writer with rows of its own', () => {
     expect((await agent(lost, 'failovers')).stdout).not.toContain("this host's server");
     const there = await numbersOn(lost);
     expect([...(await numbersOn(writer))].filter((n) => !there.has(n))).toEqual([]);
+
+    // The old data is whole beside the new, and gone when nobody needs it any more.
+    const [place = 'nothing'] = /\/var\/lib\/mysql\/lost\+found\/hostkeel-\w+/.exec(rebuilt.stdout) ?? [];
+    await lost.run(['test', '-e', `${place}/binlog.index`, '-a', '-e', `${place}/ibdata1`]);
+    // Refused for a moment when the writer's agent does not answer in time.
+    let forgotten = await agent(lost, 'rebuild', '--forget', '--yes');
+    await until(
+      'the old data may go',
+      async () => {
+        if (forgotten.code !== 0) forgotten = await agent(lost, 'rebuild', '--forget', '--yes');
+        return forgotten.code === 0;
+      },
+      async () => forgotten.stdout,
+    );
+    expect(forgotten.stdout).toContain(place);
+    await until(
+      'the old data is gone',
+      async () => (await lost.exec(['test', '-e', place])).code !== 0,
+      async () => `${place} is there`,
+    );
     await cluster.aws.assertNoUnknownActions();
-  }, 300_000);
+  }, 900_000);
 });
 
 describe('a lost writer whose rows were all received', () => {

@@ -2,18 +2,24 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ExecResult, Host } from '../../support/bed/index.ts';
 import { type Load, type Seen, startLoad } from '../../support/client/load.ts';
-import { castOf, endMoved, idOf, switchover } from '../../support/client/moved.ts';
-import { agentYaml, type Cluster } from '../../support/cluster/cluster.ts';
+import { castOf, endMoved, switchover } from '../../support/client/moved.ts';
+import { agentYaml, type Cluster, idOf } from '../../support/cluster/cluster.ts';
 import { holdTable } from '../../support/cluster/held.ts';
 import { agent, sql, until } from '../../support/cluster/look.ts';
 import { topEpoch } from '../../support/cluster/record.ts';
-import { settledCluster, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
+import { settledCluster, untilLeads, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
 
 /** A planned takeover may be stopped by a pause of the cluster, which each agent comes to know of soon. */
 const yamlAtBoot = `${agentYaml}    options:
       hooks: { veto: { graceful: true, failover: true } }
 timing: { cycle: 5s }
 `;
+
+/** A follower's host differs most, and each takes most of a minute: all of them only where a real Orchestrator is tried. */
+const askedOn =
+  process.env['ORCHESTRATOR_BIN'] === undefined
+    ? (['third'] as const)
+    : (['third', 'target', 'writer'] as const);
 
 let cluster: Cluster;
 
@@ -104,33 +110,40 @@ describe('agent switchover', () => {
     expect(await topEpoch(cluster.aws)).toEqual(before);
   }, 180_000);
 
-  it('that Orchestrator gives up is undone at once: the old writer goes on in its epoch', async () => {
-    const { writer, target, third } = await castOf(cluster);
-    const before = await topEpoch(cluster.aws);
-    const load = await startLoad(cluster);
-    await untilStreamed(cluster.hosts, 'before it fails');
-    const held = await holdTable(target, 'client.numbers');
-    // By then the third server has rows that the target lacks.
-    await load.untilAcknowledged(Date.now() + 1_000, [writer]);
-    const asked = switchover(third, target, '--yes');
-    // Its agent leads it back as soon as the old writer is open again.
-    const status = () => third.run(['mariadb', '-e', 'SHOW SLAVE STATUS\\G']);
-    const turnedAway = async () => (await status()).includes('Last_IO_Error: Got fatal error 1236');
-    await until('the target turns the third server away', turnedAway, status).catch(async (error) => {
-      await held.release();
-      throw error;
-    });
-    const failed = await asked.finally(held.release);
-    expect(failed).toMatchObject({
-      code: 1,
-      stdout: expect.stringContaining(`${idOf(writer)} goes on as the writer of epoch ${before.epoch}`),
-    });
-    const at = Date.now();
-    await load.untilAcknowledged(at, [writer]);
-    const seen = await end('given up by Orchestrator', load);
-    expect(seen.writer).toBe(writer);
-    expect(await topEpoch(cluster.aws)).toEqual(before);
-  }, 240_000);
+  it.each(askedOn)(
+    'that Orchestrator gives up is undone at once, asked on the host of the %s: the old writer goes on in its epoch',
+    async (on) => {
+      const cast = await castOf(cluster);
+      const { writer, target, third } = cast;
+      const before = await topEpoch(cluster.aws);
+      // On the others' hosts Orchestrator passes the order on, and breaks off after 5 s.
+      await untilLeads(cluster.hosts, target);
+      const load = await startLoad(cluster);
+      await untilStreamed(cluster.hosts, 'before it fails');
+      const held = await holdTable(target, 'client.numbers');
+      // By then the third server has rows that the target lacks.
+      await load.untilAcknowledged(Date.now() + 1_000, [writer]);
+      const asked = switchover(cast[on], target, '--yes');
+      // Its agent leads it back as soon as the old writer is open again.
+      const status = () => third.run(['mariadb', '-e', 'SHOW SLAVE STATUS\\G']);
+      const turnedAway = async () => (await status()).includes('Last_IO_Error: Got fatal error 1236');
+      await until('the target turns the third server away', turnedAway, status).catch(async (error) => {
+        await held.release();
+        throw error;
+      });
+      const failed = await asked.finally(held.release);
+      expect(failed).toMatchObject({
+        code: 1,
+        stdout: expect.stringContaining(`${idOf(writer)} goes on as the writer of epoch ${before.epoch}`),
+      });
+      const at = Date.now();
+      await load.untilAcknowledged(at, [writer]);
+      const seen = await end('given up by Orchestrator', load);
+      expect(seen.writer).toBe(writer);
+      expect(await topEpoch(cluster.aws)).toEqual(before);
+    },
+    240_000,
+  );
 
   it('moves them without a replica that is dead, which follows when it is back', async () => {
     const { writer, target, third } = await castOf(cluster);

@@ -60,9 +60,12 @@ describe('three blank hosts booted at once', () => {
     await untilStreamed(hosts, 'formed');
   });
 
-  it('keep their binary logs for whoever joins later, whatever the package says', async () => {
-    const kept = cluster.hosts.map((host) => sql(host, 'SELECT @@binlog_expire_logs_seconds'));
-    expect(await Promise.all(kept)).toEqual(['0', '0', '0']);
+  it('keep their binary logs as long as the agent says, whatever the package says', async () => {
+    const kept = await Promise.all(
+      cluster.hosts.map((host) => sql(host, 'SELECT @@binlog_expire_logs_seconds')),
+    );
+    // A week, and for ever where a host can give no copy.
+    expect(kept.filter((seconds) => !['0', '604800'].includes(seconds))).toEqual([]);
   });
 
   it('asked AWS for nothing that it does not know, and that their own policy does not allow', async () => {

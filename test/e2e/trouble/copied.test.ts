@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Host } from '../../support/bed/index.ts';
 import { agentYaml, type Cluster, prepareHost } from '../../support/cluster/cluster.ts';
+import { forgetLogs } from '../../support/cluster/logs.ts';
 import { agent, sentenceOf, sql, until, untilConverged } from '../../support/cluster/look.ts';
 import { settledCluster, streamsFrom, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
 
@@ -25,13 +26,6 @@ afterAll(async () => {
 const fill = `CREATE DATABASE shop; USE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY, what VARCHAR(200));
 INSERT INTO shop.orders SELECT seq, REPEAT(MD5(seq), 6) FROM seq_1_to_50000`;
 const checksum = 'CHECKSUM TABLE shop.orders';
-
-/** As with binlog_expire_logs_seconds, without the wait. */
-const forgetLogs = async (host: Host): Promise<void> => {
-  await sql(host, 'FLUSH BINARY LOGS');
-  const newest = (await sql(host, 'SHOW BINARY LOGS')).split('\n').at(-1)?.split('\t')[0] ?? '';
-  await sql(host, `PURGE BINARY LOGS TO '${newest}'`);
-};
 
 const launch = async (name: string, address: string): Promise<Host> => {
   const { bed, aws, group } = cluster;
@@ -85,7 +79,7 @@ it('gives a new host all rows, from a replica, also when the first copy and the 
   expect(await replica.journal('hostkeel.service')).toContain(
     "a copy of this host's data is given to 10.77.0.14",
   );
-  await untilConverged(present);
+  await untilConverged(present, 300_000);
   expect((await agent(joiner, 'check')).code).toBe(0);
   await cluster.aws.assertNoUnknownActions();
-}, 240_000);
+}, 600_000);

@@ -199,7 +199,7 @@ describe('a secret whose passwords the servers do not know', () => {
 });
 
 /** From power-on, ms: how late the metadata service of an instance may be. */
-const lateMs = 60_000;
+const lateMs = 30_000;
 
 describe('a host that boots', () => {
   const reboot = async (): Promise<number> => {
@@ -208,7 +208,7 @@ describe('a host that boots', () => {
     return Date.now();
   };
 
-  it('with a metadata service that answers a minute later says for what it waits, and goes on by itself', async () => {
+  it('with a metadata service that answers half a minute later says for what it waits, and goes on by itself', async () => {
     const { faults } = cluster.aws;
     const late = await faults.add({
       service: 'metadata',

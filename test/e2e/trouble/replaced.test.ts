@@ -1,103 +1,57 @@
-/** Two of three instances with MySQL are replaced, one after the other; then the writer is lost. Who came since succeeds it. */
+/**
+ * All three instances with MySQL are taken away at once, the writer included, while those in their place only start: lifecycle
+ * hooks hold both until no vote is missed and the writes have moved, once, to a new one.
+ */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { VotersEntry } from '../../../src/model/roles.ts';
-import type { Host } from '../../support/bed/index.ts';
-import { agentYaml, type Cluster, prepareHost } from '../../support/cluster/cluster.ts';
-import { agent, sentenceOf, until, untilConverged, writersOf } from '../../support/cluster/look.ts';
+import { lossesOf, numbersOn, outageOf, startClient } from '../../support/client/client.ts';
+import type { Cluster } from '../../support/cluster/cluster.ts';
+import { agent, untilConverged } from '../../support/cluster/look.ts';
 import {
-  raftStanding,
-  settledCluster,
-  untilLeads,
-  untilStreamed,
-  writerOf,
-} from '../../support/cluster/standing.ts';
-
-/** The group is read often, so that the test waits for what the agents do and not for their next look. */
-const yaml = `${agentYaml}timing:\n  discovery: 5s\n`;
+  enter,
+  launch,
+  layNewcomer,
+  replacingYaml,
+  terminate,
+  untilAllVote,
+  votersOf,
+} from '../../support/cluster/replace.ts';
+import { settledCluster, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
 
 let cluster: Cluster;
 
 beforeAll(async () => {
-  cluster = await settledCluster({ name: 'mysql-replaced', server: 'mysql', yamlAtBoot: yaml });
+  cluster = await settledCluster({ name: 'mysql-replaced', server: 'mysql', yamlAtBoot: replacingYaml });
 }, 600_000);
 
 afterAll(async () => {
   await cluster?.down();
 }, 120_000);
 
-/** As a group does it that launches before it terminates. */
-const launch = async (name: string, address: string): Promise<Host> => {
-  const { bed, aws, group } = cluster;
-  const { id } = await aws.world.addInstance(group.name, { address });
-  const host = await bed.addHost({ name, address, instanceId: id });
-  await prepareHost(host, aws, yaml);
-  await host.boot('started');
-  return host;
-};
-
-const terminate = async (host: Host): Promise<void> => {
-  await host.pullPlug();
-  await cluster.aws.world.terminate(host.instanceId ?? '');
-};
-
-/** Every list that was ever made, in order, by instance. */
-const lists = async (): Promise<readonly (readonly string[])[]> =>
-  Object.entries(await cluster.aws.world.parameters('/hostkeel/orders'))
-    .filter(([key]) => key.includes('/voters/'))
-    .map(([, value]) => JSON.parse(value) as VotersEntry)
-    .toSorted((a, b) => a.number - b.number)
-    .map(({ members }) => members.map((v) => v.instance));
-
-const seen = async (hosts: readonly Host[]): Promise<string> =>
-  (await Promise.all(hosts.map(async (h) => `${h.name}: ${await sentenceOf(h)}`))).join('; ');
-
-/** Answers the three that vote, `kept` among them, once record and raft agree on them. */
-const untilThreeVote = async (hosts: readonly Host[], kept: readonly Host[]): Promise<readonly Host[]> => {
-  let voting: readonly Host[] = [];
-  await until(
-    `${kept.map((h) => h.name).join(' and ')} and others vote, in the record and in raft`,
-    async () => {
-      const newest = (await lists()).at(-1) ?? [];
-      voting = hosts.filter((h) => newest.includes(h.instanceId ?? ''));
-      if (newest.length !== 3 || voting.length !== 3 || !kept.every((h) => voting.includes(h))) return false;
-      const { groups, quorum } = await raftStanding(voting);
-      const peers = voting.map((h) => `${h.address}:10008`).toSorted();
-      return quorum && groups.length === 1 && groups[0]?.endsWith(` of ${peers.join(' ')}`) === true;
-    },
-    async () => `${JSON.stringify(await lists())}; ${await seen(hosts)}`,
-  );
-  return voting;
-};
-
-it('lets new instances vote in the place of lost ones, one at a time, and one of them succeeds the writer', async () => {
+it('replaces all hosts at once, the writer included, and loses no row that was acknowledged', async () => {
   const started = Date.now();
   const took: string[] = [];
   const done = (what: string): void =>
     void took.push(`${what} ${((Date.now() - started) / 1_000).toFixed(1)} s`);
-  const writer = await writerOf(cluster.hosts);
-  const [first, second] = cluster.hosts.filter((h) => h !== writer);
-  if (first === undefined || second === undefined) throw new Error('three hosts are needed');
-  const launched = await Promise.all([launch('orders-4', '10.77.0.14'), launch('orders-5', '10.77.0.15')]);
-  await terminate(first);
-  await untilThreeVote([writer, second, ...launched], [writer, second]);
-  done('first replaced after');
-  await terminate(second);
-  const voting = await untilThreeVote([writer, ...launched], [writer, ...launched]);
-  done('second after');
-  expect((await lists()).map((list) => list.length)).toEqual([3, 2, 3, 2, 3]);
-  await untilConverged(voting);
-  await untilStreamed(voting, 'after both were replaced');
+  const old = cluster.hosts;
+  const launched = await Promise.all([4, 5, 6].map((number) => layNewcomer(cluster, number)));
+  await Promise.all(launched.map((host) => launch(cluster, host)));
+  const client = await startClient({ bed: cluster.bed, hosts: [...old, ...launched] });
+  await Promise.all([
+    ...old.map((host) => terminate(cluster, host)),
+    ...launched.map((host) => enter(cluster, host)),
+  ]);
+  done('old ones gone and new ones in service after');
+  await untilAllVote(cluster, launched);
+  await untilConverged(launched);
   done('converged after');
-  // As the agents have it after a minute: a leader that dies with the writer is another test's affair.
-  await untilLeads(voting, launched[0]);
-  const lost = Date.now();
-  await terminate(writer);
-  await until(
-    'a successor is open',
-    async () => (await writersOf(launched)).length === 1,
-    () => seen(launched),
-  );
-  console.log(`${took.join(', ')}; the writer was succeeded within ${Date.now() - lost} ms`);
-  expect((await agent(launched[0], 'failovers')).stdout).toContain('epoch 2');
+  const rows = await client.stop();
+  const writer = await writerOf(launched);
+  await untilStreamed(launched, 'after all were replaced');
+  console.log(`${took.join(', ')}; ${outageOf(rows)} ms without an acknowledged row`);
+  expect(lossesOf(rows, writer, await numbersOn(writer))).toEqual({ ofNew: [], ofOld: [] });
+  expect((await votersOf(cluster)).map((list) => list.length)).toEqual([3, 2, 3, 2, 3, 2, 3]);
+  const { stdout } = await agent(writer, 'failovers');
+  expect(stdout).toContain('epoch 2');
+  expect(stdout).not.toContain('epoch 3');
   await cluster.aws.assertNoUnknownActions();
-}, 400_000);
+}, 900_000);

@@ -2,7 +2,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { PeerStatus } from '../../../src/model/peer.ts';
 import type { Host } from '../../support/bed/index.ts';
-import { agent, sql, until } from '../../support/cluster/look.ts';
+import { agent, until } from '../../support/cluster/look.ts';
+import { isClosedAtStart, openEverywhere } from '../../support/cluster/opening.ts';
 import { signalServer } from '../../support/cluster/server.ts';
 import { type Loss, Losses } from '../../support/failover/loss.ts';
 
@@ -46,16 +47,6 @@ const closings = async (host: Host): Promise<number> =>
 /** Of a lease, so much is left when the voters fall silent just before the next proof, ms. */
 const surelyOpenMs = 1_500;
 
-/** Each place in which MariaDB finds settings, and a drop-in that starts it as its package does. */
-const opening = `
-line='[mysqld]\\nread_only = 0\\n'
-printf "\\n$line" >> /etc/mysql/my.cnf
-printf "$line" > /etc/mysql/mariadb.conf.d/zzz-orders.cnf
-printf "$line" | tee /root/.my.cnf > /var/lib/mysql/.my.cnf
-printf '[Service]\\nExecStart=\\nExecStart=/usr/sbin/mariadbd\\n' > /etc/systemd/system/mariadb.service.d/zzz-orders.conf
-systemctl daemon-reload
-`;
-
 describe('a writer', () => {
   it('keeps its lease by agents that have just started, before they have seen their servers', async () => {
     const loss = await losses.begin();
@@ -79,14 +70,12 @@ describe('a writer', () => {
   it('boots closed where all other files say that it is open', async () => {
     const loss = await losses.begin();
     const { before, others, load } = loss;
-    await sh(before, opening);
+    await openEverywhere(before);
     await before.pullPlug();
     await load.untilAcknowledged(Date.now(), others);
     await before.boot();
     await losses.end('opened by files', loss);
-    // Nobody asks its agent before.
-    await sh(before, 'systemctl restart mariadb');
-    expect((await sql(before, 'SELECT @@read_only')).trim()).toBe('1');
+    expect(await isClosedAtStart(before)).toBe(true);
     await untilSaid(before, /zzz-orders\.conf changes how the server is started/, 'check', 'mysql');
   }, 300_000);
 

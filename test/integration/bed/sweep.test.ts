@@ -63,7 +63,9 @@ describe('the sweep', () => {
       const left = await startAndKill();
       expect(existsSync(`/proc/${left.leader}`)).toBe(true);
       expect(mounts()).toContain(left.directory);
-      expect(commands()).toMatch(/sleep 4712[\s\S]*sleep 4714|sleep 4714[\s\S]*sleep 4712/);
+      // Those that it had just started live on, and take a moment to become what they are told to be.
+      const started = (): boolean => ['4712', '4713', '4714'].every((n) => commands().includes(`sleep ${n}`));
+      await expect.poll(started, { timeout: 30_000 }).toBe(true);
 
       expect(await alone(sweepLeftovers)).toEqual(['it-killed']);
 

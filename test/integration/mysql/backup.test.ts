@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Store } from '../../../src/data/store/port.ts';
 import { s3Store } from '../../../src/data/store/s3.ts';
 import type { BackupReport } from '../../../src/report/backup.ts';
@@ -132,15 +132,37 @@ it('gives a data directory of its own, and touches none that has something in it
   expect(readdirSync(agent.directory).filter((name) => name.includes('restoring'))).toEqual([]);
 });
 
-it('stores nothing when the tool dies, though its output ends like any other', async () => {
+/** Name and parent, as /proc has them. */
+const statOf = (pid: number): readonly string[] => {
+  try {
+    return /\((.*)\) \S (\d+)/.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.slice(1) ?? [];
+  } catch {
+    return [];
+  }
+};
+
+const agentOf = (tool: number): number => Number(statOf(tool)[1]);
+
+const zstdBeside = (tool: number): number =>
+  readdirSync('/proc')
+    .map(Number)
+    .find((pid) => pid > 0 && statOf(pid).join() === `zstd,${agentOf(tool)}`) ?? 0;
+
+it.each([
+  // Its output ends like any other.
+  { who: 'the tool', of: (tool: number) => tool, by: 'SIGKILL', says: 'mariadb-backup: ended by SIGKILL' },
+  { who: 'zstd', of: zstdBeside, by: 'SIGKILL', says: 'zstd: ended by SIGKILL' },
+  { who: 'the agent by a person', of: agentOf, by: 'SIGTERM', says: '' },
+] as const)('stores nothing, and leaves nobody at work, when $who is ended', async ({ of, by, says }) => {
   toBucket();
   const before = await stored();
   const running = run('now');
-  process.kill(await caught(() => minio.uploads() === 1), 'SIGKILL');
+  const tool = await caught(() => minio.uploads() === 1);
+  process.kill(of(tool), by);
   const { code, stderr } = await running;
-  expect(stderr).toContain('mariadb-backup: ended by SIGKILL');
-  expect(code).toBe(1);
-  expect([await stored(), minio.uploads()]).toEqual([before, 0]);
+  expect(stderr).toContain(says);
+  expect(code).not.toBe(0);
+  expect([await stored(), minio.uploads(), toolOf()]).toEqual([before, 0, undefined]);
 });
 
 it('makes one when it is due, and leaves word of each look for the daemon', async () => {
@@ -171,6 +193,31 @@ it('makes one when it is due, and leaves word of each look for the daemon', asyn
   expect(await due()).toEqual({ code: 0, stdout: '', stderr: '' });
   const { backups } = await done('list');
   expect(notes().newest.id).toBe(backups.at(-1)?.id);
+});
+
+it('proves one when it is due, ends for a person, and hears of what he proved', {
+  timeout: 400_000,
+}, async () => {
+  configure(`{ target: /backups, verify: 7d, scratch: ${scratch()} }`);
+  const top = join(agent.directory, 'root');
+  onTestFinished(() => rmSync(join(top, 'backups/orders'), { recursive: true, force: true }));
+  const notes = () => JSON.parse(readFileSync(join(top, 'var/lib/hostkeel/backup-proofs.json'), 'utf8'));
+  const due = () => run('verify', '--due');
+  const { id = '' } = (await done('now')).backups[0] ?? {};
+  expect(await due()).toMatchObject({ code: 0, stdout: expect.stringContaining(`${id} restores`) });
+  expect(notes().proved.id).toBe(id);
+  expect(readdirSync(scratch())).toEqual([]);
+  expect(await due()).toEqual({ code: 0, stdout: '', stderr: '' });
+  rmSync(join(top, 'backups', folder, 'proofs'), { recursive: true });
+  const timed = due();
+  await expect.poll(() => readdirSync(scratch()).length, { timeout: 60_000 }).toBe(1);
+  // The timed one ends for this, unless it is done before.
+  expect((await verify()).code).toBe(0);
+  expect((await timed).code).toBe(0);
+  expect(readdirSync(scratch())).toEqual([]);
+  expect(await due()).toEqual({ code: 0, stdout: '', stderr: '' });
+  expect(notes()).toMatchObject({ proved: { id } });
+  expect(notes().failed).toBeUndefined();
 });
 
 it('leaves nothing of a run that was killed, once the next one has ended', async () => {
@@ -232,4 +279,29 @@ it('refuses by name what is damaged, cut, foreign, or of another key', async () 
   expect(await refusal(() => undefined)).toContain(`backup ${id} was encrypted with another key`);
   agent.write('secret.json', secret('a long random text'));
   expect((await verify(id)).code).toBe(0);
+});
+
+it('tells the agent of a new member why it cannot begin with one', async () => {
+  toDirectory();
+  const own = join(agent.directory, '.hostkeel-init');
+  const attempt = async () => {
+    mkdirSync(own);
+    const { code } = await agent.run(['restore', '--join', '--into', own]);
+    const { phase, because } = JSON.parse(readFileSync(join(own, 'copy.json'), 'utf8'));
+    rmSync(own, { recursive: true });
+    return { code, phase, because };
+  };
+  const { id = '' } = (await done('now')).backups[0] ?? {};
+  agent.write('secret.json', secret('another'));
+  expect(await attempt()).toEqual({
+    code: 4,
+    phase: 'failed',
+    because: expect.stringContaining(`backup ${id} was encrypted with another key`),
+  });
+  rmSync(join(agent.directory, 'root/backups', folder), { recursive: true });
+  expect(await attempt()).toEqual({
+    code: 0,
+    phase: 'none',
+    because: expect.stringMatching(/^there is none of this cluster in .*\/backups$/),
+  });
 });

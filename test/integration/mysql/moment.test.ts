@@ -1,5 +1,5 @@
 /** `agent backup logs` and `agent restore --to` as built, of a real MariaDB, to a directory. */
-import { mkdirSync, readdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -53,7 +53,7 @@ const ordersIn = async (directory: string): Promise<string> => {
 
 /** Whose logs the host stores. */
 const configure = ({ socket, datadir }: Alone): void => {
-  const options = `{ socket: ${socket}, datadir: ${datadir}, backup: { target: /backups, keep: 1, logs: 1m } }`;
+  const options = `{ socket: ${socket}, datadir: ${datadir}, backup: { target: /backups, keep: 1, every: 24h, logs: 1m } }`;
   agent.write(
     'agent.yaml',
     `cluster: { name: orders, provider: static, expected: 1, incarnation: one, members: [{ id: one, address: 127.0.0.1 }] }
@@ -129,6 +129,9 @@ it('goes back to the second before a table was dropped, by the logs of two serve
   await server.query(['ALTER TABLE Shop.ORDERS ADD note INT']);
   expect(await due()).toMatchObject({ code: 0, stdout: expect.stringContaining('1 binary log up to') });
   expect(await due()).toEqual(quiet);
+  // What is stored from here on has another key than the first log.
+  const keys = '"backup-encryption": "another text", "backup-encryption-before": "a long text"';
+  agent.write('secret.json', `{"monitor": "a", "peer": "b", ${keys}}`);
   // What only a server that knows accounts can do once more.
   await server.query([
     "CREATE USER late@localhost IDENTIFIED BY 'x'",
@@ -156,6 +159,18 @@ it('goes back to the second before a table was dropped, by the logs of two serve
     'in the backup,in the first log,prepared,meanwhile,in the second log',
   );
 
+  const through = restored.until?.last?.position ?? '';
+  const dry = await done<BackupReport>('restore', '--into', into('one'), '--to', through, '--dry-run');
+  expect(dry.plan).toMatchObject({ through, logs: expect.any(Number), directory: into('one') });
+  expect(existsSync(into('one'))).toBe(false);
+  const same = await done<BackupReport>('restore', '--into', into('one'), '--to', through);
+  expect(same.until?.last).toEqual(restored.until?.last);
+  expect(await ordersIn(into('one'))).toBe(
+    'in the backup,in the first log,prepared,meanwhile,in the second log',
+  );
+  const all = await done<BackupReport>('restore', '--into', into('all'), '--to', 'latest');
+  expect(all.until?.position).toBe(stored.position);
+
   // It would be made in that directory once more, beside the living server's.
   mkdirSync(into('apart'));
   await replica.query(['STOP SLAVE']);
@@ -169,4 +184,21 @@ it('goes back to the second before a table was dropped, by the logs of two serve
     code: 1,
     stderr: expect.stringContaining('<DATA DIRECTORY> option ignored'),
   });
-}, 300_000);
+
+  // Replaced once more, and not kept.
+  await server.query(['DROP TABLE shop.apart']);
+  await done('backup', 'now', '--here');
+  agent.write('secret.json', '{"monitor": "a", "peer": "b", "backup-encryption": "a third text"}');
+  await server.query(['CREATE DATABASE last']);
+  expect(await due()).toMatchObject({
+    code: 4,
+    stderr: expect.stringContaining('add the replaced key as "backup-encryption-before"'),
+  });
+  const look = readFileSync(into('root/var/lib/hostkeel/backup-logs.json'), 'utf8');
+  expect(JSON.parse(look).failed.because).toContain('"backup-encryption-before"');
+  const anew = () => agent.run(['backup', 'now', '--due']);
+  expect(await anew()).toMatchObject({ code: 0, stdout: expect.stringContaining('encrypted') });
+  expect(await anew()).toEqual(quiet);
+  await server.query(['DROP DATABASE last']);
+  await logs();
+}, 600_000);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { takeClone } from '../../../src/data/mysql/take.ts';
 import { Progress } from '../../../src/data/progress.ts';
+import { lookAtSource } from '../../../src/data/source.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { runChild } from '../../../src/host/processes/child.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
@@ -139,6 +140,10 @@ it('is nothing when it is stopped in the middle: no server is left, and the next
   const stopped = expect(cut).rejects.toThrow('it was stopped');
   const directory = join(top, 'cut');
   await expect.poll(() => progressIn(directory).bytes, { timeout: 120_000 }).toBeGreaterThan(0);
+  // A backup waits for it.
+  expect(await lookAtSource(sql, source, { signal: never, deadlineMs: 60_000 })).toMatchObject({
+    isCopied: true,
+  });
   stop.abort(new Error('it was stopped'));
   await stopped;
   expect(progressIn(directory).phase).toBe('receiving');

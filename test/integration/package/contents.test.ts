@@ -57,7 +57,9 @@ describe('the Debian package', () => {
   });
 
   it('has no error in the eyes of lintian', async () => {
-    const { code, stdout } = await run(['lintian', '--fail-on', 'error', deb], { timeoutMs: 300_000 });
+    // It only advises on the spelling in programs, and would read all of Node's for that.
+    const argv = ['lintian', '--fail-on', 'error', '--dont-check-part', 'binaries/spelling', deb];
+    const { code, stdout } = await run(argv, { timeoutMs: 300_000 });
     expect(stdout).not.toMatch(/^E:/m);
     expect(code).toBe(0);
   }, 300_000);

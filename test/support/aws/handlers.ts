@@ -28,10 +28,16 @@ const observing = ({ door }: Emulator) =>
     'unknown.list': () => door.log.unknowns(),
   }) satisfies Partial<Handlers>;
 
-const overlaying = ({ door: { state } }: Emulator) =>
+const overlaying = ({ door: { state }, identities }: Emulator) =>
   ({
     'lifecycle.set': ({ instance, state: to, options }) =>
-      nothing(() => state.setLifecycle(instance, to, options))(),
+      nothing(() => {
+        state.setLifecycle(instance, to, options);
+        const known = identities.all().find(({ id }) => id === instance);
+        // What AWS tells the instance itself.
+        const targetState = to?.startsWith('Terminating') ? 'Terminated' : 'InService';
+        if (known !== undefined) identities.set({ ...known, targetState });
+      })(),
     'lifecycle.show': ({ instance }) => state.record(instance) ?? null,
     'group.desired': ({ group, desired }) => nothing(() => state.desired.set(group, desired))(),
     'group.synthetic': ({ name, size }) => {

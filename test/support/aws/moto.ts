@@ -65,7 +65,7 @@ function ask(host: string, port: number, path: string, method = 'GET'): Promise<
       answer.once('end', () => resolve(answer.statusCode ?? 0));
     });
     request.once('timeout', () => request.destroy());
-    request.once('error', () => resolve(0));
+    request.on('error', () => resolve(0));
   });
 }
 

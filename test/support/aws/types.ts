@@ -182,6 +182,9 @@ export interface World {
   group(name: string): Promise<Group>;
   setDesired(group: string, desired: number): Promise<void>;
   addInstance(group: string, spec: InstanceSpec): Promise<Instance>;
+  /** Of no group yet. */
+  runInstance(spec: InstanceSpec): Promise<Instance>;
+  attach(group: string, instance: string): Promise<void>;
   /** Gone from the group and terminated in EC2; the metadata service knows it no more. */
   terminate(instance: string): Promise<void>;
   /** Stopped in EC2; its group still lists it. */

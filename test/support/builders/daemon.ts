@@ -35,6 +35,7 @@ export const boundService = (name: string, over: Partial<BoundService> = {}): Bo
   guarded: () => undefined,
   isOpen: async () => undefined,
   promotion: () => undefined,
+  rebuild: () => undefined,
   errant: () => undefined,
   copies: () => undefined,
   drill: () => ({}),

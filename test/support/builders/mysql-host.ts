@@ -1,5 +1,6 @@
 /** A MariaDB host in memory that the profile can look at; every part can be changed before. */
 import type { Row } from '../../../src/host/sql/port.ts';
+import type { Facts } from '../../../src/model/facts.ts';
 import { encodeMarker } from '../../../src/services/mysql/marker.ts';
 import { observe } from '../../../src/services/mysql/observe.ts';
 import type { ServicePorts } from '../../../src/services/profile.ts';
@@ -42,6 +43,7 @@ export const host = () => {
     .on('user_privileges', []);
   // The profile asks for no more than these.
   const ports = { files, units, sql } as Partial<ServicePorts> as ServicePorts;
-  const look = (options = {}) => observe(inputOf(options), by.facts(), ports, ctx);
+  const look = (options = {}, more: Partial<Facts> = {}) =>
+    observe(inputOf(options), by.facts('i-1', more), ports, ctx);
   return { files, units, sql, look };
 };

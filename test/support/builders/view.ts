@@ -9,6 +9,7 @@ import { parseBundle } from '../../../src/providers/secrets/parse.ts';
 import { clusterPauseReport } from '../../../src/report/cluster-pause.ts';
 import { drillReport } from '../../../src/report/drill.ts';
 import { promotionReport } from '../../../src/report/promotion.ts';
+import { rebuildReport } from '../../../src/report/rebuild.ts';
 import { switchoverReport } from '../../../src/report/switchover.ts';
 import { fakeStatus } from '../fakes/peers.ts';
 import { snapshotOf } from './daemon.ts';
@@ -75,6 +76,17 @@ export const controlSample = (over: Partial<Control> = {}): ToldControl => {
         return promotionReport({ kind: 'refuse', reasons: [] });
       },
       progress: () => promotionReport({ kind: 'refuse', reasons: [] }),
+    },
+    rebuild: {
+      ask: async (wish, go) => {
+        calls.push(['rebuild', `${JSON.stringify(wish)} ${go ? 'go' : 'plan'}`]);
+        return rebuildReport({ kind: 'refuse', reasons: [] }, { kept: [] });
+      },
+      progress: () => rebuildReport({ kind: 'refuse', reasons: [] }, { kept: [] }),
+      forget: async (wish, go) => {
+        calls.push(['rebuild-forget', `${JSON.stringify(wish)} ${go ? 'go' : 'plan'}`]);
+        return rebuildReport(undefined, { kept: [], forgets: go });
+      },
     },
     cluster: {
       pause: async (record) => {

@@ -15,6 +15,8 @@ export interface Bundled {
   /** Below it is the root that the agent is told. */
   readonly directory: string;
   write(name: string, content: string): string;
+  /** The whole command, Node included. */
+  argv(verb: readonly string[]): readonly string[];
   run(verb: readonly string[], env?: NodeJS.ProcessEnv): Promise<Answer>;
   spawn(verb: readonly string[], env?: NodeJS.ProcessEnv): ChildProcess;
   remove(): void;
@@ -38,6 +40,7 @@ export const bundled = async (): Promise<Bundled> => {
   mkdirSync(join(directory, 'root/run/hostkeel'), { recursive: true });
   return {
     directory,
+    argv: (verb) => [process.execPath, ...argv(verb)],
     write: (name, content) => {
       writeFileSync(join(directory, name), content, { mode: 0o600 });
       return join(directory, name);

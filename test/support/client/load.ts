@@ -37,7 +37,7 @@ const acknowledgedBy = (rows: readonly Row[]): string | undefined =>
 /** Resolves once a row is acknowledged. */
 export const startLoad = async (cluster: Cluster): Promise<Load> => {
   const client = await startClient(cluster);
-  const watch = await startWatch(cluster, { intervalMs: 20, primary: true });
+  const watch = await startWatch(cluster, { intervalMs: 30, primary: true });
   const untilAcknowledged: Load['untilAcknowledged'] = (after, by, timeoutMs = 60_000) =>
     until(
       `a row is acknowledged by ${by.map((h) => h.name).join(' or ')}`,

@@ -1,7 +1,7 @@
 /** Writes that are moved on purpose, under load: who is who, how to ask for it, and what must hold afterwards. */
 import { expect } from 'vitest';
 import type { ExecResult, Host } from '../bed/index.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+import { type Cluster, idOf } from '../cluster/cluster.ts';
 import { agent, untilConverged } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
 import { untilTopologyIs, writerOf } from '../cluster/standing.ts';
@@ -19,11 +19,6 @@ export const castOf = async ({ hosts }: Pick<Cluster, 'hosts'>): Promise<Cast> =
   const [target, third] = hosts.filter((h) => h !== writer);
   if (target === undefined || third === undefined) throw new Error('there are fewer than three hosts');
   return { writer, target, third };
-};
-
-export const idOf = ({ name, instanceId }: Host): string => {
-  if (instanceId === undefined) throw new Error(`${name} is no instance`);
-  return instanceId;
 };
 
 export const switchover = (on: Host, to: Host, ...more: readonly string[]): Promise<ExecResult> =>

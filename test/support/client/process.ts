@@ -18,12 +18,14 @@ const isPrimary = async (address: string): Promise<boolean> => {
   }
 };
 
+let session: { readonly host: string; readonly to: Connection } | undefined;
+
+/** Whom it writes to is asked first: the others only when that is the primary no longer. */
 const primary = async (): Promise<string | undefined> => {
+  if (session !== undefined && (await isPrimary(session.host))) return session.host;
   const answers = await Promise.all(hosts.map(async (h) => ({ h, is: await isPrimary(h) })));
   return answers.find((a) => a.is)?.h;
 };
-
-let session: { readonly host: string; readonly to: Connection } | undefined;
 
 const drop = (): void => {
   session?.to.destroy();

@@ -19,4 +19,4 @@ export interface Row {
 }
 
 /** Between two rows, ms. */
-export const betweenMs = 20;
+export const betweenMs = 30;

@@ -48,6 +48,11 @@ export interface Cluster {
   down(): Promise<void>;
 }
 
+export const idOf = ({ name, instanceId }: Host): string => {
+  if (instanceId === undefined) throw new Error(`${name} is no instance`);
+  return instanceId;
+};
+
 export interface ClusterOptions {
   readonly name: string;
   /** Hosts laid out. Default 3. */
@@ -57,6 +62,8 @@ export interface ClusterOptions {
   readonly yaml?: string;
   /** A formed cluster's file from the boot on that the test sees: what it was formed with is shared and saved. */
   readonly yamlAtBoot?: string;
+  /** A formed cluster's hosts, which are off, before that boot. */
+  readonly prepare?: (host: Host, aws: Aws) => Promise<void>;
   /** Limit of each host in MiB. Default 1024. */
   readonly memoryMb?: number;
   /** Folder of other programs than those of the package. */
@@ -145,9 +152,14 @@ export const layCluster = (options: ClusterOptions): Promise<Cluster> =>
     return { group, hosts };
   });
 
-const bootFormed = async ({ bed, aws, hosts }: Cluster, { yamlAtBoot }: ClusterOptions): Promise<void> => {
-  if (yamlAtBoot !== undefined)
-    for (const host of hosts) await host.writeFile('/etc/hostkeel/agent.yaml', yamlAtBoot);
+const bootFormed = async (
+  { bed, aws, hosts }: Cluster,
+  { yamlAtBoot, prepare }: ClusterOptions,
+): Promise<void> => {
+  for (const host of hosts) {
+    if (yamlAtBoot !== undefined) await host.writeFile('/etc/hostkeel/agent.yaml', yamlAtBoot);
+    await prepare?.(host, aws);
+  }
   await allowOwn(aws, hosts);
   await bed.bootAll();
 };

@@ -150,7 +150,11 @@ export const write = async (hosts: readonly Host[], ...statements: readonly stri
 };
 
 /** A row written on the writer is read on every host: replication streams now, whatever its threads say. */
-export const untilStreamed = async (hosts: readonly Host[], value: string): Promise<void> => {
+export const untilStreamed = async (
+  hosts: readonly Host[],
+  value: string,
+  timeoutMs = 30_000,
+): Promise<void> => {
   await write(
     hosts,
     'CREATE DATABASE IF NOT EXISTS proof',
@@ -163,7 +167,7 @@ export const untilStreamed = async (hosts: readonly Host[], value: string): Prom
     async () => (await Promise.all(hosts.map(read))).every((n) => n === '1'),
     async () =>
       (await Promise.all(hosts.map(async (h) => `${h.name}: ${await read(h).catch(String)}`))).join('; '),
-    30_000,
+    timeoutMs,
   );
 };
 

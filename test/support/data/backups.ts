@@ -7,6 +7,7 @@ import { afterAll, beforeEach } from 'vitest';
 import { newId } from '../../../src/data/backup/id.ts';
 import { lookAt, type Shelf } from '../../../src/data/backup/shelf.ts';
 import { takeBackup } from '../../../src/data/backup/take.ts';
+import { packStream } from '../../../src/data/codec/packed.ts';
 import { directoryStore } from '../../../src/data/store/directory.ts';
 import { Secret } from '../../../src/model/secret.ts';
 
@@ -27,11 +28,20 @@ const taking =
   (shelf: Shelf) =>
   (
     hours = 0,
-    { output = whole(), by = host, plain = false, of = life, to = shelf, position = '0-1-5' } = {},
+    {
+      output = whole(),
+      by = host,
+      plain = false,
+      key = secret,
+      of = life,
+      to = shelf,
+      position = '0-1-5',
+      fromWriter = false,
+    } = {},
   ) =>
     takeBackup({
       shelf: to,
-      source: { output, position: () => position },
+      source: { ...packStream(output, { zstd, onBytes: () => undefined }), position: () => position },
       about: {
         id: newId(by, new Date(start + hours * hour)),
         ...of,
@@ -39,11 +49,10 @@ const taking =
         dialect: 'mariadb',
         serverVersion: '10.11',
         stateBefore: '0-1-2',
-        fromWriter: false,
+        fromWriter,
         tool: 'mariadb-backup',
       },
-      secret: plain ? undefined : secret,
-      zstd,
+      secret: plain ? undefined : key,
       now: () => new Date(start + hours * hour),
       signal,
       volumeBytes: 100_000,

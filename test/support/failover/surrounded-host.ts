@@ -3,9 +3,10 @@
  * are loaded, services bound and leases kept by the agent's own code; the clock goes on in steps.
  */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { guardOf } from '../../../src/compose/guard.ts';
 import { objectionTo } from '../../../src/compose/objection.ts';
@@ -15,13 +16,14 @@ import { selectServices } from '../../../src/config/services.ts';
 import { Agent, type Assembled, type See } from '../../../src/daemon/agent.ts';
 import type { Cycle } from '../../../src/daemon/cycle.ts';
 import { Governor } from '../../../src/daemon/governor.ts';
+import { unrenewed } from '../../../src/failover/lease.ts';
 import { ProofsGiven } from '../../../src/failover/proofs-given.ts';
 import { decodeRecord } from '../../../src/failover/record.ts';
 import { tmpfsLease } from '../../../src/host/lease/tmpfs.ts';
 import { stateHolder } from '../../../src/host/state/holder.ts';
 import { messageOf } from '../../../src/lib/message.ts';
 import type { Facts } from '../../../src/model/facts.ts';
-import { known } from '../../../src/model/reading.ts';
+import { known, unknown } from '../../../src/model/reading.ts';
 import { emptyState } from '../../../src/model/state.ts';
 import type { Want } from '../../../src/model/want.ts';
 import { bindServices } from '../../../src/services/bind.ts';
@@ -32,6 +34,7 @@ import { FakeProcesses, FakeStateStore } from '../fakes/machine.ts';
 import { FakePeers, fakeStatus } from '../fakes/peers.ts';
 import { FakeRoles } from '../fakes/roles.ts';
 import { SteppedClock } from '../fakes/stepped-clock.ts';
+import { agentUnit, closingUnit, packaged, watched } from './closing-units.ts';
 import { WritingServer } from './writing-server.ts';
 
 const main = '/etc/hostkeel/agent.yaml';
@@ -42,7 +45,6 @@ services:
   mysql:
     profile: mysql
 `;
-export const closingUnit = 'hostkeel-close.service';
 const stepMs = 200;
 /** Between two passes at rest; news brings the next one at once. */
 const passMs = 5_000;
@@ -59,6 +61,8 @@ export class SurroundedHost {
   /** The configuration's files, by path. */
   readonly files = new Map([[main, yaml]]);
   readonly runtime = mkdtempSync(join(tmpdir(), 'hostkeel-run-'));
+  /** Of the agent that is started next. */
+  environment: { readonly [name: string]: string } = watched;
   tags: { readonly [name: string]: string } = {};
   /** All that a person can read of it. */
   readonly said: string[] = [];
@@ -68,6 +72,8 @@ export class SurroundedHost {
   #agent: { readonly agent: Agent<Loaded, Assembled>; readonly stop: () => void } | undefined;
   #closesAt: number | undefined;
   #isWoken = true;
+  /** It has read no record since its boot. */
+  #isBlind = false;
   #passedAt = 0;
 
   constructor() {
@@ -77,7 +83,7 @@ export class SurroundedHost {
       const address = by.addressOf(id);
       this.#peers.up.set(address, fakeStatus(id, address, { incarnation: 'inc-1', acknowledged: 1 }));
     }
-    this.server.units.put(closingUnit);
+    for (const unit of [closingUnit, agentUnit]) this.server.units.put(unit).runs(unit, packaged(unit));
     onTestFinished(() => {
       this.#agent?.stop();
       rmSync(this.runtime, { recursive: true });
@@ -90,6 +96,15 @@ export class SurroundedHost {
 
   loseState(): void {
     this.#state.saved = emptyState;
+  }
+
+  /** Its power comes back while nobody answers it: nothing is left in memory, and somebody opens the server. */
+  async bootOpened(): Promise<void> {
+    rmSync(this.runtime, { recursive: true });
+    mkdirSync(this.runtime);
+    this.#isBlind = true;
+    this.server.restart(true);
+    await this.startAgent();
   }
 
   /** Nobody answers it any more. */
@@ -110,6 +125,7 @@ export class SurroundedHost {
       members: known(members.value, at),
       // Another cluster's record is another one.
       roles: known(name === 'orders' ? roles.value : by.record({ voters: [] }), at),
+      ...(this.#isBlind ? { roles: unknown('cut off'), peers: [] } : {}),
     };
   }
 
@@ -125,7 +141,9 @@ export class SurroundedHost {
       const seen = services.map(async (s) => [s.name, await s.observe(base, server.ports, ctx)] as const);
       const facts = { ...base, observed: Object.fromEntries(await Promise.all(seen)) };
       see(facts, assembled);
-      this.#tell(services.flatMap((s) => s.desired(facts)).flatMap(({ wants }) => wants));
+      const wants = services.flatMap((s) => s.desired(facts)).flatMap((stage) => stage.wants);
+      this.#tell(wants);
+      await this.#close(wants);
     };
     const assembled = {
       config,
@@ -143,6 +161,16 @@ export class SurroundedHost {
     for (const want of wants) {
       if (want.kind !== 'wait' && want.kind !== 'refuse') continue;
       if (!this.said.includes(want.because)) this.said.push(want.because);
+    }
+  }
+
+  /** All that a pass does here. */
+  async #close(wants: readonly Want[]): Promise<void> {
+    for (const want of wants) {
+      if (want.kind !== 'do' || want.step.kind !== 'sql.run' || !want.step.id.endsWith('close')) continue;
+      const { target, statements } = want.step;
+      await this.server.ports.sql.query(target, statements, {} as never);
+      this.said.push(want.step.because);
     }
   }
 
@@ -192,7 +220,7 @@ export class SurroundedHost {
     const wake = (): void => {
       this.#isWoken = true;
     };
-    const guardWith = guardOf(opened, log, this.runtime);
+    const guardWith = guardOf(opened, log, { runtime: this.runtime, environment: this.environment });
     void guardWith({ wake, keeps: () => undefined }).run(stop.signal);
     this.#agent = { agent, stop: () => stop.abort() };
   }
@@ -207,11 +235,16 @@ export class SurroundedHost {
     return processes;
   }
 
-  /** Its end starts the closing unit, as long as there is one. */
+  /** Its end starts the closing unit, as long as its own unit does so, and there is one that closes. */
   stopAgent(): void {
     this.#agent?.stop();
     this.#agent = undefined;
-    this.#closesAt = this.server.units.of(closingUnit).load === 'loaded' ? this.#leaseEnd() : undefined;
+    const { units } = this.server;
+    const isClosed =
+      this.environment === watched &&
+      isDeepStrictEqual(units.commandsOf(agentUnit), packaged(agentUnit)) &&
+      isDeepStrictEqual(units.commandsOf(closingUnit), packaged(closingUnit));
+    this.#closesAt = isClosed ? this.#leaseEnd() : undefined;
   }
 
   #leaseEnd(): number | undefined {
@@ -221,7 +254,10 @@ export class SurroundedHost {
   /** hostkeel-close.service does nothing where an agent renewed the lease meanwhile. */
   #closeAfterLease(): void {
     if (this.#closesAt === undefined || this.clock.now().mono < this.#closesAt) return;
-    if (this.#leaseEnd() === this.#closesAt) this.server.open = false;
+    if (this.#leaseEnd() === this.#closesAt) {
+      this.server.open = false;
+      this.said.push(unrenewed(this.clock.now().mono - this.#closesAt));
+    }
     this.#closesAt = undefined;
   }
 

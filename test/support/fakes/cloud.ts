@@ -3,7 +3,7 @@
 import type { CallContext } from '../../../src/model/call.ts';
 import { ProviderError } from '../../../src/model/errors.ts';
 import type { Identity, Member, MemberList } from '../../../src/model/membership.ts';
-import type { Cloud } from '../../../src/providers/cloud/port.ts';
+import type { Cloud, Hook } from '../../../src/providers/cloud/port.ts';
 import { suffer, type Trouble } from './trouble.ts';
 
 export interface FakeCloudOptions {
@@ -35,7 +35,7 @@ export const fakeMember = (
 });
 
 export class FakeCloud implements Cloud {
-  readonly calls: ('identify' | 'members' | 'tag' | 'release')[] = [];
+  readonly calls: ('identify' | 'members' | 'tag' | 'release' | 'prolong')[] = [];
   identity: Identity;
   list: MemberList;
   trouble: Trouble | undefined;
@@ -51,6 +51,11 @@ export class FakeCloud implements Cloud {
     this.calls.push('identify');
     await suffer(this.trouble, 'metadata', ctx);
     return this.identity;
+  }
+
+  async departs(ctx: CallContext): Promise<boolean> {
+    await suffer(this.trouble, 'metadata', ctx);
+    return this.list.members.some((m) => m.id === this.identity.instance && m.lifecycle === 'leaving');
   }
 
   async members(_identity: Identity, ctx: CallContext): Promise<MemberList> {
@@ -80,17 +85,36 @@ export class FakeCloud implements Cloud {
 
   async release(
     { instance }: { readonly instance: string },
-    { name, rehearsed }: { readonly name: string; readonly rehearsed?: true },
+    { name, rehearsed, again }: Hook,
     ctx: CallContext,
   ): Promise<void> {
     this.calls.push('release');
     await suffer(this.trouble, 'autoscaling:CompleteLifecycleAction', ctx);
-    if (rehearsed) return;
+    if (rehearsed || (again && !this.#isAwaited(instance))) return;
+    const { held: _, launching, ...rest } = this.#awaited(instance, name);
+    this.put(launching ? { ...rest, lifecycle: 'active' } : rest);
+  }
+
+  async prolong(
+    { instance }: { readonly instance: string },
+    { name, rehearsed, again }: Hook,
+    ctx: CallContext,
+  ): Promise<void> {
+    this.calls.push('prolong');
+    await suffer(this.trouble, 'autoscaling:RecordLifecycleActionHeartbeat', ctx);
+    if (!rehearsed && !(again && !this.#isAwaited(instance))) this.#awaited(instance, name);
+  }
+
+  #isAwaited(instance: string): boolean {
     const member = this.list.members.find((m) => m.id === instance);
-    if (member?.held !== true)
-      throw new ProviderError('invalid', `${instance} does not wait for ${name}`, 'nothing to do');
-    const { held: _, ...rest } = member;
-    this.put(rest);
+    return member?.held === true || member?.launching === true;
+  }
+
+  #awaited(instance: string, hook: string): Member {
+    const member = this.list.members.find((m) => m.id === instance);
+    if (member?.held !== true && member?.launching !== true)
+      throw new ProviderError('invalid', `${instance} does not wait for ${hook}`, 'nothing to do');
+    return member;
   }
 
   /** Changes or adds one member. */

@@ -57,6 +57,10 @@ export class FakeFiles implements Files {
     return this.tree.has(path);
   }
 
+  async changedAt(path: string): Promise<number | undefined> {
+    return this.tree.get(path)?.changedAt;
+  }
+
   fingerprint(content: NewFile['content']): string {
     return sha256(reveal(content));
   }

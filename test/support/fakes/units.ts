@@ -2,7 +2,7 @@
 import type { Clock } from '../../../src/host/clock/port.ts';
 import type { JobResult, Units } from '../../../src/host/units/port.ts';
 import { OperatorError } from '../../../src/model/errors.ts';
-import type { UnitState } from '../../../src/model/units.ts';
+import type { UnitCommands, UnitState } from '../../../src/model/units.ts';
 
 export type Behaviour = 'well' | 'fails' | 'hangs' | 'dies-at-reload';
 
@@ -21,6 +21,7 @@ const blank: UnitState = {
 export class FakeUnits implements Units {
   readonly calls: string[] = [];
   readonly #units = new Map<string, UnitState>();
+  readonly #commands = new Map<string, Partial<UnitCommands>>();
   readonly #behaviour = new Map<string, Behaviour>();
   readonly #clock: Clock;
   #serial = 0;
@@ -39,6 +40,17 @@ export class FakeUnits implements Units {
   behave(name: string, behaviour: Behaviour): this {
     this.#behaviour.set(name, behaviour);
     return this;
+  }
+
+  /** Its files and drop-ins say so. */
+  runs(name: string, commands: Partial<Omit<UnitCommands, 'load'>>): this {
+    this.#commands.set(name, { ...this.#commands.get(name), ...commands });
+    return this;
+  }
+
+  commandsOf(name: string): UnitCommands {
+    const { load } = this.of(name);
+    return { start: [], stopPost: [], ...(load === 'loaded' ? this.#commands.get(name) : {}), load };
   }
 
   of(name: string): UnitState {
@@ -95,6 +107,10 @@ export class FakeUnits implements Units {
 
   async states(names: readonly string[]): Promise<readonly UnitState[]> {
     return names.map((name) => this.of(name));
+  }
+
+  async commands(names: readonly string[]): Promise<readonly UnitCommands[]> {
+    return names.map((name) => this.commandsOf(name));
   }
 
   async start(unit: string): Promise<JobResult> {

@@ -1,7 +1,8 @@
 /** Instances by address, raft, the record and one agent that changes the voters, over any history of launches and losses. */
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import { type MembershipChange, planMembershipChange } from '../../../src/membership/change.ts';
+import { planMembershipChange } from '../../../src/membership/change.ts';
+import type { MembershipChange } from '../../../src/membership/change-view.ts';
 import { quorumOf } from '../../../src/membership/digest.ts';
 import { mergeReading } from '../../../src/membership/reading.ts';
 import type { Member, MemberList } from '../../../src/model/membership.ts';
@@ -15,7 +16,7 @@ type Step = Extract<MembershipChange, { kind: 'add' | 'remove' }>;
 
 type Event =
   | { readonly kind: 'launch'; readonly slot: number }
-  | { readonly kind: 'terminate' | 'hang' | 'wake'; readonly pick: number }
+  | { readonly kind: 'terminate' | 'leave' | 'hang' | 'wake'; readonly pick: number }
   | { readonly kind: 'read'; readonly fault: 'none' | 'fails' | 'empty' | 'partial'; readonly pick: number }
   | { readonly kind: 'change'; readonly crash: 'no' | 'before' | 'between' };
 
@@ -25,7 +26,7 @@ export const event: fc.Arbitrary<Event> = fc.oneof(
   {
     weight: 4,
     arbitrary: fc.record({
-      kind: fc.constantFrom('terminate' as const, 'hang' as const, 'wake' as const),
+      kind: fc.constantFrom('terminate' as const, 'leave' as const, 'hang' as const, 'wake' as const),
       pick,
     }),
   },
@@ -57,6 +58,8 @@ interface Instance {
   readonly id: string;
   readonly address: string;
   answers: boolean;
+  /** The group takes it away once it has no vote any more. */
+  leaves?: true;
 }
 
 /** Instances by address slots (so that addresses come back), raft's peers, the record, and one agent's readings. */
@@ -91,7 +94,13 @@ export class World {
 
   read(fault: 'none' | 'fails' | 'empty' | 'partial', which: number): void {
     this.mono += 6_000;
-    const all = this.instances.map((i): Member => ({ ...member(1), id: i.id, address: i.address }));
+    const all = this.instances.map(
+      (i): Member => ({
+        ...member(1, i.leaves ? { lifecycle: 'leaving', held: true } : {}),
+        id: i.id,
+        address: i.address,
+      }),
+    );
     // A provider that forgets a page is wrong, and must still not be believed at once.
     const partial = all.filter((_, n) => n !== which % Math.max(1, all.length));
     const shown = fault === 'partial' ? partial : fault === 'empty' ? [] : all;
@@ -118,13 +127,24 @@ export class World {
     return this.instances.filter((i) => i.answers).map((i) => ({ instance: i.id, address: i.address }));
   }
 
+  leaves(voter: Voter): boolean {
+    return this.instances.some((i) => i.id === voter.instance && i.leaves === true);
+  }
+
+  /** Each completes its own hook, when it sees that it has no vote. */
+  letGo(): void {
+    const votes = (i: Instance) => this.record.members.some(({ instance }) => instance === i.id);
+    this.instances = this.instances.filter((i) => i.leaves !== true || !i.answers || votes(i));
+  }
+
   plan(): MembershipChange {
     return planMembershipChange({
       voters: this.record,
       members: this.reading,
       peers: known(this.peers, instant(this.mono)),
       answering: this.living(),
-      settled: this.living(),
+      settled: this.living().filter((v) => !this.leaves(v)),
+      whole: this.living().map(({ address }) => address),
       leads: this.hasQuorum(),
       expected: this.expected,
     });
@@ -163,7 +183,13 @@ export class World {
     expect(this.hasQuorum()).toBe(true);
     const living = this.record.members.filter((v) => this.alive(v));
     expect(living.length).toBeGreaterThanOrEqual(quorumOf(this.record.members.length));
-    if (kind === 'remove') expect(this.instances.map((i) => i.id)).not.toContain(voter.instance);
+    if (kind === 'remove')
+      expect(this.instances.filter((i) => !i.leaves).map((i) => i.id)).not.toContain(voter.instance);
+    // Whoever is let go is not needed: a quorum of the expected size lives without it.
+    if (kind === 'remove' && where === 'raft' && this.leaves(voter))
+      expect(living.filter((v) => v.instance !== voter.instance).length).toBeGreaterThanOrEqual(
+        quorumOf(this.expected),
+      );
     if (kind === 'remove' && where === 'raft' && this.record.members.length <= quorumOf(this.expected)) {
       const isListed = ({ id }: Instance) => this.record.members.some(({ instance }) => instance === id);
       expect(this.instances.some((i) => i.answers && !isListed(i))).toBe(true);
@@ -200,23 +226,26 @@ export class World {
   apply(event: Event): void {
     if (event.kind === 'launch') this.launch(event.slot);
     if (event.kind === 'read') this.read(event.fault, event.pick);
+    if (event.kind === 'read') this.letGo();
     if (event.kind === 'change') this.change(event.crash);
-    if (event.kind === 'terminate' || event.kind === 'hang' || event.kind === 'wake') {
-      const chosen = this.instances[event.pick % Math.max(1, this.instances.length)];
-      if (chosen === undefined) return;
-      if (event.kind === 'terminate') this.instances = this.instances.filter((i) => i !== chosen);
-      else chosen.answers = event.kind === 'wake';
-    }
+    if (!('pick' in event) || event.kind === 'read') return;
+    const chosen = this.instances[event.pick % Math.max(1, this.instances.length)];
+    if (chosen === undefined) return;
+    if (event.kind === 'terminate') this.instances = this.instances.filter((i) => i !== chosen);
+    else if (event.kind === 'leave') chosen.leaves = true;
+    else chosen.answers = event.kind === 'wake';
   }
 
   /** Nothing more happens: all that is there answers, and readings are complete. */
   settle(): readonly MembershipChange[] {
     for (const i of this.instances) i.answers = true;
-    for (let slot = 1; this.instances.length < this.expected; slot++) this.launch(slot);
+    const staying = () => this.instances.filter((i) => !i.leaves).length;
+    for (let slot = 1; staying() < this.expected; slot++) this.launch(slot);
     const done: MembershipChange[] = [];
     for (let round = 0; round < 40; round++) {
       this.read('none', 0);
       done.push(this.change('no'));
+      this.letGo();
     }
     return done;
   }

@@ -1,5 +1,6 @@
 /** What a change of the voters is planned from, by host number. */
-import { type MembershipView, planMembershipChange } from '../../../src/membership/change.ts';
+import { planMembershipChange } from '../../../src/membership/change.ts';
+import type { MembershipView } from '../../../src/membership/change-view.ts';
 import type { Lifecycle, Member } from '../../../src/model/membership.ts';
 import { known } from '../../../src/model/reading.ts';
 import { instant, list, member, members, voters } from './build.ts';
@@ -16,6 +17,8 @@ export interface Case {
   readonly settled?: readonly number[];
   readonly peers?: readonly number[];
   readonly expected?: number;
+  /** Their servers have the data. Default: all voters'. */
+  readonly whole?: readonly number[];
 }
 
 /** A healthy cluster of 1, 2, 3 except for what a case says. */
@@ -25,6 +28,7 @@ export const view = (given: Case, extra: Partial<MembershipView> = {}): Membersh
   peers: known((given.peers ?? given.voters ?? [1, 2, 3]).map(address), instant(0)),
   answering: (given.answering ?? given.voters ?? [1, 2, 3]).map(voter),
   settled: (given.settled ?? []).map(voter),
+  whole: (given.whole ?? given.voters ?? [1, 2, 3]).map(address),
   leads: true,
   expected: given.expected ?? 3,
   ...extra,

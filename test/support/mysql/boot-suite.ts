@@ -34,6 +34,9 @@ const inside = (etc: string, argv: readonly string[]): readonly string[] => [
   ...argv,
 ];
 
+/** Each of the drop-in's two protections has to do without the other. */
+type How = 'as wanted' | 'by its files' | 'by its command line' | 'without the drop-in';
+
 class Machine {
   readonly top = mkdtempSync(join(tmpdir(), 'hk-boot-'));
   readonly datadir = join(this.top, 'data');
@@ -78,25 +81,35 @@ class Machine {
     writeFileSync(join(this.top, path), content);
   }
 
-  /** By the agent's drop-in, or as without it. */
-  async start(how: 'as wanted' | 'without the drop-in', opts = ''): Promise<void> {
+  /** Every option file that the server itself says it reads, and that is this machine's own. */
+  async places(): Promise<readonly string[]> {
+    const argv = [this.config.dialect.binary, '--no-defaults', '--verbose', '--help', '--user=root'];
+    const { stdout } = await runChild(this.#programs.translate(argv), ctx);
+    const [, line = ''] = /^Default options are read from .*\n(.+)$/m.exec(stdout) ?? [];
+    return line.split(' ').filter((path) => /^(\/etc|~)\//.test(path));
+  }
+
+  /** By the agent's drop-in, by a part of it, or as without it; systemd names the home directory of the server's user. */
+  async start(how: How, opts = ''): Promise<void> {
     const { unit, binary } = this.config.dialect;
     const text = readFileSync(join(this.top, `etc/systemd/system/${unit}.d/zz-hostkeel.conf`), 'utf8');
     const words = (key: string) => new RegExp(`^${key}=(.+)$`, 'm').exec(text)?.[1]?.split(' ') ?? [];
     const [program = '', ...args] =
-      how === 'as wanted'
+      how === 'as wanted' || how === 'by its command line'
         ? words('ExecStart').flatMap((word) =>
             word === '$MYSQLD_OPTS' ? opts.split(' ').filter(Boolean) : [word],
           )
         : [binary, ...opts.split(' ').filter(Boolean)];
     const env =
-      how === 'as wanted' ? Object.fromEntries(words('Environment').map((word) => word.split('='))) : {};
+      how === 'as wanted' || how === 'by its files'
+        ? Object.fromEntries(words('Environment').map((word) => word.split('=')))
+        : {};
     const argv = this.#programs.translate([program, ...args, `--tmpdir=${this.top}`, '--user=root']);
     const [first = '', ...rest] = inside(join(this.top, 'etc'), argv);
     const log = openSync(join(this.top, 'log'), 'a');
     this.#server = spawn(first, rest, {
       stdio: ['ignore', log, log],
-      env: { PATH: process.env['PATH'], ...env },
+      env: { PATH: process.env['PATH'], HOME: join(this.top, 'home'), ...env },
     });
     await until('it answers', async () => (await this.ask('SELECT 1 AS one'))['one'] === 1, startMs);
   }
@@ -128,16 +141,27 @@ export const describeBoots = (name: string, programs: () => Promise<Programs>): 
   describe(`a start of ${name}`, { timeout: 2 * startMs }, () => {
     let machine: Machine;
     let isMysql: boolean;
+    const readOnly = async () => {
+      const variables = isMysql ? ['read_only', 'super_read_only'] : ['read_only'];
+      const asked = variables.map((name) => `@@global.${name} AS ${name}`).join(', ');
+      return Object.values(await machine.ask(`SELECT ${asked}`));
+    };
+    const closed = () => (isMysql ? [1, 1] : [1]);
     beforeAll(async () => {
       const found = await programs();
       isMysql = found.dialect === 'mysql';
       machine = new Machine(found);
       await machine.initialise();
+      const opening = ['read_only = 0', ...(isMysql ? ['super_read_only = 0'] : [])];
+      const places = await machine.places();
+      expect(places).toEqual(expect.arrayContaining(['/etc/my.cnf', '/etc/mysql/my.cnf', '~/.my.cnf']));
+      for (const place of [...places, '/data/my.cnf'])
+        machine.write(place.replace('~', '/home'), ['[mysqld]', ...opening, ''].join('\n'));
       machine.write('/etc/mysql/conf.d/zzz.cnf', '[mysqld]\nsync_binlog = 0\n');
       // As Debian's: what stands behind the lines that include others is read after them.
       const includes = [`!include ${dialects[found.dialect].configPath}`, '!includedir /etc/mysql/conf.d/'];
       const lines = [...includes, '[mysqld]', 'read_only = 0', 'server-id = 1', 'skip-networking'];
-      machine.write('/etc/mysql/my.cnf', [...lines, ''].join('\n'));
+      machine.write('/etc/mysql/my.cnf', [...lines, ...opening, ''].join('\n'));
     }, 240_000);
     afterEach(() => machine.stop());
     afterAll(() => rmSync(machine.top, { recursive: true, force: true }));
@@ -150,6 +174,7 @@ export const describeBoots = (name: string, programs: () => Promise<Programs>): 
 
     it('without the drop-in has others, and each is named with file and line', async () => {
       await machine.start('without the drop-in');
+      expect(await readOnly()).toEqual(closed().map(() => 0));
       const { overrides = [] } = (await machine.settings()) ?? {};
       const by = Object.fromEntries(overrides.map((one) => [one.variable, [one.found, one.wanted, one.by]]));
       expect(by).toMatchObject({
@@ -160,17 +185,21 @@ export const describeBoots = (name: string, programs: () => Promise<Programs>): 
       expect(Object.keys(by)).toHaveLength(3);
     });
 
+    it.each(['by its files', 'by its command line'] as const)('is closed %s alone', async (how) => {
+      await machine.start(how);
+      expect(await readOnly()).toEqual(closed());
+    });
+
     it('is closed also where SET PERSIST opened it', async () => {
       if (!isMysql) return;
       await machine.start('as wanted');
       await machine.ask('SET PERSIST super_read_only = 0');
       await machine.ask('SET PERSIST read_only = 0');
-      await machine.stop();
-      await machine.start('as wanted');
-      expect(await machine.ask('SELECT @@global.read_only AS r, @@global.super_read_only AS s')).toEqual({
-        r: 1,
-        s: 1,
-      });
+      for (const how of ['as wanted', 'by its files'] as const) {
+        await machine.stop();
+        await machine.start(how);
+        expect(await readOnly(), how).toEqual(closed());
+      }
     });
   });
 };

@@ -35,6 +35,7 @@ export const labPorts = (
   sql,
   units: {
     states: async () => [server.state],
+    commands: unexpected,
     start: unexpected,
     stop: unexpected,
     restart: unexpected,

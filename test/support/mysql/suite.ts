@@ -6,6 +6,7 @@ import { bundle, openedEntry, writerEntry } from '../builders/mysql.ts';
 import { first, isReadOnly, outcomes, until } from './ask.ts';
 import { type LabHost, sqlPort } from './host.ts';
 import { formingMs, type Lab, startLab } from './lab.ts';
+import { removesOldLogs } from './old-logs.ts';
 import type { Programs } from './programs.ts';
 import { words } from './words.ts';
 
@@ -71,6 +72,9 @@ export const describeServers = (name: string, programs: () => Promise<Programs>)
         });
       }
     });
+
+    it('remove no binary logs by themselves, and those that everybody has by their agent', () =>
+      removesOldLogs(lab));
 
     it('tell load balancers who is the primary and who a replica', async () => {
       for (const host of lab.hosts) {

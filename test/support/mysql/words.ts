@@ -1,6 +1,6 @@
 /** What a test does to a server by hand, in the words of each dialect. */
 import type { Row } from '../../../src/host/sql/port.ts';
-import { parseGtidSet, subtractSets } from '../../../src/services/mysql/gtid/mysql-set.ts';
+import { parseGtidSet, subtractSets } from '../../../src/lib/gtid-set.ts';
 
 export interface Words {
   /** Of the server's package: its program for a shell, and its unit. */

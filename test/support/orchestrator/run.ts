@@ -15,7 +15,7 @@ export const runTool = (
     child.stderr.on('data', (chunk) => {
       output += String(chunk);
     });
-    child.once('error', reject);
+    child.on('error', reject);
     child.once('close', (code) => {
       if (code === 0) resolve(output);
       else reject(new Error(`${command} ${args.join(' ')} ended with ${code}:\n${output}`));

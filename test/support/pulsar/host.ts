@@ -78,6 +78,7 @@ export class LabHost {
         states: async (names) => names.flatMap((name) => this.services.flatMap((s) => s.stateOf(name) ?? [])),
         journal: async (unit, lines) =>
           this.services.find((s) => s.stateOf(unit) !== undefined)?.journal(lines) ?? [],
+        commands: unexpected,
         start: unexpected,
         stop: unexpected,
         restart: unexpected,

@@ -7,9 +7,10 @@ import { type Baked, baked, forClusters } from '../image/baked.ts';
 import { javaSourceImage } from '../image/source.ts';
 import { pulsarArchive } from './distribution.ts';
 
-/** Servers that live for minutes, seven on two cores: what they are compiled with costs more than it saves. */
+/** Servers that live for minutes, seven on two cores: what they are compiled and verified with costs more than it saves. */
+const quick = '-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote';
 const small = `[Service]
-Environment="JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:ParallelGCThreads=1 -XX:ConcGCThreads=1"
+Environment="JAVA_TOOL_OPTIONS=${quick} -XX:ParallelGCThreads=1 -XX:ConcGCThreads=1"
 `;
 
 export const bakedPulsar = async (tools: readonly string[] = []): Promise<Baked> =>

@@ -17,6 +17,9 @@ export interface Report {
   readonly testResults?: readonly {
     readonly name: string;
     readonly status: string;
+    /** Of the wall clock, ms. */
+    readonly startTime?: number;
+    readonly endTime?: number;
     readonly message?: string;
     readonly assertionResults: readonly Assertion[];
   }[];
@@ -29,6 +32,16 @@ export interface Count {
   readonly failures: readonly string[];
 }
 
+const nameOf = (path: string): string => path.replace(/^.*?\/(?=test\/)/, '');
+
+/** The files that took longest, with their seconds: where a suite's time goes. */
+export const slowestFiles = ({ testResults = [] }: Report, most: number): readonly string[] =>
+  testResults
+    .map(({ name, startTime = 0, endTime = 0 }) => ({ name: nameOf(name), ms: endTime - startTime }))
+    .toSorted((a, b) => b.ms - a.ms)
+    .slice(0, most)
+    .map(({ name, ms }) => `${Math.round(ms / 1000)} s ${name}`);
+
 /** Long enough for a reason, short enough for a list. */
 const longest = 400;
 
@@ -37,7 +50,7 @@ const firstLine = (text = ''): string =>
 
 const failuresOf = ({ testResults = [] }: Report): readonly string[] =>
   testResults.flatMap(({ name, status, message, assertionResults }) => {
-    const file = name.replace(/^.*?\/(?=test\/)/, '');
+    const file = nameOf(name);
     const tests = assertionResults.filter((test) => test.status === 'failed');
     if (tests.length === 0 && status === 'failed') return [`${file}: ${firstLine(message)}`];
     return tests.map(

@@ -4,6 +4,8 @@ export interface Suite {
   readonly name: string;
   readonly minutes: number;
   readonly about: string;
+  /** It takes too long for each change: it runs when it is named. */
+  readonly onlyNamed?: true;
   /** argv of a tool whose exit code is the result, instead of a vitest project. */
   readonly tool?: readonly (readonly string[])[];
 }
@@ -25,8 +27,14 @@ export const suites: readonly Suite[] = [
   { name: 'image', minutes: 4, about: 'images baked by the real Packer, and hosts that boot from them' },
   {
     name: 'pulsar',
-    minutes: 8,
-    about: 'a Pulsar cluster on hosts: it forms, loses one under traffic, is changed, and lets one go',
+    minutes: 6,
+    about: 'Pulsar clusters on hosts: they form, grow, and come back from a power cut',
+  },
+  {
+    name: 'pulsar-life',
+    minutes: 13,
+    about: 'a Pulsar cluster that loses a host under traffic, is changed, and lets one go',
+    onlyNamed: true,
   },
   { name: 'forming', minutes: 4, about: 'clusters that form from blank hosts, and are left alone then' },
   { name: 'failover', minutes: 14, about: 'clusters that lose their writer' },

@@ -8,6 +8,7 @@ import {
   type Look,
   mono,
   off,
+  primaryIntervalMs,
   raftIntervalMs,
   type Sample,
   type Target,
@@ -22,12 +23,31 @@ const auth = process.env['WATCH_AUTH'] ?? '';
 
 const write = (sample: Sample): void => void process.stdout.write(`${JSON.stringify(sample)}\n`);
 
+/** Finding a host's PID 1 takes many small reads, and costs more than the look itself: ms for which it holds. */
+const presentMs = 50;
+
+/** The PID 1 of a host that has its power. */
+const presence = (host: Host) => {
+  let pid: number | undefined;
+  let at = Number.NEGATIVE_INFINITY;
+  return (now: boolean): number | undefined => {
+    if (now || mono() - at > presentMs) {
+      pid = host.leaderPid();
+      at = mono();
+    }
+    return pid;
+  };
+};
+
 /** A look at a host that lost its power meanwhile found out just that. */
-const lookAt = async (host: Host, look: (pid: number) => Promise<Look>): Promise<Look> => {
-  const pid = host.leaderPid();
+const lookAt = async (
+  leader: ReturnType<typeof presence>,
+  look: (pid: number) => Promise<Look>,
+): Promise<Look> => {
+  const pid = leader(false);
   if (pid === undefined) return off;
   const found = await look(pid);
-  return found.state === 'late' && host.leaderPid() !== pid ? off : found;
+  return found.state !== 'answer' && leader(true) !== pid ? off : found;
 };
 
 interface Probe {
@@ -35,9 +55,10 @@ interface Probe {
 }
 
 const follow = async (host: Host, target: Target, probe: Probe, everyMs: number): Promise<never> => {
+  const leader = presence(host);
   for (;;) {
     const asked = mono();
-    const found = await lookAt(host, (pid) => probe.look(pid));
+    const found = await lookAt(leader, (pid) => probe.look(pid));
     const answered = mono();
     write({ host: host.name, target, asked, answered, ...found });
     await sleep(Math.max(0, everyMs - (answered - asked)));
@@ -60,7 +81,7 @@ const watched = attachBed(name).hosts.flatMap((host) => [
   follow(host, 'sql', new SqlProbe(), intervalMs),
   follow(host, 'raft', raftProbe(host.address, auth), Math.max(intervalMs, raftIntervalMs)),
   ...(primary
-    ? [follow(host, 'primary', primaryProbe(host.address), Math.max(intervalMs, defaultIntervalMs))]
+    ? [follow(host, 'primary', primaryProbe(host.address), Math.max(intervalMs, primaryIntervalMs))]
     : []),
 ]);
 await Promise.all(watched);

@@ -34,13 +34,15 @@ export const closed = (because: string): Look => ({ state: 'closed', because });
 export const late: Look = { state: 'late' };
 
 export interface WatchOptions {
-  /** Between two looks at one server, ms. Default 50; /primary is never looked at more often than that. */
+  /** Between two looks at one server, ms. Default 50; raft and /primary are looked at less often. */
   readonly intervalMs?: number;
   /** Looks at /primary, too. Default false. */
   readonly primary?: boolean;
 }
 
 export const defaultIntervalMs = 50;
+/** Balancers look each second or so; each look is work for the agent that is watched. */
+export const primaryIntervalMs = 100;
 /** Raft takes a second and more to change its leader. */
 export const raftIntervalMs = 100;
 /** A look that takes longer says nothing, ms. */

@@ -339,13 +339,15 @@ describe('calls', () => {
     );
   });
 
-  it('the cloud is told a tag, and that it need not wait any longer', async () => {
+  it('the cloud is told a tag, to wait longer, and that it need not wait any more', async () => {
     host.cloud.put({ ...fakeMember('i-1', '10.0.0.1', 'leaving'), held: true });
     const member = { instance: 'i-1', region: 'eu-west-1' };
     await run(
       { kind: 'cloud.tag', ...member, key: 'hostkeel:role', value: 'writer' },
+      { kind: 'cloud.prolong', ...member, group: 'orders', hook: 'goodbye' },
       { kind: 'cloud.release', ...member, group: 'orders', hook: 'goodbye' },
     );
+    expect(host.cloud.calls).toEqual(['tag', 'prolong', 'release']);
     const [told] = host.cloud.list.members;
     expect(told).toMatchObject({ tags: { 'hostkeel:role': 'writer' } });
     expect(told).not.toHaveProperty('held');

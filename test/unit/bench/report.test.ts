@@ -23,6 +23,13 @@ describe('the report', () => {
     expect(second.indexOf('new a')).toBeLessThan(second.indexOf('old b'));
   });
 
+  it('keeps what another command measured, behind its own parts', () => {
+    const first = merged('', [section('other', 'of another'), section('a', 'old a')], ['other', 'a']);
+    const second = merged(merged(first, [section('a', 'new a')], ['a']), [], ['a']);
+    expect(second.split('of another')).toHaveLength(2);
+    expect(second.indexOf('new a')).toBeLessThan(second.indexOf('of another'));
+  });
+
   it('says of each budget whether it is met', () => {
     const budget = { what: 'hook', allowed: 1.3, unit: '×' };
     const text = budgetTable([

@@ -3,15 +3,16 @@ import { expect, it } from 'vitest';
 import { makeDue } from '../../../src/compose/backup-due.ts';
 import type { Target } from '../../../src/compose/backup-target.ts';
 import { firstNotes } from '../../../src/data/backup/notes.ts';
-import type { Part } from '../../../src/data/mariadb/source.ts';
+import type { Part } from '../../../src/data/source.ts';
 import type { BackupLook } from '../../../src/model/backup-look.ts';
+import { OperatorError } from '../../../src/model/errors.ts';
 import { backups } from '../../support/data/backups.ts';
 import { AnsweringSql } from '../../support/fakes/answering-sql.ts';
 
 const { host, hour, life, shelf, signal, top } = backups();
 
 /** A server that takes the writes and has a reader of its binary log; the secret is silent. */
-const attempt = async (part: Part): Promise<BackupLook> => {
+const attempt = async (part: Part, silence = new Error('the secret is silent')): Promise<BackupLook> => {
   const notes = {
     now: firstNotes(Date.now()),
     write: async (next: BackupLook): Promise<void> => {
@@ -27,7 +28,7 @@ const attempt = async (part: Part): Promise<BackupLook> => {
     sql: new AnsweringSql()
       .on('AS version', [{ version: '10.11-MariaDB', closed: 0, followers: 1 }])
       .on('AS state', [{ state: '0-1-7' }]),
-    secret: () => Promise.reject(new Error('the secret is silent')),
+    secret: () => Promise.reject(silence),
   };
   const paths = { root: top, state: top, runtime: top } as Parameters<typeof makeDue>[0]['paths'];
   const run = { paths, env: {}, signal, schedule, notes, target: target as Target };
@@ -44,4 +45,10 @@ it('leaves the next one to others after a failure', async () => {
   const look = await attempt({ is: 'replica' });
   expect(look.making).toBeUndefined();
   expect((look.rests ?? 0) - (look.failed?.at ?? 0)).toBe(3 * hour);
+});
+
+it('tries again at its next look where the server was only busy, with the copy for a new member perhaps', async () => {
+  const busy = new OperatorError('tempfail', 'the server is being copied already', 'run it again later');
+  const look = await attempt({ is: 'writer', hasReaders: true }, busy);
+  expect(Object.keys(look).toSorted()).toEqual(['at', 'since', 'v']);
 });

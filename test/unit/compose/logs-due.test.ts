@@ -9,7 +9,7 @@ import { gtid } from '../../support/data/binlog.ts';
 import { logServer } from '../../support/data/log-server.ts';
 
 const made = backups();
-const { life, shelf, signal, take } = made;
+const { life, shelf, signal, take, dated, start, hour } = made;
 const server = logServer(made);
 const logs = logShelf(shelf.store, life);
 const every = 60_000;
@@ -31,7 +31,7 @@ it('stores what is new, and notes that nothing waits', async () => {
   await take();
   const run = runOf(server('0-1-8', ['0-1-4', '0-1-5', '0-1-8'], ['0-1-8']));
   expect(await storeInTurn(run)).toMatchObject({ logs: 1, position: '0-1-8' });
-  expect(run.notes.now).toEqual({ v: 1, at: expect.any(Number) });
+  expect(run.notes.now).toEqual({ v: 1, at: expect.any(Number), upTo: expect.any(Number) });
   expect(await storeInTurn(run)).toBeUndefined();
 });
 
@@ -78,29 +78,64 @@ it('notes what waits from the first backup on, though nothing was ever stored', 
   expect(all.notes.now.waiting).toBeUndefined();
 });
 
+it('notes up to when all is stored, which is the newest backup at first', async () => {
+  const tenDays = 240;
+  const { id } = await take(-tenDays);
+  dated(id, -tenDays);
+  const begun = start - tenDays * hour;
+  const target = server('0-1-8', ['0-1-4', '0-1-5', '0-1-8'], ['0-1-8']);
+  let during: number | undefined;
+  const run = runOf({
+    ...target,
+    keys: async () => {
+      during = run.notes.now.upTo;
+      vi.setSystemTime(Date.now() + 2 * hour);
+      return target.keys();
+    },
+  });
+  const idle = { ...runOf(target), every };
+  idle.notes.now = { ...idle.notes.now, rests: Date.now() + every };
+  await storeInTurn(idle);
+  expect(idle.notes.now.upTo).toBe(begun);
+
+  vi.useFakeTimers({ toFake: ['Date'] });
+  const began = Date.now();
+  expect(await storeInTurn(run)).toMatchObject({ logs: 1 });
+  expect(during).toBe(begun);
+  // What was written while it stored them may still wait.
+  expect(run.notes.now).toMatchObject({ at: began + 2 * hour, upTo: began });
+
+  // That is seen also by a host whose server has something new at each look.
+  const { since = 0 } = idle.notes.now.waiting ?? {};
+  const later = runOf(server('0-1-9', ['0-1-4', '0-1-5', '0-1-9'], ['0-1-9']));
+  later.notes.now = { ...idle.notes.now, rests: Date.now() + every };
+  await storeInTurn(later);
+  expect(later.notes.now).toMatchObject({ upTo: since, waiting: { position: '0-1-9' } });
+});
+
 it('is nobody else’s turn while one stores for long', async () => {
   await take();
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const host = { instance: 'i-0', machineId: 'm' };
   const turns: boolean[] = [];
   const target = server('0-1-8', ['0-1-4', '0-1-8'], ['0-1-8']);
-  const secret: typeof target.secret = async () => {
+  const keys: typeof target.keys = async () => {
     vi.advanceTimersByTime(every);
     const isTurn = async (): Promise<boolean> => {
       turns.push((await isTurnNow(logs, { host, life }, 'replica', every, signal)).isTurn);
       return turns.at(-1) === true;
     };
     for (const until = Date.now() + 20_000; (await isTurn()) && Date.now() < until; );
-    return target.secret();
+    return target.keys();
   };
-  expect(await storeInTurn(runOf({ ...target, secret }))).toMatchObject({ logs: 1 });
+  expect(await storeInTurn(runOf({ ...target, keys }))).toMatchObject({ logs: 1 });
   expect(turns.at(-1)).toBe(false);
 });
 
 it('is for others after a failure', async () => {
   await take();
   await other('writer');
-  const silent = { secret: () => Promise.reject(new Error('the secret is silent')) };
+  const silent = { keys: () => Promise.reject(new Error('the secret is silent')) };
   const run = runOf({ ...server('0-1-8', ['0-1-4', '0-1-8'], ['0-1-8']), ...silent });
   await expect(storeInTurn(run)).rejects.toThrow('silent');
   expect(await storeInTurn(run)).toBeUndefined();

@@ -8,6 +8,7 @@ import { Board } from '../../../src/daemon/snapshot.ts';
 import { profiles } from '../../../src/services/index.ts';
 import { dialects } from '../../../src/services/mysql/dialect/index.ts';
 import { judgeBackup } from '../../../src/services/mysql/verdict-backup.ts';
+import { judgeProof } from '../../../src/services/mysql/verdict-proof.ts';
 import { snapshotOf } from '../../support/builders/daemon.ts';
 import { main, sourceOf } from './sample.ts';
 
@@ -47,8 +48,12 @@ describe('docs/configuration.md', () => {
 
   it('names metrics that exist', () => {
     const look = { v: 1, since: 0, at: 0 } as const;
-    const backup = { ...judgeBackup(look, 1, 3_600_000), service: 'mysql', durationMs: 0 };
-    const snapshot = snapshotOf(undefined, { verdicts: [backup] });
+    const judged = [
+      judgeBackup(look, 1, 3_600_000),
+      judgeProof({ look, verify: 1, began: 0, now: 3_600_000 }),
+    ];
+    const verdicts = judged.map((verdict) => ({ ...verdict, service: 'mysql', durationMs: 0 }));
+    const snapshot = snapshotOf(undefined, { verdicts });
     const board = new Board(snapshot.at);
     board.post(snapshot);
     const exist = daemonSamples(board, snapshot.at).map(({ name }) => `hostkeel_${name}`);

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { showProblem } from '../../../src/config/problem.ts';
 import { base, load, problemsOf } from './sample.ts';
 
 const members = (count: number): string =>
@@ -79,13 +78,14 @@ describe('several groups', () => {
   });
 });
 
-describe('a termination hook', () => {
-  it('is advised against where no service has its host drained', async () => {
-    const { warnings } = await load(asg('termination_hook: goodbye'));
-    expect(warnings.map(showProblem)).toEqual([
-      '/etc/hostkeel/agent.yaml:1:45: cluster.termination_hook: no service here has to be drained, so no agent completes it, and each termination lasts until its time-out: remove it, and the hook itself',
+describe('lifecycle hooks', () => {
+  it('are one for launches and another for terminations', async () => {
+    const { config, warnings } = await load(asg('launch_hook: hello, termination_hook: goodbye'));
+    expect(config.cluster).toMatchObject({ launchHook: 'hello', terminationHook: 'goodbye' });
+    expect(warnings).toEqual([]);
+    expect(await problemsOf(asg('launch_hook: hello, termination_hook: hello'))).toEqual([
+      'agent.yaml:1:58: cluster.launch_hook: "hello" is cluster.termination_hook, too, and a lifecycle hook is for launches or for terminations: make two hooks, and name each here',
     ]);
-    expect((await load(asg('termination_hook: goodbye', 'ssm', manager))).warnings).toEqual([]);
   });
 });
 
@@ -142,7 +142,12 @@ describe('providers', () => {
     expect(await problemsOf(asg(`members: ${members(3)}`))).toEqual([
       'agent.yaml:1:45: cluster.members: only provider static has members here: aws-asg lists the group',
     ]);
-    for (const key of ['group: g', 'group_tags: { component: db }', 'termination_hook: goodbye'])
+    for (const key of [
+      'group: g',
+      'group_tags: { component: db }',
+      'termination_hook: bye',
+      'launch_hook: hi',
+    ])
       expect(await problemsOf(staticBase(`incarnation: a, ${key}, members: ${members(3)}`))).toEqual([
         `agent.yaml:1:60: cluster.${key.replace(/:.*/, '')}: only provider aws-asg has a group: remove it`,
       ]);

@@ -60,7 +60,6 @@ const database: ProfileSchema = {
 const manager: ProfileSchema = {
   name: 'manager',
   summary: 'a topology manager',
-  drains: true,
   options: z.strictObject({ port: z.int().min(1).max(65_535), text: z.string().optional() }),
   validate: () => [],
   render: ({ options }) => [

@@ -51,7 +51,7 @@ const setUp = () => {
           config,
           services: [
             boundService('mysql', {
-              publish: ({ at: { wall } }) => ({ executed: `0-1-${wall}`, lagSeconds: wall }),
+              publish: ({ at: { wall } }) => ({ executed: `0-1-${wall}`, lagSeconds: wall, dataBytes: wall }),
             }),
           ],
           governor: new Governor([], { intervalMs: 0, tickets: false }),
@@ -137,7 +137,7 @@ describe('an agent', () => {
     expect(seen({ stability: { digest: 'd1', stableForMs: 50_000 } })).toBe(false);
     expect(agent.status?.stableForMs).toBe(50_000);
     expect(seen({ at: { ...at, wall: 7 }, stability: { digest: 'd1', stableForMs: 50_000 } })).toBe(false);
-    expect(agent.status?.services).toEqual({ mysql: { executed: '0-1-7', lagSeconds: 7 } });
+    expect(agent.status?.services).toEqual({ mysql: { executed: '0-1-7', lagSeconds: 7, dataBytes: 7 } });
     expect(seen({ stability: { digest: 'd2', stableForMs: 0 } })).toBe(true);
   });
 

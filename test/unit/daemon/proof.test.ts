@@ -7,10 +7,10 @@ import type { Facts } from '../../../src/model/facts.ts';
 import { unknown } from '../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../src/model/roles.ts';
 import type { AgentState } from '../../../src/model/state.ts';
-import type { UnitState } from '../../../src/model/units.ts';
 import type { Peers } from '../../../src/providers/peers/port.ts';
 import * as by from '../../support/builders/mysql.ts';
 import { acknowledged, living, stateWith } from '../../support/builders/mysql-stages.ts';
+import { watched } from '../../support/failover/closing-units.ts';
 import { guardedServer } from '../../support/fakes/guard.ts';
 import { FakePeers, fakeStatus } from '../../support/fakes/peers.ts';
 import { FakeRoles } from '../../support/fakes/roles.ts';
@@ -40,6 +40,7 @@ const setUp = (deadlineMs = 200) => {
         clock: systemClock(),
         state: () => world.state,
         cluster: 'orders',
+        environment: watched,
         witnesses: {
           peers: world.peers,
           store: () => store,
@@ -188,8 +189,8 @@ describe('a proof', () => {
   it('is worth nothing where nobody would close the server in the agent’s place, but for what refutes it', async () => {
     const { ask, up, world } = setUp();
     up('i-2');
-    const masked = { name: 'hostkeel-close.service', load: 'masked' } as UnitState;
-    world.service = { units: { states: async () => [masked] } };
+    const masked = { load: 'masked', start: [], stopPost: [] } as const;
+    world.service = { units: { commands: async () => [masked] } };
     const because = expect.stringContaining('hostkeel-close.service is masked');
     await ask();
     expect(await ask()).toMatchObject({ kind: 'none', because });

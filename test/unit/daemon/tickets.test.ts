@@ -1,6 +1,6 @@
 /** Agents without a leader among their services restart one after the other, by entries in the store. */
 import { describe, expect, it } from 'vitest';
-import { hasDrain, hasLeader } from '../../../src/services/bind.ts';
+import { hasLeader } from '../../../src/services/bind.ts';
 import { profiles } from '../../../src/services/index.ts';
 import { agentConfig } from '../../support/builders/daemon.ts';
 import { turns, unitName } from '../../support/builders/turns.ts';
@@ -101,11 +101,5 @@ describe('which way a cluster takes its turns', () => {
   it('is by a leader as soon as one service of the configuration elects one, wherever it runs', () => {
     expect(hasLeader(withProfiles('mysql'), profiles)).toBe(false);
     expect(hasLeader(withProfiles('mysql', 'orchestrator'), profiles)).toBe(true);
-  });
-
-  it('and whether its hosts have to be drained, depends on its profiles', () => {
-    expect(hasDrain(withProfiles('mysql', 'orchestrator'), profiles)).toBe(false);
-    expect(hasDrain(withProfiles('zookeeper'), profiles)).toBe(true);
-    expect(hasDrain(withProfiles('bookkeeper', 'broker'), profiles)).toBe(true);
   });
 });

@@ -24,9 +24,8 @@ const look = (more: Partial<Look> = {}, mono = 1_000): Look => ({
 });
 const looking = (more: Partial<Look>, before: Urgency = calm, mono?: number) =>
   trackUrgency(before, look(more, mono));
-const told = (...recoveries: readonly SeenRecovery[]) => [
-  ...looking({ arbiter: arbiter(recoveries) }).since.keys(),
-];
+const causesOf = (more: Partial<Look>) => looking(more).causes.map(({ what }) => what);
+const told = (...recoveries: readonly SeenRecovery[]) => causesOf({ arbiter: arbiter(recoveries) });
 
 describe('nothing hastens', () => {
   it('at rest: the newest epoch is open, and every recovery is settled', () => {
@@ -48,7 +47,10 @@ describe('it is urgent', () => {
   it('while the newest epoch is not open, also by what was read last', () => {
     const claimed = record({ ...settled, writers: [...settled.writers, writerEntry(2, 'i-2')] });
     const seen = looking({ roles: known(claimed, instant(0)) });
-    expect(seen).toEqual({ since: new Map([['epoch 2 is not open', 1_000]]), urgent: true });
+    expect(seen).toEqual({
+      causes: [{ kind: 'epoch', what: 'epoch 2 is not open', since: 1_000 }],
+      urgent: true,
+    });
     expect(looking({ roles: unknown('throttled', known(claimed, instant(0))) })).toEqual(seen);
   });
 
@@ -102,15 +104,14 @@ describe('a new list of voters', () => {
   const lists = [votersEntry(), { ...votersEntry(), number: 2 }];
   const roles = known({ ...settled, voters: lists }, instant(0));
   const state = { ...emptyState, acknowledged: { incarnation: 'inc-1', epoch: 1, voters: 2 } };
-  const causes = (more: Partial<Look>) => [...looking(more).since.keys()];
   const hastens = ['voters/2 is not known to all'];
 
   it('hastens until all who answer have acknowledged it', () => {
-    expect(causes({ roles, state })).toEqual(hastens);
-    expect(causes({ roles, state, peers: [peer('i-2', { voters: 2 }), silent('i-3')] })).toEqual([]);
+    expect(causesOf({ roles, state })).toEqual(hastens);
+    expect(causesOf({ roles, state, peers: [peer('i-2', { voters: 2 }), silent('i-3')] })).toEqual([]);
   });
 
   it('hastens whoever hears of it before it is read', () => {
-    expect(causes({ peers: [peer('i-2', { voters: 2 })] })).toEqual(hastens);
+    expect(causesOf({ peers: [peer('i-2', { voters: 2 })] })).toEqual(hastens);
   });
 });

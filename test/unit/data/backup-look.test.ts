@@ -3,7 +3,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { lookAround } from '../../../src/data/backup/look.ts';
 import { failedLooking, firstNotes } from '../../../src/data/backup/notes.ts';
 import { say } from '../../../src/data/backup/turn.ts';
-import type { Part } from '../../../src/data/mariadb/source.ts';
+import type { Part } from '../../../src/data/source.ts';
 import type { BackupLook } from '../../../src/model/backup-look.ts';
 import { backups } from '../../support/data/backups.ts';
 

@@ -43,6 +43,20 @@ describe('a backup is due', () => {
     expect(isDue(often, midnight + 2.6 * hour, midnight + 8.4 * hour)).toBe(false);
     expect(isDue(often, midnight + 2.6 * hour, midnight + 8.5 * hour)).toBe(true);
   });
+
+  it('at the times that cron has for it', () => {
+    // Midnight begins a Thursday.
+    const working = { every: 3 * day, cron: '30 2 * * 1-5' };
+    const due = (made: number, now: number) => isDue(working, midnight + made * hour, midnight + now * hour);
+    expect([due(-21, 2.4), due(-21, 2.6), due(2.6, 26.4), due(2.6, 26.6)]).toEqual([
+      false,
+      true,
+      false,
+      true,
+    ]);
+    expect([due(26.6, 74.6), due(26.6, 98.6)]).toEqual([false, true]);
+    expect(isDue(working, undefined, midnight)).toBe(true);
+  });
 });
 
 describe('the turn', () => {

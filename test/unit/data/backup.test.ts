@@ -133,6 +133,7 @@ describe('a proof', () => {
   const prove = (manifest: Manifest, scratch = top) =>
     verifyBackup({
       ...{ shelf, manifest, secret, zstd, signal, host, scratch },
+      ...{ remedy: 'name another', by: 'person' as const },
       ...{ cluster: 'orders', like: top, sql: new FakeSql(), doing: () => undefined },
     });
 

@@ -1,13 +1,14 @@
 /** What a binary log says of itself, and which of a server's logs have something new. */
 import { expect, it } from 'vitest';
+import { logsSince } from '../../../src/data/backup/logs/local.ts';
+import { sharedWith, showPoint } from '../../../src/data/backup/logs/point.ts';
 import { BinlogScan } from '../../../src/data/mariadb/binlog-scan.ts';
-import { logsSince, sharedWith } from '../../../src/data/mariadb/binlogs.ts';
 import { parseGtid, showGtid } from '../../../src/data/mariadb/gtid.ts';
 import { event, gtid, listOf, magic, other, transaction } from '../../support/data/binlog.ts';
 
 const scanned = (bytes: Buffer, size: number) => {
   const found: string[] = [];
-  const scan = new BinlogScan((t) => found.push(`${showGtid(t)} of ${t.at} at ${t.offset}`));
+  const scan = new BinlogScan((t) => found.push(`${showPoint(t)} of ${t.at} at ${t.offset}`));
   for (let at = 0; at < bytes.length; at += size) scan.feed(bytes.subarray(at, at + size));
   return { found, before: scan.before && showGtid(scan.before) };
 };

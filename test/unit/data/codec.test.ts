@@ -97,15 +97,40 @@ describe('the key of a backup', () => {
   it('is found again by the same secret under the same id, and by nothing else', async () => {
     const [one, two] = [await newKey(secret, 'a'), await newKey(secret, 'a')];
     expect(one.key.equals(two.key)).toBe(false);
-    expect((await keyFor(one.encryption, 'a', secret)).equals(one.key)).toBe(true);
-    await expect(keyFor(one.encryption, 'b', secret)).rejects.toThrow('with another key');
+    expect((await keyFor(one.encryption, 'a', { secret })).equals(one.key)).toBe(true);
+    await expect(keyFor(one.encryption, 'b', { secret })).rejects.toThrow('with another key');
     const other = new Secret('s/backup', '2', 'another text');
-    await expect(keyFor(one.encryption, 'a', other)).rejects.toThrow(
+    await expect(keyFor(one.encryption, 'a', { secret: other })).rejects.toThrow(
       'backup a was encrypted with another key',
     );
-    await expect(keyFor(one.encryption, 'a', undefined)).rejects.toThrow(
+    await expect(keyFor(one.encryption, 'a', { secret: undefined })).rejects.toThrow(
       'the secret has no key "backup-encryption"',
     );
+  });
+
+  it('is found after a change of the secret by the former one', async () => {
+    const [old, next] = [secret, new Secret('s/backup', '2', 'another text')];
+    const [before, after] = [await newKey(old, 'a'), await newKey(next, 'b')];
+    const both = { secret: next, former: old };
+    expect((await keyFor(before.encryption, 'a', both)).equals(before.key)).toBe(true);
+    expect((await keyFor(after.encryption, 'b', both)).equals(after.key)).toBe(true);
+    expect(
+      (await keyFor(before.encryption, 'a', { secret: undefined, former: old })).equals(before.key),
+    ).toBe(true);
+    await expect(keyFor(before.encryption, 'b', both)).rejects.toThrow('and "backup-encryption-before"');
+  });
+
+  it('is looked for first by the secret that had the last one', async () => {
+    const both = { secret: new Secret('s/backup', '2', 'another text'), former: secret };
+    const [before, after] = [await newKey(secret, 'a'), await newKey(both.secret, 'b')];
+    await keyFor(after.encryption, 'b', both);
+    const tried: string[] = [];
+    const make = async ({ version }: Secret) => {
+      tried.push(version);
+      return version === '1' ? before.key : after.key;
+    };
+    for (let n = 0; n < 2; n += 1) await keyFor(before.encryption, 'a', both, make);
+    expect(tried).toEqual(['2', '1', '1']);
   });
 });
 

@@ -2,11 +2,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { apply } from '../../../src/data/backup/logs/applier.ts';
 import { replayLogs } from '../../../src/data/backup/logs/replay.ts';
 import { logShelf } from '../../../src/data/backup/logs/shelf.ts';
 import { storeLog } from '../../../src/data/backup/logs/store.ts';
 import { keepReserve } from '../../../src/data/backup/room.ts';
-import { apply } from '../../../src/data/mariadb/replay.ts';
+import { mariadbKind } from '../../../src/data/mariadb/kind.ts';
+import { mariadbApplier } from '../../../src/data/mariadb/replay.ts';
 import { backups } from '../../support/data/backups.ts';
 import { gtid, listOf, magic, transaction } from '../../support/data/binlog.ts';
 import { AnsweringSql } from '../../support/fakes/answering-sql.ts';
@@ -28,9 +30,9 @@ it('ends while the server works', async () => {
     .on('AS position', [{ position: '0-1-7' }]);
   const shrinking = room(20, 10, 4);
   const whileDoing = () => keepReserve(shrinking);
-  await expect(apply({ socket: '/s' }, gtid('0-1-9'), { sql, signal, doing, whileDoing })).rejects.toThrow(
-    'has only 4 GiB left',
-  );
+  await expect(
+    apply(mariadbApplier, { socket: '/s' }, gtid('0-1-9'), { sql, signal, doing, whileDoing }),
+  ).rejects.toThrow('has only 4 GiB left');
   expect(sql.calls.filter(({ statements }) => statements.includes('SHOW SLAVE STATUS'))).toHaveLength(3);
 });
 
@@ -41,9 +43,20 @@ it('ends before a part of a log is copied', async () => {
   writeFileSync(path, Buffer.concat([magic, listOf('0-1-4'), ...inside]));
   const logs = logShelf(shelf.store, life);
   const at = new Date(start + 1_000);
-  const common = { shelf: logs, life, host, secret, zstd, closed: at, now: () => at, signal };
+  const common = {
+    kind: mariadbKind.logs,
+    shelf: logs,
+    life,
+    host,
+    secret,
+    zstd,
+    closed: at,
+    now: () => at,
+    signal,
+  };
   const log = await storeLog({ name: 'binlog.000001', path }, common);
   const options = {
+    kind: mariadbKind.logs,
     ...{ shelf: logs, moment: start + 60_000, room: room(20, 4), secret, zstd, signal, doing },
     steps: [{ log, after: gtid('0-1-5'), upTo: gtid('0-1-6') }],
     sql: new AnsweringSql(),

@@ -1,10 +1,11 @@
 /** Which binary logs lead from a backup to a moment, whoever stored them. */
 import { describe, expect, it } from 'vitest';
 import { believed, type Covered, covering, type StoredLog } from '../../../src/data/backup/logs/entry.ts';
+import type { Transaction } from '../../../src/data/backup/logs/kind.ts';
 import { cutter } from '../../../src/data/backup/logs/moment.ts';
+import { showPoint } from '../../../src/data/backup/logs/point.ts';
 import { beyondHole, reachOf, routeFrom } from '../../../src/data/backup/logs/route.ts';
-import type { Transaction } from '../../../src/data/mariadb/binlog-scan.ts';
-import { parseGtid, showGtid } from '../../../src/data/mariadb/gtid.ts';
+import { parseGtid } from '../../../src/data/mariadb/gtid.ts';
 
 const epoch = Date.parse('2026-12-24T08:00:00Z') / 1_000;
 
@@ -33,7 +34,7 @@ const log = (before: string, ...inside: readonly string[]): StoredLog => {
 
 const route = (position: string, ...logs: readonly StoredLog[]): readonly string[] =>
   routeFrom(parseGtid(position), logs).map(
-    ({ after, upTo }) => `${after === undefined ? '' : showGtid(after)}..${showGtid(upTo)}`,
+    ({ after, upTo }) => `${after === undefined ? '' : showPoint(after)}..${showPoint(upTo)}`,
   );
 
 describe('the way from a backup', () => {
@@ -104,7 +105,7 @@ describe('the part of a log', () => {
     const { cut: found, each } = cutter(step, (epoch + second) * 1_000);
     for (const one of transactions) each(one, epoch);
     const { last, end, ...offsets } = found;
-    return { ...offsets, ...(last && { last: showGtid(last) }), ...(end && { end: showGtid(end) }) };
+    return { ...offsets, ...(last && { last: showPoint(last) }), ...(end && { end: showPoint(end) }) };
   };
 
   it('is what comes before the moment', () => {
@@ -112,6 +113,22 @@ describe('the part of a log', () => {
     expect(cut('0-1-4', '0-1-7', 99)).toEqual({ head: 40, from: 50, last: '0-1-7' });
     expect(cut('0-1-4', '0-1-5', 99)).toEqual({ head: 40, from: 50, to: 60, last: '0-1-5' });
     expect(cut('0-1-5', '0-1-7', 6)).toEqual({ head: 40, to: 60, end: '0-1-6' });
+  });
+
+  it('ends behind a transaction that is named', () => {
+    const ends = (through: string, after = '0-1-3') => {
+      const step = {
+        log: log('0-1-3', ...texts),
+        after: parseGtid(after),
+        upTo: transaction('0-1-7'),
+      };
+      const { cut: found, each } = cutter(step, Number.POSITIVE_INFINITY, through);
+      for (const text of texts) each(transaction(text), epoch);
+      return [found.from, found.to, found.last?.number, found.end?.number];
+    };
+    expect(ends('0-1-5')).toEqual([40, 60, 5, 6]);
+    expect(ends('0-1-5', '0-1-4')).toEqual([50, 60, 5, 6]);
+    expect(ends('0-1-7')).toEqual([40, undefined, 7, undefined]);
   });
 
   it('has the times of a clock, not those that sessions set', () => {

@@ -1,17 +1,31 @@
 /** Binary logs at a target: what is promised of them, and what goes. */
-import { existsSync, mkdirSync, rmSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { beforeEach, expect, it } from 'vitest';
 import type { StoredLog } from '../../../src/data/backup/logs/entry.ts';
-import { planFor, wayFrom } from '../../../src/data/backup/logs/plan.ts';
+import { wayFrom } from '../../../src/data/backup/logs/plan.ts';
+import { planTo } from '../../../src/data/backup/logs/plan-to.ts';
+import { replayLogs } from '../../../src/data/backup/logs/replay.ts';
 import { listLogs, logShelf, readEnd, readLogs, writeEnd } from '../../../src/data/backup/logs/shelf.ts';
 import { storeLog } from '../../../src/data/backup/logs/store.ts';
 import { tidyLogs } from '../../../src/data/backup/logs/tidy.ts';
+import { parseTo, type To } from '../../../src/data/backup/logs/to.ts';
 import { openBackup } from '../../../src/data/backup/open.ts';
 import { lookAt } from '../../../src/data/backup/shelf.ts';
+import { mariadbKind } from '../../../src/data/mariadb/kind.ts';
+import { Secret } from '../../../src/model/secret.ts';
 import { backups } from '../../support/data/backups.ts';
 import { gtid, listOf, magic, transaction } from '../../support/data/binlog.ts';
+import { AnsweringSql } from '../../support/fakes/answering-sql.ts';
 
 const { dated, host, hour, life, secret, shelf, signal, start, take, top, zstd } = backups();
 const logs = logShelf(shelf.store, life);
@@ -31,7 +45,7 @@ const store = async (from: number, to: number, late = 9_000): Promise<StoredLog>
   const closed = new Date(at(to) + late);
   const stored = await storeLog(
     { name, path },
-    { shelf: logs, life, host, secret, zstd, closed, now, signal },
+    { kind: mariadbKind.logs, shelf: logs, life, host, secret, zstd, closed, now, signal },
   );
   for (const file of ['data.00001', 'manifest.json'])
     utimesSync(join(top, logs.folder, stored.id, file), now(), now());
@@ -40,11 +54,13 @@ const store = async (from: number, to: number, late = 9_000): Promise<StoredLog>
 
 const ids = async () => (await listLogs(logs, signal)).map(({ id }) => id);
 
-const plan = async (minutes: number, id?: string) => {
-  const wish = { id, moment: start + minutes * minute, life };
-  const { manifest, steps } = await planFor(shelf.store, await lookAt(shelf, signal), wish, signal);
+const planned = async (to: To | undefined, id?: string) => {
+  if (to === undefined) throw new Error('nothing that can be named');
+  const { manifest, steps } = await planTo(shelf, await lookAt(shelf, signal), { id, to, life }, signal);
   return [manifest.id, ...steps.map(({ log }) => log.id)];
 };
+const plan = (minutes: number, id?: string) => planned({ moment: start + minutes * minute }, id);
+const through = (gtid: string, id?: string) => planned(parseTo(gtid), id);
 
 let backup = '';
 beforeEach(async () => {
@@ -58,6 +74,8 @@ it('is what was written, sealed like a backup, and says what it has', async () =
   const back = await buffer(await openBackup(logs, log, { secret, zstd, signal }));
   expect(back.length).toBe(log.dataBytes);
   expect(back.subarray(0, 4)).toEqual(magic);
+  const changed = { secret: new Secret('s/backup', '2', 'another text'), former: secret };
+  expect((await buffer(await openBackup(logs, log, { ...changed, zstd, signal }))).equals(back)).toBe(true);
   const end = { position: gtid('0-1-7'), state: [gtid('0-2-3'), gtid('0-1-7')], isEncrypted: true };
   await writeEnd(logs, end, signal);
   expect(await readEnd(logs, signal)).toEqual(end);
@@ -76,6 +94,34 @@ it('leads to any moment from the end of a backup on, and to no other', async () 
   const later = dated((await take(1)).id, 1);
   expect(await plan(2)).toEqual([backup, one.id, two.id]);
   await expect(plan(2, later)).rejects.toThrow(`is before the end of backup ${later}`);
+});
+
+it('leads to any transaction behind a backup, and says how far it goes', async () => {
+  await expect(through('0-1-6')).rejects.toThrow(/0-1-6 is not in what is stored: .* go up to 0-1-5$/);
+  const [one, two] = [await store(4, 7), await store(8, 9)];
+  expect(await through('0-1-7')).toEqual([backup, one.id]);
+  expect(await through('0-1-8')).toEqual([backup, one.id, two.id]);
+  expect(await through('0-1-5')).toEqual([backup]);
+  await expect(through('0-1-4')).rejects.toThrow(`backup ${backup} has 0-1-4 already, and goes up to 0-1-5`);
+  await expect(through('0-1-10')).rejects.toThrow(/0-1-10 is not in what is stored: .* go up to 0-1-9$/);
+  // The number is there, but another server wrote it.
+  await expect(through('0-2-8')).rejects.toThrow('0-2-8 is not in what is stored');
+  await expect(through('68be7e6f-ffb6-11f1-b75b-02fc00000001:8')).rejects.toThrow(
+    'is no transaction of MariaDB',
+  );
+  const later = dated((await take(1, { position: '0-1-8' })).id, 1);
+  expect(await through('0-1-7')).toEqual([backup, one.id]);
+  await expect(through('0-1-7', later)).rejects.toThrow(`backup ${later} has 0-1-7 already`);
+});
+
+it('leads to all that is stored, with or without binary logs', async () => {
+  expect(await planned('latest')).toEqual([backup]);
+  const [one, two] = [await store(4, 7), await store(8, 9)];
+  expect(await planned('latest')).toEqual([backup, one.id, two.id]);
+  dated((await take(2, { of: { ...life, incarnation: 'lost' } })).id, 2);
+  expect(await planned('latest')).toEqual([backup, one.id, two.id]);
+  expect(await planned('latest', backup.slice(0, 15))).toEqual([backup, one.id, two.id]);
+  await expect(planned('latest', 'latest')).rejects.toThrow('there is no backup latest');
 });
 
 it('begins with an older backup where the newest has what only a lost server wrote', async () => {
@@ -110,6 +156,24 @@ it('ends where one is missing or damaged, and says up to where', async () => {
   truncateSync(join(top, logs.folder, cut.id, 'data.00001'), 3);
   await expect(plan(6)).rejects.toThrow('go up to 0-1-7; what came then, up to 0-1-9, is missing');
   expect(await plan(2)).toHaveLength(2);
+});
+
+it('leads up to a log whose data is damaged', async () => {
+  await store(4, 7);
+  const { id } = await store(8, 9);
+  const data = join(top, logs.folder, id, 'data.00001');
+  writeFileSync(data, Buffer.alloc(readFileSync(data).length));
+  const replayed = async (moment: number) => {
+    const wish = { id: undefined, life, to: { moment } };
+    const { steps } = await planTo(shelf, await lookAt(shelf, signal), wish, signal);
+    const room = { directory: top, remedy: '', space: async () => ({ free: 2 ** 40, total: 2 ** 41 }) };
+    const kind = { ...mariadbKind.logs, replay: async () => undefined };
+    const given = { shelf: logs, steps, moment, room, kind, secret, zstd, signal };
+    return replayLogs(join(top, 'orders'), { ...given, sql: new AnsweringSql(), doing: () => undefined });
+  };
+  // The first transaction of the damaged one is of the third minute.
+  expect((await replayed(start + 3 * minute)).last).toMatchObject(gtid('0-1-7'));
+  await expect(replayed(start + 4 * minute)).rejects.toThrow(`binary log ${id}`);
 });
 
 it('goes with the oldest backup that needs it', async () => {

@@ -8,6 +8,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { backUpMariadb } from '../../../src/data/mariadb/back-up.ts';
 import { setPosition, stateAt } from '../../../src/data/mariadb/position.ts';
 import { tidyMariadb, unpackMariadb } from '../../../src/data/mariadb/restore.ts';
+import { endOf } from '../../../src/data/mysql/settle.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'hk-data-'));
 afterAll(() => rmSync(top, { recursive: true, force: true }));
@@ -123,5 +124,16 @@ describe('the position of a copy', () => {
     };
     const programs = scripted(`out=${scratch}/position.txt; ${script}`);
     await expect(setPosition({ ...input, programs })).rejects.toThrow('was to go on from 0-1-5');
+  });
+
+  it('is not waited for when the server does not end: it reads no SHUTDOWN behind what fails', async () => {
+    const input = { directory: fresh(), scratch: fresh(), before: '', after: '', position: '0-1-5' };
+    const own = { user: 'mysql', signal, programs: scripted('exec sleep 600'), limitMs: 50 };
+    await expect(setPosition({ ...input, ...own })).rejects.toThrow('no end in time');
+  });
+
+  it('is not waited for with MySQL either', async () => {
+    await endOf({ ended: Promise.resolve() }, 600_000);
+    await expect(endOf({ ended: new Promise(() => undefined) }, 50)).rejects.toThrow('did not end within');
   });
 });

@@ -1,6 +1,6 @@
 /** Whose data a MySQL server takes. */
 import { describe, expect, it } from 'vitest';
-import { cloneRefusal } from '../../../src/data/mysql/versions.ts';
+import { cloneRefusal, openRefusal } from '../../../src/data/mysql/versions.ts';
 
 describe('a copy of MySQL', () => {
   it.each([
@@ -22,5 +22,23 @@ describe('a copy of MySQL', () => {
     ['8.0.42', '8.0.41', '8.0 does not open data of a later release'],
   ])('of %s is refused by %s', (theirs, own, why) => {
     expect(cloneRefusal(theirs, own)?.message).toContain(why);
+  });
+});
+
+describe('a backup of MySQL', () => {
+  it.each([
+    ['8.0.26', '8.0.42'],
+    ['8.4.5', '8.4.2 for Linux on x86_64'],
+    ['9.7.1-1', '9.7.1'],
+  ])('of %s is opened by %s', (theirs, own) => {
+    expect(openRefusal(theirs, own)).toBeUndefined();
+  });
+
+  it.each([
+    ['8.0.42', '8.4.2', 'its server was MySQL 8.0.42, and here is MySQL 8.4.2: only a server of the same'],
+    ['8.0.42', '8.0.41', '8.0 does not open data of a later release'],
+    ['10.11.2', '10.11.19-MariaDB', 'here is MariaDB 10.11.19'],
+  ])('of %s is refused by %s', (theirs, own, why) => {
+    expect(openRefusal(theirs, own)?.message).toContain(why);
   });
 });

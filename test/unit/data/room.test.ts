@@ -1,7 +1,8 @@
 /** How much of a disk a restore takes. */
 import { buffer } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { checkRoom, whileRoom } from '../../../src/data/backup/room.ts';
+import { checkRoom, whileRoom, whileSpared } from '../../../src/data/backup/room.ts';
 
 const GiB = 1024 ** 3;
 const room = (...free: readonly number[]) => {
@@ -30,5 +31,12 @@ describe('a restore', () => {
     }
     expect((await buffer(whileRoom(data(), room(20, 5)))).length).toBe(3 * piece.length);
     await expect(buffer(whileRoom(data(), room(20, 4.9)))).rejects.toThrow('/srv/back has only 4.9 GiB left');
+  });
+
+  it('ends also while a server works on what is there, and no data comes any more', async () => {
+    const never = new AbortController().signal;
+    const work = (signal: AbortSignal) => sleep(600_000, 'whole', { signal });
+    await expect(whileSpared(room(20, 4.9), never, work)).rejects.toThrow('/srv/back has only 4.9 GiB left');
+    expect(await whileSpared(room(20), never, async () => 'whole')).toBe('whole');
   });
 });

@@ -1,6 +1,6 @@
 /** Which server a backup may read. */
 import { expect, it } from 'vitest';
-import { isHeldUp, lookAtSource, partOf, refuseWriter } from '../../../src/data/mariadb/source.ts';
+import { isHeldUp, lookAtSource, partOf, refuseStale, refuseWriter } from '../../../src/data/source.ts';
 import type { Row } from '../../../src/host/sql/port.ts';
 import { AnsweringSql } from '../../support/fakes/answering-sql.ts';
 
@@ -8,29 +8,54 @@ const ctx = { signal: new AbortController().signal, deadlineMs: 1_000 };
 const answering = (row: Row) =>
   new AnsweringSql().on('AS version', [row]).on('AS state', [{ state: '0-1-7' }]);
 
-it('is a MariaDB, whose position is known before', async () => {
+it('is a MariaDB or a MySQL, whose position is known before', async () => {
   const sql = answering({ version: '10.11.19-MariaDB', closed: 1, followers: 0, name_case: 1 });
   expect(await lookAtSource(sql, '/s', ctx)).toEqual({
+    dialect: 'mariadb',
     version: '10.11.19-MariaDB',
     state: '0-1-7',
     open: false,
     followers: 0,
     nameCase: 1,
   });
-  const mysql = answering({ version: '8.4.2', closed: 1, followers: 0 });
-  await expect(lookAtSource(mysql, '/s', ctx)).rejects.toThrow('the server at /s is MySQL 8.4.2');
+  const mysql = new AnsweringSql()
+    .on('AS version', [{ version: '8.4.2', closed: 1, followers: 1 }])
+    .on('gtid_executed AS state', [{ state: 'aa:1-7,\nbb:1-2' }]);
+  expect(await lookAtSource(mysql, '/s', ctx)).toMatchObject({ dialect: 'mysql', state: 'aa:1-7,bb:1-2' });
 });
 
 it('is not the one that takes the writes, unless it is alone or a person says so', () => {
-  const server = { version: '', state: '', open: true, followers: 2, nameCase: 0 };
+  const server = {
+    dialect: 'mariadb' as const,
+    version: '',
+    state: '',
+    open: true,
+    followers: 2,
+    nameCase: 0,
+  };
   expect(() => refuseWriter(server, false)).toThrow('takes the writes, and a replica could be read instead');
   refuseWriter(server, true);
   refuseWriter({ ...server, followers: 0 }, false);
   refuseWriter({ ...server, open: false }, false);
 });
 
+it('is none whose data may be old, unless a person says so', () => {
+  refuseStale({ is: 'replica' });
+  refuseStale({ is: 'writer', hasReaders: false });
+  expect(() => refuseStale({ is: 'idle', because: 'replication does not run' })).toThrow(
+    'replication does not run: what it has may be old, and would count as the newest backup',
+  );
+});
+
 it('is, for a schedule, a replica that is not far behind, or the writer, whoever reads its log', async () => {
-  const server = { version: '', state: '', open: false, followers: 0, nameCase: 0 };
+  const server = {
+    dialect: 'mariadb' as const,
+    version: '',
+    state: '',
+    open: false,
+    followers: 0,
+    nameCase: 0,
+  };
   const row = { Slave_IO_Running: 'Yes', Slave_SQL_Running: 'Yes', Seconds_Behind_Master: 5 };
   const part = (more: Row, seen: Parameters<typeof partOf>[2] = server) =>
     partOf(new AnsweringSql().on('SHOW SLAVE STATUS', [{ ...row, ...more }]), '/s', seen, ctx);
@@ -46,6 +71,27 @@ it('is, for a schedule, a replica that is not far behind, or the writer, whoever
     is: 'writer',
     hasReaders: true,
   });
+});
+
+it('is a replica of MySQL by the names that this has for the same', async () => {
+  const server = {
+    dialect: 'mysql' as const,
+    version: '',
+    state: '',
+    open: false,
+    followers: 0,
+    nameCase: 0,
+  };
+  const row = { Replica_IO_Running: 'Yes', Replica_SQL_Running: 'Yes', Seconds_Behind_Source: 5 };
+  const part = (more: Row) =>
+    partOf(new AnsweringSql().on('SHOW REPLICA STATUS', [{ ...row, ...more }]), '/s', server, ctx);
+  expect(await part({})).toEqual({ is: 'replica' });
+  const copied = await lookAtSource(answering({ version: '8.4.2', closed: 1, copies: 2 }), '/s', ctx);
+  const because = 'another host copies the data of this server';
+  for (const open of [false, true])
+    expect(await partOf(new AnsweringSql(), '/s', { ...copied, open }, ctx)).toEqual({ is: 'idle', because });
+  expect(await part({ Replica_IO_Running: 'Connecting' })).toMatchObject({ is: 'idle' });
+  expect(await part({ Seconds_Behind_Source: 4_000 })).toMatchObject({ is: 'idle' });
 });
 
 it('lets a backup wait while somebody holds a lock', async () => {

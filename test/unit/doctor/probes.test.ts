@@ -130,7 +130,7 @@ describe('the probes', () => {
     const cluster = clusterConfig({ terminationHook: 'goodbye' });
     expect((await found(world.ports, cluster))['hook goodbye']).toEqual({
       outcome: 'ok',
-      found: 'this host may complete it',
+      found: 'this host may prolong and complete it',
     });
     expect(world.cloud.list.members).toEqual([waits]);
     world.cloud.release = async () => {

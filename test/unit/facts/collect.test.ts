@@ -238,7 +238,11 @@ it('what the service that recovers says of the cluster is there for all of them'
   const closed = boundService('mysql', { publish: () => ({ readOnly: true }) });
   const seen = await base(world);
   const all = await world.collector.observe(seen, [closed, boundService('arbiter', { arbiter })], ctx);
-  expect(all).toMatchObject({ arbiter: view, openness: { mysql: { open: false, since: seen.at.mono } } });
+  expect(all).toMatchObject({
+    arbiter: view,
+    openness: { mysql: { open: false, since: seen.at.mono } },
+    published: { mysql: { readOnly: true } },
+  });
   world.clock.advance(700);
   const next = await world.collector.observe(await base(world), [closed], ctx);
   expect(next.openness).toEqual(all.openness);

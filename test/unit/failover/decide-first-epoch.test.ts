@@ -44,6 +44,60 @@ describe('the first claim', () => {
   });
 });
 
+it('does not wait for a voter that was terminated before anybody claimed, as long as a majority is left', () => {
+  const without = (...gone: readonly string[]): RoleCase => ({
+    facts: { members: known(by.members(by.ids, Object.fromEntries(gone.map((id) => [id, 'gone']))), by.now) },
+  });
+  const peersWithout = (self: string, gone: string) => ({
+    facts: {
+      ...without(gone).facts,
+      peers: peersOf(self, 0).map((p) => (p.instance === gone ? by.silent(gone) : p)),
+    },
+  });
+  expect(decide('i-1', 0, peersWithout('i-1', 'i-3'))).toMatchObject({
+    kind: 'create',
+    entry: { key: 'writer/1' },
+    because: 'i-3 is gone and never opened, and this host is the first of them',
+  });
+  expect(decide('i-2', 0, peersWithout('i-2', 'i-1'))).toMatchObject({ entry: { key: 'writer/1' } });
+  expect(decide('i-1', 0, without('i-2', 'i-3'))).toMatchObject({
+    kind: 'refuse',
+    because: expect.stringContaining(
+      'i-2 (10.0.0.2), i-3 (10.0.0.3) are terminated, which leaves 1 of 3 voters',
+    ),
+    remedy: expect.stringContaining('delete the group and make a new one'),
+  });
+  expect(decide('i-1', 0, { facts: { peers: [by.peer('i-2'), by.silent('i-3')] } })).toMatchObject({
+    kind: 'wait',
+  });
+});
+
+it('waits for a voter that is stopped outside of the group: it may have the only data', () => {
+  const list = by.members(by.ids, { 'i-1': 'gone' });
+  const stopped = list.members.map((m) => (m.id === 'i-1' ? { ...m, machine: 'stopped' as const } : m));
+  const members = known({ ...list, members: stopped }, by.now);
+  const peersAt = (epoch: number) => [by.silent('i-1'), by.peer('i-3', knows(epoch))];
+  expect(decide('i-2', 0, { facts: { members, peers: peersAt(0) } })).toMatchObject({
+    kind: 'wait',
+    for: [expect.stringMatching(/^i-1 .*: it is stopped, and may have data: start it, or terminate it/)],
+  });
+  expect(decide('i-2', 1, { record: claimedBy('i-1'), facts: { members, peers: peersAt(1) } })).toMatchObject(
+    {
+      kind: 'wait',
+      until: 'opened/1',
+    },
+  );
+});
+
+it('has no host claim that the group takes away, while another can', () => {
+  const list = by.members();
+  const leaving = list.members.map((m) => (m.id === 'i-1' ? { ...m, lifecycle: 'leaving' as const } : m));
+  const members = known({ ...list, members: leaving }, by.now);
+  const claims = (self: string) => decide(self, 0, { facts: { members, peers: peersOf(self, 0) } });
+  expect(claims('i-1')).toMatchObject({ kind: 'wait', for: ['i-2 (10.0.0.2)'] });
+  expect(claims('i-2')).toMatchObject({ kind: 'create', entry: { key: 'writer/1' } });
+});
+
 describe('adopted data without GTIDs', () => {
   const adopted = { blank: true, adopted: true };
   const refusal = (host: string) => ({
@@ -118,10 +172,6 @@ describe('a first epoch that was claimed', () => {
       because: 'i-1 is gone and never opened, and this host is the first of them',
     });
     expect(decide('i-3', 1, lost('i-1'))).toMatchObject({ kind: 'wait', for: ['i-2 (10.0.0.2)'] });
-    expect(decide('i-3', 1, lost('i-1', 'i-2'))).toMatchObject({
-      kind: 'wait',
-      until: 'a majority of the voters is left',
-      because: '1 of 3 are',
-    });
+    expect(decide('i-3', 1, lost('i-1', 'i-2')).kind).toBe('refuse');
   });
 });

@@ -34,7 +34,11 @@ describe('a proof by the voters', () => {
       kind: 'none',
       because: '1 of 3 voters of list 1 answer, 2 are needed; no answer of i-2 (10.0.0.2), i-3 (10.0.0.3)',
     });
-    expect(judge({ acknowledged: undefined, answers: [answer('i-2')] }).kind).toBe('none');
+    expect(judge({ acknowledged: undefined, answers: [answer('i-2')] })).toEqual({
+      kind: 'none',
+      because:
+        '1 of 3 voters of list 1 answer, 2 are needed; no answer of i-3 (10.0.0.3); this host itself has acknowledged no epoch under that list',
+    });
     expect(judge({ acknowledged: undefined, answers: [answer('i-2'), answer('i-3')] }).kind).toBe('proved');
   });
 

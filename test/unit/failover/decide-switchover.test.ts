@@ -85,6 +85,19 @@ describe('a target', () => {
     expect(decide({ target: 'i-2', told }).kind).toBe('plan');
   });
 
+  it('may be one that a launch hook holds back, and none that only starts', () => {
+    const list = by.members();
+    const joining = (more: object) => ({
+      ...list,
+      members: list.members.map((m) =>
+        m.id === 'i-2' ? { ...m, lifecycle: 'joining' as const, ...more } : m,
+      ),
+    });
+    const facts = (more: object) => ({ members: known(joining(more), by.now) });
+    expect(decide({ target: 'i-2', facts: facts({ launching: true }) }).kind).toBe('plan');
+    expect(reasons({ target: 'i-2', facts: facts({}) })).toContain('it is joining by the cloud');
+  });
+
   it('is no server of another product: the others could not follow it, nor it them', () => {
     const told = { 'i-2': { server: { version: '8.4.0', dialect: 'mysql' } } };
     expect(reasons({ told })).toBe(

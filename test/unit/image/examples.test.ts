@@ -6,6 +6,8 @@ import { afterAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { policyOf } from '../../../src/compose/iam-policy.ts';
 import { loadConfig } from '../../../src/config/load.ts';
+import { valueAt } from '../../../src/config/path.ts';
+import { splitBucket } from '../../../src/model/backup.ts';
 import { profiles } from '../../../src/services/index.ts';
 
 const examples = join(import.meta.dirname, '../../../packer/examples');
@@ -42,6 +44,27 @@ it('the user data starts nothing: the agent itself waits until they are written'
   expect(Object.keys(data)).toEqual(['write_files']);
   const unit = readFileSync(join(examples, '../../systemd/hostkeel.service'), 'utf8');
   expect(unit).toMatch(/^After=cloud-init.service cloud-init-network.service$/m);
+});
+
+it('the group has the lifecycle hooks that the agents complete, each for its transition', async () => {
+  const { config } = await loadConfig(configured(), profiles);
+  const text = readFileSync(join(examples, 'cluster.tf'), 'utf8');
+  const hook = /initial_lifecycle_hook \{\s+name += "(.*)"\s+lifecycle_transition = "(.*)"/g;
+  expect([...text.matchAll(hook)].map(([, name, transition]) => [transition, name])).toEqual([
+    ['autoscaling:EC2_INSTANCE_LAUNCHING', config.cluster.launchHook],
+    ['autoscaling:EC2_INSTANCE_TERMINATING', config.cluster.terminationHook],
+  ]);
+});
+
+it('the bucket is the one that the agents store backups in, closed to the world and rid of unfinished uploads', async () => {
+  const { config } = await loadConfig(configured(), profiles);
+  const target = valueAt(config.services, ['mysql', 'options', 'backup', 'target']);
+  const text = readFileSync(join(examples, 'cluster.tf'), 'utf8');
+  const [, bucket] = /resource "aws_s3_bucket" "backups" \{\s+bucket = "(.*)"/.exec(text) ?? [];
+  expect(splitBucket(String(target))?.bucket).toBe(bucket);
+  expect(text).toMatch(/sse_algorithm = "AES256"/);
+  expect(text.match(/^ +(block|ignore|restrict)_public_\w+ += true$/gm)).toHaveLength(4);
+  expect(text).toMatch(/abort_incomplete_multipart_upload \{\s+days_after_initiation = 3/);
 });
 
 it('the group terminates nobody because a load balancer does not like him', () => {

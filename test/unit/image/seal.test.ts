@@ -133,6 +133,12 @@ describe('what an image may not carry', () => {
     ]);
   });
 
+  it('is also the data that a rebuild has kept', async () => {
+    put('/var/lib/server/lost+found/hostkeel-20260101T000000Z/ibdata1');
+    const found = 'data of a service lies there: lost+found/hostkeel-20260101T000000Z';
+    expect((await look()).refuse).toEqual([{ subject: '/var/lib/server', found }]);
+  });
+
   it('is told with its place and its kind, never with its value', async () => {
     put('/var/lib/server/anything');
     put('/var/lib/server/lost+found/x');

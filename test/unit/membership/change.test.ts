@@ -251,3 +251,73 @@ describe('what cannot be done', () => {
     });
   });
 });
+
+describe('a voter that the group takes away, and for whose word it waits', () => {
+  const held = (n: number) => member(n, { lifecycle: 'leaving', held: true });
+
+  it('gives up its vote while a quorum of others has the data', () => {
+    expect(plan({ members: [...members(1, 2), held(3)] })).toEqual({
+      kind: 'remove',
+      where: 'raft',
+      voter: voter(3),
+      because: 'it leaves the group, and a quorum of others has the data',
+    });
+    expect(plan({ members: [...members(1, 2), held(3)], peers: [1, 2] })).toMatchObject({
+      kind: 'remove',
+      where: 'record',
+    });
+  });
+
+  it.each([
+    ['does not answer', { answering: [1, 3] }],
+    ['lacks the data', { whole: [1, 3] }],
+  ])('keeps it while one of two others %s', (_, given) => {
+    expect(plan({ members: [...members(1, 2), held(3)], ...given })).toMatchObject({
+      kind: 'wait',
+      until: '2 voters without it have the data',
+      for: ['a new instance'],
+      because: 'i-3 (10.0.0.3) leaves the group, and 1 of the others have the data',
+    });
+  });
+
+  it('goes one after the other, each only when the place of the one before is taken', () => {
+    expect(plan({ members: [member(1), held(2), held(3)] })).toMatchObject({
+      kind: 'remove',
+      voter: voter(2),
+    });
+    const next = { voters: [1, 3], members: [member(1), held(3), member(4)] };
+    expect(plan(next)).toMatchObject({ kind: 'wait', for: ['i-4 (10.0.0.4)'] });
+    expect(plan({ ...next, settled: [4] })).toMatchObject({ kind: 'add', voter: voter(4) });
+  });
+
+  const lacking = { members: [held(1), member(2), member(3), member(4)], whole: [1, 2] };
+
+  it('makes room for a settled joiner while a voter that stays lacks the data: they would wait for each other', () => {
+    expect(plan(lacking)).toMatchObject({ kind: 'wait', for: ['i-4 (10.0.0.4)'] });
+    const next = { ...lacking, settled: [4] };
+    expect(plan(next)).toEqual({
+      kind: 'remove',
+      where: 'raft',
+      voter: voter(1),
+      because: 'it leaves the group, and i-4 (10.0.0.4) has the data and takes its place',
+    });
+    expect(plan({ ...next, peers: [2, 3] })).toMatchObject({ kind: 'remove', where: 'record' });
+    expect(plan({ ...next, voters: [2, 3] })).toMatchObject({ kind: 'add', voter: voter(4) });
+  });
+
+  it.each([
+    ['the others are too few to give it a vote', { answering: [1, 2] }],
+    ['nobody else has the data', { whole: [1] }],
+  ])('but not while %s', (_, given) => {
+    expect(plan({ ...lacking, settled: [4], ...given }).kind).toBe('wait');
+  });
+
+  it('goes before another one without which the data would be too few', () => {
+    const given = { members: [held(1), member(2), held(3)], whole: [1, 2] };
+    expect(plan(given)).toMatchObject({ kind: 'remove', voter: voter(3) });
+  });
+
+  it('does not count on one that the group takes away without waiting', () => {
+    expect(plan({ members: [member(1), is(2, 'leaving'), held(3)] }).kind).toBe('wait');
+  });
+});

@@ -30,16 +30,19 @@ describe('what the verbs load', () => {
     expect(verb(name).bytes).toBeLessThan(64 * kib);
   });
 
-  it.each(['once', 'check', 'doctor', 'run'])('%s starts with configuration and diff alone', (name) => {
-    expect(verb(name).packages).toEqual(['diff', 'yaml', 'zod']);
-  });
+  it.each(['once', 'check', 'doctor', 'run'])(
+    '%s starts with configuration, times and diff alone',
+    (name) => {
+      expect(verb(name).packages).toEqual(['croner', 'diff', 'yaml', 'zod']);
+    },
+  );
 
   it('leaves the words of all languages but English out of zod', () => {
     expect(verb('once').bytesOf('zod')).toBeLessThan(300 * kib);
   });
 
   it('holds every profile within what a start may read', () => {
-    expect(verb('once').bytes).toBeLessThan(1_350 * kib);
+    expect(verb('once').bytes).toBeLessThan(1_450 * kib);
   });
 });
 

@@ -1,6 +1,13 @@
 /** Backups for people. */
 import { describe, expect, it } from 'vitest';
-import { type BackupLine, type BackupReport, backupsText, takenText } from '../../../src/report/backup.ts';
+import {
+  type BackupLine,
+  type BackupReport,
+  backupsText,
+  restoredText,
+  takenText,
+} from '../../../src/report/backup.ts';
+import { planText } from '../../../src/report/restore-plan.ts';
 import { plain } from '../../../src/report/style.ts';
 
 const line: BackupLine = {
@@ -60,4 +67,31 @@ describe('the list of backups', () => {
     expect(old).toContain('of orders, incarnation lost');
     expect(own).toContain('of orders, incarnation one');
   });
+});
+
+it('says what a restore will do: from what, up to when, and into how much room', () => {
+  const room = { directory: '/srv/back', neededBytes: 11 * 1024 ** 3, freeBytes: 40 * 1024 ** 3 };
+  const until = '2026-12-24T08:15:00.000Z';
+  const said = (plan: object) => planText({ ...room, ...plan }, line);
+  expect(said({})).toEqual([
+    'its data is that of 2026-12-24 03:05:00 UTC, up to 0-1-5',
+    '/srv/back needs 11 GiB, and 40 GiB are free there',
+  ]);
+  expect(said({ logs: 2, until })[1]).toBe(
+    '2 binary logs will be replayed on it, up to 2026-12-24 08:15:00 UTC',
+  );
+  expect(said({ logs: 1, until, through: '0-1-9' })[1]).toBe(
+    '1 binary log will be replayed on it, up to and with 0-1-9 of 2026-12-24 08:15:00 UTC at the latest',
+  );
+  expect(said({ logs: 0, isCut: true })[1]).toMatch(
+    /^no binary log is replayed on it; a later one is missing/,
+  );
+});
+
+it('starts the server that a restored backup is of', () => {
+  const text = (dialect: 'mariadb' | 'mysql') =>
+    restoredText({ ...report, backups: [{ ...line, dialect }], directory: '/srv/back' }, plain);
+  expect(text('mariadb')).toContain('  mariadbd --defaults-file=/srv/back/backup-my.cnf');
+  expect(text('mysql')).toContain('  mysqld --defaults-file=/srv/back/backup-my.cnf');
+  expect(text('mysql')).toContain('  mysqldump --set-gtid-purged=OFF --socket=/srv/back/s.sock');
 });

@@ -1,19 +1,18 @@
 /** What stands beside a stored binary log. It is written last: without it the log does not count. */
 import * as z from 'zod';
 import { parseJson } from '../../../lib/json.ts';
-import type { Transaction } from '../../mariadb/binlog-scan.ts';
-import { type Gtid, isSameGtid, parseGtid, showGtid } from '../../mariadb/gtid.ts';
+import type { Transaction } from './kind.ts';
+import { goesOn, isInRun, isSamePoint, type Point, parsePoint, type Run, showPoint } from './point.ts';
 
 const hex = (digits: number) => z.string().regex(new RegExp(`^[0-9a-f]{${digits}}$`));
-const gtid = z.string().transform((text, ctx): Gtid => {
-  const found = parseGtid(text);
+const point = z.string().transform((text, ctx): Point => {
+  const found = parsePoint(text);
   if (found !== undefined) return found;
   ctx.addIssue('no GTID');
   return z.NEVER;
 });
 
-/** Transactions of one server in a row. */
-const run = z.object({ first: gtid, last: gtid });
+const run = z.object({ first: point, last: point });
 
 /** Later releases may add keys; what they store differently gets another `v`. */
 const schema = z.object({
@@ -26,13 +25,15 @@ const schema = z.object({
   /** The name of the log there. */
   file: z.string(),
   /** The last transaction before it; absent where nothing was written before. */
-  before: gtid.optional(),
+  before: point.optional(),
   runs: z.array(run).min(1),
   /** The least and the greatest time of a transaction in it, by the clock of who wrote it. */
   first: z.iso.datetime(),
   last: z.iso.datetime(),
   /** When it ended, by the clock of the host whose log it is: what came later is in another one. */
   closed: z.iso.datetime().optional(),
+  /** Of `LogsEnd`. */
+  since: z.number().optional(),
   /** Before it was compressed. */
   dataBytes: z.int().min(0),
   compression: z.literal('zstd'),
@@ -43,12 +44,11 @@ const schema = z.object({
 });
 
 export type StoredLog = z.output<typeof schema>;
-export type Run = z.output<typeof run>;
 
 export const encodeLog = (log: StoredLog): string => {
   const { before, runs, ...rest } = log;
-  const texts = runs.map(({ first, last }) => ({ first: showGtid(first), last: showGtid(last) }));
-  return `${JSON.stringify({ ...rest, ...(before && { before: showGtid(before) }), runs: texts }, null, 2)}\n`;
+  const texts = runs.map(({ first, last }) => ({ first: showPoint(first), last: showPoint(last) }));
+  return `${JSON.stringify({ ...rest, ...(before && { before: showPoint(before) }), runs: texts }, null, 2)}\n`;
 };
 
 /** Undefined for what is damaged or of a later release: whatever it covers is missing then. */
@@ -87,32 +87,27 @@ export const believed = (
 };
 
 /** With one more transaction at its end. Times: s since 1970. */
-export const covering = (covered: Covered | undefined, { at, offset: _, ...next }: Transaction): Covered => {
+export const covering = (
+  covered: Covered | undefined,
+  { at, offset: _, gtid: __, ...next }: Transaction,
+): Covered => {
   if (covered === undefined) return { runs: [{ first: next, last: next }], first: at, last: at };
   const { runs, first, last } = covered;
   const end = runs.at(-1);
-  const goesOn = end !== undefined && end.last.server === next.server && end.last.number + 1 === next.number;
   return {
-    runs: goesOn
-      ? [...runs.slice(0, -1), { first: end.first, last: next }]
-      : [...runs, { first: next, last: next }],
+    runs:
+      end !== undefined && goesOn(end, next)
+        ? [...runs.slice(0, -1), { first: end.first, last: next }]
+        : [...runs, { first: next, last: next }],
     first: Math.min(first, at),
     last: Math.max(last, at),
   };
 };
 
-export const endOf = ({ runs }: Pick<StoredLog, 'runs'>): Gtid | undefined => runs.at(-1)?.last;
+export const endOf = ({ runs }: Pick<StoredLog, 'runs'>): Point | undefined => runs.at(-1)?.last;
 
 /** Whether the history that it is of has this very transaction at its beginning or in it: a server that was lost may have had others. */
 export const holds = (
   { before, runs }: Pick<StoredLog, 'before' | 'runs'>,
-  gtid: Gtid | undefined,
-): boolean =>
-  isSameGtid(before, gtid) ||
-  runs.some(
-    ({ first, last }) =>
-      gtid?.domain === first.domain &&
-      gtid.server === first.server &&
-      gtid.number >= first.number &&
-      gtid.number <= last.number,
-  );
+  point: Point | undefined,
+): boolean => isSamePoint(before, point) || (point !== undefined && runs.some((run) => isInRun(run, point)));

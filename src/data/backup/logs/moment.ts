@@ -1,7 +1,7 @@
-/** Which part of a log comes before a moment. Pure. */
-import type { Transaction } from '../../mariadb/binlog-scan.ts';
-import { isSameGtid } from '../../mariadb/gtid.ts';
+/** Which part of a log comes before a moment, or up to a transaction. Pure. */
 import { believed } from './entry.ts';
+import { nameOf, type Transaction } from './kind.ts';
+import { isUpTo } from './point.ts';
 import type { Step } from './route.ts';
 
 /** Offsets in the log; `from` is absent where nothing of it is wanted. */
@@ -12,30 +12,30 @@ export interface Cut {
   to?: number;
   /** The last one that is wanted. */
   last?: Transaction;
-  /** The first one at `moment` or later: it ends the way, whatever later logs have. */
+  /** The first one that is not wanted: it ends the way, whatever later logs have. */
   end?: Transaction;
 }
 
-/** Is told of the transactions of a log in order. `moment`: ms since 1970, before which a transaction has to be. */
-export const cutter = ({ log, after, upTo }: Step, moment: number) => {
+/**
+ * Is told of the transactions of a log in order. `moment`: ms since 1970, before which a transaction has to be. `through`: the GTID of
+ * the last one that is wanted.
+ */
+export const cutter = ({ log, after, upTo }: Step, moment: number, through?: string) => {
   const cut: Cut = {};
-  let [isWanted, isOver] = [isSameGtid(log.before, after), false];
+  let [isOver, isThrough] = [false, false];
   const each = (transaction: Transaction): void => {
     cut.head ??= transaction.offset;
-    if (isOver) return;
-    if (!isWanted) {
-      isWanted = isSameGtid(transaction, after);
-      return;
-    }
-    const isLate = transaction.at * 1_000 >= moment;
-    if (isLate || isSameGtid(cut.last, upTo)) {
+    if (isOver || (after !== undefined && isUpTo(transaction, after))) return;
+    const isBeyond = !isUpTo(transaction, upTo);
+    if (isBeyond || isThrough || transaction.at * 1_000 >= moment) {
       isOver = true;
       cut.to = transaction.offset;
-      if (isLate && !isSameGtid(cut.last, upTo)) cut.end = transaction;
+      if (!isBeyond) cut.end = transaction;
       return;
     }
     cut.from ??= transaction.offset;
     cut.last = transaction;
+    isThrough = through !== undefined && nameOf(transaction) === through;
   };
   const closed = log.closed === undefined ? undefined : Date.parse(log.closed) / 1_000;
   return { cut, each: believed(closed, each) };

@@ -1,11 +1,12 @@
 /** What a restore to a moment takes: a backup, and the logs behind it. What cannot be had is refused here, before it is begun. */
 import { showMoment } from '../../../lib/moment.ts';
 import { OperatorError } from '../../../model/errors.ts';
-import { parseGtid, showGtid } from '../../mariadb/gtid.ts';
 import type { Store } from '../../store/port.ts';
 import type { Life, Manifest } from '../manifest.ts';
 import { pick, type Shelved, wholeOf } from '../shelf.ts';
+import { begunAt } from '../turn.ts';
 import type { StoredLog } from './entry.ts';
+import { parsePoint, showPoint } from './point.ts';
 import { beyondHole, type Reach, reachOf, routeFrom, type Step } from './route.ts';
 import { listLogs, logShelf, readLogs } from './shelf.ts';
 
@@ -19,19 +20,26 @@ export interface Way {
   readonly logs: readonly StoredLog[];
 }
 
+/** Those of the history that a backup is of which was stored then. */
+const ofHistory = (at: number, logs: readonly StoredLog[]): readonly StoredLog[] => {
+  const own = Math.max(0, ...logs.map(({ since = 0 }) => since).filter((since) => since <= at));
+  return logs.filter(({ since = 0 }) => since === own);
+};
+
 /** How far one gets from a backup. `at`: when it was stored, by the target's clock. */
 export const wayFrom = async (
   store: Store,
   { at, manifest }: { readonly at: number; readonly manifest: Manifest },
   signal: AbortSignal,
 ): Promise<Way> => {
-  const position = parseGtid(manifest.position);
+  const position = parsePoint(manifest.position);
   // Of several domains: none of their logs is stored.
   if (position === undefined && manifest.position !== '') return { steps: [], reach: undefined, logs: [] };
-  const since = at - (Date.parse(manifest.ended) - Date.parse(manifest.began)) - earlierMs;
+  // What was stored before the writer was read is in the backup, or of a history that it does not have.
+  const since = begunAt({ at, manifest }) - (manifest.fromWriter ? 0 : earlierMs);
   const shelf = logShelf(store, manifest);
   const found = (await listLogs(shelf, signal)).filter((log) => log.at >= since);
-  const logs = await readLogs(shelf, found, signal);
+  const logs = ofHistory(at, await readLogs(shelf, found, signal));
   const steps = routeFrom(position, logs);
   return { steps, reach: reachOf(steps), logs };
 };
@@ -63,9 +71,10 @@ const choose = (
   );
 };
 
-const holeText = ({ position }: Manifest, { reach, logs }: Way): string => {
-  const next = beyondHole(reach?.position ?? parseGtid(position), logs);
-  return next?.before === undefined ? '' : `; what came then, up to ${showGtid(next.before)}, is missing`;
+/** What is missing behind the last log that leads on. */
+export const holeText = ({ position }: Manifest, { reach, logs }: Way): string => {
+  const next = beyondHole(reach?.position ?? parsePoint(position), logs);
+  return next?.before === undefined ? '' : `; what came then, up to ${showPoint(next.before)}, is missing`;
 };
 
 export interface Wish {
@@ -86,8 +95,10 @@ export interface Plan {
   readonly manifest: Manifest;
   /** The binary logs that are replayed on it. */
   readonly steps: readonly Step[];
-  /** ms since 1970: everything before it is there. */
+  /** ms since 1970: everything before it is there. Infinite where no moment ends the replay. */
   readonly whole: number;
+  /** Behind the last one a log was never stored. */
+  readonly isCut?: boolean;
 }
 
 const planBy = (manifest: Manifest, { steps, reach }: Way, moment: number): Plan | undefined =>
@@ -96,7 +107,7 @@ const planBy = (manifest: Manifest, { steps, reach }: Way, moment: number): Plan
     : { manifest, steps: stepsUntil(steps, moment), whole: Math.min(moment, reach.at) };
 
 /** How many backups before the newest one are tried: each may have thousands of logs behind it. */
-const mostOlder = 2;
+export const mostOlder = 2;
 
 /** Of a backup that has what only a lost server wrote, no log goes on: one that was made before leads further. */
 const planByOlder = async (
@@ -144,7 +155,7 @@ export const planFor = async (
       `restore it as it is: agent restore --from ${manifest.id} --into DIR`,
     );
   return refuse(
-    `${asked} is after what is stored: backup ${manifest.id} and its binary logs go up to ${showGtid(reach.position)}${holeText(manifest, way)}`,
+    `${asked} is after what is stored: backup ${manifest.id} and its binary logs go up to ${showPoint(reach.position)}${holeText(manifest, way)}`,
     `name a moment up to ${showMoment(reach.end)}: that has all of it`,
   );
 };

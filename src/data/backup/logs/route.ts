@@ -1,15 +1,15 @@
 /** Which stored logs lead from a backup to a later moment. Pure. */
-import { type Gtid, isSameGtid, showGtid } from '../../mariadb/gtid.ts';
 import { endOf, holds, type StoredLog } from './entry.ts';
+import { isSamePoint, type Point, showPoint } from './point.ts';
 
 /** What of a log is replayed: from the transaction behind `after` to `upTo`. */
 export interface Step {
   readonly log: StoredLog;
-  readonly after: Gtid | undefined;
-  readonly upTo: Gtid;
+  readonly after: Point | undefined;
+  readonly upTo: Point;
 }
 
-const isIn = (log: StoredLog, gtid: Gtid): boolean => holds({ runs: log.runs }, gtid);
+const isIn = (log: StoredLog, point: Point): boolean => holds({ runs: log.runs }, point);
 
 /** The log that the one before `log` is, or that overlaps with it. Each begins earlier, so that this comes to an end. */
 const finder = (logs: readonly StoredLog[]) => {
@@ -18,12 +18,12 @@ const finder = (logs: readonly StoredLog[]) => {
     before && (byEnd.get(textOf(before)) ?? logs.find((log) => isIn(log, before)));
 };
 
-const textOf = (gtid: Gtid | undefined): string => (gtid === undefined ? '' : showGtid(gtid));
+const textOf = (point: Point | undefined): string => (point === undefined ? '' : showPoint(point));
 
 /** `dead`: logs from which no way leads back to the backup. */
 const walkBack = (
   end: StoredLog,
-  position: Gtid | undefined,
+  position: Point | undefined,
   previous: (log: StoredLog) => StoredLog | undefined,
   dead: Set<StoredLog>,
 ): readonly Step[] | undefined => {
@@ -44,7 +44,7 @@ const walkBack = (
 };
 
 /** A server that was behind may have stored the newest log: others go on from its end. */
-const onwards = (upTo: Gtid, logs: readonly StoredLog[]): readonly Step[] => {
+const onwards = (upTo: Point, logs: readonly StoredLog[]): readonly Step[] => {
   const steps: Step[] = [];
   for (let after = upTo; ; ) {
     const log = logs.findLast((one) => holds(one, after) && (endOf(one)?.number ?? 0) > after.number);
@@ -59,13 +59,13 @@ const onwards = (upTo: Gtid, logs: readonly StoredLog[]): readonly Step[] => {
  * From the newest log back to `position`: so it is the history that the cluster went on with. What a lost server alone had written
  * leads nowhere. Ends before a hole; empty where no log goes on from `position`. `logs`: the newest last.
  */
-export const routeFrom = (position: Gtid | undefined, logs: readonly StoredLog[]): readonly Step[] => {
+export const routeFrom = (position: Point | undefined, logs: readonly StoredLog[]): readonly Step[] => {
   const [previous, dead] = [finder(logs), new Set<StoredLog>()];
   for (const end of logs.toReversed()) {
     const steps = walkBack(end, position, previous, dead);
     const upTo = steps?.at(-1)?.upTo;
     if (steps === undefined || upTo === undefined) continue;
-    return [...steps, ...onwards(upTo, logs)].filter((step) => !isSameGtid(step.after, step.upTo));
+    return [...steps, ...onwards(upTo, logs)].filter((step) => !isSamePoint(step.after, step.upTo));
   }
   return [];
 };
@@ -75,7 +75,7 @@ export interface Reach {
   readonly at: number;
   /** The first second after all that is stored: of the one before it more may have been written than there is. */
   readonly end: number;
-  readonly position: Gtid;
+  readonly position: Point;
 }
 
 export const reachOf = (steps: readonly Step[]): Reach | undefined => {
@@ -87,5 +87,5 @@ export const reachOf = (steps: readonly Step[]): Reach | undefined => {
 };
 
 /** The first log behind a hole: it goes on later than `reached`. */
-export const beyondHole = (reached: Gtid | undefined, logs: readonly StoredLog[]): StoredLog | undefined =>
+export const beyondHole = (reached: Point | undefined, logs: readonly StoredLog[]): StoredLog | undefined =>
   logs.find(({ before }) => (before?.number ?? 0) > (reached?.number ?? 0));

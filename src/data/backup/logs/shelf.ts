@@ -1,17 +1,15 @@
 /** Binary logs at a target: a folder for each life of a cluster, and in it one for each log, as backups have. */
-import { createHash } from 'node:crypto';
 import { isFields, parseJson } from '../../../lib/json.ts';
 import { logFolderOf } from '../../../model/backup.ts';
-import { type Gtid, parseGtid, showGtid } from '../../mariadb/gtid.ts';
 import type { Store, StoredFile } from '../../store/port.ts';
-import { type Life, type Manifest, manifestName } from '../manifest.ts';
+import { type Life, type Manifest, manifestName, markOfLife } from '../manifest.ts';
 import { problemOf, type Shelf } from '../shelf.ts';
 import { decodeLog, type StoredLog } from './entry.ts';
+import { isInHistory, type Point, parsePoint, showPoint } from './point.ts';
 
-/** An incarnation is any text, and may be long. */
-export const logShelf = (store: Store, { cluster, incarnation }: Life): Shelf => ({
+export const logShelf = (store: Store, life: Life): Shelf => ({
   store,
-  folder: `${logFolderOf(cluster)}/${createHash('sha256').update(incarnation).digest('hex').slice(0, 8)}`,
+  folder: `${logFolderOf(life.cluster)}/${markOfLife(life)}`,
 });
 
 export interface LogFolder {
@@ -64,24 +62,25 @@ export const readLogs = async (
 
 /** How far the logs go that are stored: whoever stores the next ones goes on from there, on whichever host. */
 export interface LogsEnd {
-  readonly position: Gtid;
+  readonly position: Point;
   /** The last transaction of each server up to there. */
-  readonly state: readonly Gtid[];
+  readonly state: readonly Point[];
   readonly isEncrypted: boolean;
+  /**
+   * When the backup was stored that this history begins with, by the target's clock: ms since 1970. Absent for the first one. In
+   * another one the same numbers stand for other transactions.
+   */
+  readonly since?: number;
 }
 
 /** Whether all is stored that a server has whose last transaction is `own`: one that is behind has nothing to add. */
-export const hasAllOf = ({ position, state }: LogsEnd, own: Gtid | undefined): boolean =>
-  own === undefined ||
-  (own.number <= position.number &&
-    [position, ...state].some(
-      ({ domain, server, number }) => domain === own.domain && server === own.server && number >= own.number,
-    ));
+export const hasAllOf = ({ position, state }: LogsEnd, own: Point | undefined): boolean =>
+  own === undefined || isInHistory(own, position, state);
 
 /** Where the first logs begin. */
 export const endOfBackup = ({ position, stateBefore }: Manifest): LogsEnd => ({
-  position: parseGtid(position) ?? { domain: 0, server: 0, number: 0 },
-  state: stateBefore.split(',').flatMap((text) => parseGtid(text) ?? []),
+  position: parsePoint(position) ?? { domain: 0, server: 0, number: 0 },
+  state: stateBefore.split(',').flatMap((text) => parsePoint(text) ?? []),
   isEncrypted: false,
 });
 
@@ -91,20 +90,22 @@ const endKey = ({ folder }: Shelf): string => `${folder}/end.json`;
 export const readEnd = async (shelf: Shelf, signal: AbortSignal): Promise<LogsEnd | undefined> => {
   const said = parseJson((await shelf.store.read(endKey(shelf), signal)) ?? '');
   if (!isFields(said)) return undefined;
-  const position = parseGtid(String(said['position']));
+  const position = parsePoint(String(said['position']));
   const state = String(said['state'] ?? '')
     .split(',')
-    .flatMap((text) => parseGtid(text) ?? []);
-  return position && { position, state, isEncrypted: said['encrypted'] === true };
+    .flatMap((text) => parsePoint(text) ?? []);
+  const since = typeof said['since'] === 'number' ? { since: said['since'] } : {};
+  return position && { position, state, isEncrypted: said['encrypted'] === true, ...since };
 };
 
 export const writeEnd = async (
   shelf: Shelf,
-  { position, state, isEncrypted }: LogsEnd,
+  { position, state, isEncrypted, since }: LogsEnd,
   signal: AbortSignal,
 ): Promise<void> => {
-  const before = state.map(showGtid).join();
-  const text = JSON.stringify({ v: 1, position: showGtid(position), state: before, encrypted: isEncrypted });
+  const before = state.map(showPoint).join();
+  const said = { v: 1, position: showPoint(position), state: before, encrypted: isEncrypted, since };
+  const text = JSON.stringify(said);
   const body = (async function* () {
     yield Buffer.from(`${text}\n`);
   })();

@@ -4,17 +4,19 @@ import type { Secret } from '../../../model/secret.ts';
 import { newKey } from '../../codec/key.ts';
 import { encrypted } from '../../codec/records.ts';
 import { compressed, type Zstd } from '../../codec/zstd.ts';
-import { BinlogScan } from '../../mariadb/binlog-scan.ts';
-import type { LocalLog } from '../../mariadb/binlogs.ts';
 import { type Host, newId } from '../id.ts';
 import { type Life, manifestName } from '../manifest.ts';
 import type { Shelf } from '../shelf.ts';
 import { storeVolumes } from '../volumes.ts';
 import { believed, type Covered, covering, encodeLog, type StoredLog } from './entry.ts';
+import type { LocalLog, LogKind } from './kind.ts';
 
 export interface StoreLogOptions {
+  readonly kind: Pick<LogKind, 'scan'>;
   /** When the last one was closed at the latest. */
   readonly closed: Date;
+  /** Of `LogsEnd`. */
+  readonly since?: number | undefined;
   readonly shelf: Shelf;
   readonly life: Life;
   readonly host: Host;
@@ -36,7 +38,7 @@ const upload = async (log: LocalLog, id: string, options: StoreLogOptions): Prom
   const each = believed(Math.floor(options.closed.getTime() / 1_000), (transaction) => {
     covered = covering(covered, transaction);
   });
-  const scan = new BinlogScan(each);
+  const scan = options.kind.scan(each, log.known);
   async function* scanned(): AsyncGenerator<Buffer> {
     for await (const piece of createReadStream(log.path) as AsyncIterable<Buffer>) {
       scan.feed(piece);
@@ -54,6 +56,7 @@ const upload = async (log: LocalLog, id: string, options: StoreLogOptions): Prom
     ...(scan.before && { before: scan.before }),
     ...{ runs: [...runs], first: isoOf(first), last: isoOf(last), dataBytes, compression: 'zstd' },
     closed: options.closed.toISOString(),
+    ...(options.since !== undefined && { since: options.since }),
     ...(sealing && { encryption: sealing.encryption }),
     volumes,
   };

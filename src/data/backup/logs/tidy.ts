@@ -1,9 +1,9 @@
 /** Logs go when the oldest backup that is kept does not need them any more; those of another life of the cluster stay with its backups. */
-import { parseGtid } from '../../mariadb/gtid.ts';
 import type { Life, Manifest } from '../manifest.ts';
 import { manifestName } from '../manifest.ts';
 import { lookAt, type Shelf, wholeOf } from '../shelf.ts';
 import { endOf, type StoredLog } from './entry.ts';
+import { parsePoint } from './point.ts';
 import { isLogId, type LogFolder, listLogs, logShelf, readLogs } from './shelf.ts';
 
 /** After so long nobody writes to a log any more, ms. */
@@ -11,7 +11,7 @@ const abandonedMs = 24 * 3_600_000;
 
 /** All that it has is in the backup. */
 export const isNeeded = (log: StoredLog, { position }: Pick<Manifest, 'position'>): boolean => {
-  const [end, start] = [endOf(log), parseGtid(position)];
+  const [end, start] = [endOf(log), parsePoint(position)];
   return start === undefined || end === undefined || end.number > start.number;
 };
 

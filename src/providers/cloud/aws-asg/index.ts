@@ -8,7 +8,7 @@ import type { Identity } from '../../../model/membership.ts';
 import type { Aws, AwsSource } from '../../aws/client.ts';
 import type { Cloud } from '../port.ts';
 import { nameOfSelection, readGroup, readGroupNames, type Selection } from './group.ts';
-import { completeHook } from './hooks.ts';
+import { completeHook, prolongHook } from './hooks.ts';
 import { readIdentity } from './identity.ts';
 import { readMembers } from './members.ts';
 import { createMetadata } from './metadata.ts';
@@ -82,6 +82,10 @@ export const createAwsAsg = (options: AwsAsgOptions): Cloud => {
       return found.group === undefined ? identity : { ...identity, group: found.group };
     },
 
+    async departs(ctx) {
+      return (await metadata.get('autoscaling/target-lifecycle-state', ctx)) === 'Terminated';
+    },
+
     async members(identity, ctx) {
       const selection = selectionOf(cluster, identity);
       const group = nameOfSelection(selection);
@@ -100,6 +104,10 @@ export const createAwsAsg = (options: AwsAsgOptions): Cloud => {
 
     async release({ instance, region, group = cluster.group }, hook, ctx) {
       await completeHook(aws.source(region, budget(ctx, mono)), { instance, group }, hook);
+    },
+
+    async prolong({ instance, region, group = cluster.group }, hook, ctx) {
+      await prolongHook(aws.source(region, budget(ctx, mono)), { instance, group }, hook);
     },
   };
 };

@@ -16,6 +16,8 @@ const toMember = (machine: Machine, state: string, zone: string | undefined): Me
     ...(where === undefined ? {} : { zone: where }),
     tags: machine.tags,
     ...(state === 'Terminating:Wait' ? { held: true } : {}),
+    ...(state === 'Terminating' && machine.state === 'running' ? { draining: true } : {}),
+    ...(state === 'Pending:Wait' ? { launching: true } : {}),
     ...(machine.state === 'stopped' || machine.state === 'terminated' ? { machine: machine.state } : {}),
   };
 };

@@ -1,4 +1,4 @@
-/** The timers that make backups and store binary logs when they are due, on every host (docs/backups.md). Pure. */
+/** The timers that make backups, prove them and store binary logs when that is due, on every host (docs/backups.md). Pure. */
 import type { Facts } from '../../../model/facts.ts';
 import type { DesiredStage, FileWant, UnitWant, Want } from '../../../model/want.ts';
 import { fingerprintOf } from '../../fingerprint.ts';
@@ -55,7 +55,25 @@ AccuracySec=1s
 `,
 });
 
+const proofs: Work = {
+  unit: 'hostkeel-proof',
+  option: 'options.backup.verify',
+  what: 'restore the newest backup and check it',
+  due: 'the newest backup is to be restored and checked',
+  verb: 'backup verify --due',
+  limit: `# It fetches all data and reads every table.
+TimeoutStartSec=2d
+`,
+  timer: `OnActiveSec=0
+OnCalendar=hourly
+# Each host has a minute of its own.
+RandomizedDelaySec=1h
+FixedRandomDelay=yes
+`,
+};
+
 export const timerPath = pathOf(backups.unit, 'timer');
+export const proofTimerPath = pathOf(proofs.unit, 'timer');
 export const logTimerPath = pathOf(binaryLogs(0).unit, 'timer');
 
 const serviceText = ({ what, verb, limit }: Work): string => `# Written by hostkeel: docs/backups.md.
@@ -144,15 +162,16 @@ const stageOf = (name: string, service: string, wants: readonly Want[]): Desired
 export const backupStages = (
   { service, options }: ProfileInput<MysqlOptions>,
   _facts: Facts,
-  { hasBackupTimer, hasLogTimer }: Observed,
+  { hasBackupTimer, hasProofTimer, hasLogTimer }: Observed,
 ): readonly DesiredStage[] => {
-  const { every, logs } = options.backup ?? {};
+  const { every, verify, logs } = options.backup ?? {};
   const stage = (name: string, work: Work, isWanted: boolean, isThere: boolean | undefined) => {
     if (isWanted) return [stageOf(name, service, [...filesOf(work), timerOf(work)])];
     return isThere ? [stageOf(name, service, removal(work))] : [];
   };
   return [
     ...stage('backups', backups, every !== undefined, hasBackupTimer),
+    ...stage('proofs', proofs, verify !== undefined, hasProofTimer),
     ...stage('logs', binaryLogs(logs ?? 0), logs !== undefined, hasLogTimer),
   ];
 };

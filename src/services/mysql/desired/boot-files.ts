@@ -1,15 +1,19 @@
 /**
  * Every start of the server is closed, whatever other files say (docs/roles.md R5). Two things hold it, each without the other:
  * the server reads the agent's settings after all other files, and its command line closes it. What changes with the role
- * stays in the file, so that no start depends on what systemd has read. Pure.
+ * stays in the file, so that no start depends on what systemd has read. Where a drop-in of somebody else takes both away, there
+ * is no start. Pure.
  */
 import { dirname } from 'node:path';
 import type { Want } from '../../../model/want.ts';
 import type { Dialect } from '../dialect/dialect.ts';
+import { guardText } from './boot-guard.ts';
 
 /** Servers read the my.cnf of this directory after those of the system. */
 const home = '/etc/mysql/hostkeel';
 const sqlFile = `${home}/boot.sql`;
+const guardFile = `${home}/boot.sh`;
+const noHome = '/nonexistent';
 export const lastFile = `${home}/my.cnf`;
 
 /** After whatever somebody else calls a drop-in. */
@@ -18,10 +22,12 @@ export const bootDropIn = 'zz-hostkeel.conf';
 const unitText = ({ binary, closed }: Dialect): string => `# Written by hostkeel.
 [Service]
 # Read after all other files: the agent's settings. None is read from a home directory, which would come later.
-Environment=MARIADB_HOME=${home} MYSQL_HOME=${home} HOME=/nonexistent
+Environment=MARIADB_HOME=${home} MYSQL_HOME=${home} HOME=${noHome}
 # It boots closed, whatever files and MYSQLD_OPTS say.
 ExecStart=
 ExecStart=${binary} $MYSQLD_OPTS ${closed.options.join(' ')} --init-file=${sqlFile}
+# It does not boot without either. A later drop-in that resets ExecStart= leaves this line in force.
+ExecStartPre=+/bin/sh ${guardFile} %n
 `;
 
 const lastText = ({ configPath, lastSettings }: Dialect): string =>
@@ -62,6 +68,7 @@ export const bootWants = (dialect: Dialect): readonly Want[] => {
     folder(home),
     file(sqlFile, dialect.closed.sql),
     file(lastFile, lastText(dialect)),
+    file(guardFile, guardText({ home, sqlFile, noHome, dropIn: bootDropIn })),
     ...(dropIns === dirname(dialect.unitPath) ? [] : [folder(dropIns)]),
     file(`${dropIns}/${bootDropIn}`, unitText(dialect)),
   ];

@@ -1,20 +1,12 @@
 /** The server's settings and its unit, as text. */
+import { bufferPoolBytes } from '../../../model/buffer-pool.ts';
 import type { FileWant } from '../../../model/want.ts';
 import { fingerprintOf } from '../../fingerprint.ts';
 import type { Dialect } from '../dialect/dialect.ts';
+import { isAge } from '../expiry.ts';
 import { type Marker, names } from '../marker.ts';
 import type { MysqlOptions } from '../options.ts';
 import { variableName } from '../reserved.ts';
-
-const mib = 1024 * 1024;
-const chunk = 128 * mib;
-
-/** InnoDB grows its pool by 128 MiB; below that by single ones. */
-export const bufferPoolBytes = (memoryBytes: number, share: number): number => {
-  const wanted = memoryBytes * share;
-  const unit = wanted >= chunk ? chunk : mib;
-  return Math.max(16 * mib, Math.floor(wanted / unit) * unit);
-};
 
 export interface ConfigInput {
   readonly dialect: Dialect;
@@ -28,8 +20,13 @@ export interface ConfigInput {
 const written = (value: string | number | boolean): string =>
   typeof value === 'boolean' ? (value ? 'ON' : 'OFF') : String(value);
 
+const named = (_key: string, value: string | number | boolean): string => written(value);
+
+/** The age of binary logs is for the agent to keep: a server would go by it right after its start. */
+const ours: typeof named = (key, value) => (isAge(key) ? '0' : written(value));
+
 /** The agent's settings, then the operator's: none of them is one of the agent's (reserved.ts). */
-export const settingsOf = (input: ConfigInput): ReadonlyMap<string, string> => {
+export const settingsOf = (input: ConfigInput, textOf = ours): ReadonlyMap<string, string> => {
   const { dialect, options, address, memoryBytes, marker } = input;
   const decided = marker?.decided === true;
   const settings = new Map(
@@ -43,20 +40,20 @@ export const settingsOf = (input: ConfigInput): ReadonlyMap<string, string> => {
     }),
   );
   for (const [key, value] of Object.entries(options.settings))
-    settings.set(variableName(key), written(value));
+    settings.set(variableName(key), textOf(key, value));
   return settings;
 };
 
-const lines = (input: ConfigInput): readonly string[] =>
-  [...settingsOf(input)].map(([key, value]) => `${key} = ${value}`);
+const lines = (settings: ReadonlyMap<string, string>): readonly string[] =>
+  [...settings].map(([key, value]) => `${key} = ${value}`);
 
-const configFile = (input: ConfigInput): FileWant => ({
+const configFile = (input: ConfigInput, settings = settingsOf(input)): FileWant => ({
   kind: 'file',
   path: input.dialect.configPath,
   mode: 0o644,
   owner: 'root',
   group: 'root',
-  content: ['# Written by hostkeel; changes are undone.\n', input.dialect.config(lines(input))],
+  content: ['# Written by hostkeel; changes are undone.\n', input.dialect.config(lines(settings))],
   because:
     input.marker?.decided === true
       ? 'settings of a member: closed until its own agent opens it'
@@ -79,6 +76,6 @@ export const settingsFiles = (input: ConfigInput): readonly FileWant[] => [
   unitFile(input),
 ];
 
-/** Of what only a restart takes up. The expiry that goes with `backup.logs` is set while the server runs (drift.ts). */
+/** Of what only a restart takes up. With the age as it is named: earlier releases gave it to the server, and nothing restarts for that. */
 export const coldOf = (input: ConfigInput): string =>
-  fingerprintOf(settingsFiles({ ...input, options: { ...input.options, backup: undefined } }));
+  fingerprintOf([configFile(input, settingsOf(input, named)), unitFile(input)]);

@@ -1,53 +1,56 @@
 /**
- * Fills the scratch directory with a copy of another server's data. A unit of its own does it, which outlives the agent; a pass
- * only looks at it. One that ended without its last word is removed and begun anew, after a pause that grows. Pure.
+ * Fills the scratch directory with a copy of another server's data, or with a backup. A unit of its own does it, which outlives the
+ * agent; a pass only looks at it. One that ended without its last word is removed and begun anew, after a pause that grows. Pure.
  */
+import { lastOpened } from '../../../failover/decide-epochs.ts';
 import { showDuration, showSize } from '../../../lib/quantity.ts';
+import { describeBegin } from '../../../model/backup.ts';
 import type { CopyProgress } from '../../../model/copy.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import type { Want } from '../../../model/want.ts';
 import { copyPackageWant, takerOf, takingUnit } from '../copies.ts';
-import { names } from '../marker.ts';
+import { type InitRecord, isFetched, names } from '../marker.ts';
 import type { CopyState } from '../observed.ts';
-import { type DatadirInput, identityOf, makeScratch, readBack, removeScratch, writeInit } from './scratch.ts';
-import type { Giver } from './seed.ts';
+import { judgeJoining, noteRefusal, refusedBackup } from './joining.ts';
+import { type Failures, pauseLeft } from './pause.ts';
+import { noteKeys } from './role-input.ts';
+import {
+  copyNoteKey,
+  copyNoteOf,
+  type DatadirInput,
+  identityOf,
+  makeScratch,
+  readBack,
+  removeScratch,
+  writeInit,
+} from './scratch.ts';
+import type { Seed } from './seed.ts';
 import { command, note, waitFor } from './steps.ts';
 
-const noteKey = (service: string): string => `${service}.copy`;
-
-interface Failures {
-  readonly count: number;
-  /** ms since the epoch. */
-  readonly at: number;
-  readonly because: string;
-}
-
 /** Copies for the present data directory that came to nothing. */
-export const failuresOf = ({ state }: Facts, service: string): Failures => {
-  const { count, at, because } = state.notes[noteKey(service)] ?? {};
+export const failuresOf = (facts: Facts, service: string): Failures => {
+  const { count, at, because } = copyNoteOf(facts, service);
   return typeof count === 'number' && typeof at === 'number'
     ? { count, at, because: String(because) }
     : { count: 0, at: 0, because: '' };
 };
 
-const firstPauseMs = 5_000;
-const longestPauseMs = 600_000;
+const noteCopies = ({ stage }: DatadirInput, noted: JsonObject, because: string): Want =>
+  note(stage, 'copy', { notes: { [copyNoteKey(stage)]: noted } }, because);
 
-/** ms until the next attempt. A clock that was set back does not make it longer than the pause itself. */
-const pauseLeft = ({ count, at }: Failures, { at: now }: Facts): number => {
-  if (count === 0) return 0;
-  const pause = Math.min(longestPauseMs, firstPauseMs * 2 ** (count - 1));
-  return Math.min(pause, Math.max(0, at + pause - now.wall));
+/** Behind what is said of a copy. */
+const insteadOf = ({ facts, stage }: DatadirInput): string => {
+  const refused = refusedBackup(facts, stage);
+  return refused === undefined ? '' : `; not from a backup: ${refused}`;
 };
 
-const noteFailures = ({ stage }: DatadirInput, failures: JsonObject, because: string): Want =>
-  note(stage, 'copy', { notes: { [noteKey(stage)]: failures } }, because);
-
 /** `12 GiB of 40 GiB, 90 MiB/s, 5m left`. */
-export const describeCopy = ({ phase, bytes, total: expected, bytesPerSecond }: CopyProgress): string => {
+export const describeCopy = (progress: CopyProgress): string => {
+  const { phase, bytes, total: expected, bytesPerSecond, doing } = progress;
   const total = Math.max(expected, bytes);
   if (phase === 'connecting') return 'it is asked for';
+  if (phase === 'preparing' && doing !== undefined) return doing;
   if (phase !== 'receiving') return `all ${showSize(bytes)} are here and are made ready for the server`;
   const so = `${showSize(bytes)} of ${showSize(total)}`;
   if (bytesPerSecond === 0) return so;
@@ -55,42 +58,150 @@ export const describeCopy = ({ phase, bytes, total: expected, bytesPerSecond }: 
   return `${so}, ${showSize(bytesPerSecond)}/s, ${showDuration(left)} left`;
 };
 
-const watch = (input: DatadirInput, { runs, progress }: CopyState): readonly Want[] => {
-  const from = progress?.from ?? 'another server';
+const isOfBackup = ({ state: { init } }: DatadirInput): boolean =>
+  init.kind === 'ok' && init.value.restored !== undefined;
+
+/** Forgotten once it has caught up. */
+const noteJoined = (input: DatadirInput, because: string): Want => {
+  const notes = { [noteKeys.joined(input.stage)]: { server: identityOf(input) } };
+  return note(input.stage, 'joined', { notes }, because);
+};
+
+/** What comes next for a directory whose copy has ended well. */
+const goOn = (input: DatadirInput, next: Omit<InitRecord, 'v' | 'server'>, because: string) => [
+  writeInit(input, { v: 1, server: identityOf(input), ...next }, because),
+  ...(Object.keys(copyNoteOf(input.facts, input.stage)).length === 0 ? [] : [noteCopies(input, {}, because)]),
+  readBack('the copy is found'),
+];
+
+const isJoining = ({ state: { init } }: DatadirInput): boolean =>
+  init.kind === 'ok' && init.value.phase === 'joining';
+
+/**
+ * Why the backup that is fetched is not the one to begin with; undefined while it is. `backup.begin` may have been corrected since,
+ * or another host have become the writer. Where that cannot be told now, what is fetched stays.
+ */
+const outdated = (input: DatadirInput): string | undefined => {
+  const { state, beginning, facts } = input;
+  const { init } = state;
+  // All others were lost, and the cluster begins again.
+  if (isJoining(input) && facts.roles.kind === 'known' && lastOpened(facts.roles.value) === undefined)
+    return 'there is no writer any more that it could follow';
+  const fetched = init.kind === 'ok' && init.value.phase === 'copying' ? init.value.restored : undefined;
+  if (fetched === undefined || beginning?.kind === 'wait') return undefined;
+  if (beginning === undefined) return 'the cluster does not begin with it';
+  return beginning.which === fetched
+    ? undefined
+    : `backup.begin is ${beginning.which} now, and was ${fetched}`;
+};
+
+const stopTaking = ({ stage }: DatadirInput, because: string): Want => {
+  const unit = takingUnit(stage);
+  return { kind: 'do', step: { id: `${stage}/unit.stop/${unit}`, kind: 'unit.stop', unit, because } };
+};
+
+/** Noted first: whatever is interrupted then, a copy is asked for before another backup. */
+const dropBackup = (input: DatadirInput, runs: boolean, because: string): readonly Want[] => [
+  noteCopies(input, noteRefusal(input, because), because),
+  ...(runs ? [stopTaking(input, because)] : []),
+  removeScratch(input, because),
+  readBack('the backup is gone'),
+];
+
+const watch = (input: DatadirInput, copy: CopyState): readonly Want[] => {
+  const { runs, progress } = copy;
+  const other = outdated(input);
+  if (other !== undefined)
+    return [
+      ...(runs ? [stopTaking(input, other)] : []),
+      removeScratch(input, other),
+      readBack('the backup is gone'),
+    ];
+  const verdict = isJoining(input) ? judgeJoining(input, copy) : undefined;
+  if (verdict?.kind === 'drop') return dropBackup(input, runs, verdict.because);
+  // With all others gone a person has to say how it goes on.
+  if (verdict?.kind === 'wait' && input.beginning?.kind === 'wait') return input.beginning.wants;
+  if (verdict?.kind === 'wait')
+    return [
+      waitFor(
+        'barrier',
+        'the writer says whether its binary logs go on from the backup',
+        ['the writer'],
+        verdict.because,
+      ),
+    ];
+  const isBackup = isOfBackup(input);
+  const from = progress?.from ?? (isBackup ? 'a backup' : 'another server');
+  const what = `the copy from ${from}`;
   if (runs) {
     const how = progress === undefined ? 'it begins' : describeCopy(progress);
-    return [waitFor('barrier', `the copy from ${from} is complete`, [from], how)];
+    return [waitFor('barrier', `${what} is complete`, [from], `${how}${insteadOf(input)}`)];
   }
+  // Meanwhile a server with data may have come up, or be silent: what was fetched waits for the answer.
+  if (isBackup && input.beginning?.kind === 'wait' && ['none', 'done'].includes(progress?.phase ?? ''))
+    return input.beginning.wants;
+  if (progress?.phase === 'none')
+    return goOn(input, { phase: 'making', unpreceded: true }, 'there is no backup to begin with');
   if (progress?.phase === 'done') {
-    const because = `the copy from ${from} is complete`;
+    const restored = isBackup ? { restored: progress.restored ?? from } : {};
+    const because = `${what} is complete`;
     return [
-      writeInit(input, { v: 1, phase: 'moving', server: identityOf(input) }, because),
-      ...(failuresOf(input.facts, input.stage).count === 0 ? [] : [noteFailures(input, {}, because)]),
-      readBack('the copy is found'),
+      ...(isJoining(input) ? [noteJoined(input, because)] : []),
+      ...goOn(input, { phase: 'moving', ...restored }, because),
     ];
   }
   const because = progress?.because ?? 'it ended in the middle';
+  const noted = copyNoteOf(input.facts, input.stage);
   const { count } = failuresOf(input.facts, input.stage);
   return [
-    noteFailures(input, { count: count + 1, at: input.facts.at.wall, because }, because),
-    removeScratch(input, `the copy from ${from} came to nothing: ${because}`),
+    noteCopies(input, { ...noted, count: count + 1, at: input.facts.at.wall, because }, because),
+    removeScratch(input, `${what} came to nothing: ${because}`),
     readBack('what came of the copy is gone'),
   ];
 };
 
-const begin = (input: DatadirInput, giver: Giver, because: string): readonly Want[] => {
-  const { stage, dialect, datadir, place } = input;
-  const { instance } = giver;
+/** Where it comes from, and what fetches it. */
+interface Source {
+  readonly from: string;
+  readonly take: readonly string[];
+  /** What is said of it in the data directory. */
+  readonly origin: Pick<InitRecord, 'phase' | 'restored'>;
+  readonly because: string;
+}
+
+const sourceOf = ({ datadir, place, stage, beginning }: DatadirInput, seed: Seed): Source | undefined => {
+  const scratch = `${datadir}/${names.scratch}`;
+  if (beginning?.kind === 'restore') {
+    const { which, because } = beginning;
+    const from = describeBegin(which);
+    const take = ['/usr/bin/agent', 'restore', '--begin', which, '--into', scratch];
+    return { from, take, origin: { phase: 'copying', restored: which }, because };
+  }
+  if (seed.kind === 'backup') {
+    const take = ['/usr/bin/agent', 'restore', '--join', '--into', scratch];
+    return { from: describeBegin('latest'), take, origin: { phase: 'joining' }, because: seed.because };
+  }
+  if (seed.kind !== 'copy') return undefined;
+  const { from, because } = seed;
+  return {
+    from: from.instance,
+    take: takerOf(scratch, from, place, stage),
+    origin: { phase: 'copying' },
+    because,
+  };
+};
+
+const begin = (input: DatadirInput, { from, take, origin, because }: Source): readonly Want[] => {
+  const { stage, dialect } = input;
   const unit = takingUnit(stage);
-  const take = takerOf(`${datadir}/${names.scratch}`, giver, place, stage);
   const properties = ['Nice=5', 'OOMScoreAdjust=500'].map((property) => `--property=${property}`);
-  const own = [`--unit=${unit}`, `--description=hostkeel: a copy from ${instance}`, ...properties];
+  const own = [`--unit=${unit}`, `--description=hostkeel: a copy from ${from}`, ...properties];
   return [
     ...(dialect.name === 'mariadb' ? [copyPackageWant('data is copied with it')] : []),
-    writeInit(input, { v: 1, phase: 'copying', server: identityOf(input) }, because),
+    writeInit(input, { v: 1, server: identityOf(input), ...origin }, because),
     makeScratch(input, because),
     command(stage, 'copy', ['/usr/bin/systemd-run', '--collect', '--quiet', ...own, '--', ...take], because),
-    waitFor('barrier', `the copy from ${instance} is complete`, [instance], because),
+    waitFor('barrier', `the copy from ${from} is complete`, [from], `${because}${insteadOf(input)}`),
   ];
 };
 
@@ -102,14 +213,16 @@ export const copyWants = (input: DatadirInput): readonly Want[] | undefined =>
   fillingWants(input)?.map((want) => (want.kind === 'wait' ? { ...want, apart: true } : want));
 
 const fillingWants = (input: DatadirInput): readonly Want[] | undefined => {
-  const { state, seed, copy, facts, stage } = input;
-  const isBegun = state.init.kind === 'ok' && state.init.value.phase === 'copying';
-  if (isBegun && state.scratch !== undefined) {
+  const { state, seed, beginning, copy, facts, stage } = input;
+  if (isFetched(state.init) && state.scratch !== undefined) {
     if (copy?.kind === 'known') return watch(input, copy.value);
     return [waitFor('local', 'the copy is looked at', [takingUnit(stage)], copy?.because ?? 'it was begun')];
   }
-  if (seed.kind === 'blank') return undefined;
-  if (seed.kind === 'wait') return [waitFor('barrier', seed.until, seed.for, seed.because)];
+  if (beginning?.kind === 'wait') return beginning.wants;
+  const source = sourceOf(input, seed);
+  if (source === undefined && seed.kind === 'wait')
+    return [waitFor('barrier', seed.until, seed.for, `${seed.because}${insteadOf(input)}`)];
+  if (source === undefined) return undefined;
   if (state.scratch !== undefined) {
     return [
       removeScratch(input, 'an earlier attempt was interrupted'),
@@ -117,9 +230,11 @@ const fillingWants = (input: DatadirInput): readonly Want[] | undefined => {
     ];
   }
   const failures = failuresOf(facts, stage);
-  const left = pauseLeft(failures, facts);
-  if (left === 0) return begin(input, seed.from, seed.because);
+  // The pause was for what failed, not for what was corrected since.
+  const left = outdated(input) === undefined ? pauseLeft(failures, facts) : 0;
+  if (left === 0) return begin(input, source);
   const again = `${failures.because}; it is tried again in ${showDuration(left)}`;
-  const wait = waitFor('barrier', 'another server gives a copy', [seed.from.instance], again);
+  const until = beginning === undefined ? 'another server gives a copy' : 'the backup is fetched';
+  const wait = waitFor('barrier', until, [source.from], again);
   return [{ ...wait, due: facts.at.mono + left }];
 };

@@ -12,9 +12,9 @@
  */
 import { showSize } from '../../../lib/quantity.ts';
 import type { Want } from '../../../model/want.ts';
-import { encodeMarker, type Marker, names } from '../marker.ts';
-import type { DatadirState } from '../observed.ts';
+import { encodeMarker, type InitRecord, keptFolder, type Marker, names } from '../marker.ts';
 import { copyWants } from './copy.ts';
+import { foreignEntries } from './foreign.ts';
 import {
   type DatadirInput,
   identityOf,
@@ -26,22 +26,20 @@ import {
 } from './scratch.ts';
 import { command, refuse, write } from './steps.ts';
 
-/** A file system's own, ours, and the file by which Debian's package remembers its version. */
-const isOurs = (entry: string): boolean =>
-  entry === 'lost+found' ||
-  /^debian-[\d.]+\.flag$/.test(entry) ||
-  Object.values<string>(names).includes(entry);
-
-export const foreignEntries = (state: DatadirState): readonly string[] =>
-  state.entries.filter((entry) => !isOurs(entry));
-
-const markerOf = (input: DatadirInput, server: string, adopted: boolean): Marker => ({
+const markerOf = (
+  input: DatadirInput,
+  server: string,
+  { adopted, restored, unpreceded }: Pick<Marker, 'adopted' | 'unpreceded'> & Pick<InitRecord, 'restored'>,
+): Marker => ({
   v: 1,
   cluster: input.cluster,
   incarnation: input.incarnation,
   dialect: input.dialect.name,
   server,
-  adopted,
+  // What came from a backup is older than the cluster, as well.
+  adopted: adopted || restored !== undefined,
+  ...(restored === undefined ? {} : { restored }),
+  ...(unpreceded === undefined ? {} : { unpreceded }),
   // Data that was in use before goes on listening: its clients are there.
   decided: adopted,
 });
@@ -73,21 +71,22 @@ const make = (input: DatadirInput): readonly Want[] => {
   }
   if (state.freeBytes < newServerBytes) return [tooSmall(input)];
   const scratch = `${datadir}/${names.scratch}`;
-  const server = identityOf(input);
+  const begun = state.init.kind === 'ok' && state.init.value.unpreceded ? { unpreceded: true as const } : {};
+  const record = { v: 1, server: identityOf(input), ...begun } as const;
   const sqlFile = `${scratch}/init.sql`;
   const why = `${datadir} is empty`;
   return [
-    writeInit(input, { v: 1, phase: 'making', server }, `${why}: what follows can be interrupted`),
+    writeInit(input, { ...record, phase: 'making' }, `${why}: what follows can be interrupted`),
     makeScratch(input, why),
     write(stage, sqlFile, 'mysql', dialect.initialSql, why),
     command(stage, 'initialise', dialect.initialise(`${scratch}/data`, sqlFile), why, 'mysql'),
     command(stage, 'sync-scratch', ['/bin/sync', '-f', scratch], 'it must be on disk before it counts'),
-    writeInit(input, { v: 1, phase: 'moving', server }, 'the system tables are complete'),
+    writeInit(input, { ...record, phase: 'moving' }, 'the system tables are complete'),
     readBack('the new system tables are found'),
   ];
 };
 
-const move = (input: DatadirInput, server: string): readonly Want[] => {
+const move = (input: DatadirInput, { server, ...origin }: InitRecord): readonly Want[] => {
   const { stage, dialect, datadir, state } = input;
   const own = dialect.ownFiles(server);
   const left = (state.scratch ?? []).filter((entry) => !own.some((file) => file.name === entry));
@@ -112,7 +111,11 @@ const move = (input: DatadirInput, server: string): readonly Want[] => {
     ...own.map((file) => write(stage, `${datadir}/${file.name}`, 'mysql', file.content, 'its identity')),
     ...(state.scratch === undefined ? [] : [removeScratch(input, 'nothing of use is left in it')]),
     command(stage, 'sync-datadir', ['/bin/sync', '-f', datadir], 'it must be on disk before it counts'),
-    writeMarker(input, markerOf(input, server, false), 'the data directory is complete'),
+    writeMarker(
+      input,
+      markerOf(input, server, { ...origin, adopted: false }),
+      'the data directory is complete',
+    ),
     readBack('the marker is found'),
   ];
 };
@@ -123,7 +126,11 @@ const adopt = (input: DatadirInput): readonly Want[] => {
   const own = state.autoUuid === undefined ? dialect.ownFiles(server) : [];
   return [
     ...own.map((file) => write(stage, `${datadir}/${file.name}`, 'mysql', file.content, 'its identity')),
-    writeMarker(input, markerOf(input, server, true), 'adopt: true, and there is data without a marker'),
+    writeMarker(
+      input,
+      markerOf(input, server, { adopted: true }),
+      'adopt: true, and there is data without a marker',
+    ),
     readBack('the marker is found'),
   ];
 };
@@ -134,7 +141,7 @@ const withoutMarker = (input: DatadirInput): readonly Want[] => {
     return [refuse(`${datadir}/${names.init} cannot be understood: ${state.init.because}`, unreadable)];
   }
   if (state.init.kind === 'ok' && state.init.value.phase === 'moving') {
-    return move(input, state.init.value.server);
+    return move(input, state.init.value);
   }
   const foreign = foreignEntries(state);
   if (foreign.length === 0) return copyWants(input) ?? make(input);
@@ -175,6 +182,14 @@ const strange = (input: DatadirInput, marker: Marker): Want | undefined => {
   return undefined;
 };
 
+/** The directory that was made for this data before somebody thought better of it. */
+const emptyKept = ({ stage, datadir, state }: DatadirInput): readonly Want[] => {
+  const kept = state.init.kind === 'ok' ? state.init.value.kept : undefined;
+  if (kept === undefined || !state.kept?.includes(kept)) return [];
+  const argv = ['/bin/rmdir', '--ignore-fail-on-non-empty', `${datadir}/${keptFolder}/${kept}`];
+  return [command(stage, 'rm-kept', argv, 'nothing was put aside')];
+};
+
 /** Wants that bring the directory about; empty when the marker is there and ours. */
 export const datadirWants = (input: DatadirInput): readonly Want[] => {
   const { datadir, state, stage } = input;
@@ -186,10 +201,12 @@ export const datadirWants = (input: DatadirInput): readonly Want[] => {
   const refusal = strange(input, marker.value);
   if (refusal !== undefined) return [refusal];
   const path = `${datadir}/${names.init}`;
+  // Also of data that was to be given up, and was not.
   const because = 'the marker says that all is done';
   return state.init.kind === 'absent'
     ? []
     : [
+        ...emptyKept(input),
         {
           kind: 'do',
           step: { id: `${stage}/file.remove/${path}`, kind: 'file.remove', path, lasting: true, because },

@@ -1,6 +1,5 @@
 /** What somebody set by hand and would come back at the next start, or leaves the server half closed. */
 import type { Want } from '../../../model/want.ts';
-import { expirySeconds, expiryStatement, isExpiryDue } from '../expiry.ts';
 import { describeOverride } from '../overrides.ts';
 import { reservedBecause } from '../reserved.ts';
 import { sql, waitFor } from './steps.ts';
@@ -27,17 +26,6 @@ const overrideWants = ({ stage, input, dialect, present }: Turn): readonly Want[
   return [sql(stage, 'server-id', input.options.socket, statements, describeOverride(number))];
 };
 
-/** Set at once: a restart for it would be one of the whole cluster. */
-const expiryWants = ({ stage, input: { options }, present: { server } }: Turn): readonly Want[] => {
-  if (!isExpiryDue(server.logExpiry, options)) return [];
-  const wanted = expirySeconds(options);
-  const kept = options.adopt
-    ? 'options.adopt: members that begin blank need all binary logs'
-    : 'nobody stores binary logs elsewhere';
-  const because = wanted === 0 ? kept : 'options.backup.logs stores them elsewhere';
-  return [sql(stage, 'log-expiry', options.socket, [[expiryStatement(wanted)]], because)];
-};
-
 /** What SET PERSIST left would win over the settings at the next start. */
 export const driftWants = (turn: Turn): readonly Want[] => {
   const { stage, input, dialect, present } = turn;
@@ -57,7 +45,7 @@ export const driftWants = (turn: Turn): readonly Want[] => {
           ),
         ];
   const half = server.readOnly && server.superReadOnly === false;
-  const overrides = [...overrideWants(turn), ...expiryWants(turn)];
+  const overrides = overrideWants(turn);
   return half
     ? [
         ...forget,

@@ -7,6 +7,7 @@ import type { Want } from '../../../model/want.ts';
 import type { ReplicationState } from '../observed.ts';
 import { applyWants } from './apply-received.ts';
 import { astrayOf } from './astray.ts';
+import { isCaughtUp, needsData } from './broken.ts';
 import { errantWants } from './errant.ts';
 import { noteKeys } from './role-input.ts';
 import { slowToReturn } from './slow.ts';
@@ -41,11 +42,10 @@ const noteFollowing = (
   return note(stage, 'following', { notes: { [noteKeys.following(input.service)]: following } }, because);
 };
 
+const passing: readonly (keyof typeof noteKeys)[] = ['astray', 'errant', 'stranded', 'renewal'];
+
 /** What was noted of a time that is over. */
-const forget = (
-  follow: FollowInput,
-  which: readonly (keyof typeof noteKeys)[] = ['astray', 'errant', 'stranded', 'renewal'],
-): readonly Want[] => {
+const forget = (follow: FollowInput, which = passing): readonly Want[] => {
   const { stage, input, facts } = follow;
   const keys = which.map((name) => noteKeys[name](input.service));
   const left = keys.filter((key) => Object.keys(facts.state.notes[key] ?? {}).length > 0);
@@ -109,7 +109,8 @@ const waitToRun = ({ decision, present }: FollowInput, more?: string): Want => {
   const { writer, address } = decision;
   const found = `source ${replication?.host ?? 'none'}, receiver ${replication?.io ?? 'absent'}, applier ${replication?.sql ?? 'absent'}`;
   const seen = replication?.error ? `${found}: ${replication.error}` : found;
-  const because = more === undefined ? seen : `${seen}; ${more}`;
+  const rest = more ?? (replication && needsData(replication));
+  const because = rest === undefined ? seen : `${seen}; ${rest}`;
   return waitFor('barrier', `replication from ${address} runs`, [`${writer.instance} (${address})`], because);
 };
 
@@ -164,7 +165,8 @@ const settled = (follow: FollowInput, credential: Credential, noted: JsonObject)
     // What was not handed over is not noted either: it would never be.
     const { credential: handed = tagNow(credential) } = noted;
     const following = noteFollowing(follow, String(handed), because, fruitless);
-    return [...(isNoted ? [] : [following]), ...forget(follow)];
+    const over = isCaughtUp(follow) ? [...passing, 'rebuild' as const, 'joined' as const] : passing;
+    return [...(isNoted ? [] : [following]), ...forget(follow, over)];
   }
   if (lacksLogin(replication, credential)) {
     const statements = [

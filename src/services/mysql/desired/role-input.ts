@@ -37,6 +37,10 @@ export const noteKeys = {
   errant: (service: string): string => `${service}.errant`,
   stranded: (service: string): string => `${service}.stranded`,
   renewal: (service: string): string => `${service}.renewal`,
+  rebuild: (service: string): string => `${service}.rebuild`,
+  logs: (service: string): string => `${service}.logs`,
+  /** It began with a backup, and has not caught up since. */
+  joined: (service: string): string => `${service}.joined`,
 } as const;
 
 export const openingNote = (note: JsonObject | undefined): OpeningNote | undefined => {
@@ -96,6 +100,8 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
       executed: server.executed,
       start,
       adopted: marker.adopted,
+      ...(marker.restored === undefined ? {} : { restored: marker.restored }),
+      ...(marker.unpreceded === undefined ? {} : { unpreceded: marker.unpreceded }),
       reachable:
         marker.decided &&
         server.networking &&

@@ -10,6 +10,7 @@ import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { identityStatements } from './accounts.ts';
 import { applyWants } from './apply-received.ts';
+import { awaitsData } from './beginning.ts';
 import { driftWants } from './drift.ts';
 import { followWants } from './follow.ts';
 import { leaseWait } from './lease-wait.ts';
@@ -153,7 +154,8 @@ export const roleWants = (
   const turn = turnOf(input, facts, observed);
   if (typeof turn === 'string') {
     // Data that has to come from another server may take hours.
-    const scope = observed.copy === undefined && observed.source === undefined ? 'local' : 'barrier';
+    const isFilled = observed.copy !== undefined || observed.source !== undefined;
+    const scope = isFilled || awaitsData(input, observed) ? 'barrier' : 'local';
     return [waitFor(scope, `${turn} is known`, [input.service], 'no role without it')];
   }
   const problem = identityProblem(turn);

@@ -1,12 +1,14 @@
 /** What every way from an empty directory to ours is made of. Pure. */
 import { createHash } from 'node:crypto';
 import type { Facts } from '../../../model/facts.ts';
+import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
 import type { CopyPlace } from '../copies.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { encodeMarker, type InitRecord, names } from '../marker.ts';
-import type { CopyState, DatadirState } from '../observed.ts';
+import type { CopyState, DatadirState, LogReach } from '../observed.ts';
+import type { Beginning } from './beginning.ts';
 import type { Seed } from './seed.ts';
 import { command, waitFor, write } from './steps.ts';
 
@@ -21,11 +23,21 @@ export interface DatadirInput {
   readonly state: DatadirState;
   /** What an empty directory is filled with. */
   readonly seed: Seed;
+  /** Where the cluster begins with a backup and has no data yet. */
+  readonly beginning?: Beginning;
   /** The copy that was begun for it. */
   readonly copy?: Reading<CopyState>;
+  /** While that is a backup of this cluster. */
+  readonly reach?: Reading<LogReach>;
   /** Where a copy is asked for. */
   readonly place: CopyPlace;
 }
+
+/** What is known of copies for the present data directory: {} where none came to nothing. */
+export const copyNoteKey = (service: string): string => `${service}.copy`;
+
+export const copyNoteOf = ({ state }: Facts, service: string): JsonObject =>
+  state.notes[copyNoteKey(service)] ?? {};
 
 /** Differs for each data directory that is ever made; made of facts, because pure code has no dice. */
 export const newUuid = (facts: Facts): string => {

@@ -23,6 +23,8 @@ export interface Giver {
 
 export type Seed =
   | { readonly kind: 'blank' }
+  /** The newest one of this cluster; what it is tried before is a copy (joining.ts). */
+  | { readonly kind: 'backup'; readonly because: string }
   | { readonly kind: 'copy'; readonly from: Giver; readonly because: string }
   | {
       readonly kind: 'wait';

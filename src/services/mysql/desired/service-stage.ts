@@ -11,10 +11,15 @@ import { judgeWant } from '../judged.ts';
 import type { Marker } from '../marker.ts';
 import type { DatadirState, Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
+import { asideWants, giveUpWants } from './aside.ts';
+import { beginningOf } from './beginning.ts';
 import { bootWants } from './boot-files.ts';
 import { type ConfigInput, coldOf, settingsFiles } from './config-file.ts';
 import { failuresOf } from './copy.ts';
-import { datadirWants, foreignEntries } from './datadir.ts';
+import { dataLost } from './data-lost.ts';
+import { datadirWants } from './datadir.ts';
+import { foreignEntries } from './foreign.ts';
+import { orBackup } from './joining.ts';
 import { noteKeys } from './role-input.ts';
 import { seedFrom } from './seed.ts';
 import { waitFor } from './steps.ts';
@@ -123,12 +128,17 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
   if (datadir.kind === 'unknown') {
     return [waitFor('local', 'the data directory is looked at', [input.options.datadir], datadir.because)];
   }
+  const away =
+    giveUpWants(input, facts, observed, datadir.value) ?? asideWants(input, observed, datadir.value);
+  if (away !== undefined) return away;
   const incarnation = lastKnown(facts.members)?.value.incarnation ?? config.marker?.incarnation;
   if (incarnation === undefined) {
     const because = facts.members.kind === 'unknown' ? facts.members.because : '';
     return [waitFor('barrier', 'the incarnation of the cluster is known', ['the member list'], because)];
   }
   const kin = { cluster: input.config.cluster.name, incarnation };
+  const beginning = beginningOf(input, facts, observed) ?? dataLost(facts, input.options);
+  const seed = seedFrom(facts, observed, input.service, failuresOf(facts, input.service).count, kin);
   const data = datadirWants({
     ...kin,
     stage: input.service,
@@ -137,8 +147,10 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
     adopt: input.options.adopt,
     facts,
     state: datadir.value,
-    seed: seedFrom(facts, observed, input.service, failuresOf(facts, input.service).count, kin),
+    seed: orBackup(input, facts, observed, seed),
+    ...(beginning === undefined ? {} : { beginning }),
     ...(observed.copy === undefined ? {} : { copy: observed.copy }),
+    ...(observed.reach === undefined ? {} : { reach: observed.reach }),
     place: copyPlace(observed.dialect, input.options, input.config.api.peerListen),
   });
   // A refusal comes before anything is touched.

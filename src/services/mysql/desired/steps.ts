@@ -4,7 +4,7 @@ import type { Text } from '../../../model/secret.ts';
 import type { AgentState, EffectRef } from '../../../model/state.ts';
 import type { DoWant } from '../../../model/want.ts';
 
-export { evenPaused, refuse, waitFor } from '../../wants.ts';
+export { evenFull, evenPaused, refuse, waitFor } from '../../wants.ts';
 
 export const sql = (
   stage: string,

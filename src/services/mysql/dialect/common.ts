@@ -16,7 +16,7 @@ export const common = (input: SettingsInput): readonly (readonly [string, string
   // A base name of its own: by default the files are named after the host, and a renamed host would lose them.
   ['log_bin', 'binlog'],
   ['relay_log', 'relay'],
-  // A replacement starts blank and asks the writer for all of them; distributions let them expire.
+  // Distributions let them expire. Their agent removes them, once nobody needs them (expiry.ts).
   ['binlog_expire_logs_seconds', '0'],
   ['sync_binlog', '1'],
   ['innodb_flush_log_at_trx_commit', '1'],

@@ -2,7 +2,6 @@
 import { dirname } from 'node:path';
 import type { Row } from '../../../host/sql/port.ts';
 import { encodeSecret, encodeText, type Text } from '../../../model/secret.ts';
-import { expirySettings } from '../expiry.ts';
 import { beyond, countBehind, nameBeyond, parseBinlogState } from '../gtid/mariadb-state.ts';
 import type { RelayPosition, ReplicationState, SourceLogs } from '../observed.ts';
 import { close, closing } from './closing.ts';
@@ -13,7 +12,6 @@ import { column, flag, number, strangers, text, thread } from './rows.ts';
 
 const settings = (input: SettingsInput): readonly (readonly [string, string])[] => [
   ...common(input),
-  ...expirySettings(input.options),
   ['gtid_strict_mode', 'ON'],
   ['log_slave_updates', 'ON'],
   ['slave_net_timeout', '4'],
@@ -35,7 +33,7 @@ const questions: readonly Text[] = [
     'SELECT @@version AS version, @@global.server_id AS server_id, @@global.read_only AS read_only,',
     ' @@global.skip_networking AS skip_networking, @@global.gtid_binlog_state AS executed,',
     ' @@global.gtid_slave_pos AS slave_pos, @@global.rpl_semi_sync_master_enabled AS semi_sync,',
-    ' @@global.binlog_expire_logs_seconds AS log_expiry,',
+    ' @@global.binlog_expire_logs_seconds AS log_expiry, @@global.log_bin_basename AS log_base,',
     " (SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'UPTIME') AS uptime",
   ],
   // SUPER no longer covers it since 10.11.
@@ -55,6 +53,7 @@ const readServer = (answers: readonly (readonly Row[])[]): ServerBase => {
     semiSyncSource: flag(row, 'semi_sync'),
     persisted: [],
     ...(row?.['log_expiry'] === undefined ? {} : { logExpiry: number(row, 'log_expiry') }),
+    ...(text(row, 'log_base') === '' ? {} : { logBase: text(row, 'log_base') }),
     bypass: strangers(column(answers[1], 'grantee')),
     uptimeSeconds: number(row, 'uptime'),
   };

@@ -1,8 +1,8 @@
 /** MySQL 8.0.26 and later, 8.4, 9.x: the names that all of them know. */
 import { dirname } from 'node:path';
 import type { Row } from '../../../host/sql/port.ts';
+import { countSet, formatSet, parseGtidSet, subtractSets } from '../../../lib/gtid-set.ts';
 import { encodeSecret, encodeText, type Text } from '../../../model/secret.ts';
-import { countSet, formatSet, parseGtidSet, subtractSets } from '../gtid/mysql-set.ts';
 import type { ReplicationState, SourceLogs } from '../observed.ts';
 import { close, closing } from './closing.ts';
 import { common, pair } from './common.ts';
@@ -40,6 +40,7 @@ const questions: readonly Text[] = [
     'SELECT @@version AS version, @@global.server_uuid AS server_uuid, @@global.server_id AS server_id,',
     ' @@global.read_only AS read_only, @@global.super_read_only AS super_read_only,',
     ' @@global.skip_networking AS skip_networking, @@global.gtid_executed AS executed,',
+    ' @@global.binlog_expire_logs_seconds AS log_expiry, @@global.log_bin_basename AS log_base,',
     " (SELECT COUNT(*) FROM information_schema.plugins WHERE plugin_name = 'clone' AND plugin_status = 'ACTIVE') AS clones",
   ],
   [
@@ -69,6 +70,8 @@ const readServer = (answers: readonly (readonly Row[])[]): ServerBase => {
     clones: flag(row, 'clones'),
     semiSyncSource: flag(answers[3]?.[0], 'value'),
     persisted: column(answers[2], 'name'),
+    ...(row?.['log_expiry'] === undefined ? {} : { logExpiry: number(row, 'log_expiry') }),
+    ...(text(row, 'log_base') === '' ? {} : { logBase: text(row, 'log_base') }),
     bypass: strangers(column(answers[1], 'GRANTEE').concat(column(answers[1], 'grantee')).filter(Boolean)),
     uptimeSeconds: number(answers[4]?.[0], 'uptime'),
   };

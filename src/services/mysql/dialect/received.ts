@@ -1,7 +1,7 @@
 /** Whether all that a replica received is applied (docs/roles.md R3), from the status of replication. Pure. */
 import type { Row } from '../../../host/sql/port.ts';
+import { parseGtidSet, subtractSets } from '../../../lib/gtid-set.ts';
 import { isApplied, parseBinlogState } from '../gtid/mariadb-state.ts';
-import { parseGtidSet, subtractSets } from '../gtid/mysql-set.ts';
 import type { Received, RelayPosition } from '../observed.ts';
 import { pair } from './common.ts';
 import { number, text, thread } from './rows.ts';

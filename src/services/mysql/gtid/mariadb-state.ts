@@ -56,6 +56,18 @@ const highestOf = (state: BinlogState): ReadonlyMap<string, number> => {
 };
 
 /**
+ * What of `other` lies before the end of `own`, and is not named there: that server wrote last while a backup was made. All of it is in the
+ * data, but whoever compares the two states takes it for missing.
+ */
+export const unnamedIn = (own: BinlogState, other: BinlogState): readonly string[] => {
+  const reached = highestOf(own);
+  return beyond(other, own).filter((gtid) => {
+    const [domain = '', , sequence] = gtid.split('-');
+    return Number(sequence) <= (reached.get(domain) ?? 0);
+  });
+};
+
+/**
  * By how many transactions `own` is behind `other`. In each domain sequence numbers go up by one whoever writes, so
  * the highest of each domain is compared.
  */

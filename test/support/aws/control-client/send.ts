@@ -14,7 +14,9 @@ export function controlAt(directory: string): Control {
   const socketPath = join(directory, socketName);
   const send = <C extends Command>(command: C, takes: Commands[C]['takes']): Promise<Commands[C]['gives']> =>
     new Promise((resolve, reject) => {
-      const call = request({ socketPath, path: `${controlPath}${command}`, method: 'POST' }, (answer) => {
+      // A connection of its own: one that is kept may have been closed by the emulator while this process was held up.
+      const where = { socketPath, path: `${controlPath}${command}`, method: 'POST', agent: false } as const;
+      const call = request(where, (answer) => {
         let text = '';
         answer.setEncoding('utf8');
         answer.on('data', (chunk: string) => {
@@ -25,7 +27,7 @@ export function controlAt(directory: string): Control {
           else reject(new Error(`the emulator refused ${command}: ${text}`));
         });
       });
-      call.once('error', reject);
+      call.on('error', reject);
       call.end(JSON.stringify(takes));
     });
   const answers = (): Promise<boolean> =>

@@ -23,11 +23,21 @@ const kept = (request: AwsRequest): Record<string, string> => {
 
 const readOnly = /^(Describe|Get|List|Query|Scan|BatchGet|AssumeRole|Decode)/;
 
+/** Three agents ask the same some ten times a second, and each answer takes Python milliseconds. */
+const repeatable = /^(Describe|Get|List|Query|Scan|BatchGet)/;
+
+/** Two calls with the same are answered alike while nothing changes: signatures and dates differ in each. */
+const questionOf = (request: AwsRequest): string =>
+  [request.service, request.headers['x-amz-target'], request.headers['content-type'], request.body].join(
+    '\n',
+  );
+
 export class MotoLink {
   readonly #moto: Moto;
   #queue: Promise<unknown> = Promise.resolve();
   #changes: Change[] = [];
   #seed = 1;
+  readonly #answers = new Map<string, Answer>();
 
   constructor(moto: Moto) {
     this.#moto = moto;
@@ -38,7 +48,9 @@ export class MotoLink {
     return this.#inTurn(async () => {
       const headers = kept(request);
       const body = request.body.toString();
+      if (repeatable.test(request.action)) return this.#read(questionOf(request), headers, body);
       if (readOnly.test(request.action)) return this.#post('/', headers, body);
+      this.#answers.clear();
       const seed = this.#seed++;
       await this.#post(`/moto-api/seed?a=${seed}`, {}, '');
       const answer = await this.#post('/', headers, body);
@@ -79,7 +91,16 @@ export class MotoLink {
     });
   }
 
+  async #read(question: string, headers: Readonly<Record<string, string>>, body: string): Promise<Answer> {
+    const known = this.#answers.get(question);
+    if (known !== undefined) return known;
+    const answer = await this.#post('/', headers, body);
+    if (answer.status === 200) this.#answers.set(question, answer);
+    return answer;
+  }
+
   async #empty(): Promise<void> {
+    this.#answers.clear();
     await this.#moto.reset();
     await this.#post('/moto-api/seed?a=0', {}, '');
     for (const request of firstCalls) {
@@ -108,7 +129,7 @@ export class MotoLink {
           resolve({ status, headers: { 'content-type': type }, body: Buffer.concat(chunks).toString() });
         });
       });
-      call.once('error', reject);
+      call.on('error', reject);
       call.end(body);
     });
   }

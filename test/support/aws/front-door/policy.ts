@@ -57,7 +57,7 @@ const contextOf = async (door: Door, request: AwsRequest): Promise<Context> => {
     const resource = arn(service, `table/${param(request, 'TableName')}`);
     return { resource, keys: { 'dynamodb:LeadingKeys': [leadingKey(request)] } };
   }
-  if (action === 'CompleteLifecycleAction') {
+  if (action === 'CompleteLifecycleAction' || action === 'RecordLifecycleActionHeartbeat') {
     const group = `autoScalingGroup:a1b2:autoScalingGroupName/${param(request, 'AutoScalingGroupName')}`;
     return { resource: arn(service, group), keys: {} };
   }

@@ -40,7 +40,8 @@ async function freeSource({ control }: Maker): Promise<string> {
 const tagList = (tags: Readonly<Record<string, string>>) =>
   Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
 
-async function runInstance(maker: Maker, spec: InstanceSpec): Promise<Instance> {
+/** Of no group yet. */
+export async function runInstance(maker: Maker, spec: InstanceSpec): Promise<Instance> {
   const { address, tags = {} } = spec;
   const subnet = await subnetFor(maker.clients, address);
   const specifications =
@@ -85,10 +86,15 @@ export async function showGroup(maker: Maker, name: string): Promise<Group> {
   return { name, arn, instances: shown };
 }
 
+export async function attach({ clients }: Maker, group: string, id: string): Promise<void> {
+  await clients.autoscaling.send(
+    new AttachInstancesCommand({ AutoScalingGroupName: group, InstanceIds: [id] }),
+  );
+}
+
 export async function addInstance(maker: Maker, group: string, spec: InstanceSpec): Promise<Instance> {
   const instance = await runInstance(maker, spec);
-  const attach = new AttachInstancesCommand({ AutoScalingGroupName: group, InstanceIds: [instance.id] });
-  await maker.clients.autoscaling.send(attach);
+  await attach(maker, group, instance.id);
   return instance;
 }
 

@@ -6,10 +6,12 @@ import { clientsAt } from './clients.ts';
 import { dataOf } from './data.ts';
 import {
   addInstance,
+  attach,
   createGroup,
   deleteGroup,
   detach,
   type Maker,
+  runInstance,
   setTag,
   showGroup,
   stop,
@@ -66,6 +68,8 @@ export function makeWorld(control: Control, ready: Ready): World {
     group: (name) => showGroup(maker, name),
     deleteGroup: (name) => deleteGroup(maker, name),
     addInstance: (group, spec) => addInstance(maker, group, spec),
+    runInstance: (spec) => runInstance(maker, spec),
+    attach: (group, id) => attach(maker, group, id),
     terminate: (id) => terminate(maker, id),
     stop: (id) => stop(maker, id),
     detach: async (id) => void (await detach(maker, id)),

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { decideMembers, type MembersInput, nextList } from '../../../../src/failover/decide-members.ts';
 import type { RoleInput } from '../../../../src/failover/decide-types.ts';
 import { encode } from '../../../../src/failover/record.ts';
-import type { MembershipChange } from '../../../../src/membership/change.ts';
+import type { MembershipChange } from '../../../../src/membership/change-view.ts';
 import { quorumOf } from '../../../../src/membership/digest.ts';
 import { newestVoters } from '../../../../src/membership/listed.ts';
 import type { VotersEntry } from '../../../../src/model/roles.ts';
@@ -72,6 +72,7 @@ export const changeVoters = (world: World, host: Host, input: RoleInput): void =
     expected: world.count,
     writer,
     self: { instance: self.instance, address: self.address },
+    following: arbiter.value.servers.filter(({ alive }) => alive).map(({ address }) => address.host),
     raft: {
       service: 'orchestrator',
       peers: [...world.arbiter.peers].map((index) => addressOf(`i-${index + 1}`)),

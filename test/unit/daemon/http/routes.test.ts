@@ -180,7 +180,7 @@ describe('this host', () => {
     for (const path of Object.keys(routes.get))
       bodies.push(JSON.stringify(await callRoute(routes, path, `nonce=${nonce}`)));
     bodies.push((await callRoute(routes, '/cycle')).body);
-    expect(bodies).toHaveLength(14);
+    expect(bodies).toHaveLength(15);
     for (const password of passwords) expect(bodies.join()).not.toContain(password);
   });
 });

@@ -80,6 +80,13 @@ describe('a listener', () => {
     expect(errors).toHaveLength(1);
   });
 
+  it('answers on after it could not accept connections, however often', async () => {
+    const port = await serve(routes);
+    // As Node tells where the host has no file descriptors left.
+    for (const _ of [1, 2, 3]) open[0]?.emit('error', new Error('accept ENFILE'));
+    expect(await ask(port, 'GET', '/health')).toMatchObject({ status: 200 });
+  });
+
   it('names the address that is taken and the remedy', async () => {
     const holder = createServer();
     await new Promise<void>((resolve) => holder.listen(0, '127.0.0.1', () => resolve()));

@@ -7,6 +7,7 @@ import { expectFault, within } from '../../../support/contract/limits.ts';
 
 const providers = new URL('../../../../src/providers/', import.meta.url);
 const files = readdirSync(providers, { recursive: true, encoding: 'utf8' }).filter((f) => f.endsWith('.ts'));
+const stores = readdirSync(new URL('../data/store/', providers)).map((name) => `../data/store/${name}`);
 const text = (file: string): string => readFileSync(new URL(file, providers), 'utf8');
 
 describe('the AWS clients', () => {
@@ -73,7 +74,7 @@ describe('endpointOf', () => {
 describe('iamActions', () => {
   it('lists each action that the code names, and no other', () => {
     const pattern = /'((?:autoscaling|ec2|ssm|secretsmanager|dynamodb|s3):[A-Z]\w+)'/g;
-    const called = [...files, '../data/store/s3.ts']
+    const called = [...files, ...stores]
       .filter((f) => f !== 'aws/actions.ts' && f !== 'aws/policy.ts')
       .flatMap((f) => [...text(f).matchAll(pattern)].map((m) => m[1]));
     const listed = Object.values(iamActions).flatMap((port) => Object.values(port).flat());

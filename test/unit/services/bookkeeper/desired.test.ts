@@ -120,7 +120,9 @@ describe('the first start', () => {
     const roles = known(zookeeper.formed({ once: [mine, zookeeper.keeps(2), zookeeper.keeps(3)] }), at);
     const { peers } = zookeeper.facts(1);
     const last = (second: Partial<Observed>) => {
-      const told = [second, none].map((seen) => bookkeeperProfile.publish(by.input(), by.observed(seen)));
+      const told = [second, none].map((seen) =>
+        bookkeeperProfile.publish(by.input(), by.observed(seen), zookeeper.facts(1)),
+      );
       const answers = peers.map(({ instance, address, status }, i) => {
         const services = { ...status?.services, bookkeeper: told[i] ?? {} };
         return { instance, address, ...(status && { status: { ...status, services } }) };

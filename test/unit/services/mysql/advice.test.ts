@@ -36,7 +36,6 @@ describe('a configuration that servers and programs take otherwise than it reads
     ['wait_timeout: 10m', 'reads 10m as 10485760, not as a time: write 600 for 10 minutes'],
     ['sql_mode: "ANSI, NO_ZERO_DATE"', 'with spaces between the modes: write ANSI,NO_ZERO_DATE'],
     ['transaction-isolation: READ COMMITTED', 'with a space in it: write READ-COMMITTED'],
-    ['expire_logs_days: 7', 'once some are removed, none can join (docs/failover.md)'],
     [
       'max_connections: 1, max-connections: 2',
       'is the same variable as max-connections, whose value is used',
@@ -47,9 +46,8 @@ describe('a configuration that servers and programs take otherwise than it reads
     expect(others).toHaveLength(1);
   });
 
-  it('may let the binary logs of MariaDB expire: new members get a copy', () => {
-    expect(misreadAdvice({ binlog_expire_logs_seconds: 604_800 }, 'mariadb')).toEqual([]);
-    expect(misreadAdvice({ binlog_expire_logs_seconds: 604_800 }, 'mysql')).toHaveLength(1);
+  it('may let binary logs expire: new members get a copy', () => {
+    expect(misreadAdvice({ binlog_expire_logs_seconds: 604_800 })).toEqual([]);
   });
 
   it('may have settings that are all commented out', async () => {

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { type BackupLook, lookFile } from '../../../../src/model/backup-look.ts';
 import { stateDirectory } from '../../../../src/model/places.ts';
+import { type ProofLook, proofLookFile } from '../../../../src/model/proof-look.ts';
 import { measureSamples } from '../../../../src/report/metrics.ts';
 import { checkBackups } from '../../../../src/services/mysql/backup-seen.ts';
 import { timerPath } from '../../../../src/services/mysql/desired/backup-timer.ts';
@@ -79,6 +80,41 @@ describe('the check of backups', () => {
     const first = { ...none, since: now - short };
     expect(judged(first)).toMatchObject({ outcome: 'pass', found: 'none yet' });
     expect(judged({ ...first, unseen: { at: now, because: 'no' } }).outcome).toBe('degraded');
+  });
+
+  it('tells apart when one was last proved, and counts from when that was asked for while none was', async () => {
+    const ask = async (more: Partial<ProofLook>) => {
+      const files = new FakeFiles(new FakeClock());
+      const seen: ProofLook = { v: 1, since: now - day, at: now, ...more };
+      files.put(`${stateDirectory}/${proofLookFile}`, JSON.stringify(seen));
+      const options = optionsSchema.parse({ backup: { target: '/b', verify: '7d' } });
+      return (await checkBackups(options, files, { wall: now, mono: day }))[0];
+    };
+    const ago = (days: number) => now - days * day;
+    const outcomes = async (of: (days: number) => Partial<ProofLook>) =>
+      Promise.all([10, 11, 20, 21].map(async (days) => (await ask(of(days)))?.outcome));
+    const expected = ['pass', 'degraded', 'degraded', 'fail'];
+    expect(await outcomes((days) => ({ proved: { id: 'b-0', at: ago(days) } }))).toEqual(expected);
+    expect(await outcomes((days) => ({ since: ago(days) }))).toEqual(expected);
+    const proved = { id: 'b-0', at: ago(2) };
+    expect(await ask({ proved })).toMatchObject({
+      check: 'backup-proof',
+      found: 'proved 2d ago',
+      measure: { name: 'backup_proved_age_seconds', value: 172_800 },
+    });
+    expect(await ask({})).toMatchObject({ found: 'none proved', measure: { value: -1 } });
+    const failed = { id: 'b-1', at: now - hour, because: 'damaged tables' };
+    expect(await ask({ proved, failed })).toMatchObject({
+      outcome: 'degraded',
+      because: 'b-1 could not be proved here 1h ago: damaged tables: journalctl -u hostkeel-proof',
+    });
+  });
+
+  it('expects no proof before this host could look for one', async () => {
+    const options = optionsSchema.parse({ backup: { target: '/b', verify: '7d' } });
+    const ask = async (mono: number) =>
+      (await checkBackups(options, new FakeFiles(new FakeClock()), { wall: now, mono }))[0]?.outcome;
+    expect([await ask(hour), await ask(4 * hour)]).toEqual(['pass', 'unknown']);
   });
 
   it('has its age as a metric', () => {

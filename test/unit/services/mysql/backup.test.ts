@@ -1,13 +1,14 @@
 /** Where backups go, as an operator writes it. */
 import { describe, expect, it } from 'vitest';
+import { poolBytesOf } from '../../../../src/model/buffer-pool.ts';
 import { mysqlProfile } from '../../../../src/services/mysql/index.ts';
 import { optionsSchema, problemsOf } from '../../../../src/services/mysql/options.ts';
 import { config } from '../../../support/builders/mysql.ts';
 
-const settings = (backup: unknown) =>
+const settings = (backup: unknown, more: object = {}) =>
   mysqlProfile.backup?.({
     service: 'mysql',
-    options: optionsSchema.parse({ backup }),
+    options: optionsSchema.parse({ backup, ...more }),
     config: config(),
   });
 const day = 86_400_000;
@@ -42,10 +43,13 @@ describe('the place for backups', () => {
     expect(schedule({})).toBeUndefined();
     expect(schedule({ every: '12h' })).toEqual({ every: day / 2 });
     expect(schedule({ every: '24h', at: '02:30' })).toEqual({ every: day, at: 9_000_000 });
+    expect(schedule({ every: '30 2 * * 1-5' })).toEqual({ every: 3 * day, cron: '30 2 * * 1-5' });
     const refusal = (more: object) =>
       optionsSchema.safeParse({ backup: { target: '/b', ...more } }).error?.issues[0]?.message;
-    for (const every of ['59m', '24', 24, 'daily'])
-      expect(refusal({ every })).toContain('expected a duration of at least 1h, such as 24h, found');
+    for (const every of ['59m', '24', 24, 'daily', '30 2 * *', '30 25 * * *', '0,30 * * * *'])
+      expect(refusal({ every })).toContain(
+        'expected a duration of at least 1h, such as 24h, or five words of cron',
+      );
     for (const at of ['24:00', '2:30', '02:30 CET', 150])
       expect(refusal({ every: '24h', at })).toContain('expected a time of the day in UTC, such as "02:30"');
   });
@@ -66,6 +70,7 @@ describe('the place for backups', () => {
       });
     for (const every of ['1h', '6h', '24h', '7d']) expect(problems({ every })).toEqual([]);
     expect(problems({})).toEqual([expect.stringContaining('backup.at: it says when')]);
+    expect(problems({ every: '30 2 * * *' })).toEqual([expect.stringContaining('says when already')]);
     expect(problems({ every: '5h' })).toEqual([expect.stringContaining('backup.at: with every: 5h')]);
   });
 
@@ -75,16 +80,44 @@ describe('the place for backups', () => {
     expect(settings({ target: '/b', endpoint })?.target).toEqual({ kind: 'directory', path: '/b' });
   });
 
-  it('is neither the data itself nor, so far, that of MySQL', () => {
-    const problems = (more: object) =>
-      problemsOf({ service: 'mysql', options: optionsSchema.parse(more), config: config() });
+  const problems = (more: object) =>
+    problemsOf({ service: 'mysql', options: optionsSchema.parse(more), config: config() });
+
+  it('is proved with or without a schedule for backups, at most once a day', () => {
+    const parse = (verify: string) => optionsSchema.safeParse({ backup: { target: '/b', verify } }).success;
+    expect([parse('7d'), parse('1d'), parse('23h'), parse('weekly')]).toEqual([true, true, false, false]);
+    expect(problems({ backup: { target: '/b', verify: '7d' } })).toEqual([]);
+  });
+
+  it('is not the data itself', () => {
     expect(problems({ backup: { target: '/var/lib/mysql-backups' } })).toEqual([]);
     expect(problems({ backup: { target: '/var/lib/mysql/backups' } })).toEqual([
       expect.stringContaining("backup.target: /var/lib/mysql is the server's own"),
     ]);
-    expect(problems({ dialect: 'mysql', backup: { target: '/b' } })).toEqual([
-      'backup: only MariaDB is backed up so far',
-    ]);
+  });
+
+  it('takes all data of MySQL, and its binary logs', () => {
+    const backup = { target: '/b', every: '24h', logs: '1m' };
+    expect(problems({ dialect: 'mysql', backup })).toEqual([]);
+  });
+
+  it('has a place for the copy that MySQL makes on the way, where a server may write', () => {
+    const backup = (scratch: unknown) => ({ dialect: 'mysql', backup: { target: '/b', scratch } });
+    expect(settings({ target: '/b', scratch: '/srv/scratch' })?.scratch).toBe('/srv/scratch');
+    expect(problems(backup('/srv/scratch'))).toEqual([]);
+    expect(problems(backup('/var/lib/mysql/x'))).toEqual([expect.stringContaining('outside of it')]);
+    expect(problems(backup('/home/x'))).toEqual([expect.stringContaining('may not write below /home')]);
+    for (const value of ['srv', '/', "/a'b", 7])
+      expect(optionsSchema.safeParse(backup(value)).success).toBe(false);
+  });
+
+  it('is replayed with the memory that the server will have', () => {
+    const pool = (more: object) => {
+      const server = settings({ target: '/b' }, more)?.server;
+      return server && poolBytesOf(server, 8 * 1024 ** 3) / 1024 ** 3;
+    };
+    expect(pool({ buffer_pool_share: 0.25 })).toBe(2);
+    expect(pool({ settings: { 'innodb-buffer-pool-size': '1G' } })).toBe(1);
   });
 
   it('is nowhere unless it is said', () => {

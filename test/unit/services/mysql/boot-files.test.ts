@@ -58,6 +58,7 @@ describe('the files of a start', () => {
       expect(files.filter(({ lasting }) => lasting === true).map(({ path }) => path)).toEqual([
         '/etc/mysql/hostkeel/boot.sql',
         '/etc/mysql/hostkeel/my.cnf',
+        '/etc/mysql/hostkeel/boot.sh',
         `/etc/systemd/system/${dialect}.service.d/zz-hostkeel.conf`,
       ]);
     }
@@ -69,7 +70,7 @@ describe('the files of a start', () => {
         wantsOf(dialect, ...given).filter(
           (want) => want.kind === 'file' && want.because.startsWith('every start'),
         );
-      expect(boot(true, {})).toHaveLength(3);
+      expect(boot(true, {})).toHaveLength(4);
       expect(boot(false, more)).toEqual(boot(true, {}));
     }
   });

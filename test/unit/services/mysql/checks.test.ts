@@ -3,12 +3,13 @@ import { describe, expect, it } from 'vitest';
 import type { Row } from '../../../../src/host/sql/port.ts';
 import { ProviderError } from '../../../../src/model/errors.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
+import type { JsonObject } from '../../../../src/model/json.ts';
 import { unknown } from '../../../../src/model/reading.ts';
 import { check, serving } from '../../../../src/services/mysql/checks.ts';
 import { encodeMarker } from '../../../../src/services/mysql/marker.ts';
 import type { ServicePorts } from '../../../../src/services/profile.ts';
 import * as by from '../../../support/builders/mysql.ts';
-import { inputOf, living } from '../../../support/builders/mysql-stages.ts';
+import { inputOf, living, stateWith } from '../../../support/builders/mysql-stages.ts';
 import { AnsweringSql } from '../../../support/fakes/answering-sql.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';
 import { FakeFiles } from '../../../support/fakes/files.ts';
@@ -66,6 +67,39 @@ const all = (outcome: string) => ({
   'read-only': outcome,
   settings: outcome,
   disk: outcome,
+});
+
+describe('the check of a disk that gets full', () => {
+  const day = 86_400_000;
+  const told = async (freeBytes: number, more: JsonObject = {}) => {
+    const { files, ports } = host('i-1', { read_only: 0, log_expiry: 0, log_base: '/logs/binlog' });
+    files.put('/logs/binlog.index', './binlog.000001\n./binlog.000002\n');
+    files.put('/logs/binlog.000001', '', { changedAt: by.now.wall - 2 * day });
+    files.put('/usr/bin/mariadb-backup', '').space = async () => ({ freeBytes, totalBytes: 100, device: 1 });
+    const since = { 'i-3': by.now.wall - 3 * day };
+    const follows = { givesCopies: true, replicatesFrom: '10.0.0.1', lagSeconds: 0 };
+    const facts = living('i-1', {
+      peers: [by.peer('i-2', {}, follows), by.silent('i-3')],
+      state: stateWith({ notes: { 'mysql.logs': { since, ...more } } }),
+    });
+    const verdicts = await check(inputOf(), facts, ports, ctx);
+    return verdicts.find((one) => one.check === 'disk')?.because;
+  };
+
+  it('names whom binary logs are kept for, and since when', async () => {
+    const held = 'binary logs are kept for i-3: it lacks what was written since 2025-12-29T00:10:00.000Z';
+    expect(await told(9)).toContain(held);
+    expect(await told(10)).toBe('a full disk stops every write');
+  });
+
+  it('names who has to begin anew once they are kept no longer, also when there is room again', async () => {
+    const gone = /no longer kept for i-3 \(.*\): agent rebuild on that host gives it a copy/;
+    const purged = { next: 'binlog.000001', written: by.now.wall - 2 * day, at: by.now.wall - day };
+    expect([await told(1, { purged }), await told(50, { purged })]).toEqual([
+      expect.stringMatching(gone),
+      expect.stringMatching(gone),
+    ]);
+  });
 });
 
 describe('the checks', () => {

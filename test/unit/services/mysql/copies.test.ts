@@ -109,8 +109,10 @@ describe('the writer’s binary logs', () => {
     ['[]', 'whole'],
     ['[0-1-7]', 'cut'],
   ])('that begin after %s are %s, by the word of its server', async (list, logs) => {
-    const sql = new AnsweringSql().on('SHOW BINLOG EVENTS', events(list));
+    const sql = new AnsweringSql().on('SHOW BINLOG EVENTS', events(list)).on('SHOW BINARY LOGS', []);
     expect(await ask(sql)).toBe(logs);
+    // On a full disk the first one waits, and the second, which would keep the oldest log, is never sent.
+    expect(sql.calls[0]?.statements).toEqual(['SHOW BINARY LOGS', 'SHOW BINLOG EVENTS LIMIT 4']);
     expect(sql.calls[0]?.endpoint).toMatchObject({
       host: '10.0.0.2',
       port: 3306,

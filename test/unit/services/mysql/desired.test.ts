@@ -28,6 +28,7 @@ describe('the stage of a server', () => {
       'directory /etc/mysql/hostkeel',
       'file /etc/mysql/hostkeel/boot.sql',
       'file /etc/mysql/hostkeel/my.cnf',
+      'file /etc/mysql/hostkeel/boot.sh',
       'file /etc/systemd/system/mariadb.service.d/zz-hostkeel.conf',
       'package mariadb-server',
       'user mysql',

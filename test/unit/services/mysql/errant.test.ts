@@ -51,7 +51,7 @@ describe('a replica that streams and has transactions of its own', () => {
         because:
           'this server has transactions that the writer i-1 lacks: 0-2-10; replication may stop at any time',
         remedy:
-          'look at them (mariadb-binlog --start-position=0-2-9 --stop-position=0-2-10 -v --base64-output=decode-rows /var/lib/mysql/binlog.[0-9]*), apply what matters on the writer, then stop the server and move its data directory away: it starts blank and gets all from the writer',
+          'look at them (mariadb-binlog --start-position=0-2-9 --stop-position=0-2-10 -v --base64-output=decode-rows /var/lib/mysql/binlog.[0-9]*), apply what matters on the writer, then let this server begin anew with the data of the others: agent rebuild',
       },
     ]);
     const [stopped] = wantsOf('0-1-9,0-2-10', { readOnly: false }, 'stopped');

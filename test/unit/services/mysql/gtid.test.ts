@@ -1,19 +1,20 @@
 /** Sets of GTIDs are compared as the servers themselves would. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  beyond,
-  countBehind,
-  nameBeyond,
-  parseBinlogState,
-} from '../../../../src/services/mysql/gtid/mariadb-state.ts';
+import { withNext } from '../../../../src/data/mysql/executed.ts';
 import {
   countSet,
   formatSet,
   type GtidSet,
   parseGtidSet,
   subtractSets,
-} from '../../../../src/services/mysql/gtid/mysql-set.ts';
+} from '../../../../src/lib/gtid-set.ts';
+import {
+  beyond,
+  countBehind,
+  nameBeyond,
+  parseBinlogState,
+} from '../../../../src/services/mysql/gtid/mariadb-state.ts';
 
 const a = '3e11fa47-71ca-11e1-9e33-c80aa9429562';
 const b = '4e11fa47-71ca-11e1-9e33-c80aa9429562';
@@ -51,6 +52,16 @@ describe('a GTID set of MySQL', () => {
     for (const text of ['x', `${a}`, `${a}:0`, `${a}:5-3`, `${a}:1-`, '0-1-5']) {
       expect(parseGtidSet(text), text).toBeUndefined();
     }
+  });
+
+  it('has one more number where that belongs, and none twice', () => {
+    const one = fc.property(sets, fc.integer({ min: 1, max: 45 }), (set, number) => {
+      const before = { number: countSet(set), set };
+      const next = withNext(before, a, number);
+      const wanted = parsed([formatSet(set), `${a}:${number}`].filter(Boolean).join(','));
+      expect([next.number, formatSet(next.set)]).toEqual([countSet(wanted), formatSet(wanted)]);
+    });
+    fc.assert(one);
   });
 
   it('survives being written and read', () => {

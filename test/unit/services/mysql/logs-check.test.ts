@@ -47,6 +47,19 @@ it('tells of lost logs until the next backup', async () => {
   expect(await ask({ hole: { ...hole, at: now - 90 * minute } })).toMatchObject([{ outcome: 'pass' }]);
 });
 
+it('names tables whose changes end a replay, while nothing worse is to be told', async () => {
+  const memory = { at: now, tables: ['shop.carts', 'shop.sessions'] };
+  expect(await ask({ memory })).toMatchObject([
+    {
+      outcome: 'degraded',
+      found: 'a replay ends at the first change of shop.carts, shop.sessions',
+      because: expect.stringContaining('ENGINE=InnoDB'),
+    },
+  ]);
+  expect(await ask({ memory, ...since(20) })).toMatchObject([{ found: 'late by 20m' }]);
+  expect(await ask({ memory: { at: now, tables: [] } })).toMatchObject([{ outcome: 'pass' }]);
+});
+
 it('is one check with that of the backups, whose age stays a metric', async () => {
   const both = { backup: { ...logs, every: '24h' } };
   expect(await ask({}, both)).toMatchObject([{ outcome: 'pass', because: 'b-1 is whole' }]);

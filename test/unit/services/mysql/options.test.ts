@@ -21,6 +21,7 @@ describe('the options of a server', () => {
       fencing: 'strict',
       adopt: false,
       restart_replicas: true,
+      rebuild: 'manual',
       buffer_pool_share: 0.5,
       tags: false,
       actions: [],

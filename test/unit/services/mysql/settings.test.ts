@@ -143,16 +143,14 @@ describe('a host whose my.cnf ends with a number of its own', () => {
     ]);
   });
 
-  it('is not told of an expiry that its agent sets at once', async () => {
-    const backup = { backup: { target: '/backups', logs: '1m' } };
+  it('is told of an expiry that somebody set while the server runs, until its agent has put it right', async () => {
     const parts = prepared();
     const told = async (seconds: number) => {
       const row = ['BINLOG_EXPIRE_LOGS_SECONDS', String(seconds), 'SQL', null] as const;
       parts.sql.on('system_variables', rows(row)).on('@@version', [{ ...serverRow, log_expiry: seconds }]);
-      return (await settingsOf(parts, undefined, backup))?.overrides.map(({ found }) => found);
+      return (await settingsOf(parts))?.overrides.map(({ found }) => found);
     };
-    expect(await told(0)).toEqual([]);
-    expect(await told(3_600)).toEqual(['3600']);
+    expect([await told(3_600), await told(0)]).toEqual([['3600'], []]);
   });
 
   it('is not told anything while a restart is due', async () => {
@@ -167,10 +165,12 @@ describe('a host whose my.cnf ends with a number of its own', () => {
     const directory = '/etc/systemd/system/mariadb.service.d';
     parts.files.put(`${directory}/override.conf`, '[Service]\nExecStart=\nExecStart=/usr/sbin/mariadbd\n');
     expect(await settingsOf(parts)).toEqual({ overrides: [], isPending: false });
-    const later = host();
-    later.sql.on('system_variables', []);
-    later.files.put(`${directory}/zzz.conf`, '[Service]\nExecStart=\nExecStart=/usr/sbin/mariadbd\n');
-    expect(await settingsOf(later)).toMatchObject({ overruling: `${directory}/zzz.conf` });
+    for (const text of ['ExecStart=\nExecStart=/usr/sbin/mariadbd', 'Environment=', 'ExecStartPre=']) {
+      const later = host();
+      later.sql.on('system_variables', []);
+      later.files.put(`${directory}/zzz.conf`, `[Service]\n${text}\n`);
+      expect(await settingsOf(later)).toMatchObject({ overruling: `${directory}/zzz.conf` });
+    }
   });
 });
 

@@ -189,6 +189,14 @@ describe('the disk', () => {
     });
   });
 
+  it('that gets full names what makes room: binary logs, and what an earlier rebuild has kept there', () => {
+    const of = (freeBytes: number) =>
+      brief(judge.judgeDisk(known({ freeBytes, totalBytes: 100, kept: ['hostkeel-1'] }, by.now), '/d'));
+    expect(of(5)).toContain('agent rebuild --forget removes the data');
+    expect(of(5)).toContain('PURGE BINARY LOGS');
+    expect(of(50)).toBe('pass: 50.0 % free (a full disk stops every write)');
+  });
+
   it('that was not seen is not full', () => {
     expect(brief(judge.judgeDisk(unknown('EIO'), '/d'))).toBe('unknown: not seen (EIO)');
   });

@@ -157,6 +157,7 @@ describe('a healthy Orchestrator', () => {
       version: '3.2.6',
       token: '9f899954a15ce6179a70b9f5fe1fa2add06e6a70938efb398b7255fa49ddb039',
       orphans: [],
+      admitsLaunching: true,
       raft: {
         known: true,
         state: 'Leader',

@@ -184,3 +184,22 @@ describe('a leader with nobody beside it who could act for the cluster', () => {
     expect(lone({}, { recoveries: [recovery({ end: '' })] })).toEqual([]);
   });
 });
+
+describe('a leader whose host leaves the group', () => {
+  const leaving = (...numbers: readonly number[]) => ({
+    state: noted({ since: at.wall, yields: [] }),
+    members: known(
+      list(
+        members(1, 2, 3).map((m) =>
+          numbers.some((n) => m.id === `i-${n}`) ? { ...m, lifecycle: 'leaving' as const } : m,
+        ),
+      ),
+      at,
+    ),
+  });
+
+  it('yields at once, and to nobody who leaves as well', () => {
+    expect(calls(leaving(1), { writers: [epoch(1, 3)] })).toEqual(yielded);
+    expect(calls(leaving(1, 2), { writers: [epoch(1, 3)] })).toEqual(['state.note', 'raft-yield/10.0.0.3']);
+  });
+});

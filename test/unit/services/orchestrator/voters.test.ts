@@ -52,6 +52,7 @@ const stageOf = ({ lists = [first], raft = [1, 2, 3], ...given }: Case = {}) => 
     answer(4, seen, { ...told, services: services(follows, newest === 3), ...given.joiner }),
   ];
   const roles = { ...record(...lists), writers: [epoch(1, 1), epoch(2, 2)], opened: [1, 2].map(openedEntry) };
+  const published = { mysql: { server: 's', readOnly: true, lagSeconds: 0 }, orchestrator: {} };
   const peersOfRaft = raft.map((n) => `10.0.0.${n}:10008`);
   return leaderStage('voters', {
     recoveries: [],
@@ -62,6 +63,7 @@ const stageOf = ({ lists = [first], raft = [1, 2, 3], ...given }: Case = {}) => 
       roles: known(roles, at),
       members: known(seen, at),
       peers,
+      published,
       state: { ...emptyState, acknowledged: { incarnation: 'inc-1', epoch: 2, voters: newest } },
       ...given.facts,
     },
@@ -116,12 +118,58 @@ describe('an instance is replaced', () => {
     expect(calls({ lists: [first, second], raft: [1, 2], ...given })).toEqual(['wait']);
   });
 
+  it('the new one gets its vote while a launch hook holds it back: it is in service only after that', () => {
+    const launching = member(4, { lifecycle: 'joining', launching: true });
+    const given = { lists: [first, second], raft: [1, 2], members: [...members(1, 2), gone, launching] };
+    expect(created(given)).toMatchObject({ number: 3, members: third.members });
+  });
+
   it('no list is made before the one before it counts', () => {
     const services = { orchestrator: { raft: { known: true } } };
     const peers = [answer(2, list(four), { acknowledged: 2, voters: 1, services })];
     expect(stageOf({ lists: [first, second], raft: [1, 2], facts: { peers } }).wants).toMatchObject([
       { kind: 'wait', until: 'voters/2 counts', for: ['i-2 (10.0.0.2)'] },
     ]);
+  });
+});
+
+describe('the group takes a voter away, and waits for its word', () => {
+  const held = (n: number) => member(n, { lifecycle: 'leaving', held: true });
+  const all = { more: { servers: [server(1, 2), server(2, 0, { ReadOnly: false }), server(4, 2)] } };
+  const voting = { lists: [first, second, third], raft: [1, 2, 4], ...all };
+
+  it('it leaves raft and then the record while the others have the data', () => {
+    expect(calls({ ...voting, members: [member(1), member(2), held(4)] })).toEqual([
+      'raft-remove-peer/10.0.0.4',
+    ]);
+    expect(created({ ...voting, raft: [1, 2], members: [member(1), member(2), held(4)] })).toMatchObject({
+      number: 4,
+      members: second.members,
+    });
+  });
+
+  it('not while another one lags, nor when it writes or is beside the leader', () => {
+    const lists = [member(1), member(2), held(4)];
+    const alone = { more: { servers: [server(2, 0, { ReadOnly: false }), server(4, 2)] } };
+    expect(calls({ ...voting, ...alone, members: lists })).toEqual(['wait']);
+    expect(calls({ ...voting, members: [member(1), held(2), member(4)] })).toEqual([]);
+    expect(calls({ ...voting, members: [held(1), member(2), member(4)] })).toEqual([]);
+  });
+
+  it.each([
+    ['is far behind', { lagSeconds: 11 }],
+    ['does not replicate', { lagSeconds: null }],
+  ])("not while the server beside raft's leader %s, which raft sees alive below the writer", (_, told) => {
+    const published = { mysql: { server: 's', readOnly: true, ...told } };
+    const given = { ...voting, members: [member(1), member(2), held(4)], facts: { published } };
+    expect(stageOf(given).wants).toMatchObject([
+      { kind: 'wait', because: expect.stringContaining('1 of the others have the data') },
+    ]);
+  });
+
+  it('also when the group is made so small that no quorum likes its size', () => {
+    const members = known({ ...list([member(1), member(2), held(4)]), desired: 2 }, at);
+    expect(calls({ ...voting, facts: { members } })).toEqual(['raft-remove-peer/10.0.0.4']);
   });
 });
 

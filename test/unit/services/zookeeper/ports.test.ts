@@ -46,10 +46,16 @@ it('a server in use is asked at its own port, and the first one at that of its o
   const { seen, asked } = await look({ client_port: 2182 });
   expect(seen.ports).toEqual(by.ports);
   expect(asked).toEqual(new Set([2181]));
-  expect(zookeeperProfile.publish(by.input(), seen)).toMatchObject({ port: 2181, election_port: 3888 });
+  expect(zookeeperProfile.publish(by.input(), seen, by.facts(1))).toMatchObject({
+    port: 2181,
+    election_port: 3888,
+  });
   const first = await look({ client_port: 2182 }, false, by.facts(1, { peers: [] }));
   expect(first.asked).toEqual(new Set([2182]));
-  expect(zookeeperProfile.publish(by.input(), first.seen)).toMatchObject({ port: 2182, election_port: null });
+  expect(zookeeperProfile.publish(by.input(), first.seen, by.facts(1))).toMatchObject({
+    port: 2182,
+    election_port: null,
+  });
 });
 
 it('a replacement takes those that the others run with, and refuses its options as they do', async () => {

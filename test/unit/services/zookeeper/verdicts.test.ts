@@ -153,8 +153,11 @@ describe('one server', () => {
       serving: 'fail: standalone',
       ensemble: 'degraded: 2 of 3 serve',
     });
-    expect(zookeeperProfile.publish(by.input(), by.observed(3))).toEqual(by.told(3));
-    expect(zookeeperProfile.publish(by.input(), seen)).toMatchObject({ mode: 'standalone', serving: false });
+    expect(zookeeperProfile.publish(by.input(), by.observed(3), by.facts(3))).toEqual(by.told(3));
+    expect(zookeeperProfile.publish(by.input(), seen, by.facts(1))).toMatchObject({
+      mode: 'standalone',
+      serving: false,
+    });
   });
 
   it.each([

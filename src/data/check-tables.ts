@@ -1,5 +1,5 @@
 /** Reads every table of a server and says which are damaged. */
-import type { Row, Sql } from '../../host/sql/port.ts';
+import type { Row, Sql } from '../host/sql/port.ts';
 
 const all = `SELECT table_schema AS s, table_name AS t FROM information_schema.tables
   WHERE table_type = 'BASE TABLE' AND table_schema NOT IN ('information_schema', 'performance_schema')

@@ -17,8 +17,18 @@ const merge = (intervals: readonly Interval[]): readonly Interval[] => {
   return merged;
 };
 
+/** With one more number; `intervals` itself where that is there. */
+export const withNumber = (intervals: readonly Interval[], number: number): readonly Interval[] => {
+  const at = intervals.findLastIndex(([from]) => from <= number);
+  if ((intervals[at]?.[1] ?? 0) >= number) return intervals;
+  const near = merge([...intervals.slice(Math.max(at, 0), at + 2), [number, number]]);
+  return [...intervals.slice(0, Math.max(at, 0)), ...near, ...intervals.slice(at + 2)];
+};
+
 const add = (set: Map<string, readonly Interval[]>, source: string, interval: Interval): void => {
-  set.set(source, merge([...(set.get(source) ?? []), interval]));
+  const known = set.get(source) ?? [];
+  const isBehind = (known.at(-1)?.[1] ?? 0) + 1 < interval[0];
+  set.set(source, isBehind ? [...known, interval] : merge([...known, interval]));
 };
 
 /** Undefined when the text is no GTID set: nothing may be concluded from it. */
@@ -41,15 +51,20 @@ export const parseGtidSet = (text: string): GtidSet | undefined => {
   return set;
 };
 
+/** Both are read once: servers may have thousands of gaps. */
 const subtractIntervals = (own: readonly Interval[], other: readonly Interval[]): readonly Interval[] => {
-  let rest: readonly Interval[] = own;
-  for (const [from, to] of other) {
-    rest = rest.flatMap(([a, b]): readonly Interval[] => {
-      if (to < a || from > b) return [[a, b]];
-      const before: readonly Interval[] = a < from ? [[a, from - 1]] : [];
-      const after: readonly Interval[] = b > to ? [[to + 1, b]] : [];
-      return [...before, ...after];
-    });
+  const rest: Interval[] = [];
+  let next = 0;
+  for (const [from, to] of own) {
+    let start = from;
+    for (let cut = other[next]; cut !== undefined && cut[0] <= to; cut = other[next]) {
+      if (cut[0] > start) rest.push([start, cut[0] - 1]);
+      start = Math.max(start, cut[1] + 1);
+      // It may reach into the next one, too.
+      if (cut[1] > to) break;
+      next += 1;
+    }
+    if (start <= to) rest.push([start, to]);
   }
   return rest;
 };

@@ -1,0 +1,54 @@
+/** How far the binary logs go that are stored, of the history that the server of this host has. */
+import type { Binlogs } from '../data/backup/logs/kind.ts';
+import { ownBeyond } from '../data/backup/logs/own.ts';
+import { parsePoint } from '../data/backup/logs/point.ts';
+import {
+  endOfBackup,
+  type LogsEnd,
+  listLogs,
+  logShelf,
+  readEnd,
+  writeEnd,
+} from '../data/backup/logs/shelf.ts';
+import type { Life } from '../data/backup/manifest.ts';
+import { lastWhole } from '../data/backup/shelf.ts';
+import { begunAt } from '../data/backup/turn.ts';
+import { OperatorError } from '../model/errors.ts';
+import { logKindOf, type Target } from './backup-target.ts';
+
+/**
+ * A server that takes writes and lacks some of its own gives their numbers once more: another history begins, with a backup of that
+ * server. Undefined where nothing was stored yet.
+ */
+export const endHere = async (
+  target: Target,
+  life: Life,
+  seen: Binlogs,
+  signal: AbortSignal,
+): Promise<LogsEnd | undefined> => {
+  const { shelf, sql, settings, ctx } = target;
+  const logs = logShelf(shelf.store, life);
+  const end = await readEnd(logs, signal);
+  const lostBy = ({ isOpen, server, state }: Binlogs): string =>
+    isOpen && end !== undefined ? ownBeyond(server, [end.position], state) : '';
+  if (end === undefined || lostBy(seen) === '') return end;
+  // A replica may have stored what was written since.
+  const now = await (await logKindOf(target)).look(sql, settings.server.socket, ctx);
+  const lost = lostBy(now);
+  if (lost === '') return end;
+  const newest = await lastWhole(shelf, await shelf.store.list(shelf.folder, signal), life, signal);
+  const last = (await listLogs(logs, signal)).at(-1);
+  const position = parsePoint(newest?.manifest.position ?? '');
+  // One that was made before the RESET has what is lost.
+  const isOfThis = position !== undefined && ownBeyond(now.server, [position], now.state) === '';
+  if (newest?.manifest.fromWriter && isOfThis && begunAt(newest) > (last?.at ?? 0)) {
+    const anew = { ...endOfBackup(newest.manifest), isEncrypted: end.isEncrypted, since: newest.at };
+    await writeEnd(logs, anew, signal);
+    return anew;
+  }
+  throw new OperatorError(
+    'refused',
+    `this server lacks transactions that it wrote itself and that are stored, ${lost}: after a RESET of its binary logs, or on older data, it gives their numbers once more`,
+    'make a backup of it, from which its binary logs go on: agent backup now --here',
+  );
+};

@@ -1,0 +1,36 @@
+/** What lies between the stored binary logs and those of this host's server. */
+import { wayFrom } from '../data/backup/logs/plan.ts';
+import { isSamePoint, isUpTo, type Point, parsePoint, showPoint } from '../data/backup/logs/point.ts';
+import type { Life } from '../data/backup/manifest.ts';
+import { lastWhole } from '../data/backup/shelf.ts';
+import type { LogsReport } from '../report/backup-logs.ts';
+import type { Target } from './backup-target.ts';
+
+export type Hole = NonNullable<LogsReport['hole']>;
+
+const holeTo = (from: Point | undefined, to: Point): Hole => ({
+  from: from === undefined ? '' : showPoint(from),
+  to: showPoint(to),
+});
+
+/** The server may have removed logs that were not stored yet. `before`: the last transaction before its first one. */
+export const holeBetween = (start: Point | undefined, before: Point | undefined): Hole | undefined =>
+  before === undefined || before.number <= (start?.number ?? 0) ? undefined : holeTo(start, before);
+
+/** Whether a log that begins behind `before` goes on from the stored ones for certain. `start`: what the server has of them. */
+export const isJoined = (stored: Point, start: Point | undefined, before: Point | undefined): boolean =>
+  start !== undefined && isSamePoint(start, stored) && (before === undefined || isUpTo(before, start));
+
+/** Another server may have stored what this one never had: then the newest backup and its logs may not lead to `last`. */
+export const holeBefore = async (
+  { shelf }: Pick<Target, 'shelf'>,
+  life: Life,
+  last: Point,
+  signal: AbortSignal,
+): Promise<Hole | undefined> => {
+  const newest = await lastWhole(shelf, await shelf.store.list(shelf.folder, signal), life, signal);
+  if (newest === undefined) return undefined;
+  const { reach } = await wayFrom(shelf.store, newest, signal);
+  const reached = reach?.position ?? parsePoint(newest.manifest.position);
+  return reached !== undefined && isUpTo(last, reached) ? undefined : holeTo(reached, last);
+};

@@ -1,0 +1,51 @@
+/** What `agent restore` will do, before anything is fetched. */
+import type { Plan } from '../data/backup/logs/plan.ts';
+import type { To } from '../data/backup/logs/to.ts';
+import type { Manifest } from '../data/backup/manifest.ts';
+import { kindOf, measureRestore, named, type RestoreOptions } from '../data/backup/restore.ts';
+import { keyFor } from '../data/codec/key.ts';
+import type { RestorePlan } from '../report/restore-plan.ts';
+
+interface Wanted extends Pick<Plan, 'steps' | 'whole' | 'isCut'> {
+  readonly to: To | undefined;
+}
+
+/** The times of a log are in its manifest; that of a single transaction is known once the log is read. */
+const untilOf = ({ steps, whole }: Wanted): string | undefined =>
+  Number.isFinite(whole) ? new Date(whole).toISOString() : steps.at(-1)?.log.last;
+
+/** Refuses what would end it once hours were spent on it. The key is changed from one log to the next, so that the ends tell. */
+const tryOpening = async (restore: RestoreOptions, { steps }: Wanted): Promise<void> => {
+  const { manifest, signal } = restore;
+  await named(manifest, signal, () => kindOf(restore).accept(manifest, signal));
+  const logs = steps.map(({ log }) => log);
+  const ends = new Set<Pick<Manifest, 'id' | 'encryption'>>([
+    manifest,
+    ...logs.slice(0, 1),
+    ...logs.slice(-1),
+  ]);
+  for (const { id, encryption } of ends) if (encryption !== undefined) await keyFor(encryption, id, restore);
+};
+
+export const planAhead = async (
+  into: string,
+  restore: RestoreOptions,
+  wanted: Wanted,
+): Promise<RestorePlan> => {
+  const { to, steps, isCut } = wanted;
+  const room = await measureRestore(into, restore);
+  await tryOpening(restore, wanted);
+  if (to === undefined) return { directory: into, ...room };
+  const until = untilOf(wanted);
+  // One that has nothing before it only tells what is left out.
+  const moment = typeof to === 'object' && 'moment' in to ? to.moment : Number.POSITIVE_INFINITY;
+  const replayed = steps.filter(({ log }) => Date.parse(log.first) < moment);
+  return {
+    directory: into,
+    logs: replayed.length,
+    ...(until === undefined ? {} : { until }),
+    ...(typeof to === 'object' && 'gtid' in to ? { through: to.gtid } : {}),
+    ...(isCut === true ? { isCut } : {}),
+    ...room,
+  };
+};

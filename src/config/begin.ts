@@ -1,0 +1,13 @@
+/** What a new cluster begins with, as people write it. */
+import { parseMoment } from '../lib/moment.ts';
+import { type Begin, isBackupId } from '../model/backup.ts';
+
+/** `latest` or an id, then nothing, `alone`, or `to 2026-12-24 08:15:00`; undefined for any other text. */
+export const parseBegin = (text: string): Begin | undefined => {
+  const [, which = '', end, to] = /^(\S+)(?: +(alone|to +(.+)))?$/.exec(text.trim()) ?? [];
+  if (which !== 'latest' && !isBackupId(which)) return undefined;
+  if (end === undefined) return { which };
+  if (to === undefined) return { which, alone: true };
+  const moment = parseMoment(to);
+  return moment === undefined ? undefined : { which, moment };
+};

@@ -1,0 +1,6 @@
+/** The servers that are backed up. */
+import { mariadbKind } from '../mariadb/kind.ts';
+import { mysqlKind } from '../mysql/kind.ts';
+import type { ServerKinds } from './kind.ts';
+
+export const serverKinds: ServerKinds = { mariadb: mariadbKind, mysql: mysqlKind() };

@@ -1,0 +1,53 @@
+/** Which backups are of one history: after a RESET of the binary logs the same GTIDs stand for other transactions. */
+import type { Store } from '../../store/port.ts';
+import type { Life, Manifest } from '../manifest.ts';
+import { newest, type Shelved, wholeOf } from '../shelf.ts';
+import { begunAt } from '../turn.ts';
+import { isUpTo, parsePoint } from './point.ts';
+import { listLogs, logShelf, readEnd } from './shelf.ts';
+
+interface Found {
+  /** By the target's clock, ms since 1970. */
+  readonly at: number;
+  readonly manifest: Manifest;
+}
+
+/** When its first backup was stored; 0 for the first history. */
+const beginOf = async (store: Store, last: Found, signal: AbortSignal): Promise<number> => {
+  const logs = logShelf(store, last.manifest);
+  const end = await readEnd(logs, signal);
+  if (end === undefined) return 0;
+  const position = parsePoint(last.manifest.position);
+  const newestLog = (await listLogs(logs, signal)).at(-1);
+  // Whoever stores the next logs notes a RESET: until then it is known by what the writer lacks.
+  const isAnew =
+    last.manifest.fromWriter &&
+    begunAt(last) > (newestLog?.at ?? 0) &&
+    position !== undefined &&
+    !isUpTo(end.position, position);
+  // That history's own backups may all be damaged.
+  return isAnew ? last.at : Math.min(last.at, end.since ?? 0);
+};
+
+export interface History {
+  /** Of this life, and the history of its newest backup; the newest first. */
+  readonly whole: readonly Manifest[];
+  /** The newest of those that are older than that. */
+  readonly before: Manifest | undefined;
+}
+
+export const newestHistory = async (
+  store: Store,
+  shelved: readonly Shelved[],
+  life: Life,
+  signal: AbortSignal,
+): Promise<History> => {
+  const atOf = ({ id }: Manifest): number => shelved.find((one) => one.id === id)?.at ?? 0;
+  const last = newest(shelved, life, store.where);
+  const begin = await beginOf(store, { at: atOf(last), manifest: last }, signal);
+  const own = wholeOf(shelved, life).own.toReversed();
+  return {
+    whole: own.filter((one) => atOf(one) >= begin),
+    before: own.find((one) => atOf(one) < begin),
+  };
+};

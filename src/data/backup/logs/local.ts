@@ -1,0 +1,68 @@
+/** The binary logs of a server of this host: which there are, and which have something new. */
+import { createReadStream } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Row, Sql } from '../../../host/sql/port.ts';
+import type { CallContext } from '../../../model/call.ts';
+import { OperatorError } from '../../../model/errors.ts';
+import type { LocalLog, LogKind } from './kind.ts';
+import { isSamePoint, type Point } from './point.ts';
+
+/** `question`: answers `base`, the place and the beginning of their names, and more that is handed on. */
+export const listBinlogs = async (
+  sql: Sql,
+  socket: string,
+  question: string,
+  ctx: CallContext,
+): Promise<{ readonly row: Row; readonly logs: readonly LocalLog[] }> => {
+  const [[row = {}] = []] = await sql.query({ socket }, [[question]], ctx);
+  if (!row['base'])
+    throw new OperatorError(
+      'unavailable',
+      `the server at ${socket} writes no binary log`,
+      'switch log_bin on',
+    );
+  const [names = []] = await sql.query({ socket }, [['SHOW BINARY LOGS']], ctx);
+  const logs = names.map((log) => {
+    const name = String(log['Log_name']);
+    return { name, path: join(dirname(String(row['base'])), name) };
+  });
+  return { row, logs };
+};
+
+/** Not written to the log itself: on a replica that would be a transaction which nobody else has. */
+export const closeBinlog = async (sql: Sql, socket: string, ctx: CallContext): Promise<void> =>
+  void (await sql.query({ socket }, [['FLUSH LOCAL BINARY LOGS']], ctx));
+
+/** Read at once. The list of what came before is mostly far shorter; that of a server with thousands of gaps is longer. */
+const pieceBytes = 64 * 1024;
+
+/** The last transaction before a log. */
+export const beforeLog = async (
+  { path, known }: LocalLog,
+  { scan: scanOf }: Pick<LogKind, 'scan'>,
+): Promise<Point | undefined> => {
+  const scan = scanOf(() => undefined, known);
+  for await (const piece of createReadStream(path, { highWaterMark: pieceBytes })) {
+    scan.feed(piece as Buffer);
+    if (scan.isBegun) break;
+  }
+  if (scan.isBegun) return scan.before;
+  throw new OperatorError('failed', `${path} does not say what came before it`, 'see whether it is damaged');
+};
+
+/** The closed logs with what came after `reached`, the first one being that which holds it; none that are empty. */
+export const logsSince = async (
+  logs: readonly LocalLog[],
+  reached: Point | undefined,
+  before: (log: LocalLog) => Promise<Point | undefined>,
+): Promise<readonly LocalLog[]> => {
+  const found: LocalLog[] = [];
+  let next: Point | undefined;
+  for (const [n, log] of logs.toReversed().entries()) {
+    const own = await before(log);
+    if (n > 0 && !isSamePoint(own, next)) found.push(log);
+    next = own;
+    if (own === undefined || isSamePoint(own, reached) || own.number < (reached?.number ?? 0)) break;
+  }
+  return found.toReversed();
+};

@@ -1,0 +1,21 @@
+/** The binary logs of a MySQL server of this host. */
+import type { LogKind } from '../backup/logs/kind.ts';
+import { listBinlogs } from '../backup/logs/local.ts';
+import { parseExecuted } from './executed.ts';
+
+/** A log says only which transactions are in the ones before it: what was purged, or came with copied data, is in none. */
+const question = `SELECT @@global.log_bin_basename AS base, @@global.gtid_purged AS purged,
+  @@global.gtid_executed AS position, @@global.server_uuid AS server,
+  @@global.read_only AS closed`;
+
+export const lookAtBinlogs: LogKind['look'] = async (sql, socket, ctx) => {
+  const { row, logs } = await listBinlogs(sql, socket, question, ctx);
+  const [known, position] = [parseExecuted(String(row['purged'])), parseExecuted(String(row['position']))];
+  return {
+    logs: known === undefined ? logs : logs.map((log) => ({ ...log, known })),
+    position,
+    state: position === undefined ? [] : [position],
+    server: String(row['server']).toLowerCase(),
+    isOpen: Number(row['closed']) === 0,
+  };
+};

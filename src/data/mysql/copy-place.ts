@@ -1,0 +1,76 @@
+/** A directory for a whole copy of the server's data. Whoever dies in between leaves a note by which the next one, or the daemon, removes it. */
+import { randomBytes } from 'node:crypto';
+import { chown, mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { replaceFile } from '../../host/files/atomic.ts';
+import type { Sql } from '../../host/sql/port.ts';
+import { type CopyNote, decodeCopyNote } from '../../model/backup-copy.ts';
+import { OperatorError } from '../../model/errors.ts';
+import { endClone } from './clone-local.ts';
+
+export interface CopyPlace {
+  readonly top: string;
+  /** Tells this host's copies from those of others that have the same disk. */
+  readonly mark: string;
+  readonly note: string;
+}
+
+export interface Copied {
+  readonly sql: Sql;
+  readonly socket: string;
+  readonly datadir: string;
+}
+
+const prefixOf = ({ mark }: CopyPlace): string => `hostkeel-backup-${mark}-`;
+
+/** Also one that no note names any more: its disk may have been away when the next backup was made. */
+const leftIn = async (place: CopyPlace): Promise<ReadonlySet<string>> => {
+  const noted = decodeCopyNote(await readFile(place.note, 'utf8').catch(() => undefined));
+  // Whether there is such a place is asked afterwards.
+  const names = (await readdir(place.top).catch(() => [])).filter((name) => name.startsWith(prefixOf(place)));
+  return new Set([
+    ...(noted === undefined ? [] : [noted.directory]),
+    ...names.map((n) => join(place.top, n)),
+  ]);
+};
+
+/** Who asks makes the only backup of this host: what is there is a dead one's. */
+export const clearCopy = async (
+  { sql, socket }: Omit<Copied, 'datadir'>,
+  place: CopyPlace,
+): Promise<void> => {
+  for (const directory of await leftIn(place)) {
+    if (!(await endClone(sql, socket, directory)))
+      throw new OperatorError(
+        'unavailable',
+        `the server does not end the copy in ${directory} that a killed backup began, or does not say so`,
+        'run it again once the server answers, or on another host',
+      );
+    await rm(directory, { recursive: true, force: true });
+  }
+  await rm(place.note, { force: true });
+};
+
+/** `use` gets a directory that belongs to the user of the data, and to nobody else. */
+export async function* withCopy(
+  { sql, socket, datadir }: Copied,
+  place: CopyPlace,
+  use: (directory: string) => AsyncIterable<Buffer>,
+): AsyncGenerator<Buffer> {
+  const directory = join(place.top, `${prefixOf(place)}${randomBytes(6).toString('hex')}`);
+  const boot = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim();
+  const about: CopyNote = { v: 1, directory, pid: process.pid, boot };
+  await replaceFile(place.note, `${JSON.stringify(about)}\n`, { mode: 0o600, uid: 0, gid: 0 });
+  try {
+    await mkdir(directory, { mode: 0o700 });
+    const { uid, gid } = await stat(datadir);
+    await chown(directory, uid, gid);
+    yield* use(directory);
+  } finally {
+    // Where the server may still write there, the daemon removes it by the note, once this process is gone.
+    if (await endClone(sql, socket, directory)) {
+      await rm(directory, { recursive: true, force: true });
+      await rm(place.note, { force: true });
+    }
+  }
+}

@@ -1,0 +1,56 @@
+/** MySQL for backups: the server copies itself, and what is packed is a data directory as it is. */
+import { consume } from '../../host/processes/stream.ts';
+import { OperatorError } from '../../model/errors.ts';
+import type { ServerKind } from '../backup/kind.ts';
+import { backUpMysql } from './back-up.ts';
+import { MysqlScan } from './binlog-scan.ts';
+import { lookAtBinlogs } from './binlogs.ts';
+import { type MysqlPrograms, mysqlPrograms, versionOf } from './programs.ts';
+import { replayOf } from './replay.ts';
+import { startClosed } from './scratch-server.ts';
+import { settleMysql } from './settle.ts';
+import { openRefusal } from './versions.ts';
+
+const executed = 'SELECT @@global.gtid_executed AS executed';
+
+export const mysqlKind = (programs: MysqlPrograms = mysqlPrograms): ServerKind => ({
+  tool: 'CLONE LOCAL DATA DIRECTORY',
+  needs: { programs: ['/usr/sbin/mysqld'], remedy: 'install the server, of the series that the data is of' },
+  open: (input) => backUpMysql(input, programs),
+  accept: async ({ serverVersion }, signal) => {
+    const refusal = openRefusal(serverVersion, await versionOf(programs, signal));
+    if (refusal !== undefined) throw refusal;
+  },
+  fill: async (directory, data, { signal }) => {
+    // Reads on behind the archive's end: what comes last is compared with its manifest only then.
+    const unpack = ['tar', '--extract', '--ignore-zeros', '--strip-components=1', `--directory=${directory}`];
+    await consume(unpack, data, { signal });
+  },
+  start: async (directory, { manifest, sql, signal }) => {
+    const server = await startClosed(directory, { sql, signal, programs });
+    try {
+      const [[row] = []] = await sql.query({ socket: server.socket }, [[executed]], {
+        signal,
+        deadlineMs: 60_000,
+      });
+      const found = String(row?.['executed'] ?? '').replaceAll(/\s/g, '');
+      if (found === manifest.position) return server;
+      throw new OperatorError(
+        'failed',
+        `its data goes up to "${found}", its manifest says "${manifest.position}"`,
+        'use another backup',
+      );
+    } catch (error) {
+      await server.stop();
+      throw error;
+    }
+  },
+  // As every server that opens it.
+  acceptFirst: async () => undefined,
+  settle: (input) => settleMysql(input, programs),
+  logs: {
+    look: lookAtBinlogs,
+    scan: (each, known) => new MysqlScan(each, known),
+    replay: replayOf(programs),
+  },
+});

@@ -1,0 +1,40 @@
+/** A server on restored data: without network, closed, following nobody, with its socket in a directory that is ours. */
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Sql } from '../../host/sql/port.ts';
+import { OperatorError } from '../../model/errors.ts';
+import { asOwnerOf, type OwnServer, startOwnServer } from '../own-server.ts';
+import { settingsFile } from './back-up.ts';
+import type { MysqlPrograms } from './programs.ts';
+
+export interface ScratchInput {
+  readonly sql: Sql;
+  readonly signal: AbortSignal;
+  readonly programs: MysqlPrograms;
+  readonly settings?: readonly string[];
+}
+
+export const startClosed = async (directory: string, input: ScratchInput): Promise<OwnServer> => {
+  const { sql, signal, programs, settings = [] } = input;
+  const socket = join(directory, 's.sock');
+  const { uid } = await stat(directory);
+  const args = [
+    `--defaults-file=${join(directory, settingsFile)}`,
+    ...(uid === 0 ? ['--user=root'] : []),
+    `--datadir=${directory}`,
+    `--tmpdir=${directory}`,
+    `--socket=${socket}`,
+    `--pid-file=${socket}.pid`,
+    '--skip-networking',
+    '--skip-grant-tables',
+    '--skip-replica-start',
+    '--skip-log-bin',
+    '--event-scheduler=OFF',
+    '--read-only=ON',
+    ...settings,
+  ];
+  const argv = [...(await asOwnerOf(directory)), ...programs.server(args)];
+  const failed = (why: string) =>
+    new OperatorError('failed', `no server starts on the restored data: ${why}`, 'use another backup');
+  return startOwnServer({ argv, socket, sql, signal, failed });
+};

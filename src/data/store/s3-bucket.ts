@@ -1,0 +1,85 @@
+/** One bucket with its prefix: what lies there, and what was begun there and never ended. */
+import { describeTarget } from '../../model/backup.ts';
+import { allPages } from '../../providers/aws/pages.ts';
+import type { StoredFile } from './port.ts';
+import { connect, type S3Options } from './s3-connection.ts';
+
+export interface Draft extends Omit<StoredFile, 'bytes'> {
+  readonly id: string | undefined;
+}
+
+/** A client that speaks of one place in one bucket. */
+export const bucketOf = async (options: S3Options) => {
+  const connection = await connect(options);
+  const { bucket: name, prefix } = options.target;
+  const top = prefix === '' ? '' : `${prefix}/`;
+  return {
+    ...connection,
+    where: describeTarget(options.target),
+    at: (key: string) => ({ Bucket: name, Key: `${top}${key}` }),
+    below: (folder: string) => ({ Bucket: name, Prefix: `${top}${folder}/` }),
+    keyOf: (full = ''): string => full.slice(top.length),
+  };
+};
+
+export type Bucket = Awaited<ReturnType<typeof bucketOf>>;
+
+export const filesIn = (
+  { sdk, client, call, where, below, keyOf }: Bucket,
+  folder: string,
+  abortSignal: AbortSignal,
+): Promise<readonly StoredFile[]> =>
+  allPages(`${where}/${folder}`, async (ContinuationToken) => {
+    const command = new sdk.ListObjectsV2Command({ ...below(folder), ContinuationToken });
+    const page = await call('s3:ListBucket', abortSignal, () => client.send(command, { abortSignal }));
+    const items = (page.Contents ?? []).map(({ Key, Size = 0, LastModified }) => ({
+      key: keyOf(Key),
+      bytes: Size,
+      at: LastModified?.getTime() ?? 0,
+    }));
+    return { items, next: page.IsTruncated ? page.NextContinuationToken : undefined };
+  });
+
+const draftsAt = (
+  { sdk, client, call, where, keyOf }: Bucket,
+  place: { readonly Bucket: string; readonly Prefix: string },
+  abortSignal: AbortSignal,
+): Promise<readonly Draft[]> =>
+  allPages(`uploads to ${where}`, async (token) => {
+    const [KeyMarker, UploadIdMarker] = token?.split('\n') ?? [];
+    const command = new sdk.ListMultipartUploadsCommand({ ...place, KeyMarker, UploadIdMarker });
+    const action = 's3:ListBucketMultipartUploads';
+    const page = await call(action, abortSignal, () => client.send(command, { abortSignal }));
+    const items = (page.Uploads ?? []).map(({ Key, UploadId, Initiated }) => ({
+      key: keyOf(Key),
+      at: Initiated?.getTime() ?? 0,
+      id: UploadId,
+    }));
+    const next = page.IsTruncated ? `${page.NextKeyMarker}\n${page.NextUploadIdMarker}` : undefined;
+    return { items, next };
+  });
+
+export const draftsIn = (bucket: Bucket, folder: string, signal: AbortSignal): Promise<readonly Draft[]> =>
+  draftsAt(bucket, bucket.below(folder), signal);
+
+const abort = async (bucket: Bucket, drafts: readonly Draft[], abortSignal: AbortSignal): Promise<void> => {
+  const { sdk, client, call, at } = bucket;
+  for (const { key, id } of drafts) {
+    const command = new sdk.AbortMultipartUploadCommand({ ...at(key), UploadId: id });
+    await call('s3:AbortMultipartUpload', abortSignal, () => client.send(command, { abortSignal }));
+  }
+};
+
+export const abortIn = async (bucket: Bucket, folder: string, signal: AbortSignal): Promise<void> =>
+  abort(bucket, await draftsIn(bucket, folder, signal), signal);
+
+/** Of one file. */
+export const abortOf = async (bucket: Bucket, key: string, signal: AbortSignal): Promise<void> => {
+  const { Bucket, Key } = bucket.at(key);
+  const drafts = await draftsAt(bucket, { Bucket, Prefix: Key }, signal);
+  await abort(
+    bucket,
+    drafts.filter((draft) => draft.key === key),
+    signal,
+  );
+};

@@ -1,0 +1,173 @@
+/** A rebuild in words and as JSON: what it would lose, where the old data goes, who gives the new, and how far it is. Pure. */
+import { showDuration, showSize } from '../lib/quantity.ts';
+import type { RebuildDecision, RebuildPlan, RebuildStep } from '../model/rebuild.ts';
+import type { Voter } from '../model/roles.ts';
+import type { Objection } from '../model/switchover.ts';
+import { hasRoom, keepsData, newBytes, noRoom, type RebuildRoom } from './rebuild-room.ts';
+import { objectionText } from './switchover.ts';
+
+export interface RebuildReport {
+  readonly schema: 'hostkeel/rebuild/1';
+  /** `going`: begun before, maybe by an agent that ended since. `forget`: it is about what earlier ones have kept. */
+  readonly decision: RebuildDecision['kind'] | 'going' | 'forget';
+  readonly reasons: readonly Objection[];
+  readonly writer?: Voter;
+  /** Who gives a copy; absent where the writer's binary logs hold everything. */
+  readonly from?: Voter;
+  readonly datadir?: string;
+  /** Transactions that the writer lacks; absent where that cannot be told. */
+  readonly errant?: readonly string[];
+  /** Since when they are seen. */
+  readonly since?: string;
+  readonly dataBytes?: number;
+  readonly freeBytes?: number;
+  /** The old data stays on this host. */
+  readonly keeps?: boolean;
+  readonly sentences: readonly string[];
+  /** Directories with data that was given up. */
+  readonly kept: readonly string[];
+  /** `forget`: they are being removed. */
+  readonly forgets?: boolean;
+  /** Absent while none was begun. */
+  readonly begun?: {
+    readonly steps: readonly RebuildStep[];
+    /** `dropped`: something speaks against it by now, and the server has its old data: see `reasons`. */
+    readonly result?: 'done' | 'dropped';
+    /** ms since it was begun. */
+    readonly elapsedMs: number;
+    /** For what the server waits. */
+    readonly waiting?: string;
+  };
+}
+
+export interface RebuildShown extends Pick<RebuildReport, 'kept' | 'begun' | 'forgets'> {
+  readonly room?: RebuildRoom;
+}
+
+const nameOf = ({ instance, address }: Voter): string => `${instance} (${address})`;
+
+const lossOf = ({ errant, since, writer, show, datadir }: RebuildPlan): string => {
+  if (errant === undefined)
+    return `whether this server has transactions that ${nameOf(writer)} lacks cannot be told: one of the two does not answer`;
+  if (errant.length === 0) return `nothing is lost: ${nameOf(writer)} has every transaction of this server`;
+  const seen = since === undefined ? '' : `, seen since ${new Date(since).toISOString()}`;
+  const look = show === undefined ? '' : `; look at them first: ${show} ${datadir}/binlog.[0-9]*`;
+  return `${nameOf(writer)} lacks, and will not get: ${errant.join(', ')}${seen}${look}`;
+};
+
+const roomOf = (plan: RebuildPlan, room: RebuildRoom): string => {
+  const { datadir } = plan;
+  const old = `the old data${room.dataBytes === undefined ? '' : ` (${showSize(room.dataBytes)})`}`;
+  if (keepsData(plan, room))
+    return `${old} is kept in ${datadir}/lost+found, with its binary logs, until agent rebuild --forget removes it`;
+  return `${old} is removed for good before the new comes`;
+};
+
+/** A fair network and disk, where nobody said how fast it may be. */
+const usualRate = 100 * 1024 ** 2;
+
+const sourceOf = (plan: RebuildPlan, room: RebuildRoom): string => {
+  const { from, writer, bytesPerSecond = usualRate } = plan;
+  if (from === undefined) return `it fetches everything from the binary logs of ${nameOf(writer)}`;
+  const ms = Math.max(1, Math.round((plan.comingBytes ?? newBytes(plan, room)) / bytesPerSecond)) * 1_000;
+  return `it gets a copy from ${nameOf(from)}: at ${showSize(bytesPerSecond)}/s about ${showDuration(ms)}`;
+};
+
+const sentencesOf = (plan: RebuildPlan, room: RebuildRoom): readonly string[] => [
+  'the server is stopped: its clients have to go elsewhere until it follows again',
+  lossOf(plan),
+  roomOf(plan, room),
+  `${sourceOf(plan, room)}, and follows ${nameOf(plan.writer)}`,
+];
+
+const aboutPlan = (plan: RebuildPlan, room: RebuildRoom) => {
+  const { writer, from, datadir, errant, since, freeBytes } = plan;
+  return {
+    writer,
+    ...(from === undefined ? {} : { from }),
+    datadir,
+    ...(errant === undefined ? {} : { errant }),
+    ...(since === undefined ? {} : { since: new Date(since).toISOString() }),
+    ...(room.dataBytes === undefined ? {} : { dataBytes: room.dataBytes }),
+    freeBytes,
+    keeps: keepsData(plan, room),
+    sentences: sentencesOf(plan, room),
+  };
+};
+
+/** Without a decision it was begun before, or is about what was kept. */
+export const rebuildReport = (
+  decision: RebuildDecision | undefined,
+  { kept, begun, forgets, room = { discards: false } }: RebuildShown,
+): RebuildReport => {
+  const schema = 'hostkeel/rebuild/1';
+  const more = { kept, ...(begun === undefined ? {} : { begun }) };
+  const common = { schema, reasons: [], sentences: [], ...more } as const;
+  if (decision === undefined)
+    return forgets === undefined
+      ? { ...common, decision: 'going' }
+      : { ...common, decision: 'forget', forgets };
+  switch (decision.kind) {
+    case 'refuse':
+      return { ...common, decision: 'refuse', reasons: decision.reasons };
+    case 'unknown': {
+      const { because, remedy } = decision;
+      return { ...common, decision: 'unknown', reasons: [{ because, remedy }] };
+    }
+    case 'well':
+      return { ...common, decision: 'well', writer: decision.plan.writer };
+    case 'plan': {
+      const about = { ...common, ...aboutPlan(decision, room) };
+      return begun === undefined && !hasRoom(decision, room)
+        ? { ...about, decision: 'refuse', reasons: noRoom(decision, room) }
+        : { ...about, decision: 'plan' };
+    }
+  }
+};
+
+/** What each step means. */
+export const rebuildStepText = (step: RebuildStep, { writer }: RebuildReport): string =>
+  ({
+    aside: 'the old data is out of the way',
+    filled: 'the new server has its data',
+    follows: `it follows ${writer === undefined ? 'the writer' : nameOf(writer)}`,
+  })[step];
+
+const keptText = (kept: readonly string[]): readonly string[] =>
+  kept.length === 0 ? [] : [`kept from earlier: ${kept.join(', ')}; agent rebuild --forget removes it`];
+
+const forgetText = ({ kept, forgets }: RebuildReport): string => {
+  if (kept.length === 0) return 'no data was kept on this host';
+  const title = forgets ? 'this data is removed now:' : 'this data would be removed for good:';
+  return [title, ...kept.map((path) => `  ${path}`)].join('\n');
+};
+
+/** How far it is, for somebody who only asks. */
+export const goingText = (report: RebuildReport): string => {
+  const { steps = [], waiting } = report.begun ?? {};
+  const words = steps.map((step) => `  ${rebuildStepText(step, report)}`);
+  const waits = waiting === undefined ? [] : [`  it waits: ${waiting}`];
+  return [titles.going, ...words, ...waits].join('\n');
+};
+
+const titles: { readonly [kind in RebuildReport['decision']]: string } = {
+  plan: 'this server would begin anew with the data of the others:',
+  going: 'this server is being rebuilt',
+  well: '',
+  refuse: 'no rebuild now:',
+  unknown: 'whether a rebuild is safe cannot be told now:',
+  forget: '',
+};
+
+export const rebuildText = (report: RebuildReport): string => {
+  const { decision, reasons, writer, sentences, kept } = report;
+  if (decision === 'forget') return forgetText(report);
+  if (decision === 'well') {
+    const follows = `this server follows ${writer === undefined ? 'the writer' : nameOf(writer)} and has nothing that it lacks: there is no need to rebuild it (--anyway does it)`;
+    return [follows, ...keptText(kept)].join('\n');
+  }
+  const lines = decision === 'refuse' ? [] : sentences.map((sentence, i) => `  ${i + 1}. ${sentence}`);
+  const first =
+    report.begun === undefined || decision !== 'plan' ? titles[decision] : 'this server begins anew:';
+  return [first, ...reasons.map(objectionText), ...lines, ...keptText(kept)].join('\n');
+};

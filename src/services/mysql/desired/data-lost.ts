@@ -1,0 +1,46 @@
+/**
+ * An empty server of a group whose writer and voters were all lost at once: nobody is left to give it data, and no wait ends. A person
+ * decides what comes then. The record cannot go on without a majority of its voters, a machine that the cloud has forgotten may run on,
+ * and a volume of a terminated one may have newer data than any backup. Pure.
+ */
+import { lastOpened } from '../../../failover/decide-epochs.ts';
+import { beginAnew } from '../../../failover/decide-left.ts';
+import { isGivenUp, isTerminated } from '../../../failover/decide-voters.ts';
+import { newestVoters } from '../../../membership/listed.ts';
+import type { Facts } from '../../../model/facts.ts';
+import type { MysqlOptions } from '../options.ts';
+import type { Beginning } from './beginning.ts';
+import { refuse } from './steps.ts';
+
+/** Undefined while anybody may have data, as far as a complete answer of the cloud and the record tell. */
+export const dataLost = (facts: Facts, { backup }: Pick<MysqlOptions, 'backup'>): Beginning | undefined => {
+  const { roles, members } = facts;
+  if (roles.kind === 'unknown' || members.kind === 'unknown') return undefined;
+  const writer = lastOpened(roles.value)?.holder.instance;
+  const voters = newestVoters(roles.value)?.members.map(({ instance }) => instance) ?? [];
+  if (writer === undefined || voters.length === 0) return undefined;
+  const lost = [...new Set([writer, ...voters])].toSorted();
+  const isThere = (instance: string): boolean =>
+    members.value.members.some(({ id }) => id === instance) && !isGivenUp(facts, instance);
+  // A member without a vote has a number for its server once it has data.
+  const alive = roles.value.serverIds.some(({ holder }) => isThere(holder.instance));
+  if (alive || !lost.every((instance) => isGivenUp(facts, instance))) return undefined;
+  const forgotten = lost.filter((instance) => !isTerminated(facts, instance));
+  const unproved =
+    forgotten.length === 0
+      ? ''
+      : ` (the cloud no longer knows ${forgotten.join(', ')}: see that none runs on)`;
+  const then =
+    backup?.begin === undefined
+      ? 'it begins empty, or with the newest backup where backup.begin is latest'
+      : `it begins with a backup, as backup.begin says: ${backup.begin}`;
+  return {
+    kind: 'wait',
+    wants: [
+      refuse(
+        `all data of this group is gone: its writer ${writer} and all its voters are terminated, ${lost.join(', ')}${unproved}`,
+        `${beginAnew}; ${then} (docs/backups.md)`,
+      ),
+    ],
+  };
+};

@@ -1,0 +1,45 @@
+/** What a killed backup of MySQL left is removed: it is as large as the data. Pure. */
+import { copyNoteFile } from '../../../model/backup-copy.ts';
+import { runtimeDirectory, stateDirectory } from '../../../model/places.ts';
+import type { DesiredStage, Want } from '../../../model/want.ts';
+import type { ProfileInput } from '../../profile.ts';
+import type { LeftCopy, Observed } from '../observed.ts';
+import type { MysqlOptions } from '../options.ts';
+import { command, sql, waitFor } from './steps.ts';
+
+const noteFile = `${stateDirectory}/${copyNoteFile}`;
+/** While it is held another backup runs, which removes it itself. */
+const lock = `${runtimeDirectory}/backup.lock`;
+
+const wantsFor = (stage: string, socket: string, { directory, filledBy }: LeftCopy): readonly Want[] => {
+  const because = 'a backup was killed while it copied the data';
+  if (filledBy !== undefined)
+    return [
+      ...(filledBy === 0 ? [] : [sql(stage, 'end-copy', socket, [[`KILL ${filledBy}`]], because)]),
+      waitFor('local', 'the server has ended its copy', [directory], because),
+    ];
+  const unlessHeld = ['/usr/bin/flock', '--nonblock', '--conflict-exit-code=0', lock];
+  // The note stays as long as anything that it names.
+  const remove = ['/bin/sh', '-c', 'rm -rf -- "$1" && rm -f -- "$2"', 'sh', directory, noteFile];
+  return [command(stage, 'rm-copy', [...unlessHeld, ...remove], because)];
+};
+
+export const leftCopyStages = (
+  { service, options }: ProfileInput<MysqlOptions>,
+  { leftCopy }: Observed,
+): readonly DesiredStage[] => {
+  if (leftCopy === undefined) return [];
+  const name = `${service}/left-copy`;
+  return [
+    {
+      name,
+      service,
+      dependsOn: [],
+      required: false,
+      timeoutMs: 300_000,
+      shouldRun: { run: true, because: 'the configuration has it' },
+      prerequisites: [],
+      wants: wantsFor(name, options.socket, leftCopy),
+    },
+  ];
+};

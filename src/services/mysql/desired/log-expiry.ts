@@ -1,0 +1,122 @@
+/**
+ * Stage `<service>/log-expiry`: the server removes no binary log by itself, and its agent those that nobody needs. Apart from its role,
+ * which waits for none of this. Pure.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { Facts } from '../../../model/facts.ts';
+import type { JsonObject } from '../../../model/json.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { DesiredStage, DoWant, Want } from '../../../model/want.ts';
+import type { ProfileInput } from '../../profile.ts';
+import { neverExpire, purgeTo } from '../expiry.ts';
+import { notedLacking } from '../lacking.ts';
+import { holdOf, notedPurge } from '../log-hold.ts';
+import { names } from '../marker.ts';
+import type { Lacking, Observed } from '../observed.ts';
+import type { MysqlOptions } from '../options.ts';
+import { markerOf, noteKeys } from './role-input.ts';
+import { command, evenFull, note, sql } from './steps.ts';
+
+type Input = ProfileInput<MysqlOptions>;
+type Hold = NonNullable<ReturnType<typeof holdOf>>;
+
+const MiB = 1024 ** 2;
+const spareMiB = 16;
+
+/** Its settings say so from the next start on, which may be far away, and somebody may have set another. */
+const expiryWants = (name: string, { options }: Input, { server }: Observed): readonly Want[] =>
+  server.kind === 'unknown' || (server.value.logExpiry ?? 0) === 0
+    ? []
+    : [
+        sql(
+          name,
+          'set',
+          options.socket,
+          [neverExpire],
+          'its agent removes binary logs, once nobody needs them',
+        ),
+      ];
+
+/** A server writes down which logs it removes, and on a full disk waits for room for that. */
+const spareWants = (
+  name: string,
+  { options }: Input,
+  observed: Observed,
+  { room, purge }: Hold,
+): readonly DoWant[] => {
+  const space = lastKnown(observed.datadir)?.value;
+  if (space === undefined) return [];
+  const path = `${options.datadir}/${names.spare}`;
+  const isThere = space.entries.includes(names.spare);
+  if (isThere && purge !== undefined && space.freeBytes < spareMiB * MiB)
+    return [
+      command(name, 'give-room', ['/bin/rm', '-f', '--', path], 'removing binary logs takes room itself'),
+    ];
+  if (isThere || room !== 'enough') return [];
+  // Some file systems keep no blocks for zeros.
+  const fill = ['/bin/dd', 'if=/dev/urandom', `of=${path}`, 'bs=1M', `count=${spareMiB}`, 'status=none'];
+  return [command(name, 'keep-room', fill, 'on a full disk binary logs can be removed only with some room')];
+};
+
+const purgeWants = (name: string, { options }: Input, { purge, room }: Hold): readonly DoWant[] => {
+  if (purge === undefined) return [];
+  const because = room === 'enough' ? 'nobody needs the oldest' : 'the disk gets full';
+  return [sql(name, 'purge', options.socket, [purgeTo(purge.next)], because)];
+};
+
+const day = 86_400_000;
+
+/** Never later than it is, and after a long stop a day too early at most: so it is written once a day. */
+const isGood = (noted: Lacking, found: Lacking): boolean =>
+  isDeepStrictEqual(Object.keys(noted).toSorted(), Object.keys(found).toSorted()) &&
+  Object.entries(found).every(([whom, since]) => {
+    const before = noted[whom] ?? 0;
+    return before <= since && since - before < day;
+  });
+
+/** What is known also after a restart of the agent. */
+const noteWants = (
+  name: string,
+  { service }: Input,
+  facts: Facts,
+  { lacking = {} }: Observed,
+  { purge, gone }: Hold,
+): readonly Want[] => {
+  if (purge === undefined && isGood(notedLacking(facts, service), lacking)) return [];
+  const last = notedPurge(facts, service);
+  const purged =
+    purge === undefined ? last : { ...purge, at: facts.at.wall, ...(gone === undefined ? {} : { gone }) };
+  const now: JsonObject = { since: lacking, ...(purged === undefined ? {} : { purged: { ...purged } }) };
+  const because = 'up to when the others have all is known after a restart, too';
+  return [note(name, 'lacking', { notes: { [noteKeys.logs(service)]: now } }, because)];
+};
+
+const holdWants = (name: string, input: Input, facts: Facts, observed: Observed): readonly Want[] => {
+  const hold = holdOf(input, facts, observed);
+  if (hold === undefined) return [];
+  return [
+    // First: a disk that is full already takes no note.
+    ...[...spareWants(name, input, observed, hold), ...purgeWants(name, input, hold)].map(evenFull),
+    ...noteWants(name, input, facts, observed, hold),
+  ];
+};
+
+export const logExpiryStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
+  const { service } = input;
+  const name = `${service}/log-expiry`;
+  if (markerOf(observed) === undefined) return [];
+  const wants = [...expiryWants(name, input, observed), ...holdWants(name, input, facts, observed)];
+  if (wants.length === 0) return [];
+  return [
+    {
+      name,
+      service,
+      dependsOn: [],
+      required: false,
+      timeoutMs: 60_000,
+      shouldRun: { run: true, because: 'the configuration has it' },
+      prerequisites: [],
+      wants,
+    },
+  ];
+};

@@ -1,0 +1,22 @@
+/** After what failed the next attempt waits, ever longer. Pure. */
+import type { Facts } from '../../../model/facts.ts';
+
+export interface Failures {
+  readonly count: number;
+  /** ms since the epoch. */
+  readonly at: number;
+  readonly because: string;
+}
+
+const firstPauseMs = 5_000;
+const longestPauseMs = 600_000;
+
+/** ms until the next attempt. A clock that was set back does not make it longer than the pause itself. */
+export const pauseLeft = (
+  { count, at }: Omit<Failures, 'because'>,
+  { at: now }: Pick<Facts, 'at'>,
+): number => {
+  if (count === 0) return 0;
+  const pause = Math.min(longestPauseMs, firstPauseMs * 2 ** (count - 1));
+  return Math.min(pause, Math.max(0, at + pause - now.wall));
+};

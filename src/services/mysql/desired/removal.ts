@@ -1,0 +1,59 @@
+/** Removes data that was given up. In a unit of its own: of a big server that takes minutes, in which an agent has to answer. Pure. */
+import type { Facts } from '../../../model/facts.ts';
+import type { DesiredStage, Want } from '../../../model/want.ts';
+import type { ProfileInput } from '../../profile.ts';
+import { keptPath } from '../marker.ts';
+import type { Observed } from '../observed.ts';
+import type { MysqlOptions } from '../options.ts';
+import { command, waitFor } from './steps.ts';
+
+type Input = ProfileInput<MysqlOptions>;
+
+export const removingUnit = (service: string): string => `hostkeel-remove-${service}.service`;
+
+/** `kept`: names, as they were read. */
+export const removalWants = (
+  { service, options }: Input,
+  observed: Observed,
+  kept: readonly string[],
+): readonly Want[] => {
+  const unit = removingUnit(service);
+  const because = 'a person has given this data up for good';
+  const done = { ...waitFor('barrier', 'the old data is removed', [unit], because), apart: true as const };
+  if (observed.removing) return [done];
+  const paths = kept.map((name) => keptPath(options.datadir, name));
+  const own = [`--unit=${unit}`, '--description=hostkeel: removes old data', '--property=Nice=5'];
+  const argv = [
+    '/usr/bin/systemd-run',
+    '--collect',
+    '--quiet',
+    ...own,
+    '--',
+    '/bin/rm',
+    '-rf',
+    '--',
+    ...paths,
+  ];
+  return [command(service, 'remove-kept', argv, because), done];
+};
+
+/** Beside the server, which does without. */
+export const forgetStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
+  if (facts.rebuild?.kind !== 'forget' || observed.datadir.kind === 'unknown') return [];
+  const { kept: given } = facts.rebuild;
+  const all = observed.datadir.value.kept ?? [];
+  const kept = all.filter((name) => given.includes(keptPath(input.options.datadir, name)));
+  if (kept.length === 0) return [];
+  return [
+    {
+      name: `${input.service}/kept`,
+      service: input.service,
+      dependsOn: [],
+      required: false,
+      timeoutMs: 60_000,
+      shouldRun: { run: true, because: 'a person asked for it' },
+      prerequisites: [],
+      wants: removalWants(input, observed, kept),
+    },
+  ];
+};

@@ -1,0 +1,27 @@
+/** Whether a copy of MySQL's data lies here that a killed backup left. Undefined also while that is not known. */
+import { copiesNothing, copyingTo, copyNoteFile, decodeCopyNote } from '../../model/backup-copy.ts';
+import type { CallContext } from '../../model/call.ts';
+import { stateDirectory } from '../../model/places.ts';
+import type { ServicePorts } from '../profile.ts';
+import type { LeftCopy } from './observed.ts';
+
+export const observeLeftCopy = async (
+  { files, sql }: Pick<ServicePorts, 'files' | 'sql'>,
+  socket: string,
+  bootId: string,
+  ctx: CallContext,
+): Promise<LeftCopy | undefined> => {
+  const text = await files.read(`${stateDirectory}/${copyNoteFile}`).catch(() => undefined);
+  const note = decodeCopyNote(text);
+  if (note === undefined) return undefined;
+  const isMade = note.boot === bootId && (await files.exists(`/proc/${note.pid}`).catch(() => true));
+  if (isMade) return undefined;
+  const { directory } = note;
+  try {
+    const [[row] = []] = await sql.query({ socket }, [[copyingTo(directory)]], ctx);
+    return { directory, ...(row === undefined ? {} : { filledBy: Number(row['id']) }) };
+  } catch (error) {
+    // A busy server may answer too late, and still write there.
+    return copiesNothing(error) ? { directory } : undefined;
+  }
+};

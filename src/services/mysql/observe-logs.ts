@@ -1,0 +1,22 @@
+/** Looks at this server's own binary logs: which may go, and whether the first one is there. */
+import type { CallContext } from '../../model/call.ts';
+import type { Reading } from '../../model/reading.ts';
+import type { ServicePorts } from '../profile.ts';
+import type { Dialect } from './dialect/dialect.ts';
+import { roomOf } from './log-hold.ts';
+import type { DatadirState, Observed, ServerState } from './observed.ts';
+import { observeOldLogs, observeOwnLogs } from './old-logs.ts';
+
+export const observeLogs = async (
+  { files, sql }: Pick<ServicePorts, 'files' | 'sql'>,
+  dialect: Dialect,
+  socket: string,
+  server: ServerState,
+  datadir: Reading<DatadirState>,
+  now: number,
+  ctx: CallContext,
+): Promise<Pick<Observed, 'oldLogs' | 'ownLogs'>> => {
+  const old = await observeOldLogs(files, server, now);
+  const isShort = datadir.kind === 'unknown' || roomOf(datadir.value) !== 'enough';
+  return { ...old, ...(await observeOwnLogs(sql, socket, dialect, { ...old, isShort }, ctx)) };
+};

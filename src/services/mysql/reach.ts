@@ -1,0 +1,45 @@
+/** What the writer's binary logs hold, and what its server has: whether a replica can go on from a backup. */
+import type { Row } from '../../host/sql/port.ts';
+import type { CallContext } from '../../model/call.ts';
+import type { Text } from '../../model/secret.ts';
+import type { BaseFacts, ServicePorts } from '../profile.ts';
+import { otherWriter } from './copies.ts';
+import type { Dialect } from './dialect/dialect.ts';
+import { number, text } from './dialect/rows.ts';
+import type { DialectName, LogReach } from './observed.ts';
+
+const executed: { readonly [name in DialectName]: string } = {
+  mariadb: 'gtid_binlog_state',
+  mysql: 'gtid_executed',
+};
+
+const hasQuestion = (name: DialectName): Text => [
+  `SELECT @@global.${executed[name]} AS executed, @@global.binlog_expire_logs_seconds AS expiry`,
+];
+
+/** Undefined when the answer does not tell. */
+const goneOf = (name: DialectName, rows: readonly Row[]): string | undefined => {
+  if (name === 'mysql') return rows[0] === undefined ? undefined : text(rows[0], 'purged');
+  const list = rows.find((row) => text(row, 'Event_type') === 'Gtid_list');
+  return list === undefined ? undefined : text(list, 'Info').replaceAll(/[[\]]/g, '');
+};
+
+/** Rejects when the writer does not answer, and while nobody knows who that is. */
+export const observeReach = async (
+  { sql }: Pick<ServicePorts, 'sql'>,
+  base: BaseFacts,
+  { name, logsQuestion }: Dialect,
+  port: number,
+  ctx: CallContext,
+): Promise<LogReach> => {
+  const writer = otherWriter(base, port);
+  if (writer === undefined) throw new Error('the record names no other writer');
+  // The files first, as in `observeSource`.
+  const questions = [['SHOW BINARY LOGS'], logsQuestion, hasQuestion(name)] as const;
+  const [files = [], logs = [], [has] = []] = await sql.query(writer.endpoint, questions, ctx);
+  const gone = goneOf(name, logs);
+  if (gone === undefined || has === undefined)
+    throw new Error(`the binary log of ${writer.instance} does not say what came before it`);
+  const logBytes = files.reduce((sum, row) => sum + number(row, 'File_size'), 0);
+  return { gone, executed: text(has, 'executed'), expiry: number(has, 'expiry'), logBytes };
+};

@@ -1,0 +1,206 @@
+/** What speaks against giving this server's data up for that of the others (docs/failover.md). Pure. */
+import { kinOf, openedOf } from '../../failover/decide-epochs.ts';
+import { isRunning, successorOf, unsettled } from '../../failover/decide-evidence.ts';
+import { clusterPause, pauseWords } from '../../failover/decide-pause.ts';
+import { publishedBy, staleAfterMs } from '../../failover/decide-voters.ts';
+import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
+import { newestVoters } from '../../membership/listed.ts';
+import type { Facts } from '../../model/facts.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { RoleRecord, Voter, WriterEntry } from '../../model/roles.ts';
+import { pauseInForce } from '../../model/state.ts';
+import type { Objection } from '../../model/switchover.ts';
+import { maxLagSeconds } from '../../model/verdict.ts';
+import type { Seed } from './desired/seed.ts';
+import type { Observed } from './observed.ts';
+
+export interface RebuildLook {
+  readonly service: string;
+  readonly cluster: string;
+  readonly incarnation: string;
+  readonly self: Voter;
+  readonly facts: Facts;
+  readonly observed: Observed;
+  readonly record: RoleRecord;
+  readonly top: WriterEntry;
+  readonly writer: Voter;
+  readonly seed: Seed;
+}
+
+type Look = Pick<RebuildLook, 'facts' | 'service' | 'cluster' | 'incarnation'>;
+
+/** What an agent of this cluster tells of its server; nothing where it hangs. */
+export const toldBy = (look: Look, instance: string): ReturnType<typeof publishedBy> => {
+  const peer = look.facts.peers.find((p) => p.instance === instance);
+  const isKin = kinOf(peer === undefined ? [] : [peer], look.cluster, look.incarnation).length > 0;
+  return publishedBy(isKin && (peer?.status?.ageMs ?? 0) <= staleAfterMs ? peer : undefined, look.service);
+};
+
+const ifSo = (wrong: boolean, because: string, remedy: string): readonly Objection[] =>
+  wrong ? [{ because, remedy }] : [];
+
+const pauses = ({ facts }: RebuildLook): readonly Objection[] => {
+  const pause = clusterPause(facts.roles, facts.at);
+  return [
+    ...ifSo(
+      pauseInForce(facts.state.pause, facts.at) !== undefined,
+      'the agent of this host is paused',
+      'end that: agent resume',
+    ),
+    ...(pause === undefined
+      ? []
+      : [{ because: `the cluster is ${pauseWords(pause)}`, remedy: 'end that: agent resume --cluster' }]),
+  ];
+};
+
+/** Nobody else may have what the writer has. */
+const writes = ({ facts, observed, self, top }: RebuildLook): readonly Objection[] => {
+  const remedy = 'move the writes to another host first: agent switchover --yes';
+  if (top.holder.instance === self.instance)
+    return [{ because: `this host holds epoch ${top.epoch}: it is the writer`, remedy }];
+  const isOpen = observed.server.kind === 'known' && !observed.server.value.readOnly;
+  return ifSo(
+    isOpen || facts.lease?.kind === 'held',
+    'this server takes writes, or is about to',
+    'see why, and ask again once it is closed: agent explain',
+  );
+};
+
+/** A promotion, a switchover or a recovery may need this very server. */
+const moving = (look: RebuildLook): readonly Objection[] => {
+  const { facts, record, top, cluster, incarnation } = look;
+  const kin = kinOf(facts.peers, cluster, incarnation);
+  const { acknowledged } = facts.state;
+  const own = acknowledged?.incarnation === incarnation ? acknowledged.epoch : 0;
+  const known = Math.max(own, top.epoch, ...kin.map((status) => status.acknowledged));
+  const isFailing = [facts, ...kin].some((told) => told.failedSwitchover === top.epoch);
+  return [
+    ...ifSo(
+      openedOf(record, top.epoch) === undefined || known > top.epoch,
+      `epoch ${known} is not open yet: the writes are moving`,
+      'wait until it is open: agent failovers',
+    ),
+    ...ifSo(isFailing, 'a switchover has just failed, and is being undone', 'wait a minute'),
+    ...ifSo(
+      facts.promotion !== undefined,
+      'a person has this server promoted',
+      'see how far that is: agent failovers',
+    ),
+    ...recoveries(look),
+  ];
+};
+
+const recoveries = ({ facts: { arbiter }, record }: RebuildLook): readonly Objection[] => {
+  if (arbiter === undefined) return [];
+  if (arbiter.kind === 'unknown')
+    return [
+      {
+        because: `Orchestrator does not tell whether a recovery names this server: ${arbiter.because}`,
+        remedy: 'see what is wrong with it: agent check orchestrator',
+      },
+    ];
+  const busy = unsettled(record, arbiter.value).find(
+    (r) =>
+      !r.acknowledged &&
+      r.kind !== 'other' &&
+      (isRunning(r) || (successorOf(r) !== undefined && r.kind !== 'intermediate')),
+  );
+  return busy === undefined
+    ? []
+    : [
+        {
+          because: `recovery ${busy.uid} of ${busy.failed.host} is not settled`,
+          remedy: 'wait until it is, or acknowledge it in Orchestrator when nothing runs it any more',
+        },
+      ];
+};
+
+/** All comes from there in the end. */
+const writerIsOpen = (look: RebuildLook): readonly Objection[] => {
+  const { top, writer, self } = look;
+  if (writer.instance === self.instance) return [];
+  const { server, readOnly } = toldBy(look, writer.instance);
+  return ifSo(
+    server !== top.holder.server || readOnly !== false,
+    `the writer ${nameOfVoter(writer)} does not say that it is open`,
+    'see how it is: agent status on that host',
+  );
+};
+
+/** So many others have data that a majority of the voters has some while this one has none; of two voters, the other one. */
+const majority = (look: RebuildLook): readonly Objection[] => {
+  const members = newestVoters(look.record)?.members ?? [];
+  const others = members.filter(({ instance }) => instance !== look.self.instance);
+  if (others.length === members.length) return [];
+  const without = others.filter(({ instance }) => toldBy(look, instance).blank !== false);
+  const needed = Math.min(quorumOf(members.length), others.length);
+  return ifSo(
+    others.length - without.length < needed,
+    `${needed} of the other voters must have data meanwhile, and ${without.map(nameOfVoter).join(', ')} has none or does not answer`,
+    'wait until that one follows the writer, or replace it: agent peers',
+  );
+};
+
+/**
+ * What clients were told is safe may be here and at the writer only, while another replica stands. Were the writer lost during the copy,
+ * that one would take the writes without it. Of two voters nobody could.
+ */
+const receiver = (look: RebuildLook): readonly Objection[] => {
+  const { observed, record, self, writer } = look;
+  const io = lastKnown(observed.server)?.value.replication?.io ?? 'stopped';
+  const members = newestVoters(record)?.members ?? [];
+  const others = members.filter(({ instance }) => ![self.instance, writer.instance].includes(instance));
+  const isClose = ({ instance }: Voter): boolean => {
+    const { replicatesFrom, lagSeconds = Number.POSITIVE_INFINITY } = toldBy(look, instance);
+    return replicatesFrom === writer.address && lagSeconds <= maxLagSeconds;
+  };
+  return ifSo(
+    io !== 'stopped' && others.length > 0 && !others.some(isClose),
+    `this server receives what ${nameOfVoter(writer)} writes, and no other replica follows that closely: the newest rows may be nowhere else`,
+    `mend another one first, or wait until it has caught up: agent status on ${others.map(nameOfVoter).join(' or ')}`,
+  );
+};
+
+/** Who replicates from here would stand still; and of two who begin at once, neither knows who has data. */
+const others = ({ facts, self, service }: RebuildLook): readonly Objection[] =>
+  facts.peers.flatMap((peer) => {
+    const name = nameOfVoter(peer);
+    const { replicatesFrom } = publishedBy(peer, service);
+    return [
+      ...ifSo(
+        replicatesFrom === self.address,
+        `${name} replicates from this server`,
+        'its agent leads it to the writer: agent explain on that host says for what it waits',
+      ),
+      ...ifSo(
+        peer.status?.services[service]?.['rebuilds'] === true,
+        `${name} is about to be rebuilt`,
+        'one at a time: ask again when it follows the writer',
+      ),
+    ];
+  });
+
+const givers = ({ seed }: RebuildLook): readonly Objection[] =>
+  seed.kind === 'wait'
+    ? [
+        {
+          because: `nobody gives this server its data now: ${seed.because}`,
+          remedy: `ask again when ${seed.until} (${seed.for.join(', ')})`,
+        },
+      ]
+    : [];
+
+export const rebuildObjections = (look: RebuildLook): readonly Objection[] => {
+  const own = writes(look);
+  // Of the writer itself the rest says nothing more.
+  if (own.length > 0) return [...pauses(look), ...own];
+  return [
+    ...pauses(look),
+    ...moving(look),
+    ...writerIsOpen(look),
+    ...majority(look),
+    ...receiver(look),
+    ...others(look),
+    ...givers(look),
+  ];
+};

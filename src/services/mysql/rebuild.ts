@@ -1,0 +1,152 @@
+/** Whether this server may begin anew with the data of the others, what that loses, and how far it is (docs/failover.md). Pure. */
+import { highestWriter } from '../../failover/decide-epochs.ts';
+import { addressOf } from '../../membership/listed.ts';
+import type { Facts } from '../../model/facts.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { RebuildDecision, RebuildPlan, RebuildView } from '../../model/rebuild.ts';
+import type { ProfileInput } from '../profile.ts';
+import { copyPlace } from './copies.ts';
+import { incarnationOf, markerOf, noteKeys } from './desired/role-input.ts';
+import { seedFrom } from './desired/seed.ts';
+import { dialects } from './dialect/index.ts';
+import { errantApart, errantBeside, showErrant } from './errant.ts';
+import { keptPath, type Marker } from './marker.ts';
+import type { Observed } from './observed.ts';
+import type { MysqlOptions } from './options.ts';
+import { type RebuildLook, rebuildObjections, toldBy } from './rebuild-objections.ts';
+import { causeOf, goingOf, isOpenWriter } from './rebuild-seen.ts';
+
+type Input = ProfileInput<MysqlOptions>;
+type Nothing = Exclude<RebuildDecision, { readonly kind: 'plan' | 'well' }>;
+
+const unknown = (because: string, remedy: string): Nothing => ({ kind: 'unknown', because, remedy });
+const refuse = (because: string, remedy: string): Nothing => ({
+  kind: 'refuse',
+  reasons: [{ because, remedy }],
+});
+
+const lookOf = (input: Input, facts: Facts, observed: Observed): RebuildLook | Nothing => {
+  const self = lastKnown(facts.identity)?.value;
+  const incarnation = incarnationOf(facts, observed);
+  if (self === undefined || incarnation === undefined)
+    return unknown('this host does not know yet who it is', 'see what it lacks: agent status');
+  if (facts.roles.kind === 'unknown')
+    return unknown(`the role store: ${facts.roles.because}`, 'agent doctor says why');
+  const record = facts.roles.value;
+  if (record.foreign.length > 0)
+    return unknown(
+      'the role store has entries of a newer version',
+      "bring this host's agent to that version",
+    );
+  const top = highestWriter(record);
+  if (top === undefined)
+    return refuse('the cluster has no writer yet', 'wait until it is formed: agent status');
+  const { instance } = top.holder;
+  const kin = { cluster: input.config.cluster.name, incarnation };
+  return {
+    ...kin,
+    service: input.service,
+    self,
+    facts,
+    observed,
+    record,
+    top,
+    writer: { instance, address: addressOf(facts, instance) ?? 'at no known address' },
+    seed: seedFrom(facts, observed, input.service, 0, kin),
+  };
+};
+
+/** Only data that is known to be this cluster's: whose the rest is, a person has to say. */
+const ownMarker = ({ options }: Input, observed: Observed, look: RebuildLook): Marker | Nothing => {
+  const marker = markerOf(observed);
+  if (marker?.cluster === look.cluster && marker.incarnation === look.incarnation) return marker;
+  return refuse(
+    `${options.datadir} holds no data of this cluster that the agent knows`,
+    'see what is there and what to do about it: agent explain',
+  );
+};
+
+/** By name; undefined while the server or the writer's agent does not tell. */
+const errantOf = (look: RebuildLook): Pick<RebuildPlan, 'errant' | 'since' | 'show'> => {
+  const { observed, facts, service, record, top, writer } = look;
+  const dialect = dialects[observed.dialect];
+  const { gtids, since } = facts.state.notes[noteKeys.errant(service)] ?? {};
+  const noted = typeof since === 'number' ? { since } : {};
+  const { executed } = toldBy(look, writer.instance);
+  if (observed.server.kind === 'unknown' || executed === undefined)
+    return Array.isArray(gtids) && gtids.length > 0 ? { errant: gtids.map(String), ...noted } : {};
+  const { executed: own, replication } = observed.server.value;
+  const receives = replication !== undefined && replication.io !== 'stopped';
+  const found = receives
+    ? errantBeside(dialect, record, top.holder, own, executed)
+    : errantApart(dialect, own, executed);
+  if (found === undefined) return {};
+  const [first] = found;
+  const errant = found.map(({ name }) => name);
+  return first === undefined ? { errant } : { errant, ...noted, show: showErrant(dialect.name, first.gtid) };
+};
+
+const isWell = ({ observed, writer }: RebuildLook, { errant }: Pick<RebuildPlan, 'errant'>): boolean => {
+  const replication = lastKnown(observed.server)?.value.replication;
+  const runs = replication?.io === 'running' && replication.sql === 'running';
+  return runs && replication.host === writer.address && errant?.length === 0;
+};
+
+const planOf = (input: Input, look: RebuildLook, marker: Marker): RebuildPlan => {
+  const { observed, seed, writer } = look;
+  const { options, config } = input;
+  const space = lastKnown(observed.datadir)?.value;
+  const bytesPerSecond = options.copy?.rate
+    ? copyPlace('mysql', options, config.api.peerListen).bytesPerSecond
+    : 0;
+  const giver = seed.kind === 'copy' ? seed.from : writer;
+  const { dataBytes: comingBytes } = toldBy(look, giver.instance);
+  return {
+    kind: 'plan',
+    server: marker.server,
+    datadir: options.datadir,
+    writer,
+    ...(seed.kind === 'copy' ? { from: seed.from } : {}),
+    ...(typeof comingBytes === 'number' ? { comingBytes } : {}),
+    ...errantOf(look),
+    ...(bytesPerSecond ? { bytesPerSecond } : {}),
+    freeBytes: space?.freeBytes ?? 0,
+    totalBytes: space?.totalBytes ?? 0,
+  };
+};
+
+export const decideRebuild = (input: Input, facts: Facts, observed: Observed): RebuildDecision => {
+  const look = lookOf(input, facts, observed);
+  if ('kind' in look) return look;
+  const marker = ownMarker(input, observed, look);
+  if ('kind' in marker) return marker;
+  const reasons = rebuildObjections(look);
+  if (reasons.length > 0) return { kind: 'refuse', reasons };
+  const plan = planOf(input, look, marker);
+  return isWell(look, plan) ? { kind: 'well', plan } : plan;
+};
+
+/** Whatever else speaks against a rebuild: somebody may replicate from it, for instance. */
+const isWhole = (input: Input, facts: Facts, observed: Observed): boolean => {
+  const look = lookOf(input, facts, observed);
+  if ('kind' in look || 'kind' in ownMarker(input, observed, look)) return false;
+  return isOpenWriter(look.record, observed) || isWell(look, errantOf(look));
+};
+
+export const rebuild = (input: Input, facts: Facts, observed: Observed): RebuildView => {
+  const { datadir } = input.options;
+  const server = markerOf(observed)?.server;
+  const kept = lastKnown(observed.datadir)?.value.kept ?? [];
+  const decision = decideRebuild(input, facts, observed);
+  return {
+    decision,
+    ...causeOf(input, facts, observed, decision),
+    seen: observed.datadir.kind === 'known',
+    ...(server === undefined ? {} : { server }),
+    ...goingOf(input, facts, observed),
+    datadir,
+    whole: isWhole(input, facts, observed),
+    kept: kept.map((name) => keptPath(datadir, name)),
+    removing: observed.removing === true,
+  };
+};

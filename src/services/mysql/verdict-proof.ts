@@ -1,0 +1,60 @@
+/** When a backup was last restored and checked, by what this host's timed run noted. Pure; times in ms. */
+import { showDuration } from '../../lib/quantity.ts';
+import type { ProofLook } from '../../model/proof-look.ts';
+import { type Judgement, judge } from '../judgement.ts';
+
+/** Of the time from one proof to the next. */
+const late = { degraded: 1.5, fail: 3 };
+/** Three runs of the timer. */
+const silentMs = 3 * 3_600_000;
+
+const more = 'journalctl -u hostkeel-proof';
+
+/** What stands in the way of the next one, as far as this host knows. */
+const reasonOf = ({ at, proving, failed, unseen, idle }: ProofLook, now: number): string => {
+  const ago = (then: number): string => `${showDuration(Math.max(0, now - then))} ago`;
+  if (proving !== undefined) return `${proving.id} is being restored here, begun ${ago(proving.at)}: ${more}`;
+  if (unseen !== undefined) return `the last look here failed ${ago(unseen.at)}: ${unseen.because}: ${more}`;
+  if (failed !== undefined)
+    return `${failed.id} could not be proved here ${ago(failed.at)}: ${failed.because}: ${more}`;
+  if (now - at > silentMs)
+    return `this host looked ${ago(at)} for the last time: systemctl status hostkeel-proof.timer`;
+  return `${idle === undefined ? 'none failed here' : `not proved here: ${idle}`}; see agent check on the other hosts`;
+};
+
+export interface ProofInput {
+  /** Undefined while no run has looked. */
+  readonly look: ProofLook | undefined;
+  /** From one proof to the next. */
+  readonly verify: number;
+  /** When this host could look at the earliest. */
+  readonly began: number;
+  readonly now: number;
+}
+
+export const judgeProof = ({ look, verify, began, now }: ProofInput): Judgement => {
+  const expected = `one proved at most ${showDuration(verify * late.degraded)} ago`;
+  const say = judge('backup-proof', 'member', expected, 'that those made since restore, too');
+  if (look === undefined)
+    return now - began < silentMs
+      ? say('pass', 'not seen yet', 'this host looks within the hour for the first time')
+      : say('unknown', 'not seen', 'no run has looked yet: systemctl start hostkeel-proof');
+  const { proved, failed, since } = look;
+  const age = Math.max(0, now - (proved?.at ?? since));
+  const isLate = age >= verify * late.degraded;
+  const isBad = isLate || failed !== undefined;
+  const outcome = age >= verify * late.fail ? 'fail' : isBad ? 'degraded' : 'pass';
+  const found = proved === undefined ? 'none proved' : `proved ${showDuration(age)} ago`;
+  const good =
+    proved === undefined
+      ? `asked for ${showDuration(age)} ago`
+      : `${proved.id} was restored, and every table read`;
+  return {
+    ...say(outcome, found, outcome === 'pass' ? good : reasonOf(look, now)),
+    measure: {
+      name: 'backup_proved_age_seconds',
+      help: 'Time since a backup was last restored and checked; -1 when none was.',
+      value: proved === undefined ? -1 : Math.round(age / 1_000),
+    },
+  };
+};

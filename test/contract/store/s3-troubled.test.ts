@@ -1,0 +1,121 @@
+/** Backups in a bucket whose server throttles, fails and loses its answers. */
+import { buffer } from 'node:stream/consumers';
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import type { Store } from '../../../src/data/store/port.ts';
+import { s3Store } from '../../../src/data/store/s3.ts';
+import { login, type Minio, startMinio } from '../../support/s3/minio.ts';
+import { type Operation, type Trouble, type TroubledWay, troubledWay } from '../../support/s3/troubled.ts';
+import { pieces, data as whole } from './suite.ts';
+
+/** Two parts of an upload. */
+const data = whole.subarray(0, 6 * 1024 ** 2);
+
+const { signal } = new AbortController();
+const before = { ...process.env };
+let minio: Minio;
+let way: TroubledWay;
+/** One that waits for as long as it takes, and one that soon gives up. */
+let patient: Store;
+let store: Store;
+beforeAll(async () => {
+  minio = await startMinio('safe');
+  way = await troubledWay(minio.endpoint);
+  Object.assign(process.env, login);
+  const target = { kind: 's3', bucket: 'safe', prefix: 'x', endpoint: way.endpoint } as const;
+  const open = (ms: number): Promise<Store> =>
+    s3Store({ target, region: undefined, env: {}, patience: { silentMs: ms, knownMs: ms, restMs: 1 } });
+  patient = await open(60_000);
+  store = await open(100);
+}, 300_000);
+afterEach(async () => {
+  way.trouble(() => undefined);
+  await patient.discard('a', signal);
+});
+afterAll(async () => {
+  for (const name of Object.keys(login)) delete process.env[name];
+  Object.assign(process.env, before);
+  await way?.stop();
+  await minio?.stop();
+});
+
+it.each<Trouble>(['SlowDown', 'InternalError', 'cut', 'late'])(
+  'goes on when the first two calls of each kind end with %s',
+  async (trouble) => {
+    const troubled = new Set<Operation>();
+    way.trouble((operation, nth) => {
+      // S3 begins to answer before it knows the end only where it puts parts together.
+      if (nth > 2 || (trouble === 'late' && operation !== 'complete')) return undefined;
+      troubled.add(operation);
+      return trouble;
+    });
+    await patient.put('a/data', pieces(data), signal);
+    expect(minio.uploads()).toBe(0);
+    await patient.put('a/few', pieces(Buffer.from('few')), signal);
+    expect(await patient.create('a/text', 'a few words', signal)).toBe(true);
+    expect(await patient.read('a/text', signal)).toBe('a few words');
+    expect((await buffer(patient.get('a/data', signal))).equals(data)).toBe(true);
+    expect((await patient.list('a', signal)).map(({ key }) => key)).toEqual(['a/data', 'a/few', 'a/text']);
+    await patient.remove('a/text', signal);
+    await patient.discard('a', signal);
+    expect(await patient.list('a', signal)).toEqual([]);
+    expect(troubled.size).toBeGreaterThanOrEqual(trouble === 'late' ? 1 : 8);
+  },
+);
+
+const causes = {
+  SlowDown: /^s3:PutObject at http:\S+\/safe: SlowDown \(HTTP 503\): Please try again\.$/,
+  InternalError: /^s3:PutObject at http:\S+\/safe: InternalError \(HTTP 500\): Please try again\.$/,
+  late: /^s3:PutObject at http:\S+\/safe: InternalError \(HTTP 503\): Please try again\.$/,
+  cut: /^s3:PutObject at http:\S+\/safe: no connection \(ECONNRESET\)$/,
+} as const;
+
+it.each<readonly [Trouble, Operation]>([
+  ['SlowDown', 'begin'],
+  ['cut', 'begin'],
+  ['InternalError', 'part'],
+  ['cut', 'part'],
+  ['SlowDown', 'complete'],
+  ['late', 'complete'],
+])('has nothing of an upload that ends with %s at each "%s", and says why', async (trouble, where) => {
+  way.trouble((operation) => (operation === where ? trouble : undefined));
+  await expect(store.put('a/data', pieces(data), signal)).rejects.toThrow(causes[trouble]);
+  expect([await store.list('a', signal), minio.uploads()]).toEqual([[], 0]);
+});
+
+it('has stored what the server put together, though no answer says so', async () => {
+  way.trouble((operation) => (operation === 'complete' ? 'cut' : undefined));
+  await store.put('a/data', pieces(data), signal);
+  expect((await buffer(store.get('a/data', signal))).equals(data)).toBe(true);
+});
+
+it('names the bucket when it can neither be listed, read nor cleared', async () => {
+  way.trouble(() => 'SlowDown');
+  const found = /^s3:\w+ at http:\S+\/safe: SlowDown/;
+  await expect(store.list('a', signal)).rejects.toThrow(found);
+  await expect(store.read('a/text', signal)).rejects.toThrow(found);
+  await expect(buffer(store.get('a/data', signal))).rejects.toThrow(found);
+  await expect(store.remove('a/text', signal)).rejects.toMatchObject({
+    fault: 'throttled',
+    remedy: 'try it again later: that server answers, but cannot do it at present',
+  });
+});
+
+it('ends at once for who gives up while the server is busy', async () => {
+  const controller = new AbortController();
+  way.trouble((operation, nth) => {
+    if (operation !== 'part') return undefined;
+    if (nth === 3) controller.abort(new Error('a person said so'));
+    return 'SlowDown';
+  });
+  await expect(store.put('a/data', pieces(data), controller.signal)).rejects.toThrow('a person said so');
+  expect([await store.list('a', signal), minio.uploads()]).toEqual([[], 0]);
+});
+
+it('tells whose time is up what the server said until then', async () => {
+  const controller = new AbortController();
+  way.trouble((_, nth) => {
+    if (nth === 3) controller.abort(new DOMException('too late', 'TimeoutError'));
+    return 'SlowDown';
+  });
+  await expect(patient.list('a', controller.signal)).rejects.toThrow(/\/safe: SlowDown/);
+});

@@ -1,0 +1,179 @@
+/**
+ * All hosts are lost, and a new group begins with what their timers had stored: the newest backup, and the binary logs behind it. Then one
+ * of its hosts is replaced, and the new one begins with the newest backup, too.
+ */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { BackupReport } from '../../../src/report/backup.ts';
+import type { Aws } from '../../support/aws/index.ts';
+import type { Host } from '../../support/bed/index.ts';
+import { must, run } from '../../support/bed/run.ts';
+import { agentYaml, type Cluster, environmentOf, prepareHost } from '../../support/cluster/cluster.ts';
+import { agent, sql, until, untilConverged } from '../../support/cluster/look.ts';
+import { allowOwn } from '../../support/cluster/policy.ts';
+import { settledCluster, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
+
+const target = '/srv/backups';
+const options = `{ backup: { target: ${target}, every: 24h, logs: 1m, begin: latest } }`;
+const yaml = `${agentYaml.replace('profile: mysql\n', `profile: mysql\n    options: ${options}\n`)}timing:\n  discovery: 5s\n`;
+
+let cluster: Cluster;
+const disk = mkdtempSync(join(tmpdir(), 'hostkeel-shared-'));
+const shared: string[] = [];
+
+/** The units that read and write backups find AWS where the agent does. */
+const units = ['hostkeel-backup', 'hostkeel-logs', 'hostkeel-take-mysql'];
+
+/** The disk that all hosts have, as by NFS. The host is off. */
+const share = async (host: Host, aws: Aws): Promise<void> => {
+  const place = join(host.root, target);
+  mkdirSync(place, { recursive: true });
+  await must(['mount', '--bind', disk, place]);
+  shared.push(place);
+  for (const unit of units)
+    await host.writeFile(
+      `/etc/systemd/system/${unit}.service.d/aws.conf`,
+      `[Service]\n${environmentOf(aws)}\n`,
+    );
+};
+
+const unshare = async (): Promise<void> => {
+  for (const place of shared.splice(0)) await run(['umount', '--lazy', place]);
+};
+
+beforeAll(async () => {
+  cluster = await settledCluster({ name: 'begun', yamlAtBoot: yaml, prepare: share });
+}, 600_000);
+
+afterAll(async () => {
+  await unshare();
+  await cluster?.down();
+  rmSync(disk, { recursive: true });
+}, 120_000);
+
+const stored = async (host: Host): Promise<BackupReport> =>
+  JSON.parse((await agent(host, 'backup', 'list', '--format', 'json')).stdout) as BackupReport;
+
+/** As their timers do, each at a time of its own. */
+const look = async (hosts: readonly Host[], unit: string): Promise<void> => {
+  for (const host of hosts) await host.exec(['systemctl', 'start', unit]);
+};
+
+const lose = async ({ bed, aws, hosts }: Cluster): Promise<void> => {
+  await Promise.all(hosts.map((host) => host.pullPlug()));
+  for (const { instanceId = '' } of hosts) await aws.world.terminate(instanceId);
+  await unshare();
+  for (const { name } of hosts) await bed.removeHost(name);
+};
+
+const anew = 'orders-anew';
+
+const prepare = async (
+  { bed, aws }: Cluster,
+  name: string,
+  { id, address }: { readonly id: string; readonly address: string },
+): Promise<Host> => {
+  const host = await bed.addHost({ name, address, instanceId: id });
+  await prepareHost(host, aws, yaml);
+  await share(host, aws);
+  return host;
+};
+
+const launchAnew = async (all: Cluster): Promise<readonly Host[]> => {
+  const addresses = ['10.77.0.21', '10.77.0.22', '10.77.0.23'];
+  const group = await all.aws.world.createGroup({
+    name: anew,
+    instances: addresses.map((address) => ({ address })),
+  });
+  const hosts: Host[] = [];
+  for (const [i, instance] of group.instances.entries())
+    hosts.push(await prepare(all, `anew-${i + 1}`, instance));
+  await allowOwn(all.aws, hosts);
+  await Promise.all(hosts.map((host) => host.boot('started')));
+  return hosts;
+};
+
+const uptime = "SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'uptime'";
+
+let present: readonly Host[] = [];
+
+it('brings back every row up to the last stored binary log, on all hosts of the new group', async () => {
+  const writer = await writerOf(cluster.hosts);
+  await sql(writer, 'CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY)');
+  await sql(writer, 'USE shop; INSERT INTO orders SELECT seq FROM seq_1_to_1000');
+  await until(
+    'a host has made the first backup',
+    async () => {
+      await look(cluster.hosts, 'hostkeel-backup');
+      return (await stored(writer)).backups.some(({ problem }) => problem === undefined);
+    },
+    async () => JSON.stringify(await stored(writer)),
+    240_000,
+  );
+  await sql(writer, 'USE shop; INSERT INTO orders SELECT seq FROM seq_1001_to_2000');
+  const position = await sql(writer, 'SELECT @@gtid_binlog_pos');
+  await until(
+    'the binary logs are stored',
+    async () => {
+      await look(cluster.hosts, 'hostkeel-logs');
+      return (await stored(writer)).until?.position === position;
+    },
+    async () => JSON.stringify(await stored(writer)),
+    240_000,
+  );
+  await lose(cluster);
+
+  const hosts = await launchAnew(cluster);
+  present = hosts;
+  // Restored, replayed, and copied twice.
+  await untilConverged(hosts, 400_000);
+  for (const host of hosts)
+    expect(await sql(host, 'SELECT COUNT(*), MAX(id) FROM shop.orders')).toBe('2000\t2000');
+  await untilStreamed(hosts, 'after all was lost');
+  const [first] = hosts;
+  const told = first && (await agent(first, 'failovers')).stdout;
+  expect(told).toMatch(new RegExp(`and its binary logs, up to ${position} of `));
+  await cluster.aws.assertNoUnknownActions();
+}, 900_000);
+
+it('replaces a host by one that begins with the newest backup, and asks no other server for a copy', async () => {
+  const writer = await writerOf(present);
+  const lost = present.find((host) => host !== writer);
+  if (lost === undefined) throw new Error('three hosts are needed');
+  await until(
+    'its agent has watched it for longer than two clocks may differ',
+    async () => Number(await sql(writer, uptime)) > 90,
+    () => sql(writer, uptime),
+    120_000,
+  );
+  const old = new Set((await stored(writer)).backups.map(({ id }) => id));
+  const made = async () => (await stored(writer)).backups.find(({ id }) => !old.has(id))?.id;
+  await until(
+    'a host has made a backup of the new cluster',
+    async () => {
+      await look(present, 'hostkeel-backup');
+      return (await made()) !== undefined;
+    },
+    async () => JSON.stringify(await stored(writer)),
+    240_000,
+  );
+  await sql(writer, 'USE shop; INSERT INTO orders SELECT seq FROM seq_2001_to_3000');
+  await lost.pullPlug();
+  await cluster.aws.world.terminate(lost.instanceId ?? '');
+  const address = '10.77.0.24';
+  const { id } = await cluster.aws.world.addInstance(anew, { address });
+  const joiner = await prepare(cluster, 'anew-4', { id, address });
+  await joiner.boot('started');
+  const now = [...present.filter((host) => host !== lost), joiner];
+  await untilConverged(now, 300_000);
+  expect(await sql(joiner, 'SELECT COUNT(*), MAX(id) FROM shop.orders')).toBe('3000\t3000');
+  await untilStreamed(now, 'after a host was replaced');
+  expect(await joiner.journal('hostkeel.service')).toContain(
+    `the copy from backup ${await made()} is complete`,
+  );
+  for (const host of now)
+    expect(await host.journal('hostkeel.service')).not.toContain(`data is given to ${address}`);
+  await cluster.aws.assertNoUnknownActions();
+}, 900_000);

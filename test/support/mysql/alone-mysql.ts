@@ -1,0 +1,49 @@
+/** One MySQL that belongs to no cluster, on a socket alone. */
+import { chown } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type MysqlPrograms, mysqlPrograms } from '../../../src/data/mysql/programs.ts';
+import { systemClock } from '../../../src/host/clock/system.ts';
+import { runChild } from '../../../src/host/processes/child.ts';
+import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
+import type { Alone } from './alone.ts';
+import { until } from './ask.ts';
+import { copiedPrograms, imagePrograms } from './image-programs.ts';
+import { ServerProcess } from './process.ts';
+
+const sql = mysql2Sql(systemClock());
+const never = new AbortController().signal;
+
+export interface AloneMysql extends Alone {
+  /** By which servers on its data are started, too. */
+  readonly programs: MysqlPrograms;
+}
+
+/** `user`: its number, for a server that is not root's. `more`: settings of its own, such as `--server-id=2`. */
+export const startAloneMysql = async (
+  top: string,
+  user = 0,
+  more: readonly string[] = [],
+): Promise<AloneMysql> => {
+  const { translate } = await (user === 0 ? imagePrograms() : copiedPrograms(join(top, 'programs')));
+  const programs: MysqlPrograms = { server: (args) => translate(mysqlPrograms.server(args)) };
+  const [datadir, socket] = [join(top, 'data'), join(top, 's.sock')];
+  await chown(top, user, user);
+  const as = user === 0 ? [] : ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--clear-groups', '--'];
+  const common = ['--no-defaults', `--datadir=${datadir}`];
+  const limits = { signal: never, deadlineMs: 120_000 };
+  const made = await runChild([...as, ...programs.server([...common, '--initialize-insecure'])], limits);
+  if (made.code !== 0) throw new Error(`mysqld --initialize-insecure: ${made.stderr}`);
+  const own = [`--socket=${socket}`, `--pid-file=${join(top, 'pid')}`, '--skip-networking', '--mysqlx=OFF'];
+  const gtids = ['--server-id=1', '--log-bin=binlog', '--gtid-mode=ON', '--enforce-gtid-consistency=ON'];
+  const rest = [`--tmpdir=${top}`, '--secure-file-priv=NULL', '--innodb-buffer-pool-size=32M'];
+  const args = [...common, ...own, ...gtids, ...rest, '--plugin-load-add=mysql_clone.so', ...more];
+  const argv = [...as, ...programs.server(args)];
+  const server = new ServerProcess('alone', argv, join(top, 'log'));
+  server.start();
+  const query: Alone['query'] = async (statements, signal = never) => {
+    const texts = statements.map((statement) => [statement]);
+    return (await sql.query({ socket }, texts, { signal, deadlineMs: 120_000 })).at(-1)?.[0] ?? {};
+  };
+  await until('the server answers', async () => (await query(['SELECT 1 AS a']))['a'] === 1, 60_000);
+  return { socket, datadir, programs, query, stop: () => server.stop('SIGKILL') };
+};
