@@ -3,7 +3,7 @@
  * hostkeel-close.service, which closes its standard input at the lease's end. It needs no configuration: what closing takes
  * stands with the lease. The launcher reads "<code> <line>" from it: 0 when nobody can write any more, else it kills the server itself.
  */
-import { readFileSync, writeSync } from 'node:fs';
+import { once } from 'node:events';
 import { serverKiller } from './compose/kill.ts';
 import { climb } from './failover/ladder.ts';
 import { unrenewed } from './failover/lease.ts';
@@ -14,13 +14,22 @@ import { mysql2Sql } from './host/sql/mysql2.ts';
 import { systemdUnits } from './host/units/systemd.ts';
 import { runtimeDirectory } from './model/places.ts';
 
-/** F without the time that this program takes to start and the launcher to kill the server in its place, ms. */
-const closeMs = 1_200;
+/** F without the time that the launcher takes to kill the server in this program's place, ms. */
+const closeMs = 1_400;
 
-/** The lease at the runtime directory's path is over: climbs, and answers what came of it. */
-const close = async (runtime: string): Promise<readonly [code: 0 | 1, line: string]> => {
-  const file = tmpfsLease(runtime);
-  const clock = systemClock();
+const file = tmpfsLease(process.argv[2] ?? runtimeDirectory);
+const clock = systemClock();
+const sql = mysql2Sql(clock);
+
+/** The first statement loads the client: on a busy machine that would take the ladder's time, and a healthy server would be killed. */
+const warmUp = async (): Promise<void> => {
+  const socket = file.read()?.guarded.socket;
+  const limits = { signal: new AbortController().signal, deadlineMs: closeMs };
+  if (socket !== undefined) await sql.query({ socket }, [['SELECT 1']], limits);
+};
+
+/** The lease is over: climbs, and answers what came of it. */
+const close = async (): Promise<readonly [code: 0 | 1, line: string]> => {
   const since = clock.now();
   const lease = file.read();
   if (lease === undefined)
@@ -31,11 +40,7 @@ const close = async (runtime: string): Promise<readonly [code: 0 | 1, line: stri
   const { service, epoch, start, note } = guarded;
   if (since.mono < end) return [0, `${service} stays open: its lease for epoch ${epoch} was renewed`];
   const processes = systemProcesses();
-  const ports = {
-    clock,
-    sql: mysql2Sql(clock),
-    kill: serverKiller(systemdUnits(processes, clock), processes),
-  };
+  const ports = { clock, sql, kill: serverKiller(systemdUnits(processes, clock), processes) };
   const { by, because, ms, wasOpen } = await climb(guarded, ports, closeMs);
   const why = unrenewed(since.mono - end);
   if (by === 'nothing') return [1, `${service} could not be closed: ${because}; ${why}`];
@@ -46,8 +51,11 @@ const close = async (runtime: string): Promise<readonly [code: 0 | 1, line: stri
   return [0, `${service} was closed in ${ms} ms by ${how}: ${why}`];
 };
 
-// To its end, which is the lease's.
-readFileSync(0);
-const [code, line] = await close(process.argv[2] ?? runtimeDirectory);
-writeSync(1, `${code} ${line.replaceAll('\n', ' ')}\n`);
-process.exit(code);
+// Not awaited: the server may hang.
+warmUp().catch(() => undefined);
+// Its end is the lease's.
+await once(process.stdin.resume(), 'end');
+const [code, line] = await close();
+// Where the lease was renewed the launcher is gone, and nobody reads.
+process.stdout.on('error', () => undefined);
+process.stdout.write(`${code} ${line.replaceAll('\n', ' ')}\n`, () => process.exit(code));

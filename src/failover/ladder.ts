@@ -27,8 +27,8 @@ export interface Climbed {
 
 /** Kept of the bound for the kill itself, ms: a call of systemctl. */
 const killMs = 300;
-/** For the first rung, ms: a server whose locks are held answers after its own second. */
-const firstMs = 1_000;
+/** Of the time that is left, for the first rung: a client may hold its locks, and the rest is for ending that client. */
+const firstShare = 0.6;
 /** For the look before it, ms: it takes no lock, and a server that hangs must not cost the rungs their time. */
 const lookMs = 200;
 
@@ -59,6 +59,7 @@ const bySql = async (
   const [first = [], ...rest] = closing;
   const quick = left(lookMs);
   if (saysOpen(await withDeadline(quick, () => rung([look], lookMs)).catch(() => []))) wasOpen();
+  const firstMs = left().deadlineMs * firstShare;
   if (saysOpen(await rung([look, ...first], firstMs).catch(() => []))) wasOpen();
   for (const statements of rest) await rung(statements);
   await rung(first);

@@ -1,5 +1,6 @@
 /** Closing without an agent, as the unit does it: at the lease's end, by SQL or by a kill, and within its bound. */
 import type { ChildProcess } from 'node:child_process';
+import { createConnection } from 'mysql2/promise';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/host/clock/system.ts';
 import { mysql2Sql } from '../../src/host/sql/mysql2.ts';
@@ -7,7 +8,7 @@ import { type Close, installedClose, openServer } from '../support/close/close.t
 
 /** F of docs/roles.md R6, ms. */
 const bound = 2_000;
-const killed = ['kill --signal=KILL -- mariadb.service'];
+const killed = ['kill --signal=KILL -- hostkeel-test.service'];
 
 let close: Close;
 let server: ChildProcess | undefined;
@@ -49,6 +50,18 @@ describe('the closing unit', () => {
       start: 'start-1',
       note: { key: 'mysql.opening' },
     });
+  });
+
+  it('ends a client that holds a lock, and spares the server', async () => {
+    server = await openServer(close);
+    const client = await createConnection({ socketPath: close.socket, user: 'root', database: 'test' });
+    client.on('error', () => undefined);
+    await client.query('CREATE TABLE held (id INT)');
+    await client.query('LOCK TABLES held WRITE');
+    close.lease(2_000);
+    expect((await close.close()).stdout).toContain('by read_only');
+    expect(close.kills()).toEqual([]);
+    await expect(client.query('INSERT INTO held VALUES (1)')).rejects.toThrow();
   });
 
   it('leaves no word of its own when somebody had closed the server before', async () => {
@@ -94,8 +107,8 @@ describe('the closing unit', () => {
     const left = 1_500;
     close.lease(left);
     const { code, stdout, ms } = await close.close();
-    expect(stdout).toContain('mysql could not be closed: no answer within 900 ms');
-    expect(stdout).toContain('mariadb.service is killed');
+    expect(stdout).toMatch(/mysql could not be closed: .*no answer within \d+ ms/);
+    expect(stdout).toContain('hostkeel-test.service is killed');
     expect([code, close.kills()]).toEqual([0, killed]);
     expect(ms).toBeLessThan(left + bound);
   });

@@ -47,7 +47,7 @@ describe('a writer whose agent is gone for good', () => {
     const at = Date.now();
     await before.run(['systemctl', 'mask', '--runtime', '--now', 'hostkeel']);
     await load.untilAcknowledged(at, others, 120_000);
-    expect(await pidOf()).toBe(pid);
+    expect(await pidOf(), await before.journal('hostkeel-close.service')).toBe(pid);
     expect(await recoveriesOf(leader)).toHaveLength(known.length + 1);
     await before.run(['systemctl', 'unmask', '--runtime', 'hostkeel']);
     await before.run(['systemctl', 'start', '--no-block', 'hostkeel']);

@@ -54,7 +54,8 @@ export const installedClose = async () => {
     /** Its end is so many ms from now. */
     lease: (ms: number, more: Partial<Guarded> = {}): void =>
       file.write({
-        guarded: guardedServer({ socket, closing: closing.mariadb, ...more }),
+        // The program finds this machine's own systemctl: no unit of the machine may be meant.
+        guarded: guardedServer({ unit: 'hostkeel-test.service', socket, closing: closing.mariadb, ...more }),
         end: bootTimeMs() + ms,
         pid: 1,
       }),
