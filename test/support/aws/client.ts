@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { compileCache } from '../bed/paths.ts';
 import { callsOf, faultsOf, unknownsOf } from './control-client/observe.ts';
 import { type Control, controlAt } from './control-client/send.ts';
 import { prepareMoto } from './moto.ts';
@@ -89,7 +90,7 @@ export async function launch(options: AwsOptions): Promise<Aws> {
   mkdirSync(directory, { recursive: true });
   const logFile = join(directory, 'emulator.log');
   const settings = JSON.stringify(settingsOf(options, directory));
-  const env = { PATH: process.env['PATH'] ?? '/usr/bin:/bin' };
+  const env = { PATH: process.env['PATH'] ?? '/usr/bin:/bin', ...compileCache() };
   const child = (options.spawn ?? spawnHere)([process.execPath, program, settings], { env, logFile });
   const control = controlAt(directory);
   const deadline = Date.now() + 60_000;

@@ -18,8 +18,10 @@ export const amisFile = join(here, 'amis.json');
 
 /** Ends with its parent, however that dies: a killed test run leaves no emulator behind. */
 const program = [
-  'import ctypes, signal, sys',
+  'import ctypes, gc, signal, sys',
   'ctypes.CDLL(None).prctl(1, signal.SIGTERM)',
+  // Its start makes millions of objects that stay, and the collector would go through them again and again.
+  'gc.set_threshold(200_000, 50, 100)',
   'from moto.server import main',
   'main(sys.argv[1:])',
 ].join('\n');

@@ -13,6 +13,7 @@ import {
   namespaceOf,
   setPartition,
 } from './netns.ts';
+import { compileCache } from './paths.ts';
 import { newRecord, processFolder, readRecord, stateOf, writeRecord } from './record.ts';
 import { run } from './run.ts';
 import { captureHost, restoreHosts, saveHosts } from './saved.ts';
@@ -40,7 +41,13 @@ const spawner = (roster: Roster): Bed['spawnInNamespace'] => {
     count += 1;
     const record = join(processFolder(name), `${process.pid}-${count}`);
     const there = options.cwd === undefined ? [] : ['env', `--chdir=${options.cwd}`];
-    const env = { PATH: process.env['PATH'], HOME: '/root', LANG: 'C.UTF-8', ...options.env };
+    const env = {
+      PATH: process.env['PATH'],
+      HOME: '/root',
+      LANG: 'C.UTF-8',
+      ...compileCache(),
+      ...options.env,
+    };
     return spawnWith(launchArgv([...enterNamespace(name), ...there, ...argv], { record }), env, options);
   };
 };

@@ -22,8 +22,14 @@ const assertPlain = (paths: readonly string[]): void => {
   }
 };
 
+/**
+ * A host that loses its power keeps the machine's page cache, so its syncs prove nothing in a test. They would stall the commits of every other
+ * host on the same disk, and so would each unmount. Benches and the demo keep them.
+ */
+const syncs = process.env['VITEST'] === undefined ? '' : ',volatile';
+
 export const overlayOptions = (overlay: Overlay): string =>
-  `lowerdir=${overlay.lower.join(':')},upperdir=${overlay.upper},workdir=${overlay.work}`;
+  `lowerdir=${overlay.lower.join(':')},upperdir=${overlay.upper},workdir=${overlay.work}${syncs}`;
 
 export const mountOverlay = async (overlay: Overlay): Promise<void> => {
   assertPlain([...overlay.lower, overlay.upper, overlay.work, overlay.merged]);

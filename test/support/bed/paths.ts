@@ -8,3 +8,8 @@ export const cacheRoot = (): string => resolve(process.env['HOSTKEEL_CACHE'] ?? 
 
 /** Records of living beds. One place for the whole machine, so that any checkout sweeps any leftover. */
 export const stateRoot = '/run/hostkeel-bed';
+
+/** Environment of a test's own programs in TypeScript: each start would strip their types and compile them anew. */
+export const compileCache = (): { readonly NODE_COMPILE_CACHE: string } => ({
+  NODE_COMPILE_CACHE: join(cacheRoot(), 'compiled'),
+});

@@ -2,21 +2,23 @@
  * A client's process in a bed's network: writes numbered rows through whoever answers `/primary` with 200, as behind a
  * load balancer, and says one line for each row: what it asked, and whether that was acknowledged. argv: JSON of `Login`.
  */
+import { get } from 'node:http';
+import { flushCompileCache } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import mysql2, { type Connection } from 'mysql2/promise';
 import { betweenMs, type Login, type Row } from './row.ts';
 
 const { hosts, user, password, first } = JSON.parse(process.argv[2] ?? '') as Login;
 
-const isPrimary = async (address: string): Promise<boolean> => {
-  try {
-    const answer = await fetch(`http://${address}:8701/primary`, { signal: AbortSignal.timeout(400) });
-    await answer.arrayBuffer();
-    return answer.status === 200;
-  } catch {
-    return false;
-  }
-};
+/** Not by fetch, which takes several times the processor's time, for each row. */
+const isPrimary = (host: string): Promise<boolean> =>
+  new Promise((resolve) => {
+    const asking = get({ host, port: 8701, path: '/primary' }, (answer) =>
+      resolve(answer.resume().statusCode === 200),
+    );
+    const late = setTimeout(() => asking.destroy(), 400);
+    asking.on('error', () => resolve(false)).once('close', () => clearTimeout(late));
+  });
 
 let session: { readonly host: string; readonly to: Connection } | undefined;
 
@@ -62,6 +64,9 @@ const write = async (n: number): Promise<Row> => {
     return { n, at: Date.now(), host, because: error instanceof Error ? error.message : String(error) };
   }
 };
+
+// It ends by a signal, at which Node writes none.
+flushCompileCache();
 
 for (let n = first; ; n += 1) {
   process.stdout.write(`${JSON.stringify(await write(n))}\n`);

@@ -5,21 +5,13 @@ import { apiLogin } from '../watch/watch.ts';
 import { type Cluster, type ClusterOptions, formedCluster } from './cluster.ts';
 import { sql, until, untilConverged, writersOf } from './look.ts';
 import { wordsOf } from './server.ts';
-
-const asking = `
-const [path, login] = process.argv.slice(1);
-const headers = { authorization: 'Basic ' + Buffer.from(login).toString('base64') };
-const told = await fetch('http://127.0.0.1:3000/api/' + path, { headers }).then(
-  async (answer) => ({ status: answer.status, text: await answer.text() }),
-  (error) => ({ status: 0, text: String(error.cause ?? error) }),
-);
-console.log(JSON.stringify(told));
-`;
+import { shellGet } from './shell-http.ts';
 
 /** One question to a host's own Orchestrator. What it refuses rejects, with its words. */
 export const orchestratorApi = async (host: Host, path: string): Promise<unknown> => {
-  const argv = ['/usr/lib/hostkeel/node', '--input-type=module', '-e', asking, path, apiLogin()];
-  const { status, text } = JSON.parse(await host.run(argv)) as { status: number; text: string };
+  const login = `Authorization: Basic ${Buffer.from(apiLogin()).toString('base64')}`;
+  const url = `http://127.0.0.1:3000/api/${path}`;
+  const { status, text } = await shellGet((argv) => host.exec(argv), url, [login]);
   if (status === 200) return JSON.parse(text);
   const said = status === 0 ? 'did not answer' : `answered ${status}`;
   throw new Error(`${host.name}: Orchestrator's ${path} ${said}: ${text.replaceAll('\n', ' ')}`);

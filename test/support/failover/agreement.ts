@@ -3,25 +3,14 @@ import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { until, writersOf } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
+import { shellGet } from '../cluster/shell-http.ts';
 import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
-
-const asking = `
-const status = (url) => fetch(url).then((answer) => answer.status, () => 0);
-console.log(JSON.stringify(await Promise.all(process.argv.slice(1).map(status))));
-`;
 
 /** Names of the hosts whose agent answers this path with 200. */
 const answering = async ({ bed, hosts }: Cluster, path: string): Promise<readonly string[]> => {
-  const urls = hosts.map((h) => `http://${h.address}:8701${path}`);
-  const { stdout } = await bed.execInNamespace([
-    process.execPath,
-    '--input-type=module',
-    '-e',
-    asking,
-    ...urls,
-  ]);
-  const codes = JSON.parse(stdout) as readonly number[];
-  return hosts.filter((_, i) => codes[i] === 200).map((h) => h.name);
+  const exec = (argv: readonly string[]) => bed.execInNamespace(argv, { timeoutMs: 10_000 });
+  const answers = await Promise.all(hosts.map((h) => shellGet(exec, `http://${h.address}:8701${path}`)));
+  return hosts.filter((_, i) => answers[i]?.status === 200).map((h) => h.name);
 };
 
 const tagOf = async ({ aws }: Cluster, { name, instanceId = '' }: Host): Promise<string> =>

@@ -1,4 +1,5 @@
 /** The watcher's process in a bed's network: looks at every host again and again and writes one JSON line per look. */
+import { flushCompileCache } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { attachBed, type Host } from '../bed/index.ts';
 import { primaryProbe } from './primary-probe.ts';
@@ -76,6 +77,9 @@ setInterval(() => {
   process.stderr.write(`it took ${Math.round(100 * share)} % of a core; ${100 * mostCpu} % is its limit\n`);
   process.exit(1);
 }, 10_000);
+
+// It ends by a signal, at which Node writes none.
+flushCompileCache();
 
 const watched = attachBed(name).hosts.flatMap((host) => [
   follow(host, 'sql', new SqlProbe(), intervalMs),

@@ -1,0 +1,21 @@
+/** One GET from inside of a host or a bed's network, by bash: waits ask several times a second, and a Node for each costs as much as the hosts. */
+import type { ExecResult } from '../bed/index.ts';
+
+export interface Got {
+  /** 0 where nobody answered; the text says why then. */
+  readonly status: number;
+  readonly text: string;
+}
+
+type Exec = (argv: readonly string[]) => Promise<ExecResult>;
+
+const script = 'exec 3<>"/dev/tcp/$1/$2" && printf %s "$3" >&3 && exec cat <&3';
+
+/** HTTP/1.0, so that the body comes in one piece and ends with the connection. */
+export const shellGet = async (exec: Exec, url: string, headers: readonly string[] = []): Promise<Got> => {
+  const { host, hostname, port, pathname, search } = new URL(url);
+  const request = [`GET ${pathname}${search} HTTP/1.0`, `Host: ${host}`, ...headers, '', ''].join('\r\n');
+  const { stdout, stderr } = await exec(['bash', '--norc', '-c', script, 'get', hostname, port, request]);
+  const [, status = 0, text = stderr] = /^HTTP\/\S+ (\d+).*?\r\n\r\n(.*)$/s.exec(stdout) ?? [];
+  return { status: Number(status), text };
+};
