@@ -5,6 +5,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { BackupReport } from '../../../src/report/backup.ts';
 import type { Aws } from '../../support/aws/index.ts';
@@ -61,6 +62,24 @@ const look = async (hosts: readonly Host[], unit: string): Promise<void> => {
   for (const host of hosts) await host.exec(['systemctl', 'start', unit]);
 };
 
+/** Writes these rows, and answers their position once it is stored. */
+const untilStored = async (writer: Host, rows: string, between: () => Promise<void>): Promise<string> => {
+  const position = await sql(
+    writer,
+    `USE shop; INSERT INTO orders SELECT seq FROM ${rows}; SELECT @@gtid_binlog_pos`,
+  );
+  await until(
+    'the binary logs are stored',
+    async () => {
+      await between();
+      return (await stored(writer)).until?.position === position;
+    },
+    async () => JSON.stringify(await stored(writer)),
+    240_000,
+  );
+  return position;
+};
+
 const lose = async ({ bed, aws, hosts }: Cluster): Promise<void> => {
   await Promise.all(hosts.map((host) => host.pullPlug()));
   for (const { instanceId = '' } of hosts) await aws.world.terminate(instanceId);
@@ -112,16 +131,12 @@ it('brings back every row up to the last stored binary log, on all hosts of the 
     async () => JSON.stringify(await stored(writer)),
     240_000,
   );
-  await sql(writer, 'USE shop; INSERT INTO orders SELECT seq FROM seq_1001_to_2000');
-  const position = await sql(writer, 'SELECT @@gtid_binlog_pos');
-  await until(
-    'the binary logs are stored',
-    async () => {
-      await look(cluster.hosts, 'hostkeel-logs');
-      return (await stored(writer)).until?.position === position;
-    },
-    async () => JSON.stringify(await stored(writer)),
-    240_000,
+  await untilStored(writer, 'seq_1001_to_1500', () => look(cluster.hosts, 'hostkeel-logs'));
+  // Right after a run: nothing waits longer for the next one.
+  const written = Date.now();
+  const position = await untilStored(writer, 'seq_1501_to_2000', () => sleep(3_000));
+  console.log(
+    `stored by the timers alone ${Math.round((Date.now() - written) / 1_000)} s after it was written`,
   );
   await lose(cluster);
 

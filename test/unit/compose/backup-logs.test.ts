@@ -1,9 +1,9 @@
 /** Which binary logs a host adds to those that are stored. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { storeNews } from '../../../src/compose/backup-logs.ts';
 import { partForBackups, partToStore, refuseApart } from '../../../src/compose/part-to-store.ts';
 import { parsePoint, showPoint } from '../../../src/data/backup/logs/point.ts';
-import { logShelf, readEnd, writeEnd } from '../../../src/data/backup/logs/shelf.ts';
+import { listLogs, logShelf, readEnd, writeEnd } from '../../../src/data/backup/logs/shelf.ts';
 import type { Keys } from '../../../src/data/codec/key.ts';
 import { Secret } from '../../../src/model/secret.ts';
 import { backups } from '../../support/data/backups.ts';
@@ -25,6 +25,17 @@ it('goes on where the last ones end', async () => {
   const target = server('0-1-9', ['0-1-3', '0-1-4', '0-1-5', '0-1-6'], ['0-1-6', '0-1-7'], ['0-1-7']);
   expect(await storeNews(target, signal)).toMatchObject({ logs: 2, position: '0-1-7' });
   expect(await storeNews(target, signal)).toMatchObject({ logs: 0, position: '0-1-7' });
+});
+
+it('keeps a log that is stored once more in the same second', async () => {
+  await take();
+  vi.setSystemTime(Date.now());
+  onTestFinished(() => void vi.useRealTimers());
+  const target = server('0-1-7', ['0-1-4', '0-1-6'], ['0-1-6', '0-1-7'], ['0-1-7']);
+  await storeNews(target, signal);
+  await writeEnd(logs, { position: gtid('0-1-6'), state: [], isEncrypted: true }, signal);
+  expect(await storeNews(target, signal)).toMatchObject({ logs: 1 });
+  expect(await listLogs(logs, signal)).toHaveLength(3);
 });
 
 it('begins at the newest backup: servers may have removed what an older one needs', async () => {

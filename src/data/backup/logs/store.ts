@@ -62,10 +62,18 @@ const upload = async (log: LocalLog, id: string, options: StoreLogOptions): Prom
   };
 };
 
+/** A log may be stored again in a second that this clock has shown before. What is there must neither be written over nor be removed. */
+const freeId = async ({ name }: LocalLog, { shelf, host, now, signal }: StoreLogOptions): Promise<string> => {
+  for (let at = now().getTime(); ; at += 1_000) {
+    const id = `${newId(host, new Date(at))}-${/\d+$/.exec(name)?.[0] ?? '0'}`;
+    if ((await shelf.store.list(`${shelf.folder}/${id}`, signal)).length === 0) return id;
+  }
+};
+
 /** The log has at least one transaction. Leaves nothing behind when it fails, as far as the store answers then. */
 export const storeLog = async (log: LocalLog, options: StoreLogOptions): Promise<StoredLog> => {
-  const { shelf, host, now, signal } = options;
-  const id = `${newId(host, now())}-${/\d+$/.exec(log.name)?.[0] ?? '0'}`;
+  const { shelf, signal } = options;
+  const id = await freeId(log, options);
   const folder = `${shelf.folder}/${id}`;
   try {
     const stored = await upload(log, id, options);

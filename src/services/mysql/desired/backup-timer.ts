@@ -39,7 +39,10 @@ FixedRandomDelay=yes
 `,
 };
 
-/** `every`: from the end of one run to the next, ms. */
+/** What a run may take, ms: runs begin so much closer together, and what was written is stored within `backup.logs`. */
+const runMs = 15_000;
+
+/** `every`: ms. */
 const binaryLogs = (every: number): Work => ({
   unit: 'hostkeel-logs',
   option: 'options.backup.logs',
@@ -50,7 +53,7 @@ const binaryLogs = (every: number): Work => ({
 TimeoutStartSec=2h
 `,
   timer: `OnActiveSec=0
-OnUnitInactiveSec=${Math.round(every / 1_000)}s
+OnUnitActiveSec=${Math.round((every - runMs) / 1_000)}s
 AccuracySec=1s
 `,
 });
