@@ -9,7 +9,8 @@ export const runTool = async (
   signal: AbortSignal,
   deadlineMs = Number.POSITIVE_INFINITY,
 ): Promise<void> => {
-  const result = await runChild(argv, { signal, deadlineMs });
+  // It ends with this process: left behind, it would go on in the directory of the next attempt.
+  const result = await runChild(['setpriv', '--pdeathsig=KILL', '--', ...argv], { signal, deadlineMs });
   if (!succeeded(result))
     throw new OperatorError('failed', `${argv[0]}: ${complaint(result)}`, 'run it by hand to see more');
 };

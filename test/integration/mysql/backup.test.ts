@@ -15,6 +15,7 @@ import type { Store } from '../../../src/data/store/port.ts';
 import { s3Store } from '../../../src/data/store/s3.ts';
 import type { BackupReport } from '../../../src/report/backup.ts';
 import { type Bundled, bundled } from '../../support/bundle/bundled.ts';
+import { configureBackups } from '../../support/data/configure.ts';
 import { type Alone, startAlone } from '../../support/mysql/alone.ts';
 import { login, type Minio, startMinio } from '../../support/s3/minio.ts';
 
@@ -27,17 +28,7 @@ let bucket: Store;
 
 const secret = (key: string) => `{"monitor": "a", "peer": "b", "backup-encryption": "${key}"}`;
 
-const configure = (backup: string): void => {
-  const options = `{ socket: ${server.socket}, datadir: ${server.datadir}, backup: ${backup} }`;
-  agent.write(
-    'agent.yaml',
-    `cluster: { name: orders, provider: static, expected: 1, incarnation: one, members: [{ id: one, address: 127.0.0.1 }] }
-secrets: { provider: file, credentials: ${agent.write('secret.json', secret('a long random text'))} }
-roles: { provider: file, path: ${agent.directory}/roles }
-services: { mysql: { profile: mysql, options: ${options} } }
-`,
-  );
-};
+const configure = (backup: string) => configureBackups(agent, server, backup, secret('a long random text'));
 const toBucket = () => configure(`{ target: 's3://safe/some/where', endpoint: '${minio.endpoint}' }`);
 const toDirectory = () => configure('{ target: /backups, keep: 9 }');
 
