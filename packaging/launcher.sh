@@ -157,6 +157,8 @@ main() {
   # have Node compile its own modules anew at each start.
   local memory=(--min-semi-space-size=16)
   [[ $1 != @(run|backup|restore) ]] || memory=(--max-semi-space-size=1)
+  # The parts of an upload count as growth of its small heap: by V8's own measure each would cost a full collection.
+  [[ "$1 $2" != 'backup now' ]] || memory+=(--heap-growing-percent=100)
 
   # node:ffi, which serves sd_notify and flock, says at each start that it is experimental; the version is pinned.
   exec "$node" --disable-warning=ExperimentalWarning "${memory[@]}" "$dir/agent.mjs" "$@"

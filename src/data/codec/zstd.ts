@@ -15,8 +15,11 @@ export interface Zstd {
   readonly tellsSize?: boolean;
 }
 
+/** One below zstd's default: on InnoDB's pages some percent larger, for a third less of a processor that a replica needs itself. */
+const level = 2;
+
 /** As `/*stdin*\ : 44.19% (986841088 B => 436104811 B, /*stdout*\)`: in bytes as long as it is told to be this verbose. */
-export const telling: readonly string[] = ['-vv', '--no-progress', '-3', '-c'];
+export const telling: readonly string[] = ['-vv', '--no-progress', `-${level}`, '-c'];
 
 export const sizeIn = (told: string): number | undefined => {
   const size = /\(\s*(\d+)\s*B?\s*=>/.exec(told)?.[1];
@@ -36,7 +39,7 @@ export const hostZstd = async (program = '/usr/bin/zstd'): Promise<Zstd> => {
 };
 
 /** Threads of its own would break Node's compressor (nodejs/node issue 59899). The program writes a checksum unasked. */
-const params = { [zlib.ZSTD_c_compressionLevel]: 3, [zlib.ZSTD_c_checksumFlag]: 1 };
+const params = { [zlib.ZSTD_c_compressionLevel]: level, [zlib.ZSTD_c_checksumFlag]: 1 };
 
 async function* through(input: AsyncIterable<Buffer>, own: ZstdCompress): AsyncGenerator<Buffer> {
   // What it fails with destroys `own`, and is thrown to whoever reads.
@@ -57,7 +60,7 @@ async function* through(input: AsyncIterable<Buffer>, own: ZstdCompress): AsyncG
 export const compressed = (input: AsyncIterable<Buffer>, { program }: Zstd): AsyncIterable<Buffer> =>
   program === undefined
     ? through(input, createZstdCompress({ params }))
-    : filtered([program, '-q', '-3', '-c'], input);
+    : filtered([program, '-q', `-${level}`, '-c'], input);
 
 export const decompressed = (input: AsyncIterable<Buffer>, { program }: Zstd): AsyncIterable<Buffer> =>
   program === undefined

@@ -1,20 +1,13 @@
 /** Streams of a database's data: to a bucket and to another host, against the tools that people put together for it. */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
+import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { close, listen, listenerFor } from '../../../src/daemon/http/server.ts';
-import { giveCopy } from '../../../src/data/give.ts';
-import { Progress } from '../../../src/data/progress.ts';
-import { takeCopy } from '../../../src/data/take.ts';
-import { askForCopy, secured } from '../../../src/data/wire.ts';
-import { systemClock } from '../../../src/host/clock/system.ts';
-import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import { showSize } from '../../../src/lib/quantity.ts';
-import { type CopyProgress, copyBegins } from '../../../src/model/copy.ts';
 import { ensurePackages } from '../../support/apt.ts';
 import { step } from '../../support/bed/index.ts';
 import { must } from '../../support/bed/run.ts';
 import { type Bundled, bundled } from '../../support/bundle/bundled.ts';
+import { configureBackups } from '../../support/data/configure.ts';
+import { startCopying } from '../../support/data/copying.ts';
 import { type Alone, startAlone } from '../../support/mysql/alone.ts';
 import { login, startMinio } from '../../support/s3/minio.ts';
 import { type Contender, compare, comparisonTable, median, pairwise } from '../measure.ts';
@@ -22,10 +15,7 @@ import type { Options, Part, Result } from '../part.ts';
 import { withInstalled } from '../pinned.ts';
 import { spreadCells, spreadHead } from '../spread.ts';
 import { tableOf } from '../table.ts';
-
-const { signal } = new AbortController();
-const sql = mysql2Sql(systemClock());
-const key = '5c'.repeat(32);
+import { costToWrites } from './backup-writes.ts';
 
 /** Half of each row cannot be compressed. */
 const batches = 8;
@@ -38,26 +28,12 @@ const fill = async (server: Alone): Promise<number> => {
   ]);
   const batch = `INSERT INTO shop.orders (what, why) SELECT RANDOM_BYTES(500), REPEAT(MD5(seq), 16) FROM seq_1_to_${rowsOfBatch}`;
   for (let n = 0; n < batches; n += 1) await server.query(['USE shop', batch]);
-  const { bytes } = await server.query([
-    "SELECT SUM(data_length + index_length) AS bytes FROM information_schema.tables WHERE table_schema = 'shop'",
-  ]);
-  return Number(bytes);
+  // The server's own statistics lag behind.
+  return statSync(join(server.datadir, 'shop/orders.ibd')).size;
 };
 
 const dump = ({ socket }: Alone, scratch: string): string =>
   `mariadb-backup --no-defaults --backup --stream=mbstream --socket=${socket} --target-dir=${scratch} 2>/dev/null`;
-
-const configure = (agent: Bundled, server: Alone, endpoint: string, secret: object): void => {
-  const backup = `{ target: 's3://bench/agent', endpoint: '${endpoint}' }`;
-  agent.write(
-    'agent.yaml',
-    `cluster: { name: orders, provider: static, expected: 1, incarnation: one, members: [{ id: one, address: 127.0.0.1 }] }
-secrets: { provider: file, credentials: ${agent.write('secret.json', JSON.stringify(secret))} }
-roles: { provider: file, path: ${agent.directory}/roles }
-services: { mysql: { profile: mysql, options: { socket: ${server.socket}, datadir: ${server.datadir}, backup: ${backup} } } }
-`,
-  );
-};
 
 /** Each round is a whole backup. */
 const roundsFor = ({ rounds }: Options): number => Math.ceil(rounds / 5);
@@ -79,19 +55,24 @@ const toBucket = async (
   try {
     const scratch = join(agent.directory, 'scratch');
     mkdirSync(scratch);
-    configure(agent, server, minio.endpoint, { monitor: 'a', peer: 'b' });
-    const pipe = `${dump(server, scratch)} | zstd -q -3 | aws --endpoint-url ${minio.endpoint} s3 cp - s3://bench/bare`;
+    configureBackups(agent, server, `{ target: 's3://bench/agent', endpoint: '${minio.endpoint}' }`);
+    const pipe = (zstd: string): Contender => ({
+      name: `\`mariadb-backup \\| ${zstd} \\| aws s3 cp -\``,
+      argv: [
+        'bash',
+        '-c',
+        `set -o pipefail; ${dump(server, scratch)} | ${zstd} -q | aws --endpoint-url ${minio.endpoint} s3 cp - s3://bench/bare`,
+      ],
+      env: { ...login, AWS_DEFAULT_REGION: 'us-east-1' },
+    });
     const contenders: readonly Contender[] = [
-      {
-        name: '`mariadb-backup | zstd | aws s3 cp -`',
-        argv: ['bash', '-c', `set -o pipefail; ${pipe}`],
-        env: { ...login, AWS_DEFAULT_REGION: 'us-east-1' },
-      },
+      pipe('zstd'),
       { name: '`agent backup now`', argv: commandOf(launcher, agent), env: login },
+      pipe('zstd -2'),
     ];
     const rows = await step('backups to a bucket', async () => compare(contenders, roundsFor(options), 1));
     const own = rows[1];
-    const text = `### To a bucket of MinIO on the same machine, ${showSize(bytes)} of data\n\n${comparisonTable(rows)}`;
+    const text = `### To a bucket of MinIO on the same machine, ${showSize(bytes)} of data\n\nThe agent compresses at level 2, zstd by default at 3: the last row is the pipe at the agent's level.\n\n${comparisonTable(rows)}`;
     const budgets =
       own === undefined
         ? []
@@ -110,40 +91,16 @@ const toBucket = async (
   }
 };
 
-/** When the last byte was unpacked; making the data ready for a server is the same work for everybody. */
-class Timed extends Progress {
-  readonly #began = performance.now();
-  unpacked = Number.NaN;
-
-  override say(change: Partial<CopyProgress>): Promise<void> {
-    if (change.phase === 'preparing') this.unpacked = performance.now() - this.#began;
-    return super.say(change);
-  }
-}
-
-/** ms, as the two units of two hosts do it, here in one process. */
-const byAgents = async ({ socket }: Alone, directory: string): Promise<number> => {
-  const listener = listenerFor({ get: {} }, () => undefined, {
-    key: () => key,
-    giver: () => ['give'],
-    handOver: async (_, connection) => {
-      connection.write(`${copyBegins}\n`);
-      await giveCopy({ to: await secured(connection, key), socket, sql, signal });
-    },
-  });
-  await listen(listener, { host: '127.0.0.1', port: 0 });
-  mkdirSync(directory);
-  const progress = new Timed(directory, 'one', () => undefined);
-  try {
-    const { port } = listener.address() as AddressInfo;
-    const from = await askForCopy({ address: '127.0.0.1', port, service: 'mysql', name: 'one' }, key);
-    await takeCopy({ from, name: 'one', directory, user: 'root', progress, signal });
-    return progress.unpacked;
-  } finally {
-    await progress.end({});
-    await close(listener);
-    rmSync(directory, { recursive: true });
-  }
+/** ms until the last byte is unpacked; making the data ready for a server is the same work for everybody. */
+const byAgents = async (launcher: string, { socket }: Alone, directory: string): Promise<number> => {
+  const began = performance.now();
+  const { until, ended } = await startCopying({ launcher, socket, directory });
+  await until(({ phase }) => phase === 'preparing');
+  const took = performance.now() - began;
+  const end = await ended;
+  if (end?.phase !== 'done') throw new Error(`the copy failed: ${end?.because}`);
+  rmSync(directory, { recursive: true });
+  return took;
 };
 
 const tlsPort = 33_999;
@@ -171,6 +128,7 @@ const selfSigned = async (folder: string): Promise<string> => {
 };
 
 const toHost = async (
+  launcher: string,
   folder: string,
   server: Alone,
   bytes: number,
@@ -182,7 +140,7 @@ const toHost = async (
     for (let round = -1; round < roundsFor(options); round += 1) {
       const [pipe, agent] = [
         await byPipe(server, join(folder, 'piped'), certificate),
-        await byAgents(server, join(folder, 'copied')),
+        await byAgents(launcher, server, join(folder, 'copied')),
       ];
       if (round < 0) continue;
       pipes.push(pipe);
@@ -193,7 +151,7 @@ const toHost = async (
   const table = tableOf(
     ['MiB a second', ...spreadHead, 'rate against the first'],
     [
-      ['`mariadb-backup | socat` by TLS `| mbstream`', ...rates(pipes), '1.00'],
+      ['`mariadb-backup \\| socat` by TLS `\\| mbstream`', ...rates(pipes), '1.00'],
       ['a copy between two agents', ...rates(agents), (1 / pairwise(agents, pipes)).toFixed(2)],
     ],
   );
@@ -218,10 +176,17 @@ const measure = async (options: Options): Promise<readonly Result[]> => {
     const own = await startAlone(agent.directory, ['--innodb-buffer-pool-size=256M']);
     server = own;
     const bytes = await step('a database', () => fill(own));
-    return [
-      ...(await withInstalled((launcher) => toBucket(launcher, agent, own, bytes, options))),
-      ...(await toHost(agent.directory, own, bytes, options)),
-    ];
+    return await withInstalled(async (launcher) => {
+      const stored = await toBucket(launcher, agent, own, bytes, options);
+      const copied = await toHost(launcher, agent.directory, own, bytes, options);
+      mkdirSync(join(agent.directory, 'root/backups'));
+      configureBackups(agent, own, '{ target: /backups, keep: 1 }');
+      return [
+        ...stored,
+        ...copied,
+        await costToWrites(own, commandOf(launcher, agent), roundsFor(options) + 2),
+      ];
+    });
   } finally {
     await server?.stop();
     agent.remove();
@@ -231,6 +196,7 @@ const measure = async (options: Options): Promise<readonly Result[]> => {
 export const streaming: Part = {
   name: 'backup',
   title: 'Backups and copies of MariaDB',
-  about: 'All data of a server that nobody writes to, read by mariadb-backup in each case.',
+  about:
+    'All data of a server, read by mariadb-backup in each case. Nobody writes to it, but in the last table.',
   here: measure,
 };
