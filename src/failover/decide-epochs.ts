@@ -21,6 +21,10 @@ export const lastOpened = (record: RoleRecord): WriterEntry | undefined =>
     .filter((entry) => openedOf(record, entry.epoch) !== undefined)
     .toSorted((a, b) => b.epoch - a.epoch)[0];
 
+/** No server of such a cluster may begin blank: binary logs that were switched on late, or reset, look complete. */
+export const beganWithData = (record: RoleRecord | undefined): boolean =>
+  record?.writers.some(({ adopted }) => adopted === true) ?? false;
+
 /** Its holder may have been open before it claimed. Where the entry has no field for it, the first words of its reason tell. */
 export const isFromTakeover = ({ takeover, reason }: Pick<WriterEntry, 'takeover' | 'reason'>): boolean =>
   takeover ?? /^(orphaned )?takeover from /.test(reason);

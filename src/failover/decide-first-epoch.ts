@@ -78,7 +78,7 @@ const claimant = (input: RoleInput, rest: readonly Voter[]): Voter | RoleDecisio
     exit: 'refused',
     because: `no server has written by the role record, yet there are transactions on ${filled.map(nameOfVoter).join(', ')}`,
     remedy:
-      'bring the role record of that data back (roles.path, cluster.incarnation); or let one host alone keep its data, adopted (docs/configuration.md), and move that of the others away',
+      'bring the role record of that data back (roles.path, cluster.incarnation); or let one host alone keep its data, adopted (docs/adopting.md), and move that of the others away',
   };
 };
 
@@ -112,6 +112,7 @@ const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: str
     // Orchestrator may have watched adopted data for years: what it recovered then says nothing of this record.
     recoveries: settledNow(input, lastKnown(input.roles)?.value),
     reason: reasonOf(input.local),
+    ...(input.local.adopted ? { adopted: true } : {}),
     terms: holderTerms(),
     baseGtid: input.local.executed,
     voters: entry.number,

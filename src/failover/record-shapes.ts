@@ -68,6 +68,7 @@ const writerShape = shape({
   recoveries: listOf(isText),
   reason: isText,
   takeover: added((v) => typeof v === 'boolean'),
+  adopted: added((v) => typeof v === 'boolean'),
   terms: added(termsShape),
   baseGtid: isText,
   voters: isNumber,

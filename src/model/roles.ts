@@ -31,6 +31,8 @@ export interface WriterEntry {
   readonly reason: string;
   /** It comes of a takeover, which may have opened the holder before that one claimed. Release f010111 wrote it into `reason` alone. */
   readonly takeover?: boolean;
+  /** The cluster begins with data that is older: whatever binary logs say, they do not hold all of it. */
+  readonly adopted?: boolean;
   /** How its holder keeps its lease: its successor waits by that. Release f010111 wrote none. */
   readonly terms?: HolderTerms;
   /** The claimant's executed GTID set. */

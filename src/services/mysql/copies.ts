@@ -1,7 +1,7 @@
 /** Whether this host's server can give copies, whether it needs one itself, and how far that is. */
-import { highestWriter, lastOpened } from '../../failover/decide-epochs.ts';
+import { beganWithData, highestWriter, lastOpened } from '../../failover/decide-epochs.ts';
 import type { Files } from '../../host/files/port.ts';
-import type { SqlEndpoint } from '../../host/sql/port.ts';
+import type { Row, SqlEndpoint } from '../../host/sql/port.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
 import { parseSize } from '../../lib/quantity.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -11,8 +11,9 @@ import type { PackageWant } from '../../model/want.ts';
 import type { BaseFacts, ServicePorts } from '../profile.ts';
 import { noCloneBecause } from './clones.ts';
 import type { Dialect } from './dialect/dialect.ts';
+import { number } from './dialect/rows.ts';
 import { names } from './marker.ts';
-import type { CopyState, DialectName, Observed, SourceLogs } from './observed.ts';
+import type { CopyState, DialectName, Observed, WriterLogs } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 
 /** Debian's package, and that of MariaDB's own repositories for others. */
@@ -61,6 +62,13 @@ export const otherWriter = (
   return { instance: writer, endpoint: { host, port, credential } };
 };
 
+/** A replica commits their transactions one by one: minutes for this much, where a copy takes seconds. */
+const shortLogsBytes = 1024 ** 3;
+
+/** Of the answer to SHOW BINARY LOGS. */
+export const bytesOfLogs = (files: readonly Row[]): number =>
+  files.reduce((sum, row) => sum + number(row, 'File_size'), 0);
+
 /**
  * Whether the writer's binary logs hold all that was ever written, by its server itself: what its agent told may be a minute old,
  * and a server that was begun blank without them stays so. Undefined where the record names no other writer. Rejects when it does
@@ -72,16 +80,16 @@ export const observeSource = async (
   dialect: Dialect,
   port: number,
   ctx: CallContext,
-): Promise<SourceLogs | undefined> => {
+): Promise<WriterLogs | undefined> => {
   const writer = otherWriter(base, port);
   if (writer === undefined) return undefined;
   // On a full disk MariaDB answers neither, and removes no log whose events somebody waits for: so the list is asked for first.
-  const first = dialect.name === 'mariadb' ? [['SHOW BINARY LOGS']] : [];
-  const answers = await sql.query(writer.endpoint, [...first, dialect.logsQuestion], ctx);
+  const answers = await sql.query(writer.endpoint, [['SHOW BINARY LOGS'], dialect.logsQuestion], ctx);
   const logs = dialect.readLogs(answers.at(-1) ?? []);
   if (logs === undefined)
     throw new Error(`the binary log of ${writer.instance} does not say what came before it`);
-  return logs;
+  if (logs === 'cut' || beganWithData(lastKnown(base.roles)?.value)) return 'cut';
+  return bytesOfLogs(answers[0] ?? []) > shortLogsBytes ? 'long' : 'whole';
 };
 
 const phases = ['connecting', 'receiving', 'preparing', 'done', 'failed', 'none'];

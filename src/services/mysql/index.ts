@@ -7,6 +7,7 @@ import { backupOf } from './backup.ts';
 import { check, isOpen, serving } from './checks.ts';
 import { noCloneBecause } from './clones.ts';
 import { giverOf, givesCopies } from './copies.ts';
+import { lacksBaseline } from './desired/adoption.ts';
 import { backupStages } from './desired/backup-timer.ts';
 import { tellBeginning } from './desired/beginning.ts';
 import { errantStages } from './desired/errant.ts';
@@ -48,6 +49,7 @@ export const publish = (observed: Observed): JsonObject => {
     ...lacks,
   };
   if (server.kind === 'unknown') return told;
+  if (marker?.kind === 'ok' && lacksBaseline(marker.value, server.value)) return told;
   const { blank, executed, readOnly, version, replication } = server.value;
   const { watchedSince } = observed;
   return {

@@ -1,5 +1,5 @@
 /** Who needs binary logs of this server. Pure. */
-import { kinOf } from '../../failover/decide-epochs.ts';
+import { beganWithData, kinOf } from '../../failover/decide-epochs.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { BaseFacts, ProfileInput } from '../profile.ts';
 import { noCloneBecause } from './clones.ts';
@@ -58,9 +58,9 @@ const byOlderAgents = (
   });
 };
 
-/** Adopted data is nowhere else until the others, which begin blank, have read all its logs. */
-const byAdoption = ({ options }: Input): readonly LogNeed[] => {
-  if (!options.adopt) return [];
+/** Until the record says that the others get copies of adopted data, they may begin blank and read all its logs. */
+const byAdoption = ({ options }: Input, { roles }: BaseFacts): readonly LogNeed[] => {
+  if (!options.adopt || beganWithData(lastKnown(roles)?.value)) return [];
   const because = 'adopted data is nowhere else yet';
   const remedy = 'remove options.adopt once they follow';
   return [{ whom: 'members that begin blank', because, remedy, only: true }];
@@ -85,7 +85,7 @@ const byLaggards = ({ lacking = {} }: Observed): readonly LogNeed[] =>
 
 /** Everybody, also who has all by now: one that goes away needs what comes from then on. */
 export const logNeeds = (input: Input, base: BaseFacts, observed: Observed): readonly LogNeed[] => [
-  ...byAdoption(input),
+  ...byAdoption(input, base),
   ...byJoiners(observed),
   ...byOlderAgents(input, base, observed),
   ...byLaggards(observed),

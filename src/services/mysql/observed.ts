@@ -116,6 +116,9 @@ export const receivedOf = ({ replication }: ServerState): Received => replicatio
 /** `whole`: the writer's binary logs hold all from the first transaction on. */
 export type SourceLogs = 'whole' | 'cut';
 
+/** The writer's, for a new server. `long`: whole, and so much that a copy is quicker than their replay. */
+export type WriterLogs = SourceLogs | 'long';
+
 /** What a server can go on from that follows the writer, in GTIDs as the writer's server says them. */
 export interface LogReach {
   /** Its binary logs begin behind these. */
@@ -173,7 +176,7 @@ export interface Observed {
   /** What stores binary logs when there are new ones. */
   readonly hasLogTimer?: true;
   /** Only where an empty data directory is to be filled in a cluster that has data. */
-  readonly source?: Reading<SourceLogs>;
+  readonly source?: Reading<WriterLogs>;
   /** Only where one was begun. */
   readonly copy?: Reading<CopyState>;
   /** Only while that copy is a backup with which this server joins. */

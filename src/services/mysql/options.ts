@@ -66,7 +66,7 @@ export const optionsSchema = z.strictObject({
   adopt: z
     .boolean()
     .default(false)
-    .describe('take over a data directory that has no marker of this agent (docs/configuration.md)'),
+    .describe('take over a data directory that has no marker of this agent (docs/adopting.md)'),
   tags: z
     .boolean()
     .default(false)

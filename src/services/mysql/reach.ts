@@ -3,7 +3,7 @@ import type { Row } from '../../host/sql/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Text } from '../../model/secret.ts';
 import type { BaseFacts, ServicePorts } from '../profile.ts';
-import { otherWriter } from './copies.ts';
+import { bytesOfLogs, otherWriter } from './copies.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { number, text } from './dialect/rows.ts';
 import type { DialectName, LogReach } from './observed.ts';
@@ -40,6 +40,6 @@ export const observeReach = async (
   const gone = goneOf(name, logs);
   if (gone === undefined || has === undefined)
     throw new Error(`the binary log of ${writer.instance} does not say what came before it`);
-  const logBytes = files.reduce((sum, row) => sum + number(row, 'File_size'), 0);
+  const logBytes = bytesOfLogs(files);
   return { gone, executed: text(has, 'executed'), expiry: number(has, 'expiry'), logBytes };
 };

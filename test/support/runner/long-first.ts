@@ -6,6 +6,7 @@ const long = [
   'trouble/last-resort',
   'trouble/faults-aws',
   'trouble/begun',
+  'trouble/adopted',
   'trouble/crash',
   'failover/successor',
   'integration/pulsar/cluster',

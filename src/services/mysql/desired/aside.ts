@@ -1,5 +1,5 @@
 /**
- * Gives this server's data up, because a person asked for it. Safe at every interruption:
+ * Gives this server's data up, because a person asked for it, or because it is blank where that is not enough. Safe at every interruption:
  *
  * 1. `.hostkeel-init.json` says `aside`, and a directory in `lost+found` is made. Then the server is stopped. An agent that dies now
  *    leaves the marker, by which the next one goes on with the data.
@@ -9,8 +9,9 @@
  *
  * Then the data directory is an empty one, and gets the data of the others like any new server's.
  */
+import { beganWithData, lastOpened } from '../../../failover/decide-epochs.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { RebuildOrder } from '../../../model/rebuild.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import type { AgentState } from '../../../model/state.ts';
 import type { Want } from '../../../model/want.ts';
 import type { ProfileInput } from '../../profile.ts';
@@ -66,15 +67,13 @@ const stopWants = (stage: string, observed: Observed, because: string): readonly
     : [refuse(`a server runs on this data, and not as ${name}`, 'stop it')];
 };
 
-type Go = Extract<RebuildOrder, { readonly kind: 'go' }>;
-
 const asked = 'this server is to begin anew with the data of the others';
 
 /** What needs space comes before the server is stopped: on a full disk it runs on. */
 const prepare = (
   { service, options }: Input,
   facts: Facts,
-  { discards }: Go,
+  discards: boolean,
   { kept = keptName(facts.at.wall), server = newUuid(facts) }: Partial<InitRecord> = {},
 ): readonly Want[] => {
   const folder = `${options.datadir}/${keptFolder}`;
@@ -94,16 +93,31 @@ const notesOver = ({ service }: Input, facts: Facts, of: string): AgentState['no
   return { ...Object.fromEntries(over), [rebuild(service)]: { of, at: facts.at.wall } };
 };
 
-const giveUp = (input: Input, facts: Facts, { server }: Go, kept: string): readonly Want[] => {
-  const { service, options } = input;
+const giveUp = ({ service, options }: Input, kept: string): readonly Want[] => {
   const { datadir } = options;
   const marker = `${datadir}/${names.marker}`;
   return [
-    note(service, 'rebuild', { notes: notesOver(input, facts, server) }, asked),
     moveInto(service, 'give-up', `${datadir}/${keptFolder}/${kept}`, [marker]),
     command(service, 'sync-given-up', ['/bin/sync', '-f', datadir], 'this comes before all others'),
     readBack('the marker is gone'),
   ];
+};
+
+const placeIn = ({ init }: DatadirState): InitRecord | undefined =>
+  init.kind === 'ok' && init.value.phase === 'aside' ? init.value : undefined;
+
+/** Steps 1 and 2. `last`: what comes right before the marker goes. */
+const untilGivenUp = (
+  input: Input,
+  facts: Facts,
+  observed: Observed,
+  state: DatadirState,
+  { discards, last }: { readonly discards: boolean; readonly last: readonly Want[] },
+): readonly Want[] => {
+  const place = placeIn(state);
+  const isReady = place?.kept !== undefined && state.kept?.includes(place.kept) === true;
+  if (!isReady || (place.discards ?? false) !== discards) return prepare(input, facts, discards, place);
+  return stopWants(input.service, observed, asked) ?? [...last, ...giveUp(input, place.kept)];
 };
 
 /** Undefined while nobody asked for it, or something speaks against it. */
@@ -111,17 +125,35 @@ export const giveUpWants = (
   input: Input,
   facts: Facts,
   observed: Observed,
-  { init, kept = [] }: DatadirState,
+  state: DatadirState,
 ): readonly Want[] | undefined => {
   const { rebuild: order, peersAsked = 0 } = facts;
   if (order?.kind !== 'go' || markerOf(observed)?.server !== order.server) return undefined;
   if (!['plan', 'well'].includes(decideRebuild(input, facts, observed).kind)) return undefined;
   if (order.toldSince === undefined || peersAsked <= order.toldSince)
     return [waitFor('local', 'the other agents can know of it', ['the others'], asked)];
-  const place = init.kind === 'ok' && init.value.phase === 'aside' ? init.value : undefined;
-  const isReady = place?.kept !== undefined && kept.includes(place.kept);
-  if (!isReady || (place.discards ?? false) !== order.discards) return prepare(input, facts, order, place);
-  return stopWants(input.service, observed, asked) ?? giveUp(input, facts, order, place.kept);
+  const last = [note(input.service, 'rebuild', { notes: notesOver(input, facts, order.server) }, asked)];
+  return untilGivenUp(input, facts, observed, state, { discards: order.discards, last });
+};
+
+/**
+ * A server that the agent made before the cluster began with adopted data: it has no transaction, and never listened. Undefined for any
+ * other one.
+ */
+export const dropBlankWants = (
+  input: Input,
+  facts: Facts,
+  observed: Observed,
+  state: DatadirState,
+): readonly Want[] | undefined => {
+  const [marker, record] = [markerOf(observed), lastKnown(facts.roles)?.value];
+  if (marker === undefined || marker.decided || marker.adopted || !beganWithData(record)) return undefined;
+  const writer = record && lastOpened(record)?.holder.instance;
+  // Where the writer's own data is gone, this server's identity tells the others so.
+  if (writer === undefined || writer === lastKnown(facts.identity)?.value.instance) return undefined;
+  const { server } = observed;
+  const isBlank = server.kind === 'known' ? server.value.blank : placeIn(state)?.discards === true;
+  return isBlank ? untilGivenUp(input, facts, observed, state, { discards: true, last: [] }) : undefined;
 };
 
 /** From the moment when the marker is gone; undefined once nothing of the old data stands in the way. */

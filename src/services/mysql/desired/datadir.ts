@@ -13,6 +13,7 @@
 import { showSize } from '../../../lib/quantity.ts';
 import type { Want } from '../../../model/want.ts';
 import { encodeMarker, type InitRecord, keptFolder, type Marker, names } from '../marker.ts';
+import { hadWriter } from './adoption.ts';
 import { copyWants } from './copy.ts';
 import { foreignEntries } from './foreign.ts';
 import {
@@ -40,8 +41,8 @@ const markerOf = (
   adopted: adopted || restored !== undefined,
   ...(restored === undefined ? {} : { restored }),
   ...(unpreceded === undefined ? {} : { unpreceded }),
-  // Data that was in use before goes on listening: its clients are there.
-  decided: adopted,
+  // Data that joins a living cluster goes on listening: its server may run, and have clients.
+  decided: adopted && hadWriter(input.facts) === true,
 });
 
 const writeMarker = (input: DatadirInput, marker: Marker, because: string): Want =>
@@ -150,7 +151,7 @@ const withoutMarker = (input: DatadirInput): readonly Want[] => {
   return [
     refuse(
       `${datadir} holds data without a marker of this agent (${some}${foreign.length > 5 ? ', …' : ''})`,
-      `move it out of ${datadir}; data whose binary logs hold all of it, with GTIDs, can be taken over instead: adopt: true in the options of the service`,
+      `move it out of ${datadir}; or let a new cluster begin with it: adopt: true in the options of the service (docs/adopting.md)`,
     ),
   ];
 };

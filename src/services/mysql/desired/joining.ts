@@ -18,7 +18,7 @@ import type { MysqlOptions } from '../options.ts';
 import { pauseLeft } from './pause.ts';
 import { noteKeys } from './role-input.ts';
 import { copyNoteOf, type DatadirInput } from './scratch.ts';
-import type { Seed } from './seed.ts';
+import { longLogs, type Seed } from './seed.ts';
 
 /**
  * ms that the binary logs behind a backup have to stay. Whoever has not got its data after a day is waited for: the writer lets none go
@@ -58,14 +58,17 @@ export const orBackup = (
   { source }: Observed,
   seed: Seed,
 ): Seed => {
-  const isCut = source?.kind === 'known' && source.value === 'cut';
+  const logs = source?.kind === 'known' ? source.value : 'whole';
   const isRebuilt = typeof facts.state.notes[noteKeys.rebuild(service)]?.['of'] === 'string';
-  if (!isCut || isRebuilt || options.backup === undefined) return seed;
+  if (logs === 'whole' || isRebuilt || options.backup === undefined) return seed;
   const isRefused = refusedBackup(facts, service) !== undefined;
   if (isRefused && (seed.kind !== 'wait' || pauseLeft(attemptsOf(facts, service), facts) > 0)) return seed;
   return {
     kind: 'backup',
-    because: 'the binary logs of the writer no longer reach back to the first transaction',
+    because:
+      logs === 'long'
+        ? longLogs
+        : 'the binary logs of the writer no longer reach back to the first transaction',
   };
 };
 

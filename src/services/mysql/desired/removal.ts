@@ -18,7 +18,7 @@ export const removalWants = (
   kept: readonly string[],
 ): readonly Want[] => {
   const unit = removingUnit(service);
-  const because = 'a person has given this data up for good';
+  const because = 'this data is given up for good';
   const done = { ...waitFor('barrier', 'the old data is removed', [unit], because), apart: true as const };
   if (observed.removing) return [done];
   const paths = kept.map((name) => keptPath(options.datadir, name));

@@ -9,6 +9,7 @@ import type { ProfileInput } from '../../profile.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { identityStatements } from './accounts.ts';
+import { adoptionWants } from './adoption.ts';
 import { applyWants } from './apply-received.ts';
 import { awaitsData } from './beginning.ts';
 import { driftWants } from './drift.ts';
@@ -164,6 +165,7 @@ export const roleWants = (
     ...driftWants(turn),
     ...restarting(turn),
     ...serverIdWants(turn),
+    ...adoptionWants(turn),
     ...byDecision(turn, decideRole(turn.present.role)),
   ];
 };

@@ -1,13 +1,13 @@
 /**
- * What an empty data directory is filled with: nothing, where the writer's binary logs still hold all that was ever written, else
- * a copy of a living server. The writer gives one only where no replica could. Pure.
+ * What an empty data directory is filled with: nothing, where the writer's binary logs are short and hold all that was ever written,
+ * else a copy of a living server. The writer gives one only where no replica could. Pure.
  */
 import { highestWriter } from '../../../failover/decide-epochs.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
 import { maxLagSeconds } from '../../../model/verdict.ts';
-import type { DialectName, Observed, SourceLogs } from '../observed.ts';
+import type { DialectName, Observed, WriterLogs } from '../observed.ts';
 
 export interface SeedPeer {
   readonly instance: string;
@@ -37,7 +37,7 @@ export interface SeedInput {
   /** The instance that the record names; undefined while the cluster never had a writer. */
   readonly writer: string | undefined;
   /** What its server says of its binary logs; undefined where that is this host, or there is none. */
-  readonly source: Reading<SourceLogs> | undefined;
+  readonly source: Reading<WriterLogs> | undefined;
   readonly peers: readonly SeedPeer[];
   readonly dialect: DialectName;
   /** Copies that came to nothing: the next one is asked of somebody else, where there is one. */
@@ -83,6 +83,11 @@ const chooseGiver = (input: SeedInput & { readonly writer: string }): Seed => {
     : wait('another server gives a copy', names, `${because}, and ${whyNobody(input)}`);
 };
 
+export const longLogs = 'the binary logs of the writer would take long to replay';
+
+/** Copies that may fail where the long way is open, too. */
+const triesBeforeLogs = 3;
+
 export const decideSeed = (input: SeedInput): Seed => {
   const { writer, source } = input;
   if (source === undefined) return { kind: 'blank' };
@@ -93,9 +98,11 @@ export const decideSeed = (input: SeedInput): Seed => {
       `a new server gets all from them, or else a copy: ${source.because}`,
     );
   }
-  return source.value === 'whole' || writer === undefined
-    ? { kind: 'blank' }
-    : chooseGiver({ ...input, writer });
+  if (source.value === 'whole' || writer === undefined) return { kind: 'blank' };
+  const seed = chooseGiver({ ...input, writer });
+  if (source.value === 'cut') return seed;
+  const isQuicker = seed.kind === 'copy' && seed.from.instance !== writer && input.failures < triesBeforeLogs;
+  return isQuicker ? { ...seed, because: longLogs } : { kind: 'blank' };
 };
 
 /** `cluster` and `incarnation`: the data of any other one would be refused once it is here. */

@@ -11,7 +11,8 @@ import { judgeWant } from '../judged.ts';
 import type { Marker } from '../marker.ts';
 import type { DatadirState, Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { asideWants, giveUpWants } from './aside.ts';
+import { waitToAdopt } from './adoption.ts';
+import { asideWants, dropBlankWants, giveUpWants } from './aside.ts';
 import { beginningOf } from './beginning.ts';
 import { bootWants } from './boot-files.ts';
 import { type ConfigInput, coldOf, settingsFiles } from './config-file.ts';
@@ -121,6 +122,22 @@ const portTaken = ({ options: { port } }: Input): Want => ({
   remedy: `find who holds it (ss -ltnp 'sport = :${port}') and stop it, or give the service another port`,
 });
 
+/** While the data that stands there is not the agent's yet, or is being given up. */
+const beforeSettings = (
+  input: Input,
+  facts: Facts,
+  observed: Observed,
+  state: DatadirState,
+): readonly Want[] | undefined => {
+  const waiting = waitToAdopt(input.options, facts, observed, state);
+  if (waiting !== undefined) return [waiting];
+  return (
+    dropBlankWants(input, facts, observed, state) ??
+    giveUpWants(input, facts, observed, state) ??
+    asideWants(input, observed, state)
+  );
+};
+
 const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigInput): readonly Want[] => {
   if (observed.portTaken) return [portTaken(input)];
   const files = settingsFiles(config);
@@ -128,8 +145,7 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
   if (datadir.kind === 'unknown') {
     return [waitFor('local', 'the data directory is looked at', [input.options.datadir], datadir.because)];
   }
-  const away =
-    giveUpWants(input, facts, observed, datadir.value) ?? asideWants(input, observed, datadir.value);
+  const away = beforeSettings(input, facts, observed, datadir.value);
   if (away !== undefined) return away;
   const incarnation = lastKnown(facts.members)?.value.incarnation ?? config.marker?.incarnation;
   if (incarnation === undefined) {

@@ -75,6 +75,8 @@ export interface Dialect {
   readonly follow: (source: Source, demoted: boolean, version: string) => readonly Text[];
   /** Gives replication that stands still another account, and leaves source and position as they are. */
   readonly login: (credential: Credential) => readonly Text[];
+  /** For a server that has executed no GTID: one that stands for all its data, and that no binary log holds. */
+  readonly baseline: (serverId: number) => readonly Text[];
   readonly startReplication: readonly Text[];
   readonly stopReplication: readonly Text[];
   readonly resetReplication: readonly Text[];

@@ -206,6 +206,10 @@ export const mariadb: Dialect = {
   forget: () => [],
   follow,
   login,
+  // A former replica knows where it stands, though it may have logged none of it.
+  baseline: (serverId) => [
+    [`SET GLOBAL gtid_binlog_state = COALESCE(NULLIF(@@global.gtid_slave_pos, ''), '0-${serverId}-1')`],
+  ],
   startReplication: [['START SLAVE']],
   stopReplication: [['STOP SLAVE']],
   resetReplication: [['STOP SLAVE'], ['RESET SLAVE ALL']],

@@ -194,6 +194,7 @@ export const mysql: Dialect = {
   forget: (variables) => variables.map((name) => [`RESET PERSIST IF EXISTS \`${name}\``]),
   follow,
   login,
+  baseline: () => [["SET GLOBAL gtid_purged = CONCAT(@@global.server_uuid, ':1')"]],
   startReplication: [['START REPLICA']],
   stopReplication: [['STOP REPLICA']],
   resetReplication: [['STOP REPLICA'], ['RESET REPLICA ALL']],

@@ -124,12 +124,27 @@ describe('the writer’s binary logs', () => {
     ['', 'whole'],
     ['3e11fa47-71ca-11e1-9e33-c80aa9429562:1-7', 'cut'],
   ])('of MySQL that lack "%s" are %s', async (purged, logs) => {
-    const sql = new AnsweringSql().on('@@global.gtid_purged', [{ purged }]);
+    const sql = new AnsweringSql().on('SHOW BINARY LOGS', []).on('@@global.gtid_purged', [{ purged }]);
     expect(await ask(sql, {}, mysql)).toBe(logs);
   });
 
+  const complete = (...sizes: readonly number[]) =>
+    new AnsweringSql().on('SHOW BINLOG EVENTS', events('[]')).on(
+      'SHOW BINARY LOGS',
+      sizes.map((size) => ({ File_size: size })),
+    );
+
+  it('are long beyond a GiB in all', async () => {
+    expect([await ask(complete(2 ** 30)), await ask(complete(2 ** 30, 1))]).toEqual(['whole', 'long']);
+  });
+
+  it('never hold all of adopted data, also under a later writer', async () => {
+    const writers = [writerEntry(1, 'i-3', { adopted: true }), writerEntry(2, 'i-2')];
+    expect(await ask(complete(), { roles: wrote('i-2', { writers }) })).toBe('cut');
+  });
+
   it('of MySQL are not known by an answer without the variable', async () => {
-    const sql = new AnsweringSql().on('@@global.gtid_purged', []);
+    const sql = new AnsweringSql().on('SHOW BINARY LOGS', []).on('@@global.gtid_purged', []);
     await expect(ask(sql, {}, mysql)).rejects.toThrow('the binary log of i-2 does not say');
   });
 

@@ -197,16 +197,16 @@ describe('a data directory of somebody else', () => {
       exit: 'refused',
       because: '/data holds data without a marker of this agent (ibdata1, mysql)',
       remedy:
-        'move it out of /data; data whose binary logs hold all of it, with GTIDs, can be taken over instead: adopt: true in the options of the service',
+        'move it out of /data; or let a new cluster begin with it: adopt: true in the options of the service (docs/adopting.md)',
     });
   });
 
-  it('is taken over when the operator says so, and goes on listening', () => {
+  it('is taken over when the operator says so, and listens once its role is decided', () => {
     const list = wants(emptyDatadir({ entries: ['ibdata1'] }), { adopt: true });
     expect(told(list)).toEqual(['file.write//data/.hostkeel.json', 'wait until the marker is found']);
     const write = list[0];
     const text = write?.kind === 'do' && write.step.kind === 'file.write' ? write.step.content.join('') : '';
-    expect(parseMarker(text)).toMatchObject({ value: { adopted: true, decided: true } });
+    expect(parseMarker(text)).toMatchObject({ value: { adopted: true, decided: false } });
   });
 
   it('keeps its own server_uuid when it is taken over', () => {

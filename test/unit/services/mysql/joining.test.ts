@@ -9,7 +9,7 @@ import { mariadb } from '../../../../src/services/mysql/dialect/mariadb.ts';
 import { mysql } from '../../../../src/services/mysql/dialect/mysql.ts';
 import { mysqlProfile } from '../../../../src/services/mysql/index.ts';
 import type { InitRecord } from '../../../../src/services/mysql/marker.ts';
-import type { CopyState, LogReach, SourceLogs } from '../../../../src/services/mysql/observed.ts';
+import type { CopyState, LogReach, WriterLogs } from '../../../../src/services/mysql/observed.ts';
 import { optionsSchema } from '../../../../src/services/mysql/options.ts';
 import * as by from '../../../support/builders/mysql.ts';
 
@@ -19,7 +19,7 @@ const copied: Seed = { kind: 'copy', from: { instance: 'i-2', address: '10.0.0.2
 const withBackup = optionsSchema.parse({ backup: { target: '/backups' } });
 
 const seedOf = (
-  source: Reading<SourceLogs>,
+  source: Reading<WriterLogs>,
   {
     options = withBackup,
     notes = {},
@@ -31,10 +31,11 @@ const seedOf = (
 };
 
 describe('where binary logs are gone, a new member', () => {
-  const cut = known<SourceLogs>('cut', by.now);
+  const cut = known<WriterLogs>('cut', by.now);
 
   it('begins with a backup before it asks anybody for a copy', () => {
     expect(seedOf(cut)).toBe('backup');
+    expect(seedOf(known('long' as const, by.now))).toBe('backup');
   });
 
   it('gets a copy where no backups are made, one came to nothing, or it begins anew', () => {

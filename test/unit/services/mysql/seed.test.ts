@@ -44,6 +44,15 @@ describe('an empty data directory', () => {
     expect(decide(peers, { source: whole })).toBe('blank');
   });
 
+  it('gets a replica’s copy instead of long binary logs, and those rather than wait or burden the writer', () => {
+    const source = known('long' as const, now);
+    const peers = (lag: number) => [at('i-1', gives), at('i-2', { ...follows(lag), ...gives })];
+    expect(decide(peers(0), { source, failures: 2 })).toBe('copy from i-2');
+    expect(decide(peers(0), { source, failures: 3 })).toBe('blank');
+    expect(decide(peers(99), { source })).toBe('blank');
+    expect(decide([at('i-1', gives)], { source })).toBe('blank');
+  });
+
   it('stays empty while nobody can tell: a blank server that cannot follow would stay blank', () => {
     const until = 'the writer says whether its binary logs hold everything';
     expect(decide([at('i-1', gives)], { source: unknown('no route') })).toBe(`wait for i-1: until ${until}`);

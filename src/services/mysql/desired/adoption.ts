@@ -1,0 +1,85 @@
+/**
+ * `adopt: true` in a cluster that never had a writer: data of any age becomes that of the first one. Pure.
+ *
+ * 1. While its server runs as before nothing is touched: its owner chooses when the clients lose it.
+ * 2. Stopped, the data gets its marker, and starts with the agent's settings: closed, and without network.
+ * 3. Data without GTIDs gets one that stands for all of it. Then it claims the first epoch, whose entry says `adopted`.
+ * 4. The others give their blank servers up, and get copies (aside.ts).
+ */
+import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import { describeText } from '../../../model/secret.ts';
+import type { Want } from '../../../model/want.ts';
+import type { Dialect } from '../dialect/dialect.ts';
+import { dialects } from '../dialect/index.ts';
+import type { Marker } from '../marker.ts';
+import type { DatadirState, Observed, ServerState } from '../observed.ts';
+import type { MysqlOptions } from '../options.ts';
+import { foreignEntries } from './foreign.ts';
+import { sql, waitFor } from './steps.ts';
+import type { Turn } from './turn.ts';
+
+/** Undefined while the record was never read. */
+export const hadWriter = ({ roles }: Facts): boolean | undefined => {
+  const record = lastKnown(roles)?.value;
+  return record && record.opened.length > 0;
+};
+
+/** Opened beside its source, it would be the second server that takes writes for this data. */
+const whileReplica = (dialect: Dialect, { replication }: ServerState): Want | undefined =>
+  replication &&
+  waitFor(
+    'barrier',
+    'the server to adopt follows nobody',
+    ['a person'],
+    `it is a replica of ${replication.host}: end the writes there, let it catch up, then run here: ${dialect.resetReplication.map(describeText).join('; ')}`,
+  );
+
+/** Undefined where there is nothing to adopt, or the agent may begin with it. */
+export const waitToAdopt = (
+  { adopt, datadir, socket }: MysqlOptions,
+  facts: Facts,
+  { unit, server, dialect: name }: Observed,
+  state: DatadirState,
+): Want | undefined => {
+  const isUnmarked = state.marker.kind === 'absent' && state.init.kind === 'absent';
+  if (!adopt || !isUnmarked || foreignEntries(state).length === 0 || hadWriter(facts)) return undefined;
+  const dialect = dialects[name];
+  if (facts.roles.kind === 'unknown')
+    return waitFor('barrier', 'the role store is read', ['the role store'], facts.roles.because);
+  if (unit.kind === 'unknown')
+    return waitFor('local', `whether ${dialect.unit} runs is known`, [dialect.unit], unit.because);
+  const isDown = ['inactive', 'failed'].includes(unit.value.active);
+  if (server.kind === 'known') {
+    const how = isDown ? `stop the server at ${socket}` : `systemctl stop ${dialect.unit}`;
+    const because = `the data in ${datadir} is adopted with a restart. When its clients can wait for that: ${how}`;
+    return (
+      whileReplica(dialect, server.value) ??
+      waitFor('barrier', 'the server to adopt is stopped', ['a person'], because)
+    );
+  }
+  if (isDown) return undefined;
+  const until = `the server to adopt is stopped, or lets root in at ${socket} without a password (docs/adopting.md)`;
+  return waitFor('barrier', until, [dialect.unit], server.because);
+};
+
+const isBeingAdopted = ({ adopted, restored, decided }: Marker): boolean =>
+  adopted && restored === undefined && !decided;
+
+/** By its GTIDs it would pass for blank. */
+export const lacksBaseline = (marker: Marker, { executed }: ServerState): boolean =>
+  isBeingAdopted(marker) && executed === '';
+
+/** What comes before adopted data may claim. Beside a cluster's own data a made-up GTID would pass for a part of that. */
+export const adoptionWants = ({ stage, input, facts, dialect, present }: Turn): readonly Want[] => {
+  const { marker, server } = present;
+  if (!isBeingAdopted(marker) || hadWriter(facts) !== false) return [];
+  const waiting = whileReplica(dialect, server);
+  if (waiting !== undefined) return [waiting];
+  if (!lacksBaseline(marker, server) || marker.serverId === undefined) return [];
+  const because = 'no GTID tells of the adopted data, and its copies need a position';
+  return [
+    sql(stage, 'baseline', input.options.socket, dialect.baseline(marker.serverId), because),
+    waitFor('local', 'the GTID of the adopted data is seen', [dialect.unit], because),
+  ];
+};

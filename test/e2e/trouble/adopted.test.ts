@@ -1,0 +1,87 @@
+/** A server that ran for years without an agent becomes the first writer of a group, by the steps of docs/adopting.md. */
+import { afterEach, expect, it } from 'vitest';
+import type { Host } from '../../support/bed/index.ts';
+import { agentYaml, type Cluster, layCluster } from '../../support/cluster/cluster.ts';
+import { installingImage, type ServerName } from '../../support/cluster/images.ts';
+import { agent, sentenceOf, sql, until, untilConverged } from '../../support/cluster/look.ts';
+import { wordsOf } from '../../support/cluster/server.ts';
+import { untilStreamed, untilTopologyIs, writerOf } from '../../support/cluster/standing.ts';
+import { forClusters } from '../../support/image/baked.ts';
+
+const yaml = agentYaml.replace('expected: 3\n', 'expected: 3\n  settle: 2s\n');
+
+let cluster: Cluster | undefined;
+
+afterEach(async () => {
+  await cluster?.down();
+  cluster = undefined;
+}, 120_000);
+
+const rows = `CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY);
+INSERT INTO shop.orders VALUES (1), (2), (3)`;
+
+/** Each leaves a running server with three orders, which no binary log with GTIDs holds. */
+const pasts: { readonly [server in ServerName]: (host: Host) => Promise<void> } = {
+  // Its binary logs were switched on later: they look complete.
+  mariadb: async (host) => {
+    await host.run(['mariadb-install-db', '--user=mysql', '--skip-test-db']);
+    await host.writeFile('/etc/mysql/conf.d/old.cnf', '[mysqld]\nlog_bin = binlog\nserver_id = 1\n');
+    await host.run(['systemctl', 'enable', '--now', 'mariadb']);
+    await sql(host, `SET sql_log_bin = 0; ${rows}; SET sql_log_bin = 1; CREATE DATABASE later`);
+  },
+  // As MySQL 8 comes: binary logs without GTIDs.
+  mysql: async (host) => {
+    await host.writeFile('/etc/mysql/conf.d/old.cnf', '[mysqld]\ngtid_mode = OFF\n');
+    await host.run(['mysqld', '--initialize-insecure', '--user=mysql']);
+    await host.run(['systemctl', 'enable', '--now', 'mysql']);
+    await sql(host, rows);
+  },
+};
+
+it.each(['mariadb', 'mysql'] as const)(
+  'takes over a running %s, and gives the others what no binary log holds',
+  async (server) => {
+    // The baked image has the agent's settings for the server already.
+    const image = server === 'mariadb' ? { image: await forClusters(await installingImage()) } : {};
+    cluster = await layCluster({ name: `adopted-${server}`, server, yaml, ...image });
+    const { bed, hosts, aws } = cluster;
+    const [, old] = hosts;
+    if (old === undefined) throw new Error('three hosts are needed');
+    await old.disable('hostkeel.service');
+    await bed.bootAll();
+    await pasts[server](old);
+
+    await old.writeFile(
+      '/etc/hostkeel/conf.d/adopt.yaml',
+      'services: { mysql: { options: { adopt: true } } }\n',
+    );
+    await old.run(['systemctl', 'start', '--no-block', 'hostkeel']);
+    const { unit } = wordsOf(old);
+    await until(
+      'its agent asks for the stop',
+      async () => (await sentenceOf(old)).includes(`systemctl stop ${unit}`),
+      () => sentenceOf(old),
+    );
+    await sql(old, 'INSERT INTO shop.orders VALUES (4)');
+    expect(await old.run(['find', '/etc/mysql', '/var/lib/mysql', '-name', '*hostkeel*'])).toBe('');
+
+    await old.run(['systemctl', 'stop', unit]);
+    await untilConverged(hosts, 400_000);
+    expect((await writerOf(hosts)).name).toBe(old.name);
+    for (const host of hosts) expect(await sql(host, 'SELECT SUM(id) FROM shop.orders')).toBe('10');
+
+    await untilTopologyIs(cluster, old);
+    const planned = () => agent(old, 'switchover', '--dry-run');
+    await until(
+      'the writes can move',
+      async () => (await planned()).code === 0,
+      async () => (await planned()).stdout,
+      90_000,
+      1_000,
+    );
+    expect(await agent(old, 'switchover', '--yes')).toMatchObject({ code: 0 });
+    await untilStreamed(hosts, 'the adopted server follows', 90_000);
+    await aws.assertNoUnknownActions();
+  },
+  900_000,
+);
