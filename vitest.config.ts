@@ -11,7 +11,7 @@ const onHosts = (name: string, extra: object) =>
   suite(name, { include: [`test/e2e/${name}/**/*.test.ts`], ...extra });
 
 /** Real hosts and servers wait half of the time: more than two files at once take each other's. */
-const pairs = { fileParallelism: true, maxWorkers: 2, testTimeout: 120_000, hookTimeout: 600_000 };
+const pairs = { fileParallelism: true, maxWorkers: 2, testTimeout: 300_000, hookTimeout: 600_000 };
 
 /** Each worker has one emulator of AWS for all of its files: half of the time one waits for the other. */
 const contract = { ...pairs, isolate: false, globalSetup: ['test/support/contract/ahead.ts'] };

@@ -79,7 +79,8 @@ const verify = async (ctx: CommandContext): Promise<Exit> => {
     return 'ok';
   }
   const remedy = 'name a directory with more room: --scratch DIR';
-  const how = { id, scratch: scratch ?? '/var/tmp', remedy, by: 'person', doing } as const;
+  const to = optionFlag(ctx.options, 'logs') ? 'latest' : undefined;
+  const how = { id, to, scratch: scratch ?? '/var/tmp', remedy, by: 'person', doing } as const;
   const report = await (await restoring()).proveBackup({ ...ctx, ...how });
   emit(ctx, report, () => provedText(report, styled(ctx.colour)));
   return 'ok';
@@ -98,7 +99,7 @@ export const command: Command = {
     'now --due',
     'logs [--due]',
     'list',
-    'verify [ID] [--scratch DIR]',
+    'verify [ID] [--logs] [--scratch DIR]',
     'verify --due',
   ],
   about:
@@ -127,6 +128,7 @@ export const command: Command = {
       summary:
         "with now, logs and verify: only when backup.every, .logs or .verify says so and it is this host's turn; timers do this",
     },
+    { name: 'logs', type: 'boolean', summary: 'with verify: replay the stored binary logs behind it, too' },
     {
       name: 'scratch',
       type: 'string',

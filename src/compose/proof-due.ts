@@ -122,11 +122,12 @@ const proveNow = async (run: ProofRun, speaker: Speaker, id: string): Promise<Ba
   const telling = setInterval(() => void tell().catch(() => undefined), proofLookMs / 3);
   const scratch = scratchOf(target);
   const how = { scratch, remedy: 'name a directory with more room: backup.scratch', by: 'timer' } as const;
+  const to = target.settings.logs === undefined ? undefined : 'latest';
   try {
     await notes.write({ ...notes.now, proving: { id, at: Date.now(), scratch } });
     await tell();
     const report = await whileSpare({ target, signal, isWanted }, (until) =>
-      prove({ ...run, ...how, id, signal: until }),
+      prove({ ...run, ...how, id, to, signal: until }),
     );
     await notes.write(report === undefined ? leftProof(notes.now) : provedHere(notes.now, id, Date.now()));
     return report;

@@ -96,20 +96,30 @@ const tellProved = async (
 /** Who asks by a timer holds a lock of his own. */
 const noLock = async (): Promise<Lock> => ({ release: () => undefined });
 
+const cutBehind = ({ id }: Manifest): OperatorError =>
+  new OperatorError(
+    'failed',
+    `backup ${id} restores, but a binary log behind it is missing: later moments cannot be had`,
+    'make a new backup: agent backup now',
+  );
+
 export const proveBackup = async (options: ProveOptions): Promise<BackupReport> => {
   const { scratch, remedy, by, signal, doing } = options;
   const prove = async (restore: RestoreOptions, own: Own) => {
     const { sql, cluster, host } = own;
-    const proof = await verifyBackup({ ...restore, sql, cluster, host, scratch, remedy, by });
+    const { done, finish } = replayed(options.to, restore, own);
+    const { tables } = await verifyBackup({ ...restore, finish, sql, cluster, host, scratch, remedy, by });
+    if (own.isCut) throw cutBehind(restore.manifest);
     await tellProved(restore.manifest, own, signal).catch((error: unknown) => {
       // A person has the answer; a host that is in no group cannot tell the others, for one.
       if (by === 'timer') throw error;
       doing(`the hosts do not hear of this proof: ${messageOf(error)}`);
     });
-    return proof;
+    const until = upTo(own.whole, restore.manifest, done.now);
+    return { tables, ...(until && { until }) };
   };
-  const [report, { tables }] = await fetched(options, prove, by === 'timer' ? noLock : lockForPerson);
-  return { ...report, tables };
+  const [report, proof] = await fetched(options, prove, by === 'timer' ? noLock : lockForPerson);
+  return { ...report, ...proof };
 };
 
 export interface RestoreToOptions extends FetchOptions {

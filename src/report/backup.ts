@@ -62,7 +62,7 @@ export interface BackupReport {
   readonly plan?: RestorePlan;
   /** Of a restore that was done: where the data is now. */
   readonly directory?: string;
-  /** Of `list`: up to when one can go back. Of a restore to a moment: up to where the data goes. */
+  /** Of `list`: up to when one can go back. Of a restore to a moment, and a proof with logs: up to where the data goes. */
   readonly until?: Until;
   /** Of `verify`: how many tables were read. */
   readonly tables?: number;
@@ -119,11 +119,16 @@ export const takenText = ({ backups, target, removed = [], disk }: BackupReport,
     ...(disk === undefined ? [] : [diskText(disk)]),
   ].join('\n');
 
-export const provedText = ({ backups, tables = 0 }: BackupReport, style: Style): string =>
-  backups
-    .map(({ id, position }) =>
-      style.good(`backup ${id} restores: ${counted(tables, 'table')} in order, up to ${position}`),
-    )
+export const provedText = ({ backups, tables = 0, until }: BackupReport, style: Style): string =>
+  [
+    ...backups.map(
+      ({ id, position }) => `backup ${id} restores: ${counted(tables, 'table')} in order, up to ${position}`,
+    ),
+    ...(until === undefined
+      ? []
+      : [`its binary logs replay, up to ${until.position} of ${second(until.at)} UTC`]),
+  ]
+    .map((line) => style.good(line))
     .join('\n');
 
 /** Where a second is cut, or none was named, the data goes beyond its beginning. */

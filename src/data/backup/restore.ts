@@ -82,7 +82,7 @@ const roomFor = (directory: string): Room => ({
 
 type Sized = Pick<RestoreOptions, 'manifest' | 'finish'>;
 
-const sizeOf = ({ manifest, finish }: Sized): number => manifest.dataBytes + (finish?.bytes ?? 0);
+export const sizeOf = ({ manifest, finish }: Sized): number => manifest.dataBytes + (finish?.bytes ?? 0);
 
 /** What it will take. Refuses a directory that it cannot be. */
 export const measureRestore = async (directory: string, options: Sized) => {

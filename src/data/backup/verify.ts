@@ -5,7 +5,7 @@ import type { Sql } from '../../host/sql/port.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { checkTables } from '../check-tables.ts';
 import { type Host, markOf } from './id.ts';
-import { kindOf, named, type RestoreOptions, restoreInto } from './restore.ts';
+import { kindOf, named, type RestoreOptions, restoreInto, sizeOf } from './restore.ts';
 import { checkRoom, whileSpared } from './room.ts';
 
 export interface VerifyOptions extends RestoreOptions {
@@ -68,14 +68,16 @@ export const verifyBackup = async (options: VerifyOptions): Promise<Proof> => {
     );
   await clearLeft(scratch, options);
   const room = { directory: scratch, remedy };
-  await checkRoom(manifest, room);
+  await checkRoom({ id: manifest.id, dataBytes: sizeOf(options) }, room);
   const directory = await mkdtemp(join(scratch, prefixOf(options)));
   try {
     return await named(manifest, signal, () =>
       whileSpared(room, signal, async (spared) => {
         const own = { ...options, signal: spared };
         await restoreInto(directory, room, own);
-        return { position: manifest.position, tables: await examine(own, directory) };
+        const tables = await examine(own, directory);
+        await options.finish?.run(directory, room);
+        return { position: manifest.position, tables };
       }),
     );
   } finally {

@@ -1,6 +1,6 @@
 /** The built programs are killed in each phase of a copy and a restore of a real MariaDB: what is not whole never counts. */
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CopyProgress } from '../../../src/model/copy.ts';
@@ -82,4 +82,22 @@ describe('a restore', () => {
       expect(readdirSync(agent.directory).filter((name) => name.startsWith(phase))).toEqual([phase]);
     },
   );
+
+  it('that a damaged binary log would end is found by the weekly proof', async () => {
+    const logs = join(agent.directory, 'root/backups/orders/logs');
+    const files = readdirSync(logs, { recursive: true, encoding: 'utf8' });
+    for (const file of files.filter((name) => name.endsWith('data.00001')))
+      writeFileSync(join(logs, file), 'damage', { flag: 'r+' });
+    configureBackups(
+      agent,
+      server,
+      `{ target: /backups, logs: 1m, verify: 7d, scratch: ${agent.directory} }`,
+    );
+    mkdirSync(join(agent.directory, 'root/var/lib/hostkeel'), { recursive: true });
+    const { code, stderr } = await agent.run(['backup', 'verify', '--due']);
+    expect({ code, stderr }).toEqual({
+      code: 1,
+      stderr: expect.stringMatching(/agent: backup .*binary log/),
+    });
+  });
 });

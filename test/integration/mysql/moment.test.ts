@@ -150,6 +150,8 @@ it('goes back to the second before a table was dropped, by the logs of two serve
 
   const { until } = await done<BackupReport>('backup', 'list');
   expect(until?.position).toBe(stored.position);
+  const proved = await done<BackupReport>('backup', 'verify', '--logs', '--scratch', agent.directory);
+  expect(proved.until?.position).toBe(stored.position);
   const late = await agent.run(['restore', '--into', into('late'), '--to', '2100-01-01 00:00']);
   expect(late).toMatchObject({ code: 4, stderr: expect.stringContaining(`go up to ${stored.position}`) });
   const restored = await done<BackupReport>('restore', '--into', into('back'), '--to', moment);

@@ -18,6 +18,7 @@ import type { DialectName } from '../../../src/data/backup/manifest.ts';
 import { restoreInto, restoreTo } from '../../../src/data/backup/restore.ts';
 import { lookAt, type Shelf } from '../../../src/data/backup/shelf.ts';
 import { takeBackup } from '../../../src/data/backup/take.ts';
+import { verifyBackup } from '../../../src/data/backup/verify.ts';
 import { type OwnServer, startOwnServer } from '../../../src/data/own-server.ts';
 import { lookAtSource } from '../../../src/data/source.ts';
 import { directoryStore } from '../../../src/data/store/directory.ts';
@@ -139,8 +140,8 @@ export const momentSuite = (servers: Servers): void => {
     return standing.position;
   };
 
-  /** As `agent restore --to` does it. */
-  const restore = async (name: string, moment: number): Promise<Replayed> => {
+  /** As `agent restore --to` does it; without a name, as a proof does. */
+  const restore = async (name: string | undefined, moment: number): Promise<Replayed> => {
     const wish = { id: undefined, moment, life };
     const { manifest, steps } = await planFor(shelf.store, await lookAt(shelf, signal), wish, signal);
     const logs = { ...common, shelf: logShelf(shelf.store, manifest), steps, moment, sql };
@@ -149,7 +150,9 @@ export const momentSuite = (servers: Servers): void => {
       done = await replayLogs(directory, { ...logs, room, kind: kinds[dialect].logs });
     };
     const finish = { bytes: 0, run };
-    await restoreTo(at(name), { ...common, shelf, manifest, kinds, like: writer.datadir, finish });
+    const how = { ...common, shelf, manifest, kinds, like: writer.datadir, finish };
+    if (name !== undefined) await restoreTo(at(name), how);
+    else await verifyBackup({ ...how, ...life, scratch: top, remedy: '', by: 'timer', host, sql });
     return done;
   };
 
@@ -187,6 +190,7 @@ export const momentSuite = (servers: Servers): void => {
     expect(await storeLogs(replica)).toMatchObject({ logs: expect.any(Number) });
 
     const { last, next } = await restore('back', moment);
+    expect(await restore(undefined, moment)).toEqual({ last, next });
     expect(last?.at).toBeLessThan(moment / 1_000);
     expect(next?.at).toBeGreaterThanOrEqual(moment / 1_000);
     expect(readdirSync(at('back')).filter((name) => /hostkeel|sock|auto/.test(name))).toEqual([]);
