@@ -7,7 +7,13 @@ import { agentYaml, type Cluster, idOf } from '../../support/cluster/cluster.ts'
 import { holdTable } from '../../support/cluster/held.ts';
 import { agent, sql, until } from '../../support/cluster/look.ts';
 import { topEpoch } from '../../support/cluster/record.ts';
-import { settledCluster, untilLeads, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
+import {
+  orchestratorApi,
+  settledCluster,
+  untilLeads,
+  untilStreamed,
+  writerOf,
+} from '../../support/cluster/standing.ts';
 
 /** A planned takeover may be stopped by a pause of the cluster, which each agent comes to know of soon. */
 const yamlAtBoot = `${agentYaml}    options:
@@ -55,6 +61,20 @@ const pauseCluster = async (on: Host): Promise<void> => {
   await everywhere(['sh', '-c', 'until test -e /run/hostkeel/veto.json; do sleep 0.05; done']);
 };
 
+/** Orchestrator refuses a takeover by the lag that it saw at its last poll. */
+const untilSeenCaughtUp = (): Promise<void> => {
+  type Polled = readonly { readonly SecondsBehindMaster: { readonly Int64: number } }[];
+  const lags = async (): Promise<readonly number[]> => {
+    const all = await Promise.all(cluster.hosts.map((host) => orchestratorApi(host, 'all-instances')));
+    return (all.flat() as Polled).map((server) => server.SecondsBehindMaster.Int64);
+  };
+  return until(
+    'no Orchestrator sees a lag',
+    async () => (await lags()).every((lag) => lag < 5),
+    async () => String(await lags()),
+  );
+};
+
 describe('agent switchover', () => {
   it('says what it would do, and refuses with the name of who cannot take over, and why', async () => {
     const { writer, target, third } = await castOf(cluster);
@@ -95,6 +115,7 @@ describe('agent switchover', () => {
     const { writer, target, third } = await castOf(cluster);
     const before = await topEpoch(cluster.aws);
     const load = await startLoad(cluster);
+    await untilSeenCaughtUp();
     await pauseCluster(writer);
     const { code, stdout, stderr } = await switchover(third, target, '--yes');
     await writer.run(['agent', 'resume', '--cluster']);
