@@ -45,7 +45,7 @@ const late = (input: RoleInput, entry: VotersEntry, missing: readonly string[]):
   const passedMs = input.at.wall - Date.parse(entry.at);
   if (passedMs <= input.bootstrapTimeoutMs) {
     return wait(
-      'every voter is present with a blank server',
+      'every voter is present with its server',
       missing,
       'the first epoch is claimed only when nobody can be missed',
     );

@@ -17,6 +17,7 @@ import { text } from './dialect/rows.ts';
 import { observeLacking } from './lacking.ts';
 import { observeLeftCopy } from './left-copy.ts';
 import { isFetched } from './marker.ts';
+import { observeAdoption } from './observe-adoption.ts';
 import { observeDatadir } from './observe-datadir.ts';
 import { observeLogs } from './observe-logs.ts';
 import { isPortTaken } from './observe-port.ts';
@@ -225,6 +226,7 @@ export const observe = async (
     ...(isTaken ? { portTaken: true as const } : {}),
     server: whole,
     ...copies,
+    ...(await observeAdoption(ports.files, options, dialect, datadir)),
     ...watch(ports, options, { dialect, datadir, server: whole }),
     ...((await isThere(ports, timerPath)) ? { hasBackupTimer: true as const } : {}),
     ...((await isThere(ports, proofTimerPath)) ? { hasProofTimer: true as const } : {}),

@@ -195,4 +195,6 @@ export interface Observed {
   readonly oldLogs?: readonly OldLog[];
   /** Whether this server's own binary logs begin with the first transaction; absent while not known. */
   readonly ownLogs?: SourceLogs;
+  /** What has to go from its option files before a server is adopted; for people. */
+  readonly unfitLines?: readonly string[];
 }

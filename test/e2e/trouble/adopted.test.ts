@@ -22,12 +22,11 @@ INSERT INTO shop.orders VALUES (1), (2), (3)`;
 
 /** Each leaves a running server with three orders, which no binary log with GTIDs holds. */
 const pasts: { readonly [server in ServerName]: (host: Host) => Promise<void> } = {
-  // Its binary logs were switched on later: they look complete.
+  // As Debian's package comes: no binary log at all.
   mariadb: async (host) => {
     await host.run(['mariadb-install-db', '--user=mysql', '--skip-test-db']);
-    await host.writeFile('/etc/mysql/conf.d/old.cnf', '[mysqld]\nlog_bin = binlog\nserver_id = 1\n');
     await host.run(['systemctl', 'enable', '--now', 'mariadb']);
-    await sql(host, `SET sql_log_bin = 0; ${rows}; SET sql_log_bin = 1; CREATE DATABASE later`);
+    await sql(host, rows);
   },
   // As MySQL 8 comes: binary logs without GTIDs.
   mysql: async (host) => {
@@ -37,6 +36,16 @@ const pasts: { readonly [server in ServerName]: (host: Host) => Promise<void> } 
     await sql(host, rows);
   },
 };
+
+const filter = '/etc/mysql/conf.d/filter.cnf';
+
+const untilSays = (host: Host, words: string): Promise<void> =>
+  until(
+    `its agent says "${words}"`,
+    async () => (await sentenceOf(host)).includes(words),
+    () => sentenceOf(host),
+    180_000,
+  );
 
 it.each(['mariadb', 'mysql'] as const)(
   'takes over a running %s, and gives the others what no binary log holds',
@@ -55,13 +64,12 @@ it.each(['mariadb', 'mysql'] as const)(
       '/etc/hostkeel/conf.d/adopt.yaml',
       'services: { mysql: { options: { adopt: true } } }\n',
     );
+    await old.writeFile(filter, '[mysqld]\nbinlog-do-db = shop\n');
     await old.run(['systemctl', 'start', '--no-block', 'hostkeel']);
+    await untilSays(old, `remove binlog_do_db at ${filter}:2`);
+    await old.run(['rm', filter]);
     const { unit } = wordsOf(old);
-    await until(
-      'its agent asks for the stop',
-      async () => (await sentenceOf(old)).includes(`systemctl stop ${unit}`),
-      () => sentenceOf(old),
-    );
+    await untilSays(old, `systemctl stop ${unit}`);
     await sql(old, 'INSERT INTO shop.orders VALUES (4)');
     expect(await old.run(['find', '/etc/mysql', '/var/lib/mysql', '-name', '*hostkeel*'])).toBe('');
 

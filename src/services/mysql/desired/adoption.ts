@@ -10,6 +10,7 @@ import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { describeText } from '../../../model/secret.ts';
 import type { Want } from '../../../model/want.ts';
+import type { ProfileInput } from '../../profile.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { dialects } from '../dialect/index.ts';
 import type { Marker } from '../marker.ts';
@@ -18,6 +19,8 @@ import type { MysqlOptions } from '../options.ts';
 import { foreignEntries } from './foreign.ts';
 import { sql, waitFor } from './steps.ts';
 import type { Turn } from './turn.ts';
+
+type Input = ProfileInput<MysqlOptions>;
 
 /** Undefined while the record was never read. */
 export const hadWriter = ({ roles }: Facts): boolean | undefined => {
@@ -35,22 +38,25 @@ const whileReplica = (dialect: Dialect, { replication }: ServerState): Want | un
     `it is a replica of ${replication.host}: end the writes there, let it catch up, then run here: ${dialect.resetReplication.map(describeText).join('; ')}`,
   );
 
-/** Undefined where there is nothing to adopt, or the agent may begin with it. */
-export const waitToAdopt = (
-  { adopt, datadir, socket }: MysqlOptions,
-  facts: Facts,
+/** Undefined once it is down. */
+const whileRunning = (
+  { service, options: { datadir, socket } }: Input,
+  { peers }: Facts,
   { unit, server, dialect: name }: Observed,
-  state: DatadirState,
 ): Want | undefined => {
-  const isUnmarked = state.marker.kind === 'absent' && state.init.kind === 'absent';
-  if (!adopt || !isUnmarked || foreignEntries(state).length === 0 || hadWriter(facts)) return undefined;
   const dialect = dialects[name];
-  if (facts.roles.kind === 'unknown')
-    return waitFor('barrier', 'the role store is read', ['the role store'], facts.roles.because);
   if (unit.kind === 'unknown')
     return waitFor('local', `whether ${dialect.unit} runs is known`, [dialect.unit], unit.because);
   const isDown = ['inactive', 'failed'].includes(unit.value.active);
   if (server.kind === 'known') {
+    const rival = peers.find(({ status }) => status?.services[service]?.['adopted'] === true);
+    if (rival !== undefined)
+      return waitFor(
+        'barrier',
+        'one host alone brings data',
+        ['a person'],
+        `${rival.instance} (${rival.address}) has adopted data, too: empty one of the two (docs/adopting.md)`,
+      );
     const how = isDown ? `stop the server at ${socket}` : `systemctl stop ${dialect.unit}`;
     const because = `the data in ${datadir} is adopted with a restart. When its clients can wait for that: ${how}`;
     return (
@@ -61,6 +67,29 @@ export const waitToAdopt = (
   if (isDown) return undefined;
   const until = `the server to adopt is stopped, or lets root in at ${socket} without a password (docs/adopting.md)`;
   return waitFor('barrier', until, [dialect.unit], server.because);
+};
+
+/** Undefined where there is nothing to adopt, or the agent may begin with it. */
+export const waitToAdopt = (
+  input: Input,
+  facts: Facts,
+  observed: Observed,
+  state: DatadirState,
+): Want | undefined => {
+  const isUnmarked = state.marker.kind === 'absent' && state.init.kind === 'absent';
+  if (!input.options.adopt || !isUnmarked || foreignEntries(state).length === 0 || hadWriter(facts))
+    return undefined;
+  if (facts.roles.kind === 'unknown')
+    return waitFor('barrier', 'the role store is read', ['the role store'], facts.roles.because);
+  const { unfitLines = [] } = observed;
+  return unfitLines.length === 0
+    ? whileRunning(input, facts, observed)
+    : waitFor(
+        'barrier',
+        'the server to adopt has settings for a cluster',
+        ['a person'],
+        `remove ${unfitLines.join(', ')}`,
+      );
 };
 
 const isBeingAdopted = ({ adopted, restored, decided }: Marker): boolean =>

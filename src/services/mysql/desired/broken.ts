@@ -23,7 +23,12 @@ const isMissing = (error: string): boolean =>
   isFatal(error, /not in the \w+'s binlog|missing the GTID|has more GTIDs than|could not find first log/i);
 
 /** What to do where only other data helps; undefined while replication may go on by itself. */
-export const needsData = ({ io, sql, error, applierError }: ReplicationState): string | undefined => {
+export const needsData = (
+  { io, sql, error, applierError }: ReplicationState,
+  isAutomatic = false,
+): string | undefined => {
+  if (isAutomatic && io === 'stopped' && isPurged(error))
+    return 'it begins anew by itself in some minutes, unless agent rebuild names an obstacle, a loss or kept data; at once with --yes';
   if (io === 'stopped' && (isPurged(error) || isMissing(error)))
     return 'it cannot go on from there: agent rebuild gives it the data of the others';
   if (sql === 'stopped' && applierError !== '')

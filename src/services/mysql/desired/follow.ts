@@ -104,12 +104,12 @@ const whySetUp = (follow: FollowInput, credential: Credential, noted: JsonObject
     : 'the password for replication is another one now';
 };
 
-const waitToRun = ({ decision, present }: FollowInput, more?: string): Want => {
+const waitToRun = ({ input, decision, present }: FollowInput, more?: string): Want => {
   const { replication } = present.server;
   const { writer, address } = decision;
   const found = `source ${replication?.host ?? 'none'}, receiver ${replication?.io ?? 'absent'}, applier ${replication?.sql ?? 'absent'}`;
   const seen = replication?.error ? `${found}: ${replication.error}` : found;
-  const rest = more ?? (replication && needsData(replication));
+  const rest = more ?? (replication && needsData(replication, input.options.rebuild === 'automatic'));
   const because = rest === undefined ? seen : `${seen}; ${rest}`;
   return waitFor('barrier', `replication from ${address} runs`, [`${writer.instance} (${address})`], because);
 };

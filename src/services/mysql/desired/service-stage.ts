@@ -129,7 +129,7 @@ const beforeSettings = (
   observed: Observed,
   state: DatadirState,
 ): readonly Want[] | undefined => {
-  const waiting = waitToAdopt(input.options, facts, observed, state);
+  const waiting = waitToAdopt(input, facts, observed, state);
   if (waiting !== undefined) return [waiting];
   return (
     dropBlankWants(input, facts, observed, state) ??

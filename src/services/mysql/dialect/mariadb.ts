@@ -208,7 +208,9 @@ export const mariadb: Dialect = {
   login,
   // A former replica knows where it stands, though it may have logged none of it.
   baseline: (serverId) => [
-    [`SET GLOBAL gtid_binlog_state = COALESCE(NULLIF(@@global.gtid_slave_pos, ''), '0-${serverId}-1')`],
+    [`SET @baseline = COALESCE(NULLIF(@@global.gtid_slave_pos, ''), '0-${serverId}-1')`],
+    // Apart: a global variable that is read in this statement deadlocks the whole server.
+    ['SET GLOBAL gtid_binlog_state = @baseline'],
   ],
   startReplication: [['START SLAVE']],
   stopReplication: [['STOP SLAVE']],

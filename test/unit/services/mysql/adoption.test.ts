@@ -38,6 +38,11 @@ describe('a server to adopt', () => {
     expect(told(wants(stopped, facts))).toEqual(['wait until the role store is read']);
   });
 
+  it('is not asked to stop while another host has adopted data', () => {
+    const facts = by.facts('i-1', { peers: [by.peer('i-2'), by.peer('i-3', {}, { adopted: true })] });
+    expect(waitOf(wants({}, facts)).because).toMatch(/^i-3 .* has adopted data, too/);
+  });
+
   it('gets its marker once it is stopped, and at once where it must close for a writer', () => {
     const markers = [wants(stopped), wants({}, living('i-2'))].map((list) =>
       JSON.parse(contentOf(list, '.hostkeel.json')),
