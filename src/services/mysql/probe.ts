@@ -1,5 +1,7 @@
 /** The write that shows whether this server still commits: one row of the cluster's, through binary log and fsync. Pure. */
 import type { WriteProbe } from '../../model/lease.ts';
+import type { Text } from '../../model/secret.ts';
+import type { ServerState } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 
 /**
@@ -13,15 +15,35 @@ const patience = [
 ];
 
 /**
- * root may write on a server that is read-only. So the statement itself looks, while it holds the lock for which the
- * setting of read_only waits: on a server that somebody closes meanwhile it writes nothing, and nothing becomes errant.
+ * root may write on a server that is read-only, and a statement cannot look for itself: `@@read_only` changes only after the closing
+ * has given up its lock. So the write runs with the rights of a role, which the server refuses as it refuses every client.
  */
+const role = 'hostkeel_probe';
+const procedure = 'hostkeel.write_probe';
 const write =
-  'REPLACE INTO hostkeel.probe (cluster, at) SELECT cluster, UTC_TIMESTAMP(6) FROM hostkeel.identity WHERE @@global.read_only = 0';
+  'REPLACE INTO hostkeel.probe (cluster, at) SELECT cluster, UTC_TIMESTAMP(6) FROM hostkeel.identity';
+
+/** Its row in `hostkeel.account`. Another `version` has writers make role and procedure anew. */
+const recorded = { purpose: 'probe', version: '1' };
+
+/** What the open writer lacks for the probe, behind the agent's tables; empty when it is there or not asked for. Idempotent. */
+export const probeStatements = (options: MysqlOptions, { accounts }: ServerState): readonly Text[] => {
+  const { purpose, version } = recorded;
+  const isThere = accounts.some((row) => row.purpose === purpose && row.grants === version);
+  if (options.write_probe === undefined || isThere) return [];
+  return [
+    `CREATE ROLE IF NOT EXISTS ${role}`,
+    `DROP PROCEDURE IF EXISTS ${procedure}`,
+    `CREATE DEFINER = ${role} PROCEDURE ${procedure}() SQL SECURITY DEFINER ${write}`,
+    `GRANT SELECT, INSERT, DELETE, EXECUTE ON hostkeel.* TO ${role}`,
+    // Last: what is recorded is done.
+    `REPLACE INTO hostkeel.account (purpose, username, tag, grants) VALUES ('${purpose}', '${role}', '', '${version}')`,
+  ].map((statement) => [statement]);
+};
 
 export const writeProbe = ({ write_probe: given }: MysqlOptions): WriteProbe | undefined =>
   given && {
-    statements: [...patience, write],
+    statements: [...patience, `CALL ${procedure}()`],
     intervalMs: given.interval_seconds * 1_000,
     timeoutMs: given.timeout_seconds * 1_000,
     failures: given.failures,

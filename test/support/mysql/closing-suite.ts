@@ -42,7 +42,7 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
     beforeAll(async () => {
       const found = await programs();
       dialect = dialects[found.dialect];
-      lab = await startLab(found);
+      lab = await startLab(found, { write_probe: {} });
       writer = lab.host('i-1');
       await lab.settle(lab.hosts, formingMs);
       await run(writer, [
@@ -98,7 +98,7 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
         ),
       );
       await run(writer, [['SET GLOBAL read_only = 1']]);
-      await run(writer, tries);
+      await expect(run(writer, tries)).rejects.toThrow(/read.only/i);
       expect(await executed()).toBe(after);
     });
 
@@ -110,7 +110,9 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
       const before = await executed();
       const closed = run(writer, [['SET SESSION lock_wait_timeout = 20'], ['SET GLOBAL read_only = 1']]);
       await until('the closing waits', waits('SET GLOBAL read_only'));
-      const probed = run(writer, [['SET SESSION lock_wait_timeout = 20'], ...tries.slice(-1)]);
+      const probed = run(writer, [['SET SESSION lock_wait_timeout = 20'], ...tries.slice(-1)]).catch(
+        (error: unknown) => expect(String(error)).toMatch(/read.only/i),
+      );
       await until('the probe waits', waits('REPLACE INTO hostkeel.probe'));
       expect(await executed()).toBe(before);
       const [client] = await column(

@@ -8,6 +8,7 @@ import type { Want } from '../../../model/want.ts';
 import type { ProfileInput } from '../../profile.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
+import { probeStatements } from '../probe.ts';
 import { identityStatements } from './accounts.ts';
 import { adoptionWants } from './adoption.ts';
 import { applyWants } from './apply-received.ts';
@@ -85,7 +86,10 @@ const serveWants = (turn: Turn, epoch: number, noted: boolean): readonly Want[] 
     const because = facts.secrets.kind === 'unknown' ? facts.secrets.because : '';
     return [...first, waitFor('barrier', 'the secret is read', ['the secret'], because)];
   }
-  const statements = identityStatements(dialect, present.server, bundle, cluster, incarnation);
+  const statements = [
+    ...identityStatements(dialect, present.server, bundle, cluster, incarnation),
+    ...probeStatements(input.options, present.server),
+  ];
   const because = 'identity and accounts are written once, where writes are let in';
   return [
     ...first,
