@@ -36,7 +36,7 @@ const parts: readonly Part[] = [
   journaling,
   pulsar,
   pulsarStart,
-  streaming,
+  ...streaming,
   failover,
 ];
 const file = join(import.meta.dirname, '../../docs/bench.md');

@@ -1,4 +1,5 @@
 /** The client of one bucket: patient with a network that breaks, and loaded only when a backup needs it. */
+import { isFields } from '../../lib/json.ts';
 import type { BackupTarget } from '../../model/backup.ts';
 import { OperatorError, ProviderError } from '../../model/errors.ts';
 import type { IamAction } from '../../providers/aws/actions.ts';
@@ -29,6 +30,17 @@ const errorFor = (error: unknown, action: IamAction, endpoint: string): Provider
   return new ProviderError(told.fault, told.message, remedy);
 };
 
+/**
+ * A part's checksum is signed with its headers, and the manifest has the SHA-256 of the whole file. A signature over the part itself would
+ * hash all data once more, here and in the server.
+ */
+const signByChecksum = (request: unknown): void => {
+  if (!isFields(request) || !isFields(request['headers'])) return;
+  const { headers } = request;
+  if ('x-amz-checksum-crc32' in headers)
+    Object.assign(headers, { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' });
+};
+
 export const connect = async ({ target, region, env, patience = usual }: S3Options) => {
   const sdk = await import('../../providers/aws/clients/s3.ts');
   const found = region ?? env.AWS_REGION ?? env.AWS_DEFAULT_REGION ?? 'us-east-1';
@@ -43,6 +55,14 @@ export const connect = async ({ target, region, env, patience = usual }: S3Optio
     // Others have no name in the DNS for each bucket.
     ...(other === undefined ? {} : { endpoint: other, forcePathStyle: true }),
   });
+  client.middlewareStack.add(
+    (next, { commandName }) =>
+      (call) => {
+        if (commandName === 'UploadPartCommand') signByChecksum(call.request);
+        return next(call);
+      },
+    { step: 'build', priority: 'low' },
+  );
   /**
    * Rejects with an OperatorError that names the action and the bucket's address, or with the caller's reason. Whose time is up hears
    * what the server said until then.

@@ -72,7 +72,7 @@ const toBucket = async (
     ];
     const rows = await step('backups to a bucket', async () => compare(contenders, roundsFor(options), 1));
     const own = rows[1];
-    const text = `### To a bucket of MinIO on the same machine, ${showSize(bytes)} of data\n\nThe agent compresses at level 2, zstd by default at 3: the last row is the pipe at the agent's level.\n\n${comparisonTable(rows)}`;
+    const text = `### To a bucket of MinIO on the same machine, ${showSize(bytes)} of data\n\nThe agent compresses at level 2, zstd by default at 3: the last row is the pipe at the agent's level. Without TLS, as here, the CLI signs each part by its SHA-256; the agent signs each part's CRC32, and computes one SHA-256 for its manifest.\n\n${comparisonTable(rows)}`;
     const budgets =
       own === undefined
         ? []
@@ -164,39 +164,61 @@ const toHost = async (
   ];
 };
 
-const measure = async (options: Options): Promise<readonly Result[]> => {
-  await ensurePackages([
-    ['awscli', '/usr/bin/aws'],
-    ['zstd', '/usr/bin/zstd'],
-    ['socat', '/usr/bin/socat'],
-  ]);
-  const agent = await bundled();
-  let server: Alone | undefined;
-  try {
-    const own = await startAlone(agent.directory, ['--innodb-buffer-pool-size=256M']);
-    server = own;
-    const bytes = await step('a database', () => fill(own));
-    return await withInstalled(async (launcher) => {
-      const stored = await toBucket(launcher, agent, own, bytes, options);
-      const copied = await toHost(launcher, agent.directory, own, bytes, options);
-      mkdirSync(join(agent.directory, 'root/backups'));
-      configureBackups(agent, own, '{ target: /backups, keep: 1 }');
-      return [
-        ...stored,
-        ...copied,
-        await costToWrites(own, commandOf(launcher, agent), roundsFor(options) + 2),
-      ];
-    });
-  } finally {
-    await server?.stop();
-    agent.remove();
-  }
-};
+interface Filled {
+  readonly launcher: string;
+  readonly agent: Bundled;
+  readonly server: Alone;
+  readonly bytes: number;
+}
 
-export const streaming: Part = {
-  name: 'backup',
-  title: 'Backups and copies of MariaDB',
-  about:
-    'All data of a server, read by mariadb-backup in each case. Nobody writes to it, but in the last table.',
-  here: measure,
-};
+const withData =
+  (measure: (filled: Filled, options: Options) => Promise<readonly Result[]>) =>
+  async (options: Options): Promise<readonly Result[]> => {
+    await ensurePackages([
+      ['awscli', '/usr/bin/aws'],
+      ['zstd', '/usr/bin/zstd'],
+      ['socat', '/usr/bin/socat'],
+    ]);
+    const agent = await bundled();
+    let started: Alone | undefined;
+    try {
+      const server = await startAlone(agent.directory, ['--innodb-buffer-pool-size=256M']);
+      started = server;
+      const bytes = await step('a database', () => fill(server));
+      return await withInstalled((launcher) => measure({ launcher, agent, server, bytes }, options));
+    } finally {
+      await started?.stop();
+      agent.remove();
+    }
+  };
+
+const about = 'All data of a server that nobody writes to, read by mariadb-backup in each case.';
+
+export const streaming: readonly Part[] = [
+  {
+    name: 'backup',
+    title: 'Backups of MariaDB',
+    about,
+    here: withData(({ launcher, agent, server, bytes }, options) =>
+      toBucket(launcher, agent, server, bytes, options),
+    ),
+  },
+  {
+    name: 'copy',
+    title: 'Copies of MariaDB',
+    about,
+    here: withData(({ launcher, agent, server, bytes }, options) =>
+      toHost(launcher, agent.directory, server, bytes, options),
+    ),
+  },
+  {
+    name: 'backup-writes',
+    title: 'What a backup costs the writes',
+    about: 'MariaDB, backed up to a directory.',
+    here: withData(async ({ launcher, agent, server }, options) => {
+      mkdirSync(join(agent.directory, 'root/backups'));
+      configureBackups(agent, server, '{ target: /backups, keep: 1 }');
+      return [await costToWrites(server, commandOf(launcher, agent), roundsFor(options) + 2)];
+    }),
+  },
+];

@@ -69,7 +69,7 @@ const causes = {
   cut: /^s3:PutObject at http:\S+\/safe: no connection \(ECONNRESET\)$/,
 } as const;
 
-it.each<readonly [Trouble, Operation]>([
+it.each<readonly [keyof typeof causes, Operation]>([
   ['SlowDown', 'begin'],
   ['cut', 'begin'],
   ['InternalError', 'part'],
@@ -79,6 +79,12 @@ it.each<readonly [Trouble, Operation]>([
 ])('has nothing of an upload that ends with %s at each "%s", and says why', async (trouble, where) => {
   way.trouble((operation) => (operation === where ? trouble : undefined));
   await expect(store.put('a/data', pieces(data), signal)).rejects.toThrow(causes[trouble]);
+  expect([await store.list('a', signal), minio.uploads()]).toEqual([[], 0]);
+});
+
+it('stores no part that was damaged on its way', async () => {
+  way.trouble((operation) => (operation === 'part' ? 'damaged' : undefined));
+  await expect(store.put('a/data', pieces(data), signal)).rejects.toThrow(/checksum/i);
   expect([await store.list('a', signal), minio.uploads()]).toEqual([[], 0]);
 });
 

@@ -31,9 +31,9 @@ const operationOf = ({ method, url = '' }: IncomingMessage): Operation => {
 
 /**
  * `cut`: the server does it, and the connection ends in the middle of its answer. `late`: 200, and an error in the body, as S3 answers
- * when it has begun to answer before it knew.
+ * when it has begun to answer before it knew. `damaged`: a bit of the body changes on the way to the server.
  */
-export type Trouble = 'SlowDown' | 'InternalError' | 'cut' | 'late';
+export type Trouble = 'SlowDown' | 'InternalError' | 'cut' | 'late' | 'damaged';
 
 const statuses = { SlowDown: 503, InternalError: 500, late: 200 } as const;
 
@@ -83,7 +83,8 @@ export const troubledWay = async (endpoint: string): Promise<TroubledWay> => {
     counts.set(operation, nth);
     const trouble = troubleOf(operation, nth);
     const body = await buffer(asked);
-    if (trouble !== undefined && trouble !== 'cut') refuse(answer, trouble);
+    if (trouble === 'damaged') body.writeUInt8(body.readUInt8(0) ^ 1, 0);
+    if (trouble !== undefined && trouble !== 'cut' && trouble !== 'damaged') refuse(answer, trouble);
     else await forward(endpoint, asked, body, answer, trouble === 'cut');
   };
   // A client that gives up in the middle of its request, or a server that is gone: the other one sees a broken connection.
