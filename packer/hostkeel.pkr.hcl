@@ -62,6 +62,12 @@ variable "instance_type" {
   default = "t3.medium"
 }
 
+variable "subnet_id" {
+  type        = string
+  default     = ""
+  description = "Subnet of the machine that the image is made on, which Packer reaches by SSH. Empty: one of the default VPC."
+}
+
 variable "tags" {
   type        = map(string)
   default     = {}

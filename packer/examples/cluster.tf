@@ -91,9 +91,11 @@ resource "aws_launch_template" "orders" {
     arn = aws_iam_instance_profile.host.arn
   }
 
+  # With tags in the metadata, a tag whose key has a space or a "/" makes every launch fail. If you have such tags, remove
+  # that line: each host then asks the API for its tags and its group.
   metadata_options {
     http_tokens            = "required"
-    instance_metadata_tags = "enabled" # Else each host asks the API for its tags and its group.
+    instance_metadata_tags = "enabled"
   }
 
   block_device_mappings {

@@ -4,6 +4,7 @@ source "amazon-ebs" "host" {
   region        = var.region
   instance_type = var.instance_type
   ssh_username  = local.user
+  subnet_id     = var.subnet_id
 
   ami_name        = "hostkeel-${var.image}-${var.distribution}-${substr(var.commit, 0, 7)}-{{timestamp}}"
   ami_description = "${var.image} on ${var.distribution}, made by hostkeel"
