@@ -5,8 +5,8 @@ export const command: Command = {
   usage: ['[--profile PROFILE] [--region REGION]'],
   about:
     'Works offline, from the configuration and the calls that the agent makes. Its text is the policy itself:\n' +
-    'aws iam put-role-policy … --policy-document "$(agent iam-policy)". A secret that is encrypted with a key of\n' +
-    'your own needs kms:Decrypt for that key besides.',
+    'aws iam put-role-policy … --policy-document "$(agent iam-policy)". Outside of AWS\'s main partition (China,\n' +
+    'GovCloud, the sovereign and the isolated clouds) it needs --region.',
   options: [
     { name: 'profile', type: 'string', value: 'PROFILE', summary: 'for hosts that run only its services' },
     { name: 'region', type: 'string', value: 'REGION', summary: 'for this region alone; default any' },

@@ -147,6 +147,19 @@ const fileRoles: Rule = (value) => {
   return findings;
 };
 
+/** What AWS would refuse at the first write. References are replaced before. */
+const awsRoles: Rule = (_value, { roles }) => {
+  if (roles === undefined || roles.provider === 'file') return [];
+  const wrong = (message: string) => [finding(['roles', 'path'], message)];
+  if (!/^[\w./-]*$/.test(roles.path))
+    return wrong('AWS takes only letters, digits, "_", ".", "-" and "/" here, such as /hostkeel');
+  if (roles.provider === 'ssm' && /^\/(aws|ssm)/i.test(roles.path))
+    return wrong(
+      'SSM keeps names that begin with "aws" or "ssm" to itself: write another, such as /hostkeel',
+    );
+  return [];
+};
+
 const ports: Rule = (_value, { api }) => {
   if (api === undefined) return [];
   const local = parseEndpoint(api.listen, ['localhost']);
@@ -198,6 +211,7 @@ const rules: readonly Rule[] = [
   sameHook,
   severalGroups,
   fileRoles,
+  awsRoles,
   ports,
   timings,
 ];

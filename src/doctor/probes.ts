@@ -6,6 +6,7 @@ import type { Units } from '../host/units/port.ts';
 import { messageOf } from '../lib/message.ts';
 import type { CallContext } from '../model/call.ts';
 import type { AgentConfig, Paths } from '../model/config.ts';
+import { ProviderError } from '../model/errors.ts';
 import type { Identity, MemberList } from '../model/membership.ts';
 import type { UnitState } from '../model/units.ts';
 import { hooksOf } from '../providers/aws/actions.ts';
@@ -33,6 +34,11 @@ const ctx = (signal: AbortSignal): CallContext => ({ signal, deadlineMs: 10_000 
 /** No agent reads it. */
 const triedEntry = { key: 'doctor/1', value: '{"v":1}' };
 
+/** A tenth of the standard parameters that an account has in a region. */
+const manyParameters = 1_000;
+const fewerParameters =
+  'beyond 10,000 parameters in this account and region each new entry is a paid, advanced one: delete the records of clusters that are gone';
+
 /**
  * Each call that the store has. An entry is created once more, which AWS refuses as existing only to those who may create; an
  * empty record gets one for it, which stays.
@@ -43,7 +49,16 @@ const tryStore = async (store: RoleStore, incarnation: string, signal: AbortSign
   await store.get(entry.key, ctx(signal));
   await store.create(entry.key, entry.value, ctx(signal));
   const added = entries.length === 0 ? `; ${entry.key} was added to see whether this host may` : '';
-  return ok(`${entries.length} entries for incarnation ${incarnation}${added}`);
+  const found = `${entries.length} entries for incarnation ${incarnation}${added}`;
+  try {
+    await store.tryShortReading?.(ctx(signal));
+  } catch (error) {
+    if (!(error instanceof ProviderError) || error.fault !== 'denied') throw error;
+    return { outcome: 'warn', found: `${found}, which are read whole each time`, remedy: error.remedy };
+  }
+  return store.lags && entries.length >= manyParameters
+    ? { outcome: 'warn', found, remedy: fewerParameters }
+    : ok(found);
 };
 
 const mib = 1024 * 1024;

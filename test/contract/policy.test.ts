@@ -67,6 +67,7 @@ const prepare = async (
   const { instances } = await world.createGroup({ name: 'orders', instances: [{ address: '10.0.0.11' }] });
   await world.showTags(instances[0]?.id ?? '', false);
   await world.putSecret('orders/mysql', { peer: 'p33r-Pa55' });
+  await world.setAccount({ customerKey: true });
   if (roles === 'dynamodb') await world.createTable('hostkeel');
   return { config, policy: await policyOf(file, {}) };
 };
@@ -93,7 +94,8 @@ describe.each([
     expect(await troubles(config)).toEqual([]);
     const calls = (await bench.emulator.calls.list()).filter((c) => c.service !== 'metadata');
     const made = new Set(calls.map((c) => `${c.service}:${c.action}`));
-    expect([...made].sort()).toEqual(policy.Statement.flatMap((s) => s.Action).sort());
+    // Secrets Manager calls KMS itself.
+    expect([...made, 'kms:Decrypt'].sort()).toEqual(policy.Statement.flatMap((s) => s.Action).sort());
   });
 
   it('lacks nothing that the doctor does not name', async () => {
@@ -147,4 +149,16 @@ it('lets a host set the one tag, on members of a group alone', async () => {
   await bench.emulator.allow(policy);
   await cloud.tag({ instance }, { key: 'hostkeel:role', value: 'writer' }, within(5_000));
   await expectFault(cloud.tag({ instance }, { key: 'Name', value: 'x' }, within(5_000)), 'denied');
+});
+
+it('lets nobody tag an instance whose tags its group has taken away', async () => {
+  const { config, policy } = await prepare('ssm');
+  const { cloud } = portsOf(config);
+  const { instance } = await cloud.identify(within(5_000));
+  await bench.emulator.allow(policy);
+  await bench.emulator.world.removeTags(instance);
+  await expectFault(
+    cloud.tag({ instance }, { key: 'hostkeel:role', value: 'replica' }, within(5_000)),
+    'denied',
+  );
 });

@@ -5,6 +5,7 @@ import { OperatorError, ProviderError } from '../../model/errors.ts';
 import type { IamAction } from '../../providers/aws/actions.ts';
 import { type Environment, endpointOf } from '../../providers/aws/endpoint.ts';
 import { isPassing, toProviderError } from '../../providers/aws/errors.ts';
+import { agentsFor } from '../../providers/aws/proxy.ts';
 import { isAnswer, type Patience, patientRetries, usual } from './s3-patience.ts';
 
 export interface S3Options {
@@ -51,7 +52,7 @@ export const connect = async ({ target, region, env, patience = usual }: S3Optio
     followRegionRedirects: true,
     retryStrategy: retries,
     logger: silent,
-    requestHandler: { ...timeouts, logger: silent },
+    requestHandler: { ...timeouts, ...agentsFor(env), logger: silent },
     // Others have no name in the DNS for each bucket.
     ...(other === undefined ? {} : { endpoint: other, forcePathStyle: true }),
   });

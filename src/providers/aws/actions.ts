@@ -14,7 +14,7 @@ export const iamActions = {
     file: [],
   },
   roles: {
-    ssm: ['ssm:GetParameter', 'ssm:GetParametersByPath', 'ssm:PutParameter'],
+    ssm: ['ssm:GetParameter', 'ssm:GetParameters', 'ssm:GetParametersByPath', 'ssm:PutParameter'],
     dynamodb: ['dynamodb:GetItem', 'dynamodb:PutItem', 'dynamodb:Query'],
     file: [],
   },

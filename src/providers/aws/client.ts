@@ -5,6 +5,7 @@ import { ProviderError } from '../../model/errors.ts';
 import type { IamAction } from './actions.ts';
 import { type Environment, endpointOf } from './endpoint.ts';
 import { toProviderError } from './errors.ts';
+import { agentsFor, proxyVariableOf } from './proxy.ts';
 
 /** Milliseconds of one attempt; the caller's deadline bounds all of them together. */
 const attempt = { connectionTimeout: 1_900, requestTimeout: 5_000 } as const;
@@ -12,12 +13,12 @@ const attempt = { connectionTimeout: 1_900, requestTimeout: 5_000 } as const;
 const silent = { trace() {}, debug() {}, info() {}, warn() {}, error() {} };
 
 /** `maxAttempts` counts the first; the SDK waits between them with jitter and honours Retry-After. */
-export const settingsFor = (region: string, maxAttempts: number) => ({
+export const settingsFor = (region: string, maxAttempts: number, env: Environment = {}) => ({
   region,
   maxAttempts,
   retryMode: 'standard' as const,
   logger: silent,
-  requestHandler: { ...attempt, throwOnRequestTimeout: true, logger: silent },
+  requestHandler: { ...attempt, ...agentsFor(env), throwOnRequestTimeout: true, logger: silent },
 });
 
 const lazy = <T>(make: () => Promise<T>): (() => Promise<T>) => {
@@ -28,10 +29,10 @@ const lazy = <T>(make: () => Promise<T>): (() => Promise<T>) => {
   };
 };
 
-const build = (region: string) => {
-  const settings = settingsFor(region, 3);
+const build = (region: string, env: Environment) => {
+  const settings = settingsFor(region, 3, env);
   // A create must know of each attempt whether it may have had its effect: it repeats itself.
-  const once = settingsFor(region, 1);
+  const once = settingsFor(region, 1, env);
   return {
     region,
     autoScaling: lazy(async () => {
@@ -89,7 +90,7 @@ export const createAws = (env: Environment = process.env): Aws => {
   process.env.AWS_EC2_METADATA_V1_DISABLED = 'true';
   const regions = new Map<string, AwsClients>();
   const clientsIn = (region: string): AwsClients => {
-    const clients = regions.get(region) ?? build(region);
+    const clients = regions.get(region) ?? build(region, env);
     regions.set(region, clients);
     return clients;
   };
@@ -106,7 +107,11 @@ export const createAws = (env: Environment = process.env): Aws => {
             return await withDeadline(ctx, run);
           } catch (error) {
             ctx.signal.throwIfAborted();
-            throw toProviderError(error, { action, endpoint: endpoint(action) });
+            throw toProviderError(error, {
+              action,
+              endpoint: endpoint(action),
+              proxy: proxyVariableOf(endpoint(action), env),
+            });
           }
         },
       };

@@ -1,5 +1,6 @@
 /** Where a service is asked, for messages: the SDK itself reads the same variables. */
 import type { IamAction } from './actions.ts';
+import { partitionOf } from './partition.ts';
 
 export type Environment = { readonly [name: string]: string | undefined };
 
@@ -12,15 +13,18 @@ const variables: { readonly [service: string]: string } = {
   s3: 'AWS_ENDPOINT_URL_S3',
 };
 
-const domainOf = (region: string): string =>
-  region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com';
+/** Their addresses differ by service and region: the SDK alone knows them. */
+const variants = { AWS_USE_FIPS_ENDPOINT: 'FIPS', AWS_USE_DUALSTACK_ENDPOINT: 'dual-stack' } as const;
+
+const ownEndpoint = (service: string, region: string, env: Environment): string => {
+  const asked = Object.entries(variants).flatMap(([name, words]) => (env[name] === 'true' ? [words] : []));
+  return asked.length === 0
+    ? `https://${service}.${region}.${partitionOf(region).domain}`
+    : `the ${asked.join(' ')} endpoint of ${service} in ${region}`;
+};
 
 /** The specific variable wins over AWS_ENDPOINT_URL, which wins over AWS's own address. */
 export const endpointOf = (action: IamAction, region: string, env: Environment): string => {
   const service = action.slice(0, action.indexOf(':'));
-  return (
-    env[variables[service] ?? ''] ??
-    env.AWS_ENDPOINT_URL ??
-    `https://${service}.${region}.${domainOf(region)}`
-  );
+  return env[variables[service] ?? ''] ?? env.AWS_ENDPOINT_URL ?? ownEndpoint(service, region, env);
 };

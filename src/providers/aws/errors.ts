@@ -6,6 +6,8 @@ import type { IamAction } from './actions.ts';
 export interface AwsCall {
   readonly action: IamAction;
   readonly endpoint: string;
+  /** The variable that names a proxy on the way there. */
+  readonly proxy?: string | undefined;
 }
 
 /** As far as one can tell from outside: the SDK's errors are not all of one class. */
@@ -38,7 +40,7 @@ const signature = /^(InvalidSignatureException|SignatureDoesNotMatch|AuthFailure
 const refused =
   /^(AccessDenied\w*|UnauthorizedOperation|UnrecognizedClient\w*|InvalidClientTokenId|ExpiredToken\w*|OptInRequired|NotAuthorized|CredentialsProviderError)$/;
 const absent = /(NotFound|NotFoundException|\.NotFound|NotFoundFault)$/;
-const lost = /^(ECONN|EPIPE|EHOST|ENET|ENOTFOUND|EAI_)/;
+const lost = /^(ECONN|EPIPE|EHOST|ENET|ENOTFOUND|EAI_|ERR_PROXY_TUNNEL)/;
 
 const aboutTime = (shape: Shape): boolean =>
   skewed.test(shape.name) ||
@@ -66,13 +68,16 @@ const said = (error: unknown, shape: Shape): string => {
   return shape.fromService ? `${shape.name}${status}: ${cut(shape.message)}` : `${shape.name}${status}`;
 };
 
+const checkTheWay = ({ endpoint, proxy }: AwsCall): string =>
+  `check the route, the name service and the security groups from this host to ${endpoint}` +
+  (proxy === undefined ? '' : `, and the proxy that ${proxy} names, unless NO_PROXY leaves that address out`);
+
 const remedies: { readonly [F in ProviderFault]: (call: AwsCall) => string } = {
   denied: (c) =>
     `allow ${c.action} in the policy of this host's instance profile (agent iam-policy prints it)`,
   throttled: () => 'nothing to do: it is asked again; if it stays, ask AWS for a higher limit',
-  unreachable: (c) =>
-    `check the route, the name service and the security groups from this host to ${c.endpoint}`,
-  timeout: (c) => `check the route, the name service and the security groups from this host to ${c.endpoint}`,
+  unreachable: checkTheWay,
+  timeout: checkTheWay,
   'not-found': (c) =>
     `check the name in the configuration, and that region and account of ${c.endpoint} are meant`,
   invalid: (c) => `check the configuration that ${c.action} is made from`,
@@ -80,10 +85,39 @@ const remedies: { readonly [F in ProviderFault]: (call: AwsCall) => string } = {
   doubt: () => 'nothing to do: it is read again before anything follows from it',
 };
 
-const remedyFor = (shape: Shape, fault: ProviderFault, call: AwsCall): string =>
-  shape.name === 'CredentialsProviderError'
-    ? `attach an instance profile whose policy allows ${call.action}, or set the AWS_ variables`
-    : remedies[fault](call);
+/** Where the right to the action itself would not help: by AWS's name or words for the error. */
+const otherCauses: readonly (readonly [RegExp, (call: AwsCall) => string])[] = [
+  [
+    /^CredentialsProviderError:/,
+    (c) => `attach an instance profile whose policy allows ${c.action}, or set the AWS_ variables`,
+  ],
+  [
+    /^(ExpiredToken|InvalidClientTokenId|UnrecognizedClient|InvalidAccessKeyId)/,
+    () =>
+      "renew or remove the credentials in the agent's AWS_ variables or in ~/.aws of root; those of an instance profile renew themselves",
+  ],
+  [
+    /^AccessDenied.*(Access to KMS|\bkms:)/s,
+    (c) =>
+      `allow kms:Decrypt${c.action === 's3:PutObject' ? ' and kms:GenerateDataKey' : ''} in the policy of this host's instance profile (agent iam-policy prints it), and in the policy of the key`,
+  ],
+  [
+    /VPC endpoint policy/,
+    (c) => `allow ${c.action} in the policy of the VPC endpoint by which this host reaches AWS`,
+  ],
+  [
+    /service control policy/,
+    (c) => `have ${c.action} allowed in the service control policies of the organization`,
+  ],
+  [
+    /^ParameterLimitExceeded:/,
+    () =>
+      'delete parameters that nobody needs in this account and region, such as the records of clusters that are gone',
+  ],
+];
+
+const remedyFor = ({ name, message }: Shape, fault: ProviderFault, call: AwsCall): string =>
+  (otherCauses.find(([words]) => words.test(`${name}: ${message}`))?.[1] ?? remedies[fault])(call);
 
 /**
  * The error that a person reads: action, endpoint, what was said, remedy. It has no cause, because an SDK error

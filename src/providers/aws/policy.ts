@@ -1,5 +1,6 @@
 /** The least policy for a host's instance profile: the table's actions, each with what its calls name. Pure. */
 import { actionsFor, backupActions, type IamAction, type Providers } from './actions.ts';
+import { partitionOf } from './partition.ts';
 
 /** What the calls of a configuration name; `*` stands for what only the host itself knows. */
 export interface PolicyNames extends Providers {
@@ -27,9 +28,12 @@ interface Scope {
   };
 }
 
+/** What a service asks of KMS in the host's name, where a key of the customer's encrypts what it stores. */
+type KeyAction = 'kms:Decrypt' | 'kms:GenerateDataKey';
+
 export interface Statement extends Scope {
   readonly Effect: 'Allow';
-  readonly Action: readonly IamAction[];
+  readonly Action: readonly (IamAction | KeyAction)[];
 }
 
 export interface Policy {
@@ -37,13 +41,8 @@ export interface Policy {
   readonly Statement: readonly Statement[];
 }
 
-const partitionOf = (region: string): string => {
-  if (region.startsWith('cn-')) return 'aws-cn';
-  return region.startsWith('us-gov-') ? 'aws-us-gov' : 'aws';
-};
-
 const arn = ({ region = '*' }: PolicyNames, service: string, resource: string): string =>
-  `arn:${partitionOf(region)}:${service}:${region}:*:${resource}`;
+  `arn:${partitionOf(region).name}:${service}:${region}:*:${resource}`;
 
 const recordOf = ({ roles, cluster }: PolicyNames): string =>
   `${roles.path.replace(/\/+$/, '')}/${cluster.name}/*`;
@@ -83,7 +82,7 @@ const table =
 
 /** Names of buckets are unique in a partition, and have neither region nor account. */
 const bucketArn = ({ region = '*', buckets = [] }: PolicyNames): string =>
-  `arn:${partitionOf(region)}:s3:::${buckets[0]?.name ?? '*'}`;
+  `arn:${partitionOf(region).name}:s3:::${buckets[0]?.name ?? '*'}`;
 const inFolders = ({ buckets = [] }: PolicyNames): readonly string[] =>
   (buckets[0]?.folders ?? ['*']).map((folder) => `${folder}/*`);
 const files = (names: PolicyNames): Scope => ({
@@ -100,6 +99,7 @@ const scopes: { readonly [A in IamAction]: (names: PolicyNames) => Scope } = {
   'autoscaling:RecordLifecycleActionHeartbeat': hook,
   'secretsmanager:GetSecretValue': secret,
   'ssm:GetParameter': readParameters,
+  'ssm:GetParameters': readParameters,
   'ssm:GetParametersByPath': readParameters,
   // What stands in the record stays as it is: not even this host may change it.
   'ssm:PutParameter': (names) => ({
@@ -142,12 +142,44 @@ const statementsOf = (actions: readonly IamAction[], names: PolicyNames): readon
   });
 };
 
+/** Nobody tells which key it is: any, but only through that service and for that resource. */
+const keyUse = (
+  names: PolicyNames,
+  service: string,
+  context: { readonly [key: string]: Scope['Resource'] },
+): Pick<Statement, 'Resource' | 'Condition'> => ({
+  Resource: arn(names, 'kms', 'key/*'),
+  Condition: { StringLike: { 'kms:ViaService': `${service}.*`, ...context } },
+});
+
+const decryptSecret = (names: PolicyNames): Statement => ({
+  Sid: 'DecryptSecret',
+  Effect: 'Allow',
+  Action: ['kms:Decrypt'],
+  ...keyUse(names, 'secretsmanager', { 'kms:EncryptionContext:SecretARN': secret(names).Resource }),
+});
+
+/** S3 names the object to KMS, or with a bucket key the bucket. */
+const encryptBackups = (names: PolicyNames): Statement => ({
+  Sid: 'EncryptBackups',
+  Effect: 'Allow',
+  Action: ['kms:Decrypt', 'kms:GenerateDataKey'],
+  ...keyUse(names, 's3', {
+    'kms:EncryptionContext:aws:s3:arn': [bucketArn(names), files(names).Resource].flat(),
+  }),
+});
+
 export const policyFor = (names: PolicyNames): Policy => {
-  const forBuckets = (names.buckets ?? []).flatMap((bucket, n) =>
-    statementsOf(backupActions(bucket.removes), { ...names, buckets: [bucket] }).map((statement) => ({
+  const forBuckets = (names.buckets ?? []).flatMap((bucket, n) => {
+    const own = { ...names, buckets: [bucket] };
+    return [...statementsOf(backupActions(bucket.removes), own), encryptBackups(own)].map((statement) => ({
       ...statement,
       Sid: `${statement.Sid}${n === 0 ? '' : n + 1}`,
-    })),
-  );
-  return { Version: '2012-10-17', Statement: [...statementsOf(actionsFor(names), names), ...forBuckets] };
+    }));
+  });
+  const forSecret = names.secrets.provider === 'aws-secrets-manager' ? [decryptSecret(names)] : [];
+  return {
+    Version: '2012-10-17',
+    Statement: [...statementsOf(actionsFor(names), names), ...forSecret, ...forBuckets],
+  };
 };

@@ -19,4 +19,6 @@ export interface RoleStore {
   get(key: string, ctx: CallContext): Promise<string | undefined>;
   /** Every entry below the prefix, all pages (an empty page with a token is not the end), sorted by key. */
   list(ctx: CallContext): Promise<readonly StoreEntry[]>;
+  /** Of a store that reads a long record in fewer calls where it may: rejects where it may not. */
+  tryShortReading?(ctx: CallContext): Promise<void>;
 }

@@ -3,11 +3,12 @@ import type { Clock } from '../../host/clock/port.ts';
 import { budget } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
+import { roleKeys } from '../../model/roles.ts';
 import type { Aws, AwsSource } from '../aws/client.ts';
 import { nameOf } from '../aws/errors.ts';
-import { allPages } from '../aws/pages.ts';
 import { createOnly } from './create-only.ts';
-import { byKey, checkedKey, told } from './key.ts';
+import { IncrementalReader, pageSize, type Questions } from './incremental.ts';
+import { checkedKey, told } from './key.ts';
 import type { RoleStore, StoreEntry } from './port.ts';
 import { remembering } from './remembering.ts';
 
@@ -41,19 +42,22 @@ const put = async (
   value: string,
 ): Promise<'created' | 'exists'> => {
   const { sdk, once } = await source.clients.ssm();
-  const command = new sdk.PutParameterCommand({
-    Name: `${options.prefix}/${checkedKey(key)}`,
-    Value: value,
-    Type: 'String',
-    Tier: tierFor(key, value),
-    Overwrite: false,
-  });
+  const tier = tierFor(key, value);
+  const input = { Name: `${options.prefix}/${checkedKey(key)}`, Value: value, Overwrite: false };
+  const send = (Tier: typeof tier, abortSignal: AbortSignal) =>
+    once.send(new sdk.PutParameterCommand({ ...input, Type: 'String', Tier }), { abortSignal });
   return createOnly({
     source,
     action: 'ssm:PutParameter',
     key,
     clock: options.clock,
-    send: (abortSignal) => once.send(command, { abortSignal }),
+    send: (signal) =>
+      send(tier, signal).catch((error: unknown) => {
+        // An account has 10,000 standard parameters in a region, whoever made them. Without a new entry no server opens.
+        if (tier === 'Standard' && nameOf(error) === 'ParameterLimitExceeded')
+          return send('Advanced', signal);
+        throw error;
+      }),
     exists: 'ParameterAlreadyExists',
   });
 };
@@ -71,35 +75,54 @@ const get = async (source: AwsSource, name: string): Promise<string | undefined>
   });
 };
 
-const list = async (source: AwsSource, prefix: string): Promise<readonly StoreEntry[]> => {
-  const action = 'ssm:GetParametersByPath';
-  const { sdk, client } = await source.clients.ssm();
-  const found = await allPages(source.where(action), async (token) => {
-    const command = new sdk.GetParametersByPathCommand({
-      Path: prefix,
-      Recursive: true,
-      MaxResults: 10,
-      ...(token === undefined ? {} : { NextToken: token }),
-    });
-    const answer = await source.call(action, (abortSignal) => client.send(command, { abortSignal }));
-    return { items: answer.Parameters ?? [], next: answer.NextToken };
-  });
-  return found
-    .map((p) => ({ key: (p.Name ?? '').slice(prefix.length + 1), value: p.Value ?? '' }))
-    .sort(byKey);
+const questionsOf = (source: AwsSource, prefix: string): Questions => {
+  const entriesOf = (found: readonly { Name?: string | undefined; Value?: string | undefined }[] = []) =>
+    found.map(
+      ({ Name = '', Value = '' }): StoreEntry => ({ key: Name.slice(prefix.length + 1), value: Value }),
+    );
+  return {
+    where: source.where('ssm:GetParametersByPath'),
+    page: async (token) => {
+      const { sdk, client } = await source.clients.ssm();
+      const command = new sdk.GetParametersByPathCommand({
+        Path: prefix,
+        Recursive: true,
+        MaxResults: pageSize,
+        ...(token === undefined ? {} : { NextToken: token }),
+      });
+      const answer = await source.call('ssm:GetParametersByPath', (abortSignal) =>
+        client.send(command, { abortSignal }),
+      );
+      return { items: entriesOf(answer.Parameters), next: answer.NextToken };
+    },
+    named: async (keys) => {
+      const { sdk, client } = await source.clients.ssm();
+      const command = new sdk.GetParametersCommand({
+        Names: keys.map((key) => `${prefix}/${checkedKey(key)}`),
+      });
+      const answer = await source.call('ssm:GetParameters', (abortSignal) =>
+        client.send(command, { abortSignal }),
+      );
+      return entriesOf(answer.Parameters);
+    },
+  };
 };
 
 /** AWS promises no bound for how far a reading is behind, and a parameter just written may be "not found". */
 export const createSsmStore = (options: AwsStoreOptions): RoleStore => {
-  const source = (ctx: CallContext): AwsSource =>
-    options.aws.source(
-      options.region,
-      budget(ctx, () => options.clock.now().mono),
-    );
+  const mono = (): number => options.clock.now().mono;
+  const source = (ctx: CallContext): AwsSource => options.aws.source(options.region, budget(ctx, mono));
+  const questions = (ctx: CallContext): Questions => questionsOf(source(ctx), options.prefix);
+  const reader = new IncrementalReader(questions, mono);
   return remembering({
     lags: true,
-    create: async (key, value, ctx) => put(source(ctx), options, key, value),
+    create: async (key, value, ctx) => {
+      const result = await put(source(ctx), options, key, value);
+      reader.expect(key);
+      return result;
+    },
     get: async (key, ctx) => get(source(ctx), `${options.prefix}/${checkedKey(key)}`),
-    list: async (ctx) => list(source(ctx), options.prefix),
+    list: async (ctx) => reader.list(ctx),
+    tryShortReading: async (ctx) => void (await questions(ctx).named([roleKeys.writer(1)])),
   });
 };

@@ -38,7 +38,6 @@ const words: readonly (readonly [string, Lifecycle])[] = [
   ['Standby', 'standby'],
   ['Terminating:Wait', 'leaving'],
   ['Detaching', 'leaving'],
-  ['Warmed:Stopped', 'reserve'],
   ['SomethingNewOfNextYear', 'unknown'],
 ];
 

@@ -91,6 +91,35 @@ describe('RoleStore: ssm, its limits', () => {
     await h.stop();
   });
 
+  it('reads what is new in a long record by a call, and all of it where it may not ask by name', async () => {
+    const h = await harness(ssm)();
+    const { world, calls, faults } = h.bench.emulator;
+    for (let n = 1; n <= 45; n += 1) await world.putParameter(`/hostkeel/orders/first/writer/${n}`, 'x');
+    const host = h.host();
+    expect(await host.list(within(20_000))).toHaveLength(45);
+    await calls.clear();
+    await host.list(within(20_000));
+    expect((await calls.list()).map(({ action }) => action)).toEqual(['GetParameters']);
+    for (const key of ['writer/46', 'opened/46']) await h.host().create(key, 'x', within(20_000));
+    expect(await host.list(within(20_000))).toHaveLength(47);
+    await faults.add({ action: 'GetParameters', kind: 'denied' });
+    await h.host().create('writer/47', 'x', within(20_000));
+    expect(await host.list(within(20_000))).toHaveLength(48);
+    await h.stop();
+  });
+
+  it('goes on with advanced parameters when the account has no standard one left', async () => {
+    const h = await harness(ssm)();
+    const { world } = h.bench.emulator;
+    await world.setAccount({ fullTiers: ['Standard'] });
+    expect(await h.host().create('writer/1', 'x', within(20_000))).toBe('created');
+    expect(await h.host().create('writer/1', 'y', within(20_000))).toBe('exists');
+    await world.setAccount({ fullTiers: ['Standard', 'Advanced'] });
+    const error = await expectFault(h.host().create('writer/2', 'x', within(20_000)), 'invalid');
+    expect(error.remedy).toContain('delete parameters that nobody needs');
+    await h.stop();
+  });
+
   it('refuses a value that no parameter holds, before anything is sent', async () => {
     const h = await harness(ssm)();
     const error = await expectFault(h.host().create('writer/1', 'x'.repeat(8_193), within(5_000)), 'invalid');

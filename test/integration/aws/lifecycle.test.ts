@@ -41,21 +41,16 @@ const complete = (id: string, result: 'CONTINUE' | 'ABANDON', hook = 'hook') =>
   });
 
 describe('a lifecycle state', () => {
-  it.each([
-    'Pending',
-    'Pending:Wait',
-    'Terminating:Wait',
-    'Warmed:Stopped',
-    'Detached',
-    'Quarantined',
-    'Moonwalking',
-  ])('%s is shown by both descriptions', async (state) => {
-    const { id } = await oneInstance();
-    await use().aws.world.setLifecycle(id, state);
-    expect(await states(id)).toEqual([state, state]);
-    await use().aws.world.setLifecycle(id, undefined);
-    expect(await states(id)).toEqual(['InService', 'InService']);
-  });
+  it.each(['Pending', 'Pending:Wait', 'Terminating:Wait', 'Detached', 'Quarantined', 'Moonwalking'])(
+    '%s is shown by both descriptions',
+    async (state) => {
+      const { id } = await oneInstance();
+      await use().aws.world.setLifecycle(id, state);
+      expect(await states(id)).toEqual([state, state]);
+      await use().aws.world.setLifecycle(id, undefined);
+      expect(await states(id)).toEqual(['InService', 'InService']);
+    },
+  );
 });
 
 describe('a lifecycle hook', () => {

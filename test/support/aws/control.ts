@@ -4,6 +4,7 @@ import type { IamPolicy } from './front-door/policy.ts';
 import type { SavedState } from './front-door/state.ts';
 import type { InstanceIdentity } from './metadata/identities.ts';
 import type {
+  Account,
   Call,
   Fault,
   FaultMatch,
@@ -46,6 +47,8 @@ export interface Commands {
   'group.desired': { takes: { group: string; desired: number }; gives: null };
   'group.synthetic': { takes: { name: string; size: number }; gives: readonly string[] };
   'instance.forget': { takes: { instance: string }; gives: null };
+  'instance.zone': { takes: { instance: string; zone: string }; gives: null };
+  'account.set': { takes: Account; gives: null };
   'page.size': { takes: { action: string; size?: number }; gives: null };
   'identity.set': { takes: InstanceIdentity; gives: null };
   'identity.change': {

@@ -35,7 +35,8 @@ const overlaying = ({ door: { state }, identities }: Emulator) =>
         state.setLifecycle(instance, to, options);
         const known = identities.all().find(({ id }) => id === instance);
         // What AWS tells the instance itself.
-        const targetState = to?.startsWith('Terminating') ? 'Terminated' : 'InService';
+        const inPool = to?.startsWith('Warmed:') ? to : 'InService';
+        const targetState = to?.startsWith('Terminating') ? 'Terminated' : inPool;
         if (known !== undefined) identities.set({ ...known, targetState });
       })(),
     'lifecycle.show': ({ instance }) => state.record(instance) ?? null,
@@ -49,6 +50,11 @@ const overlaying = ({ door: { state }, identities }: Emulator) =>
         state.policy = policy;
       })(),
     'instance.forget': ({ instance }) => nothing(() => state.forgotten.add(instance))(),
+    'instance.zone': ({ instance, zone }) => nothing(() => state.zones.set(instance, zone))(),
+    'account.set': (account) =>
+      nothing(() => {
+        state.account = account;
+      })(),
     'page.size': ({ action, size }) =>
       nothing(() =>
         size === undefined ? state.pageSizes.delete(action) : state.pageSizes.set(action, size),

@@ -174,6 +174,16 @@ export interface LifecycleRecord {
   readonly heartbeats: number;
 }
 
+/** How the account and its region are; what is left out is as in a new one. */
+export interface Account {
+  /** EC2 fails each call that names an instance there, and DescribeInstances also when it names none. */
+  readonly disrupted?: { readonly zone: string; readonly silent?: boolean };
+  /** It has as many parameters of these tiers as it may. */
+  readonly fullTiers?: readonly ('Standard' | 'Advanced')[];
+  /** Its secrets are encrypted with a key of the customer's. */
+  readonly customerKey?: boolean;
+}
+
 /** What lies in AWS, in AWS's words. Calls go past faults and call log. */
 export interface World {
   createGroup(spec: GroupSpec): Promise<Group>;
@@ -191,7 +201,7 @@ export interface World {
   stop(instance: string): Promise<void>;
   /** Detached from its group, still running. */
   detach(instance: string): Promise<void>;
-  /** DescribeInstances answers InvalidInstanceID.NotFound for it from now on, as AWS does after an hour. */
+  /** DescribeInstances answers InvalidInstanceID.NotFound for it from now on, as AWS does after an hour, and for a new one at first. */
   forget(instance: string): Promise<void>;
   /** Any state of AWS, or one that does not exist yet. undefined: what moto says. */
   setLifecycle(
@@ -202,6 +212,10 @@ export interface World {
   lifecycle(instance: string): Promise<LifecycleRecord | undefined>;
   /** What autoscaling/target-lifecycle-state says. */
   setTargetLifecycle(instance: string, state: LifecycleState): Promise<void>;
+  setZone(instance: string, zone: string): Promise<void>;
+  setAccount(account: Account): Promise<void>;
+  /** As a group does with an instance that it scales in. */
+  removeTags(instance: string): Promise<void>;
   setTag(instance: string, key: string, value: string): Promise<void>;
   tags(instance: string): Promise<Readonly<Record<string, string>>>;
   /** Whether metadata shows tags/instance. Default true. */

@@ -58,7 +58,7 @@ describe('agent iam-policy', () => {
         {
           Sid: 'ReadRecord',
           Effect: 'Allow',
-          Action: ['ssm:GetParameter', 'ssm:GetParametersByPath'],
+          Action: ['ssm:GetParameter', 'ssm:GetParameters', 'ssm:GetParametersByPath'],
           Resource: 'arn:aws:ssm:*:*:parameter/hostkeel/orders/*',
         },
         {
@@ -67,6 +67,18 @@ describe('agent iam-policy', () => {
           Action: ['ssm:PutParameter'],
           Resource: 'arn:aws:ssm:*:*:parameter/hostkeel/orders/*',
           Condition: { StringNotEquals: { 'ssm:Overwrite': 'true' } },
+        },
+        {
+          Sid: 'DecryptSecret',
+          Effect: 'Allow',
+          Action: ['kms:Decrypt'],
+          Resource: 'arn:aws:kms:*:*:key/*',
+          Condition: {
+            StringLike: {
+              'kms:ViaService': 'secretsmanager.*',
+              'kms:EncryptionContext:SecretARN': 'arn:aws:secretsmanager:*:*:secret:orders/mysql-??????',
+            },
+          },
         },
       ],
     });
@@ -95,6 +107,7 @@ describe('agent iam-policy', () => {
   it.each([
     ['eu-west-1', 'arn:aws:ssm:eu-west-1:*:'],
     ['cn-north-1', 'arn:aws-cn:ssm:cn-north-1:*:'],
+    ['eusc-de-east-1', 'arn:aws-eusc:ssm:eusc-de-east-1:*:'],
     ['us-gov-east-1', 'arn:aws-us-gov:ssm:us-gov-east-1:*:'],
   ])('for %s alone names it, and its partition', async (region, start) => {
     expect(resources(await policy('--region', region))['ReadRecord']).toContain(start);

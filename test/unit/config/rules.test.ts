@@ -174,6 +174,25 @@ describe('providers', () => {
   });
 
   it.each([
+    ['ssm, path: /AWS-things', 'SSM keeps names that begin with "aws" or "ssm" to itself'],
+    ['ssm, path: /ssm/orders', 'SSM keeps names that begin with "aws" or "ssm" to itself'],
+    ['ssm, path: /my team', 'AWS takes only letters, digits'],
+    ['dynamodb, path: /my team', 'AWS takes only letters, digits'],
+  ])('keep no record where AWS would refuse it: %s', async (roles, why) => {
+    expect(await problemsOf(asg('expected: 3', roles))).toEqual([
+      expect.stringContaining(`roles.path: ${why}`),
+    ]);
+  });
+
+  it.each([
+    'dynamodb, path: /aws-things',
+    'ssm, path: /team/aws',
+    `ssm, path: "/team/$\{instance.tags.Team}"`,
+  ])('keep the record in %s', async (roles) => {
+    expect((await load(asg('expected: 3', roles))).config.roles.path).toMatch(/^\/(aws|team)/);
+  });
+
+  it.each([
     asg('expected: 1', 'file, path: /var/lib/hostkeel/roles'),
     staticBase(`incarnation: a, expected: 1, members: ${members(1)}`, 'file, path: /var/lib/hostkeel/roles'),
   ])('keep the record of a single member in a file', async (text) => {

@@ -9,9 +9,10 @@ import { pretends, refusal } from './limits.ts';
 import { listAnswer } from './listing.ts';
 import { xmlLists } from './lists.ts';
 import type { MotoLink } from './moto-link.ts';
-import { isAllowed } from './policy.ts';
+import { isAllowed, mayDecrypt } from './policy.ts';
 import { type Answer, type AwsRequest, readRequest, withParams } from './request.ts';
 import { resume, shapeJson } from './shape.ts';
+import { disruption } from './zones.ts';
 
 function unknown(door: Door, request: AwsRequest, because: string): Answer {
   const { service, action, host } = request;
@@ -51,6 +52,8 @@ function sized(door: Door, request: AwsRequest): AwsRequest {
 async function goodAnswer(door: Door, original: AwsRequest): Promise<Answer> {
   const request = resume(original);
   if (request.host !== bed && !(await isAllowed(door, request))) return errorAnswer(request, denied(request));
+  if (request.host !== bed && !mayDecrypt(door, request))
+    return errorAnswer(request, invalid('AccessDeniedException', 'Access to KMS is not allowed'));
   const refused = refusal(request, door.state);
   if (refused) return errorAnswer(request, refused);
   const own = lifecycleAction(request, door.state);
@@ -114,6 +117,8 @@ async function serve(door: Door, request: AwsRequest, response: ServerResponse):
   const { delayMs, ending } = door.faults.before(request);
   if (delayMs > 0) await sleep(delayMs);
   if (ending) return endIn(door, request, response, ending);
+  const effect = disruption(request, door.state);
+  if (effect) return endIn(door, request, response, { id: 0, effect });
   const answer = await goodAnswer(door, request);
   send(response, answer);
   return answer.status;

@@ -48,10 +48,14 @@ export function lifecycleAction(request: AwsRequest, state: DoorState): Answer |
 
 function overlayMembers(list: Element | undefined, state: DoorState): void {
   if (list === undefined) return;
-  list.children = list.children.filter((m) => !state.lifecycle.get(textAt(m, 'InstanceId'))?.gone);
+  // A warm pool's instances are in DescribeWarmPool alone.
+  const isShown = (entry?: LifecycleEntry): boolean => !entry?.gone && !entry?.state.startsWith('Warmed:');
+  list.children = list.children.filter((m) => isShown(state.lifecycle.get(textAt(m, 'InstanceId'))));
   for (const member of list.children) {
     const entry = state.lifecycle.get(textAt(member, 'InstanceId'));
     if (entry) setText(member, 'LifecycleState', entry.state);
+    const zone = state.zones.get(textAt(member, 'InstanceId'));
+    if (zone !== undefined) setText(member, 'AvailabilityZone', zone);
   }
 }
 
@@ -79,6 +83,11 @@ function overlayInstances(root: Element, state: DoorState): void {
     if (set === undefined) continue;
     set.children = set.children.filter((i) => !state.forgotten.has(textAt(i, 'instanceId')));
     for (const instance of set.children) {
+      const [zone, placement] = [
+        state.zones.get(textAt(instance, 'instanceId')),
+        child(instance, 'placement'),
+      ];
+      if (zone !== undefined && placement) setText(placement, 'availabilityZone', zone);
       const gone = state.lifecycle.get(textAt(instance, 'instanceId'))?.gone;
       if (gone || textAt(instance, 'instanceState', 'name') === 'terminated') terminated(instance);
     }

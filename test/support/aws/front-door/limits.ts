@@ -42,8 +42,18 @@ const limits: Readonly<Record<string, Limit>> = {
     listParam(request, 'InstanceIds').length > 50
       ? invalid('ValidationError', 'The number of instance ids must not be more than 50')
       : undefined,
-  'ssm:PutParameter': ({ params }) => {
+  'ssm:PutParameter': ({ params }, { account }) => {
     const [tier, max] = params['Tier'] === 'Advanced' ? ['Advanced', 8192] : ['Standard', 4096];
+    if (/^\/?(aws|ssm)|[^\w./-]/i.test(String(params['Name'])))
+      return invalid(
+        'ValidationException',
+        'Parameter name: can\'t be prefixed with "aws" or "ssm", and has only a-zA-Z0-9_.-/',
+      );
+    if (account.fullTiers?.some((full) => full === tier))
+      return invalid(
+        'ParameterLimitExceeded',
+        `You have reached the maximum number of ${tier.toLowerCase()} parameters for this AWS account and Region.`,
+      );
     return bytes(params['Value']) > max
       ? invalid(
           'ValidationException',

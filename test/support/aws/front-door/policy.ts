@@ -23,6 +23,9 @@ interface Context {
 const arn = (service: string, resource: string): string =>
   `arn:aws:${service}:eu-west-1:123456789012:${resource}`;
 
+const secretOf = (request: AwsRequest): string =>
+  arn('secretsmanager', `secret:${param(request, 'SecretId')}-AbC123`);
+
 const text = (value: unknown): string => (typeof value === 'string' ? value : '');
 
 /** The partition key of an item, a key or a query. */
@@ -48,11 +51,13 @@ const contextOf = async (door: Door, request: AwsRequest): Promise<Context> => {
   const { service, action, params } = request;
   if (service === 'ssm') {
     const overwrite = { 'ssm:Overwrite': [String(params['Overwrite'] ?? false)] };
-    const resource = arn('ssm', `parameter${text(params['Name'] ?? params['Path'])}`);
+    const resource = arn(
+      'ssm',
+      `parameter${text(params['Name'] ?? params['Path'] ?? [params['Names']].flat()[0])}`,
+    );
     return { resource, keys: action === 'PutParameter' ? overwrite : {} };
   }
-  if (service === 'secretsmanager')
-    return { resource: arn(service, `secret:${param(request, 'SecretId')}-AbC123`), keys: {} };
+  if (service === 'secretsmanager') return { resource: secretOf(request), keys: {} };
   if (service === 'dynamodb') {
     const resource = arn(service, `table/${param(request, 'TableName')}`);
     return { resource, keys: { 'dynamodb:LeadingKeys': [leadingKey(request)] } };
@@ -72,6 +77,7 @@ const like = (pattern: string, value: string): boolean => {
 type Test = (wanted: readonly string[], found: readonly string[]) => boolean;
 
 const operators: { readonly [operator: string]: Test } = {
+  StringLike: (wanted, found) => found.some((value) => wanted.some((w) => like(w, value))),
   StringNotEquals: (wanted, found) => !found.some((value) => wanted.includes(value)),
   'ForAllValues:StringEquals': (wanted, found) => found.every((value) => wanted.includes(value)),
   'ForAllValues:StringLike': (wanted, found) => found.every((value) => wanted.some((w) => like(w, value))),
@@ -87,16 +93,30 @@ const holds = (condition: IamPolicy['Statement'][number]['Condition'] = {}, { ke
     }),
   );
 
-/** Without a policy everything is allowed. */
-export const isAllowed = async (door: Door, request: AwsRequest): Promise<boolean> => {
-  const { policy } = door.state;
-  if (policy === undefined) return true;
-  const context = await contextOf(door, request);
-  const action = `${request.service}:${request.action}`;
-  return policy.Statement.some(
+const allows = (policy: IamPolicy, action: string, context: Context): boolean =>
+  policy.Statement.some(
     (s) =>
       s.Action.includes(action) &&
       [s.Resource].flat().some((resource) => like(resource, context.resource)) &&
       holds(s.Condition, context),
   );
+
+/** Without a policy everything is allowed. */
+export const isAllowed = async (door: Door, request: AwsRequest): Promise<boolean> => {
+  const { policy } = door.state;
+  if (policy === undefined) return true;
+  return allows(policy, `${request.service}:${request.action}`, await contextOf(door, request));
 };
+
+/** Secrets Manager asks KMS in the caller's name. */
+export const mayDecrypt = ({ state: { policy, account } }: Door, request: AwsRequest): boolean =>
+  policy === undefined ||
+  !account.customerKey ||
+  request.action !== 'GetSecretValue' ||
+  allows(policy, 'kms:Decrypt', {
+    resource: arn('kms', 'key/1234abcd-12ab-34cd-56ef-1234567890ab'),
+    keys: {
+      'kms:ViaService': ['secretsmanager.eu-west-1.amazonaws.com'],
+      'kms:EncryptionContext:SecretARN': [secretOf(request)],
+    },
+  });

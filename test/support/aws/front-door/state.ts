@@ -1,5 +1,5 @@
 /** What the front door knows beyond moto: lifecycle, desired sizes, forgotten instances, page sizes. */
-import type { LifecycleOptions, LifecycleRecord, LifecycleState } from '../types.ts';
+import type { Account, LifecycleOptions, LifecycleRecord, LifecycleState } from '../types.ts';
 import type { IamPolicy } from './policy.ts';
 
 export interface LifecycleEntry extends LifecycleOptions {
@@ -27,6 +27,9 @@ export class DoorState {
   readonly synthetic = new Map<string, number>();
   /** Action → items on a page, where a test wants them smaller than AWS's. */
   readonly pageSizes = new Map<string, number>();
+  /** Instance → zone, where it is another than that of its subnet. */
+  readonly zones = new Map<string, string>();
+  account: Account = {};
   /** What callers may do; undefined: everything. */
   policy: IamPolicy | undefined;
 
@@ -48,9 +51,17 @@ export class DoorState {
   }
 
   clear(): void {
-    for (const part of [this.lifecycle, this.desired, this.forgotten, this.synthetic, this.pageSizes])
+    for (const part of [
+      this.lifecycle,
+      this.desired,
+      this.forgotten,
+      this.synthetic,
+      this.pageSizes,
+      this.zones,
+    ])
       part.clear();
     this.policy = undefined;
+    this.account = {};
   }
 
   setLifecycle(instance: string, state: LifecycleState | undefined, options: LifecycleOptions = {}): void {

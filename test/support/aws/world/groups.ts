@@ -10,6 +10,7 @@ import {
 } from '@aws-sdk/client-auto-scaling';
 import {
   CreateTagsCommand,
+  DeleteTagsCommand,
   DescribeTagsCommand,
   RunInstancesCommand,
   StopInstancesCommand,
@@ -183,4 +184,9 @@ export async function tagsOf({ clients }: Maker, id: string): Promise<Readonly<R
   const describe = new DescribeTagsCommand({ Filters: [{ Name: 'resource-id', Values: [id] }] });
   const { Tags = [] } = await clients.ec2.send(describe);
   return Object.fromEntries(Tags.map(({ Key = '', Value = '' }) => [Key, Value]));
+}
+
+export async function removeTags(maker: Maker, id: string): Promise<void> {
+  const Tags = Object.keys(await tagsOf(maker, id)).map((Key) => ({ Key }));
+  await maker.clients.ec2.send(new DeleteTagsCommand({ Resources: [id], Tags }));
 }

@@ -11,6 +11,7 @@ import {
   deleteGroup,
   detach,
   type Maker,
+  removeTags,
   runInstance,
   setTag,
   showGroup,
@@ -27,6 +28,8 @@ type Overlays = Pick<
   | 'lifecycle'
   | 'setTargetLifecycle'
   | 'showTags'
+  | 'setZone'
+  | 'setAccount'
   | 'become'
   | 'syntheticGroup'
   | 'setPageSize'
@@ -45,6 +48,8 @@ const overlaysOf = (control: Control): Overlays => ({
     void (await control.send('identity.change', { instance, targetState })),
   showTags: async (instance, tagsShown) =>
     void (await control.send('identity.change', { instance, tagsShown })),
+  setZone: async (instance, zone) => void (await control.send('instance.zone', { instance, zone })),
+  setAccount: async (account) => void (await control.send('account.set', account)),
   become: async (instance) => void (await control.send('identity.become', { instance })),
   syntheticGroup: (spec) => control.send('group.synthetic', spec),
   setPageSize: async (action, size) =>
@@ -74,6 +79,7 @@ export function makeWorld(control: Control, ready: Ready): World {
     stop: (id) => stop(maker, id),
     detach: async (id) => void (await detach(maker, id)),
     setTag: (id, key, value) => setTag(maker, id, key, value),
+    removeTags: (id) => removeTags(maker, id),
     tags: (id) => tagsOf(maker, id),
     ...dataOf(clients),
     ...overlaysOf(control),

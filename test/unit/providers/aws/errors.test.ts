@@ -124,3 +124,22 @@ describe('isPassing', () => {
     ]);
   });
 });
+
+it.each([
+  [service('ExpiredTokenException', 400), 'renew or remove the credentials'],
+  [service('AccessDeniedException', 400, 'Access to KMS is not allowed'), 'allow kms:Decrypt in the policy'],
+  [
+    service(
+      'AccessDeniedException',
+      400,
+      `${'User: … '.repeat(40)}because no VPC endpoint policy allows the action`,
+    ),
+    'in the policy of the VPC endpoint',
+  ],
+  [
+    service('AccessDeniedException', 400, 'with an explicit deny in a service control policy'),
+    'of the organization',
+  ],
+])('does not blame the instance profile for %s', (error, remedy) => {
+  expect(toProviderError(error, call).remedy).toContain(remedy);
+});

@@ -1,0 +1,127 @@
+/**
+ * Reads a record of any length by one call: all of it once, then only what can come next. SSM gives ten entries a call, and 40 calls a second
+ * to a whole account. Only for a store that lags anyway: nothing rests on what its answers lack (docs/roles.md, what a store proves).
+ */
+import type { CallContext } from '../../model/call.ts';
+import { ProviderError } from '../../model/errors.ts';
+import { allPages, type Page } from '../aws/pages.ts';
+import { byKey } from './key.ts';
+import { nextKeys } from './next-keys.ts';
+import type { StoreEntry } from './port.ts';
+
+/** Entries of one call, asked for by page or by name. */
+export const pageSize = 10;
+
+/** Two ways to ask, for one reading and under its deadline. */
+export interface Questions {
+  /** For messages. */
+  readonly where: string;
+  page(token: string | undefined): Promise<Page<StoreEntry>>;
+  /** Those of them that are there. */
+  named(keys: readonly string[]): Promise<readonly StoreEntry[]>;
+}
+
+/** Between two pages of the slow walk through all of it, which finds what no number foretells, ms. */
+const walkMs = 60_000;
+/** For how long a host that may not ask by name reads whole records before it tries again, ms. */
+const deniedMs = 600_000;
+
+const hasFault = (error: unknown, fault: ProviderError['fault']): boolean =>
+  error instanceof ProviderError && error.fault === fault;
+
+export class IncrementalReader {
+  readonly #questions: (ctx: CallContext) => Questions;
+  readonly #mono: () => number;
+  readonly #known = new Map<string, string>();
+  /** Said to exist, and not read yet. */
+  readonly #expected = new Set<string>();
+  #wasWhole = false;
+  /** Where the first reading, and after it the walk, goes on. */
+  #token: string | undefined;
+  #walkedMono = 0;
+  #deniedMono = Number.NEGATIVE_INFINITY;
+  #turn = 0;
+
+  constructor(questions: (ctx: CallContext) => Questions, mono: () => number) {
+    this.#questions = questions;
+    this.#mono = mono;
+  }
+
+  /** The store has said that there is such an entry: the next reading asks for it. */
+  expect(key: string): void {
+    if (!this.#known.has(key)) this.#expected.add(key);
+  }
+
+  async list(ctx: CallContext): Promise<readonly StoreEntry[]> {
+    const questions = this.#questions(ctx);
+    if (!this.#wasWhole) await this.#readFirst(questions);
+    else if (!(await this.#readNext(questions))) this.#keep(await allPages(questions.where, questions.page));
+    return [...this.#known].map(([key, value]) => ({ key, value })).sort(byKey);
+  }
+
+  /** Answers whether any is news. */
+  #keep(entries: readonly StoreEntry[]): boolean {
+    const before = this.#known.size;
+    for (const { key, value } of entries) {
+      this.#known.set(key, value);
+      this.#expected.delete(key);
+    }
+    return this.#known.size > before;
+  }
+
+  async #nextPage(questions: Questions, token: string | undefined): Promise<Page<StoreEntry>> {
+    try {
+      const page = await questions.page(token);
+      this.#keep(page.items);
+      this.#token = page.next || undefined;
+      return page;
+    } catch (error) {
+      // A token does not hold for ever.
+      if (hasFault(error, 'invalid')) this.#token = undefined;
+      throw error;
+    }
+  }
+
+  /** A long record takes longer than one deadline, and is throttled on the way: the next try goes on where this one ended. */
+  async #readFirst(questions: Questions): Promise<void> {
+    const from = this.#token;
+    await allPages(questions.where, (token) => this.#nextPage(questions, token ?? from));
+    this.#wasWhole = true;
+    this.#walkedMono = this.#mono();
+    if (from !== undefined) await this.#readNext(questions);
+  }
+
+  /** Undefined where a whole reading is as short, or the only way. What is less likely fills the call, in turns. */
+  #names(): readonly string[] | undefined {
+    const isDenied = this.#mono() - this.#deniedMono < deniedMs;
+    const next = isDenied || this.#known.size < pageSize ? undefined : nextKeys(this.#known);
+    if (next === undefined) return undefined;
+    const first = [...new Set([...next.likely, ...this.#expected])].slice(0, pageSize);
+    const from = this.#turn % Math.max(1, next.possible.length);
+    const inTurn = [...next.possible.slice(from), ...next.possible.slice(0, from)];
+    this.#turn = from + pageSize - first.length;
+    return [...new Set([...first, ...inTurn])].slice(0, pageSize);
+  }
+
+  /** False when the record has to be read whole instead. */
+  async #readNext(questions: Questions): Promise<boolean> {
+    for (let isNews = true; isNews; ) {
+      const names = this.#names();
+      if (names === undefined) return false;
+      try {
+        isNews = this.#keep(await questions.named(names));
+      } catch (error) {
+        if (!hasFault(error, 'denied')) throw error;
+        this.#deniedMono = this.#mono();
+        return false;
+      }
+    }
+    if (this.#mono() - this.#walkedMono < walkMs) return true;
+    this.#walkedMono = this.#mono();
+    await this.#nextPage(questions, this.#token).catch((error: unknown) => {
+      // The reading itself is done.
+      if (!(error instanceof ProviderError)) throw error;
+    });
+    return true;
+  }
+}

@@ -1,0 +1,52 @@
+/** Which entries a record can get next: its keys are numbered, and its entries never change. Pure. */
+
+/** Each number follows the one before. */
+const counted = ['writer', 'voters', 'ticket', 'pause'] as const;
+/** Servers that come together leave gaps between their numbers: at most one for each other voter. */
+const serverGap = 7;
+/** Epochs below the highest that may still be opened late, in a row of failovers. */
+const recentEpochs = 3;
+
+const numbered =
+  /^(writer|opened|voters|server-id|ticket|ticket-done|pause|pause-lifted|doctor)\/([1-9]\d{0,5})$/;
+
+export interface NextKeys {
+  /** What a failover, a change of voters, a turn or a pause adds: eight at most. */
+  readonly likely: readonly string[];
+  /** What was skipped, or comes out of its order. */
+  readonly possible: readonly string[];
+}
+
+const range = (from: number, to: number): readonly number[] =>
+  Array.from({ length: Math.max(0, to - Math.max(1, from) + 1) }, (_, n) => to - n);
+
+/** Undefined for a record with other kinds of keys: what follows those, only a whole reading shows. */
+export const nextKeys = (known: ReadonlyMap<string, unknown>): NextKeys | undefined => {
+  const highest = new Map<string, number>();
+  for (const key of known.keys()) {
+    const [, kind, number] = numbered.exec(key) ?? [];
+    if (kind === undefined) return undefined;
+    highest.set(kind, Math.max(highest.get(kind) ?? 0, Number(number)));
+  }
+  const top = (kind: string): number => highest.get(kind) ?? 0;
+  const lacking = (kind: string, from: number, to: number): readonly string[] =>
+    range(from, to)
+      .map((number) => `${kind}/${number}`)
+      .filter((key) => !known.has(key));
+  const end = (kind: string, of: string): readonly string[] => lacking(kind, top(of), top(of));
+  return {
+    likely: [
+      ...[...counted, 'server-id'].map((kind) => `${kind}/${top(kind) + 1}`),
+      ...end('opened', 'writer'),
+      ...end('ticket-done', 'ticket'),
+      ...end('pause-lifted', 'pause'),
+    ],
+    possible: [
+      ...counted.flatMap((kind) => lacking(kind, 1, top(kind))),
+      ...lacking('opened', top('writer') - recentEpochs, top('writer') - 1),
+      ...lacking('ticket-done', 1, top('ticket') - 1),
+      ...lacking('server-id', top('server-id') - serverGap, top('server-id')),
+      ...lacking('server-id', top('server-id') + 2, top('server-id') + serverGap),
+    ],
+  };
+};

@@ -1,0 +1,106 @@
+/** A long record is read once, and then only what is new in it. */
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { ProviderError } from '../../../../src/model/errors.ts';
+import { IncrementalReader, pageSize } from '../../../../src/providers/roles/incremental.ts';
+import { within } from '../../../support/contract/limits.ts';
+
+const epochs = (count: number): string[] =>
+  Array.from({ length: count }, (_, n) => [`writer/${n + 1}`, `opened/${n + 1}`]).flat();
+
+const storeOf = (keys: string[]) => {
+  const seen = { calls: 0, mono: 0, callsLeft: Number.POSITIVE_INFINITY };
+  const entries = (found: readonly string[]) => {
+    seen.calls += 1;
+    if (seen.callsLeft-- <= 0) throw new ProviderError('throttled', 'Rate exceeded', '');
+    return found.map((key) => ({ key, value: 'x' }));
+  };
+  const reader = new IncrementalReader(
+    () => ({
+      where: 'the store',
+      page: async (token = '0') => {
+        const next = Number(token) + pageSize;
+        return {
+          items: entries(keys.slice(Number(token), next)),
+          next: next < keys.length ? String(next) : undefined,
+        };
+      },
+      named: async (names) => {
+        expect(names.length).toBeLessThanOrEqual(pageSize);
+        return entries(names.filter((name) => keys.includes(name)));
+      },
+    }),
+    () => seen.mono,
+  );
+  const list = async () => (await reader.list(within(60_000))).map(({ key }) => key);
+  return { seen, reader, list };
+};
+
+it('makes as many calls for a failover with 5,000 entries as with 20', async () => {
+  const callsWith = async (count: number): Promise<number> => {
+    const keys = epochs(count);
+    const { seen, list } = storeOf(keys);
+    await list();
+    seen.calls = 0;
+    for (const added of [[], [`writer/${count + 1}`], [], [`opened/${count + 1}`], []]) {
+      keys.push(...added);
+      expect(await list()).toEqual(keys.toSorted());
+    }
+    return seen.calls;
+  };
+  expect([await callsWith(10), await callsWith(2_500)]).toEqual([7, 7]);
+});
+
+it('goes on with a first reading that was throttled, answers nothing before it is whole, and has what came meanwhile', async () => {
+  const keys = epochs(50);
+  const { seen, list } = storeOf(keys);
+  seen.callsLeft = 6;
+  await expect(list()).rejects.toThrow('Rate exceeded');
+  keys.unshift('voters/1');
+  seen.callsLeft = 7;
+  expect(await list()).toEqual(keys.toSorted());
+});
+
+it('finds what no number foretells by a page a minute, and reads such a record whole from then on', async () => {
+  const keys = epochs(10);
+  const { seen, list } = storeOf(keys);
+  await list();
+  keys.push('slots/zookeeper/1/1');
+  for (let minute = 0; minute < 3; minute += 1) {
+    expect(await list()).toHaveLength(20);
+    seen.mono += 60_000;
+  }
+  expect(await list()).toHaveLength(21);
+  keys.push('once/broker/1');
+  expect(await list()).toHaveLength(22);
+});
+
+it('asks at once for an entry that a create has met', async () => {
+  const keys = epochs(10);
+  const { reader, list } = storeOf(keys);
+  await list();
+  keys.push('server-id/40');
+  reader.expect('server-id/40');
+  expect(await list()).toContain('server-id/40');
+});
+
+it('has each entry of any history at the next reading, and one that comes out of order a few later', async () => {
+  const ends = { writer: 'opened', ticket: 'ticket-done', pause: 'pause-lifted' } as const;
+  const event = fc.tuple(fc.constantFrom('writer', 'ticket', 'pause', 'voters', 'server-id'), fc.nat(6));
+  await fc.assert(
+    fc.asyncProperty(fc.array(event, { maxLength: 25 }), async (events) => {
+      const keys = epochs(10);
+      const top: Record<string, number> = { writer: 10 };
+      const { list } = storeOf(keys);
+      await list();
+      for (const [kind, gap] of events) {
+        const skipped = kind === 'server-id' ? gap : 0;
+        top[kind] = (top[kind] ?? 0) + 1 + skipped;
+        keys.push(`${kind}/${top[kind]}`);
+        if (kind !== 'voters' && kind !== 'server-id') keys.push(`${ends[kind]}/${top[kind]}`);
+        if (skipped > 0) for (let n = 0; n < 3; n += 1) await list();
+        expect(await list()).toEqual(keys.toSorted());
+      }
+    }),
+  );
+});
