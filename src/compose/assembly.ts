@@ -12,7 +12,7 @@ import type { StateHolder } from '../host/state/holder.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import type { Identity } from '../model/membership.ts';
-import { instancesIn } from '../model/state.ts';
+import { instancesIn, tagsIn } from '../model/state.ts';
 import { runChecks } from '../observe/checks.ts';
 import { createCloud } from '../providers/cloud/index.ts';
 import { createPeers } from '../providers/peers/index.ts';
@@ -55,6 +55,7 @@ const cloudOf = (config: AgentConfig, { adapters, state }: Pick<AssembleOptions,
     aws: adapters.aws,
     machineId: adapters.machineId(),
     seen: () => instancesIn(state.now()),
+    tagsSeen: (instance) => tagsIn(state.now(), instance),
   });
 
 /** One store per incarnation: the adapter keeps its clients. */

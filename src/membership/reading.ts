@@ -59,6 +59,15 @@ const unseen = (id: string): Member => ({
   tags: {},
 });
 
+/** An address and an end hold for ever. That a machine was stopped says nothing of now. */
+const completed = (member: Member, previous: readonly Member[]): Member => {
+  const before = member.undescribed && previous.find(({ id }) => id === member.id);
+  if (before === undefined) return member;
+  if (before.machine === 'terminated') return before;
+  const { address, tags } = before;
+  return { ...member, ...(address === undefined ? {} : { address }), tags };
+};
+
 const byId = (a: Member, b: Member): number => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0);
 
 const join = (
@@ -77,7 +86,8 @@ const join = (
     .filter((m) => m.lifecycle === 'gone')
     .toSorted((a, b) => (b.absentSince ?? 0) - (a.absentSince ?? 0))
     .filter(({ id }, i) => i < keptGone || recorded.includes(id));
-  return [...present, ...absent.filter((m) => m.lifecycle !== 'gone'), ...gone].toSorted(byId);
+  const listed = present.map((member) => completed(member, previous));
+  return [...listed, ...absent.filter((m) => m.lifecycle !== 'gone'), ...gone].toSorted(byId);
 };
 
 /**

@@ -21,6 +21,8 @@ export interface Member {
    * machine, and it may write.
    */
   readonly machine?: 'stopped' | 'terminated';
+  /** The cloud lists it and says nothing of its machine, which is new or in a disrupted zone: address and tags are those of earlier lists. */
+  readonly undescribed?: true;
   /** It leaves, and the cloud waits for somebody's word before it takes the machine away. */
   readonly held?: true;
   /**

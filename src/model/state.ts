@@ -1,7 +1,7 @@
 /** What the agent remembers across its own restarts (state.json, 0600). */
 import type { Exit } from './errors.ts';
 import type { JsonObject } from './json.ts';
-import type { MemberList } from './membership.ts';
+import type { Member, MemberList } from './membership.ts';
 import type { Known } from './reading.ts';
 import type { VotersEntry } from './roles.ts';
 import type { Instant } from './time.ts';
@@ -165,4 +165,10 @@ export const instancesIn = (state: AgentState): readonly string[] => {
   const members = state.members?.value.members ?? [];
   const ended = new Set(members.filter((m) => m.machine === 'terminated').map((m) => m.id));
   return [...members.map((m) => m.id), ...recordedIn(state)].filter((id) => !ended.has(id));
+};
+
+/** An instance's tags in the last list of members; undefined where that has none. */
+export const tagsIn = (state: AgentState, instance: string): Member['tags'] | undefined => {
+  const tags = state.members?.value.members.find(({ id }) => id === instance)?.tags ?? {};
+  return Object.keys(tags).length === 0 ? undefined : tags;
 };

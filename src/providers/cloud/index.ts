@@ -3,7 +3,7 @@ import type { Clock } from '../../host/clock/port.ts';
 import type { Http } from '../../host/http/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Aws } from '../aws/client.ts';
-import { createAwsAsg } from './aws-asg/index.ts';
+import { type AwsAsgOptions, createAwsAsg } from './aws-asg/index.ts';
 import { metadataEndpoint } from './aws-asg/metadata.ts';
 import type { Cloud } from './port.ts';
 import { createStatic, readLocal } from './static.ts';
@@ -16,11 +16,12 @@ export interface CloudDeps {
   readonly machineId?: string;
   /** Ids of the last good list from before a restart: those that have left are asked for. */
   readonly seen?: () => readonly string[];
+  readonly tagsSeen?: AwsAsgOptions['tagsSeen'];
   readonly env?: { readonly [name: string]: string | undefined };
 }
 
 export const createCloud = (config: AgentConfig, deps: CloudDeps): Cloud => {
-  const { http, clock, aws, seen } = deps;
+  const { http, clock, aws, seen, tagsSeen } = deps;
   if (config.cluster.provider === 'static')
     return createStatic(config.cluster, () => readLocal(deps.machineId));
   const metadata = metadataEndpoint(deps.env ?? process.env);
@@ -31,5 +32,6 @@ export const createCloud = (config: AgentConfig, deps: CloudDeps): Cloud => {
     aws,
     metadata,
     ...(seen === undefined ? {} : { seen }),
+    ...(tagsSeen === undefined ? {} : { tagsSeen }),
   });
 };

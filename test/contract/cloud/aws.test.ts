@@ -87,7 +87,7 @@ describe('Cloud: aws-asg, who is in the group', () => {
   it('asks the API for the group once where the metadata shows no tags', async () => {
     await emulator().world.showTags(world.h.ids()[0] ?? '', false);
     const agent = world.h.agent();
-    expect(await agent.identify(soon())).toMatchObject({ group, tags: {} });
+    expect(await agent.identify(soon())).toMatchObject({ group });
     expect(await agent.identify(soon())).toMatchObject({ group });
     const asked = { service: 'autoscaling', action: 'DescribeAutoScalingInstances' } as const;
     expect(await emulator().calls.count(asked)).toBe(1);

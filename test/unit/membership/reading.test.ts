@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { mergeReading } from '../../../src/membership/reading.ts';
-import type { MemberList } from '../../../src/model/membership.ts';
+import type { Member, MemberList } from '../../../src/model/membership.ts';
 import { type Known, known, lastKnown, type Reading, unknown } from '../../../src/model/reading.ts';
 import { emptyState, instancesIn } from '../../../src/model/state.ts';
 import { instant, list, member, members } from '../../support/membership/build.ts';
@@ -33,6 +33,29 @@ describe('a reading that failed', () => {
       because: 'group orders was answered without a single member',
       lastGood: at(1_000, 1, 2, 3),
     });
+  });
+});
+
+describe('a member of whose machine the cloud says nothing', () => {
+  const bare: Member = { id: 'i-1', lifecycle: 'active', because: 'InService', tags: {}, undescribed: true };
+  const merged = (before: Partial<Member>) =>
+    lastKnown(
+      mergeAll(
+        known(list([{ ...bare, address: '10.0.0.1', tags: { Name: 'a' }, ...before }]), instant(1_000)),
+        known(list([bare]), instant(2_000)),
+      ),
+    )?.value.members[0];
+
+  it('keeps its address and its tags', () => {
+    expect(merged({})).toEqual({ ...bare, address: '10.0.0.1', tags: { Name: 'a' } });
+  });
+
+  it('stays terminated, but not stopped: it may have been started', () => {
+    expect(merged({ lifecycle: 'gone', machine: 'terminated' })).toMatchObject({
+      lifecycle: 'gone',
+      machine: 'terminated',
+    });
+    expect(merged({ machine: 'stopped' })).not.toHaveProperty('machine');
   });
 });
 

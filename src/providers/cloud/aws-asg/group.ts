@@ -1,4 +1,5 @@
 /** What Auto Scaling says of the group, or of the groups with certain tags: every page, or an error. */
+import { batches } from '../../../lib/batches.ts';
 import { ProviderError } from '../../../model/errors.ts';
 import type { AwsSource } from '../../aws/client.ts';
 import { allPages } from '../../aws/pages.ts';
@@ -127,6 +128,9 @@ export const ownGroups = async (
   return new Set([...names, ...own.map((group) => group.AutoScalingGroupName ?? '')]);
 };
 
+/** That Auto Scaling takes in one question. */
+const mostIds = 50;
+
 /** Which of the instances are in which group, by another question than `readGroup`'s. */
 export const readGroupNames = async (
   source: AwsSource,
@@ -134,13 +138,15 @@ export const readGroupNames = async (
 ): Promise<ReadonlyMap<string, string>> => {
   const question = 'autoscaling:DescribeAutoScalingInstances';
   const { sdk, client } = await source.clients.autoScaling();
-  const found = await allPages(source.where(question), async (token) => {
-    const command = new sdk.DescribeAutoScalingInstancesCommand({
-      InstanceIds: [...ids],
-      ...(token === undefined ? {} : { NextToken: token }),
+  const read = (InstanceIds: string[]) =>
+    allPages(source.where(question), async (token) => {
+      const command = new sdk.DescribeAutoScalingInstancesCommand({
+        InstanceIds,
+        ...(token === undefined ? {} : { NextToken: token }),
+      });
+      const answer = await source.call(question, (abortSignal) => client.send(command, { abortSignal }));
+      return { items: answer.AutoScalingInstances ?? [], next: answer.NextToken };
     });
-    const answer = await source.call(question, (abortSignal) => client.send(command, { abortSignal }));
-    return { items: answer.AutoScalingInstances ?? [], next: answer.NextToken };
-  });
+  const found = (await Promise.all(batches(ids, mostIds).map(read))).flat();
   return new Map(found.map((i) => [i.InstanceId ?? '', i.AutoScalingGroupName ?? '']));
 };

@@ -5,7 +5,7 @@ import type { Identity } from '../../../model/membership.ts';
 import type { Metadata } from './metadata.ts';
 
 /** The tag that Auto Scaling itself sets. */
-const groupTag = 'aws:autoscaling:groupName';
+export const groupTag = 'aws:autoscaling:groupName';
 
 const must = (value: string | undefined, path: string): string => {
   if (value !== undefined && value !== '') return value;
@@ -16,7 +16,16 @@ const must = (value: string | undefined, path: string): string => {
   );
 };
 
-/** Empty where instance tags are not enabled in the metadata: 404 is the answer then. */
+const addressOf = (value: string | undefined): string => {
+  if (value !== undefined && value !== '') return value;
+  throw new ProviderError(
+    'not-found',
+    'the instance metadata has no local-ipv4: members reach each other by IPv4',
+    'launch the group in subnets with IPv4 or with both, not in IPv6-only ones',
+  );
+};
+
+/** Empty where instance tags are not enabled in the metadata, as by default: 404 is the answer then. */
 const readTags = async (metadata: Metadata, ctx: CallContext): Promise<Identity['tags']> => {
   const list = (await metadata.get('tags/instance', ctx)) ?? '';
   const keys = list.split('\n').filter((key) => key !== '');
@@ -41,7 +50,7 @@ export const readIdentity = async (metadata: Metadata, ctx: CallContext): Promis
   const group = tags[groupTag];
   return {
     instance,
-    address: must(address, 'local-ipv4'),
+    address: addressOf(address),
     hostname: hostname ?? instance,
     ...(region === undefined ? {} : { region }),
     ...(zone === undefined ? {} : { zone }),

@@ -2,6 +2,7 @@
 import type { Clock } from '../../../host/clock/port.ts';
 import type { Http } from '../../../host/http/port.ts';
 import { budget } from '../../../lib/deadline.ts';
+import type { CallContext } from '../../../model/call.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { ProviderError } from '../../../model/errors.ts';
 import type { Identity } from '../../../model/membership.ts';
@@ -9,10 +10,10 @@ import type { Aws, AwsSource } from '../../aws/client.ts';
 import type { Cloud } from '../port.ts';
 import { nameOfSelection, readGroup, readGroupNames, type Selection } from './group.ts';
 import { completeHook, prolongHook } from './hooks.ts';
-import { readIdentity } from './identity.ts';
+import { groupTag, readIdentity } from './identity.ts';
 import { readMembers } from './members.ts';
-import { createMetadata } from './metadata.ts';
-import { writeTag } from './tags.ts';
+import { createMetadata, type Metadata } from './metadata.ts';
+import { readOwnTags, writeTag } from './tags.ts';
 
 export interface AwsAsgOptions {
   readonly cluster: ClusterConfig;
@@ -23,7 +24,25 @@ export interface AwsAsgOptions {
   readonly metadata: string;
   /** Ids of the last good list, kept from before a restart of the agent. */
   readonly seen?: () => readonly string[];
+  /** An instance's tags in that list. */
+  readonly tagsSeen?: (instance: string) => Identity['tags'] | undefined;
 }
+
+/** For EC2 where the tags of before can stand in, ms: the agent of an open writer has few seconds to start. */
+const briefMs = 1_500;
+
+const targetState = 'autoscaling/target-lifecycle-state';
+
+/** No list of a group has the instances of its warm pool: only the instance itself is told. */
+const refuseWarmed = async (metadata: Metadata, instance: string, ctx: CallContext): Promise<void> => {
+  const state = await metadata.get(targetState, ctx);
+  if (!state?.startsWith('Warmed:')) return;
+  throw new ProviderError(
+    'not-found',
+    `instance ${instance} waits in the warm pool of its group (${state}), and belongs to no cluster`,
+    'nothing to do: it joins when the group puts it into service',
+  );
+};
 
 const noGroup = (instance: string): ProviderError =>
   new ProviderError(
@@ -47,6 +66,13 @@ const selectionOf = (cluster: ClusterConfig, { instance, group }: Identity): Sel
   return { name };
 };
 
+const readOwnGroup = async (source: AwsSource, cluster: ClusterConfig, identity: Identity) => {
+  const selection = selectionOf(cluster, identity);
+  const reading = await readGroup(source, selection);
+  if (reading.instances.has(identity.instance)) return { selection, reading };
+  throw withoutSelf(nameOfSelection(selection), identity.instance);
+};
+
 /** The API's word, else the configuration's, which also stands in where the API may not be asked. */
 const groupOf = async (
   source: AwsSource,
@@ -62,36 +88,55 @@ const groupOf = async (
   return configured === undefined ? {} : { group: configured };
 };
 
+/** Where the metadata shows no tags the API is asked for them and for the group, once: a reload asks anew. */
+const identifier = (options: AwsAsgOptions, metadata: Metadata): Cloud['identify'] => {
+  const { cluster, aws, clock } = options;
+  let asked: string | undefined;
+  let tags: Identity['tags'] | undefined;
+  return async (ctx) => {
+    const left = budget(ctx, () => clock.now().mono);
+    const identity = await readIdentity(metadata, left());
+    const { instance, region } = identity;
+    if (identity.group !== undefined) return identity;
+    const found =
+      asked === undefined
+        ? await groupOf(aws.source(region, left), identity, cluster.group)
+        : { asked, group: asked };
+    asked = found.asked;
+    const remembered = options.tagsSeen?.(instance);
+    const source = aws.source(region, () => left(remembered === undefined ? undefined : briefMs));
+    tags ??= await readOwnTags(source, instance, remembered);
+    const group = found.group ?? tags[groupTag];
+    return { ...identity, tags, ...(group === undefined ? {} : { group }) };
+  };
+};
+
 export const createAwsAsg = (options: AwsAsgOptions): Cloud => {
   const { cluster, aws } = options;
   const mono = (): number => options.clock.now().mono;
   const metadata = createMetadata({ http: options.http, clock: options.clock, endpoint: options.metadata });
   /** Ids of the last list: only by asking for them again does one learn that a member is gone for good. */
   let before: readonly string[] = [];
-  /** Asked once where the tag is not in the metadata: an instance seldom changes its group. */
-  let asked: string | undefined;
+  const identify = identifier(options, metadata);
 
   return {
-    async identify(ctx) {
-      const left = budget(ctx, mono);
-      const identity = await readIdentity(metadata, left());
-      if (identity.group !== undefined) return identity;
-      if (asked !== undefined) return { ...identity, group: asked };
-      const found = await groupOf(aws.source(identity.region, left), identity, cluster.group);
-      asked = found.asked;
-      return found.group === undefined ? identity : { ...identity, group: found.group };
-    },
+    identify,
 
     async departs(ctx) {
-      return (await metadata.get('autoscaling/target-lifecycle-state', ctx)) === 'Terminated';
+      return (await metadata.get(targetState, ctx)) === 'Terminated';
     },
 
     async members(identity, ctx) {
-      const selection = selectionOf(cluster, identity);
+      const left = budget(ctx, mono);
+      const source = aws.source(identity.region, left);
+      const { selection, reading } = await readOwnGroup(source, cluster, identity).catch(
+        async (error: unknown) => {
+          if (error instanceof ProviderError && ['not-found', 'invalid'].includes(error.fault))
+            await refuseWarmed(metadata, identity.instance, left());
+          throw error;
+        },
+      );
       const group = nameOfSelection(selection);
-      const source = aws.source(identity.region, budget(ctx, mono));
-      const reading = await readGroup(source, selection);
-      if (!reading.instances.has(identity.instance)) throw withoutSelf(group, identity.instance);
       const read = await readMembers(source, selection, reading, [...before, ...(options.seen?.() ?? [])]);
       before = read.members.map((member) => member.id);
       const incarnation = cluster.incarnation ?? reading.unique;

@@ -1,5 +1,10 @@
-/** What EC2 says of the machines, by batches of ids. */
-import { ProviderError } from '../../../model/errors.ts';
+/**
+ * What EC2 says of the machines. While a zone is disrupted it fails each question that names an id of that zone, or none at all; and
+ * one id that it does not know, new or long gone, fails the question for all others.
+ */
+import { batches } from '../../../lib/batches.ts';
+import { DeadlineExceeded } from '../../../lib/deadline.ts';
+import { ProviderError, type ProviderFault } from '../../../model/errors.ts';
 import type { AwsSource } from '../../aws/client.ts';
 import { allPages } from '../../aws/pages.ts';
 
@@ -52,36 +57,118 @@ const readBatch = async (source: AwsSource, selection: Selection): Promise<reado
   });
 };
 
-const batches = (ids: readonly string[]): string[][] =>
-  Array.from({ length: Math.ceil(ids.length / batchSize) }, (_, n) =>
-    ids.slice(n * batchSize, (n + 1) * batchSize),
-  );
+export interface Machines {
+  readonly found: ReadonlyMap<string, Machine>;
+  /** Nothing was learnt of these. Whoever is in neither is not known to EC2. */
+  readonly unanswered: ReadonlySet<string>;
+}
 
-/** Every one of these, or an error. */
+const hasFault = (error: unknown, ...faults: readonly ProviderFault[]): boolean =>
+  error instanceof ProviderError && faults.includes(error.fault);
+
+/** Those that EC2 knows: it says only that one is not, so the question is halved. */
+const readKnown = async (source: AwsSource, ids: readonly string[]): Promise<readonly Machine[]> => {
+  let found: readonly Machine[];
+  try {
+    found = await readBatch(source, { InstanceIds: [...ids] });
+  } catch (error) {
+    if (!hasFault(error, 'not-found')) throw error;
+    if (ids.length === 1) return [];
+    const halves = batches(ids, Math.ceil(ids.length / 2));
+    return (await Promise.all(halves.map((half) => readKnown(source, half)))).flat();
+  }
+  const missing = ids.filter((id) => !found.some((machine) => machine.id === id));
+  if (missing.length === 0) return found;
+  throw new ProviderError(
+    'invalid',
+    `${source.where(action)}: no answer for ${missing.join(', ')}; the last complete list is kept`,
+    'nothing to do: it is asked again',
+  );
+};
+
+/** One machine; undefined when EC2 does not know it. */
+export const readMachine = async (source: AwsSource, id: string): Promise<Machine | undefined> =>
+  (await readKnown(source, [id]))[0];
+
+/** For the others once one question has its answer, ms: a failover does not wait for the zone that it leaves. */
+const graceMs = 2_000;
+
+interface Question {
+  readonly ids: readonly string[];
+  readonly ask: (source: AwsSource) => Promise<readonly Machine[]>;
+}
+
+/** Side by side. `outage` is why the first of those failed that got no answer; any other error rejects. */
+const askAll = async (source: AwsSource, questions: readonly Question[], isUp: boolean) => {
+  const late = new AbortController();
+  const hurried = until(source, late.signal);
+  let timer: NodeJS.Timeout | undefined;
+  const hurry = (): void => {
+    timer ??= setTimeout(() => late.abort(new DeadlineExceeded(graceMs)), graceMs);
+  };
+  if (isUp) hurry();
+  const answers = await Promise.allSettled(
+    questions.map(async ({ ask }) => {
+      const machines = await ask(hurried);
+      hurry();
+      return machines;
+    }),
+  );
+  clearTimeout(timer);
+  const errors = answers.flatMap((answer) =>
+    answer.status === 'rejected' ? [answer.reason as unknown] : [],
+  );
+  for (const error of errors) if (!hasFault(error, 'unreachable', 'timeout')) throw error;
+  const machines = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
+  return {
+    found: new Map(machines.map((machine) => [machine.id, machine])),
+    unanswered: new Set(questions.flatMap(({ ids }, n) => (answers[n]?.status === 'rejected' ? ids : []))),
+    outage: errors[0],
+  };
+};
+
+/** The same source, whose calls end as timed out with the signal. */
+const until = (source: AwsSource, signal: AbortSignal): AwsSource => ({
+  ...source,
+  call: (name, run) =>
+    source.call(name, (own) =>
+      run(AbortSignal.any([own, signal])).catch((error: unknown) => {
+        signal.throwIfAborted();
+        throw error;
+      }),
+    ),
+});
+
+const byIds = (ids: readonly string[]): Question => ({ ids, ask: (source) => readKnown(source, ids) });
+
+/** The group's instances, zone by zone. Rejects when no zone answers. */
 export const readMachines = async (
   source: AwsSource,
-  ids: readonly string[],
-): Promise<ReadonlyMap<string, Machine>> => {
-  const machines = new Map<string, Machine>();
-  for (const InstanceIds of batches(ids))
-    for (const machine of await readBatch(source, { InstanceIds })) machines.set(machine.id, machine);
-  const missing = ids.filter((id) => !machines.has(id));
-  if (missing.length > 0)
-    throw new ProviderError(
-      'invalid',
-      `${source.where(action)}: no answer for ${missing.join(', ')}, which the group lists; the last complete list is kept`,
-      'nothing to do: it is asked again',
-    );
+  listed: ReadonlyMap<string, { readonly zone?: string }>,
+): Promise<Machines> => {
+  const zones = Map.groupBy(listed.keys(), (id) => listed.get(id)?.zone);
+  const questions = [...zones.values()].flatMap((ids) => batches(ids, batchSize)).map(byIds);
+  const { outage, ...machines } = await askAll(source, questions, false);
+  if (machines.unanswered.size === listed.size) throw outage;
   return machines;
 };
 
-/** Those that EC2 still knows. Asked by filter: an unknown id would spoil the answer for the others. */
+/**
+ * Those that have left the group, and whose zones nobody tells any more; after `readMachines`. A filter passes over unknown ids,
+ * and fails while any zone is disrupted: then each is asked for by itself.
+ */
 export const findMachines = async (
   source: AwsSource,
   ids: readonly string[],
-): Promise<readonly Machine[]> => {
-  const found: Machine[] = [];
-  for (const Values of batches(ids))
-    found.push(...(await readBatch(source, { Filters: [{ Name: 'instance-id', Values }] })));
-  return found;
+  isDisrupted: boolean,
+): Promise<Machines> => {
+  const filtered = (Values: string[]): Question => ({
+    ids: Values,
+    ask: (hurried) => readBatch(hurried, { Filters: [{ Name: 'instance-id', Values }] }),
+  });
+  if (!isDisrupted) {
+    const machines = await askAll(source, batches(ids, batchSize).map(filtered), true);
+    if (machines.unanswered.size === 0) return machines;
+  }
+  return askAll(source, batches(ids, 1).map(byIds), true);
 };

@@ -22,6 +22,18 @@ const toMember = (machine: Machine, state: string, zone: string | undefined): Me
   };
 };
 
+/** The group's word alone. What EC2 said of it before is added where lists are joined. */
+const toUndescribed = (
+  id: string,
+  state: string,
+  zone: string | undefined,
+  isUnanswered: boolean,
+): Member => ({
+  ...toMember({ id, state: 'unknown', tags: {} }, state, zone),
+  because: `${state}, ${isUnanswered ? `EC2 does not answer for ${zone ?? 'it'}` : 'not known to EC2 yet'}`,
+  undescribed: true,
+});
+
 /** Two questions say that it is not in the group, and EC2 that it does not run. */
 const toOutsider = (machine: Machine): Member => {
   const member = toMember(machine, 'no longer in the group', undefined);
@@ -52,7 +64,7 @@ const refusePartial = async (
 
 /**
  * Members sorted by id. `before` are ids of earlier lists: one that is terminated, or stopped outside of the group, is
- * `gone`; one that EC2 no longer knows is named.
+ * `gone`; one that EC2 no longer knows is named, and one for which it does not answer is only absent.
  */
 export const readMembers = async (
   source: AwsSource,
@@ -61,16 +73,19 @@ export const readMembers = async (
   before: readonly string[],
 ): Promise<Pick<MemberList, 'members' | 'forgotten'>> => {
   const others = [...new Set(before)].filter((id) => !reading.instances.has(id));
-  const machines = await readMachines(source, [...reading.instances.keys()]);
-  const absent = await findMachines(source, others);
+  const machines = await readMachines(source, reading.instances);
+  const { found, unanswered } = await findMachines(source, others, machines.unanswered.size > 0);
+  const absent = [...found.values()];
   const running = absent.filter((machine) => !hasEnded(machine)).map((machine) => machine.id);
-  await refusePartial(source, selection, reading, running);
-  const listed = [...reading.instances].flatMap(([id, { state, zone }]) => {
-    const machine = machines.get(id);
-    return machine === undefined ? [] : [toMember(machine, state, zone)];
+  await refusePartial(source, selection, reading, [...running, ...unanswered]);
+  const listed = [...reading.instances].map(([id, { state, zone }]) => {
+    const machine = machines.found.get(id);
+    return machine === undefined
+      ? toUndescribed(id, state, zone, machines.unanswered.has(id))
+      : toMember(machine, state, zone);
   });
   const ended = absent.filter((m) => hasEnded(m) || m.state === 'stopped').map(toOutsider);
-  const forgotten = others.filter((id) => !absent.some((machine) => machine.id === id)).toSorted();
+  const forgotten = others.filter((id) => !found.has(id) && !unanswered.has(id)).toSorted();
   return {
     members: [...listed, ...ended].sort((a, b) => (a.id < b.id ? -1 : 1)),
     ...(forgotten.length === 0 ? {} : { forgotten }),

@@ -1,6 +1,32 @@
-/** Writes one tag of one instance. */
+/** Tags of one instance, by EC2's API. */
+import { ProviderError } from '../../../model/errors.ts';
+import type { Identity } from '../../../model/membership.ts';
 import type { AwsSource } from '../../aws/client.ts';
 import { nameOf } from '../../aws/errors.ts';
+import { groupTag } from './identity.ts';
+import { readMachine } from './machines.ts';
+
+/**
+ * Which services a host runs depends on them, so it does not go on without. `remembered` stands in while EC2 fails, and for an
+ * instance that its group is taking away: that has lost all of its tags.
+ */
+export const readOwnTags = async (
+  source: AwsSource,
+  instance: string,
+  remembered: Identity['tags'] | undefined,
+): Promise<Identity['tags']> => {
+  const machine = await readMachine(source, instance).catch((error: unknown) => {
+    if (error instanceof ProviderError && remembered !== undefined) return undefined;
+    throw error;
+  });
+  const tags = machine?.tags[groupTag] === undefined ? (remembered ?? machine?.tags) : machine.tags;
+  if (tags !== undefined) return tags;
+  throw new ProviderError(
+    'not-found',
+    `EC2 does not know this instance ${instance} yet, and its metadata shows no tags`,
+    'nothing to do: it is asked again',
+  );
+};
 
 const action = 'ec2:CreateTags';
 

@@ -60,12 +60,21 @@ const refOf = ({ entry, incarnation }: Writing, name: string): EffectRef => ({
   name,
 });
 
-/** Whose tag says something of them. */
-const tagged: ReadonlySet<string> = new Set(['joining', 'active', 'standby', 'leaving']);
+/** Whose tag says something of them. A group takes all tags from an instance that leaves, and nobody may tag it after that. */
+const isTagged = ({ lifecycle, tags }: Member, isWriter: boolean): boolean =>
+  lifecycle === 'leaving'
+    ? isWriter
+      ? Object.keys(tags).length > 0
+      : tags[roleTag] === 'writer'
+    : ['joining', 'active', 'standby'].includes(lifecycle);
 
-/** The old writer first, then the other replicas, this host last: at no time do two members say that they write. */
-const rank = (writing: Writing, { id, tags }: Member): number => {
+/**
+ * The old writer first, then the other replicas, then this host: so no two members say that they write. Only who cannot be tagged comes
+ * after it, or the writer would have no tag for as long as another zone is lost.
+ */
+const rank = (writing: Writing, state: Facts['state'], { id, tags, undescribed }: Member): number => {
   if (id === writing.entry.holder.instance) return 2;
+  if (undescribed || effectOf(state, refOf(writing, `tag ${id}`))?.result === 'failed') return 3;
   return tags[roleTag] === 'writer' ? 0 : 1;
 };
 
@@ -76,9 +85,9 @@ const tagWants = (
   members: Known<MemberList>,
 ): readonly Want[] => {
   const { holder, epoch } = writing.entry;
-  const listed = members.value.members.filter(({ lifecycle }) => tagged.has(lifecycle));
+  const listed = members.value.members.filter((member) => isTagged(member, member.id === holder.instance));
   return listed
-    .toSorted((a, b) => rank(writing, a) - rank(writing, b))
+    .toSorted((a, b) => rank(writing, state, a) - rank(writing, state, b))
     .flatMap((member): readonly Want[] => {
       const { id, tags } = member;
       const value = id === holder.instance ? 'writer' : 'replica';

@@ -131,6 +131,6 @@ describe('readIdentity', () => {
     const { http, metadata } = identified();
     http.on(at('local-ipv4'), { status: 404 });
     const error = await expectFault(readIdentity(metadata, within(5_000)), 'not-found');
-    expect(error.message).toBe('the instance metadata has no local-ipv4');
+    expect(error.message).toBe('the instance metadata has no local-ipv4: members reach each other by IPv4');
   });
 });

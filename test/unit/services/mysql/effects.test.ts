@@ -113,6 +113,19 @@ describe('tags', () => {
     expect(tags({ facts: { state: older, members: listOf({}) } })).toHaveLength(3);
   });
 
+  it('are not tried on an old writer that its group has taken them from', () => {
+    const members = listOf({ 'i-3': 'replica' }, { 'i-1': { lifecycle: 'leaving' } });
+    expect(tags({ facts: { members } })).toEqual(['i-2 writer']);
+  });
+
+  it('reach this host before one that could not be tagged, or whose zone does not answer', () => {
+    const before = { 'i-1': 'writer', 'i-3': 'replica' };
+    const failed = { state: done(['tag i-1'], now.wall, 'failed'), members: listOf(before) };
+    const silent = { members: listOf(before, { 'i-1': { undescribed: true } }) };
+    for (const given of [failed, silent])
+      expect(tags({ facts: given })).toEqual(['i-2 writer', 'i-1 replica']);
+  });
+
   it('are not set on who is gone or lies in reserve', () => {
     const list = listOf(
       { 'i-1': 'writer' },
