@@ -90,8 +90,13 @@ const moving = (look: RebuildLook): readonly Objection[] => {
   ];
 };
 
-const recoveries = ({ facts: { arbiter }, record }: RebuildLook): readonly Objection[] => {
-  if (arbiter === undefined) return [];
+/** It claims no epoch, whoever names it; and its Orchestrator does not run before it has a vote. */
+const isJoiner = ({ record, self }: RebuildLook): boolean =>
+  newestVoters(record)?.members.every(({ instance }) => instance !== self.instance) === true;
+
+const recoveries = (look: RebuildLook): readonly Objection[] => {
+  const { arbiter } = look.facts;
+  if (arbiter === undefined || (arbiter.kind === 'unknown' && isJoiner(look))) return [];
   if (arbiter.kind === 'unknown')
     return [
       {
@@ -99,7 +104,7 @@ const recoveries = ({ facts: { arbiter }, record }: RebuildLook): readonly Objec
         remedy: 'see what is wrong with it: agent check orchestrator',
       },
     ];
-  const busy = unsettled(record, arbiter.value).find(
+  const busy = unsettled(look.record, arbiter.value).find(
     (r) =>
       !r.acknowledged &&
       r.kind !== 'other' &&
