@@ -99,6 +99,7 @@ const restoreHere = async ({
   };
   const { store, folder } = target.shelf;
   const shelf: Shelf = { folder, store: counted(store, total, progress) };
+  await mkdir(data, { recursive: true, mode: 0o700 });
   await restoreInto(data, room, { ...common, shelf, manifest, like: target.settings.server.datadir });
   const poolBytes = await target.poolBytes();
   const replaying = { ...common, shelf: logShelf(store, manifest), steps, room, poolBytes, sql: target.sql };
