@@ -1,16 +1,20 @@
-/** MySQL 9.7, out of the bed's image of Debian sid. */
+/** MySQL 9.7, out of the bed's image of Debian sid; or the build whose mysqld HOSTKEEL_MYSQLD names. */
 import { cp, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runChild } from '../../../src/host/processes/child.ts';
 import { mysqlImage } from '../bed/image.ts';
-import { mysqlPrograms, type Programs } from './programs.ts';
+import { mysqlBy, mysqlPrograms, type Programs } from './programs.ts';
+
+const { HOSTKEEL_MYSQLD: mysqld } = process.env;
+const named = mysqld ? mysqlBy([mysqld]) : undefined;
 
 const imageRoot = async (): Promise<string> => (await mysqlImage()).layers[0] ?? '';
 
-export const imagePrograms = async (): Promise<Programs> => mysqlPrograms(await imageRoot());
+export const imagePrograms = async (): Promise<Programs> => named ?? mysqlPrograms(await imageRoot());
 
 /** For a server that is not root's: the cache may stand where no other user comes, so what it runs on is copied to `top`. */
 export const copiedPrograms = async (top: string): Promise<Programs> => {
+  if (named !== undefined) return named;
   const root = await imageRoot();
   const libraries = 'usr/lib/x86_64-linux-gnu';
   const loader = join(root, libraries, 'ld-linux-x86-64.so.2');

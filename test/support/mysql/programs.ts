@@ -19,6 +19,17 @@ export const mariadbPrograms = async (): Promise<Programs> => {
   };
 };
 
+/** `command`: what runs mysqld. `places`: arguments that follow the one that says which files it reads. */
+export const mysqlBy = (command: readonly string[], places: readonly string[] = []): Programs => {
+  const mysqld = (first: string) => [...command, first, '--user=root', ...places];
+  return {
+    dialect: 'mysql',
+    translate: ([program = '', first = '', ...rest]) =>
+      program === '/usr/sbin/mysqld' ? [...mysqld(first), ...rest] : [program, first, ...rest],
+    server: (configPath) => mysqld(`--defaults-file=${configPath}`),
+  };
+};
+
 /** MySQL out of another system's root: its own loader and libraries, on this machine's files. */
 export const mysqlPrograms = (root: string): Programs => {
   const libraries = `${root}/usr/lib/x86_64-linux-gnu`;
@@ -29,16 +40,10 @@ export const mysqlPrograms = (root: string): Programs => {
     `${root}/usr/sbin/mysqld`,
   ];
   const places = [
-    '--user=root',
     `--basedir=${root}/usr`,
     `--plugin-dir=${root}/usr/lib/mysql/plugin`,
     `--lc-messages-dir=${root}/usr/share/mysql`,
     `--character-sets-dir=${root}/usr/share/mysql/charsets`,
   ];
-  return {
-    dialect: 'mysql',
-    translate: ([program = '', first = '', ...rest]) =>
-      program === '/usr/sbin/mysqld' ? [...loader, first, ...places, ...rest] : [program, first, ...rest],
-    server: (configPath) => [...loader, `--defaults-file=${configPath}`, ...places],
-  };
+  return mysqlBy(loader, places);
 };
