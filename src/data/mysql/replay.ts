@@ -25,6 +25,11 @@ const settings = [
   // No account is made or changed whose way to log in the server does not know, and with --skip-grant-tables it loads no plugins that
   // are installed. One whose library is missing it does without.
   ...['--loose-mysql-native-password=ON', '--plugin-load-add=auth_socket.so'],
+  // Components it loads all the same. This one, without the settings that its own server had, would refuse the account that replays, and
+  // any other without a password. The least length is the sum of the counts.
+  ...['policy', 'mixed-case-count', 'number-count', 'special-char-count', 'length'].map(
+    (name) => `--loose-validate-password.${name}=0`,
+  ),
 ];
 
 const applier: Applier = {

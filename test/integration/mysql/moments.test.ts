@@ -41,6 +41,7 @@ describe('MariaDB', () => {
     waitFor: (position) => `SELECT MASTER_GTID_WAIT('${position}', 60) AS late`,
     leave: 'STOP SLAVE',
     accounts: [],
+    strict: [],
   });
 });
 
@@ -75,5 +76,6 @@ describe('MySQL', () => {
     waitFor: (position) => `SELECT WAIT_FOR_EXECUTED_GTID_SET('${position}', 60) AS late`,
     leave: 'STOP REPLICA',
     accounts: ['CREATE USER root_alone@localhost IDENTIFIED WITH auth_socket'],
+    strict: ["INSTALL COMPONENT 'file://component_validate_password'"],
   });
 });

@@ -46,6 +46,8 @@ export interface Servers {
   readonly leave: string;
   /** Make accounts whose way to log in a server knows by a plugin. */
   readonly accounts: readonly string[];
+  /** Have the server refuse weak passwords from then on. */
+  readonly strict: readonly string[];
 }
 
 const { signal } = new AbortController();
@@ -76,6 +78,7 @@ export const momentSuite = (servers: Servers): void => {
     await writer.query([
       "CREATE USER follower IDENTIFIED BY 'x'",
       'GRANT REPLICATION SLAVE ON *.* TO follower',
+      ...servers.strict,
       'CREATE DATABASE shop',
       'CREATE TABLE shop.orders (id INT AUTO_INCREMENT PRIMARY KEY, what VARCHAR(99))',
     ]);
@@ -175,7 +178,7 @@ export const momentSuite = (servers: Servers): void => {
     expect(await storeLogs(writer)).toMatchObject({ logs: 1 });
     expect(await storeLogs(writer)).toMatchObject({ logs: 0 });
     await writer.query([
-      "CREATE USER late@localhost IDENTIFIED BY 'x'",
+      "CREATE USER late@localhost IDENTIFIED BY 'Not-2-weak'",
       'GRANT SELECT ON shop.* TO late@localhost',
       ...servers.accounts,
     ]);
