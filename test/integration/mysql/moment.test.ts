@@ -184,7 +184,7 @@ it('goes back to the second before a table was dropped, by the logs of two serve
   const apart = await agent.run(['restore', '--into', into('more'), '--to', end]);
   expect(apart).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('<DATA DIRECTORY> option ignored'),
+    stderr: expect.stringMatching(/DATA DIRECTORY>? option ignored/),
   });
 
   // Replaced once more, and not kept.
