@@ -8,6 +8,8 @@ export interface LogsLook {
   readonly upTo?: number;
   /** A transaction of this server that was not stored when it was last looked for, and since when the server has it. */
   readonly waiting?: { readonly position: string; readonly since: number };
+  /** Since when this host sees no backup of its cluster: no log is stored before there is one. */
+  readonly unbacked?: number;
   /** The last run here failed. */
   readonly failed?: { readonly at: number; readonly because: string };
   /** Logs that no server had any more when they were to be stored here. */

@@ -47,7 +47,13 @@ export const judgeLogs = ({ look, every, began, backup, now }: LogsInput): Judge
       `late by ${showDuration(age)}`,
       reasonOf(look, late, now),
     );
-  const { hole, memory } = look;
+  const { hole, memory, unbacked } = look;
+  if (unbacked !== undefined)
+    return say(
+      now - unbacked < late ? 'pass' : 'degraded',
+      'none is stored',
+      'they go on from a backup, and this cluster has none of its own yet: agent backup now on a replica',
+    );
   // Where no timed run looks for backups it is told for a day.
   if (hole !== undefined && hole.at > (backup ?? now - 86_400_000))
     return say(

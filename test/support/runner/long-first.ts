@@ -8,6 +8,7 @@ const long = [
   'trouble/begun',
   'trouble/adopted',
   'trouble/crash',
+  'trouble/lost-zone',
   'failover/successor',
   'integration/pulsar/cluster',
   'integration/package/contents',

@@ -81,6 +81,15 @@ it('is what was written, sealed like a backup, and says what it has', async () =
   expect(await readEnd(logs, signal)).toEqual(end);
 });
 
+it('advises to store the newest logs before it advises to do without them', async () => {
+  const advised = {
+    remedy: expect.stringMatching(/^while the cluster lives, run agent backup logs on a replica/),
+  };
+  await expect(plan(1)).rejects.toMatchObject(advised);
+  await store(4, 7);
+  await expect(plan(5)).rejects.toMatchObject(advised);
+});
+
 it('leads to any moment from the end of a backup on, and to no other', async () => {
   await expect(plan(1)).rejects.toThrow(`no binary log goes on from backup ${backup}`);
   const [one, two] = [await store(4, 7), await store(8, 9)];

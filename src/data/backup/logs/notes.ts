@@ -20,13 +20,13 @@ export const resting = (look: LogsLook, every: number, now: number): LogsLook =>
  * at `now` or later.
  */
 export const looked = (
-  look: LogsLook,
+  { unbacked, ...look }: LogsLook,
   end: LogsEnd | undefined,
   own: Point | undefined,
   now: number,
 ): LogsLook => {
   const { waiting, failed: _, ...rest } = look;
-  if (end === undefined) return { ...look, at: now, upTo: now };
+  if (end === undefined) return { ...look, at: now, upTo: now, unbacked: unbacked ?? now };
   if (own === undefined || hasAllOf(end, own)) return { ...rest, at: now, upTo: now };
   const awaited = parsePoint(waiting?.position ?? '');
   if (awaited !== undefined && !hasAllOf(end, awaited)) return { ...look, at: now };

@@ -149,13 +149,19 @@ export const planFor = async (
     (wish.id === undefined ? await planByOlder(manifest, way, wish, shelved, wayOf) : undefined);
   if (plan !== undefined) return plan;
   const [{ reach }, asked] = [way, showMoment(wish.moment)];
+  const hole = holeText(manifest, way);
+  // What was written last may only not be stored yet: whoever does without it loses it.
+  const first =
+    hole === ''
+      ? 'while the cluster lives, run agent backup logs on a replica and then this again; else '
+      : '';
   if (reach === undefined)
     return refuse(
-      `no binary log goes on from backup ${manifest.id}, which ended before ${asked}${holeText(manifest, way)}`,
-      `restore it as it is: agent restore --from ${manifest.id} --into DIR`,
+      `no binary log goes on from backup ${manifest.id}, which ended before ${asked}${hole}`,
+      `${first}restore it as it is: agent restore --from ${manifest.id} --into DIR`,
     );
   return refuse(
-    `${asked} is after what is stored: backup ${manifest.id} and its binary logs go up to ${showPoint(reach.position)}${holeText(manifest, way)}`,
-    `name a moment up to ${showMoment(reach.end)}: that has all of it`,
+    `${asked} is after what is stored: backup ${manifest.id} and its binary logs go up to ${showPoint(reach.position)}${hole}`,
+    `${first}name a moment up to ${showMoment(reach.end)}: that has all of it`,
   );
 };

@@ -1,5 +1,8 @@
 /** Whether binary logs are stored in time, by what the timed run of this host has left. */
 import { expect, it } from 'vitest';
+import { looked } from '../../../../src/data/backup/logs/notes.ts';
+import { parsePoint } from '../../../../src/data/backup/logs/point.ts';
+import type { LogsEnd } from '../../../../src/data/backup/logs/shelf.ts';
 import { lookFile } from '../../../../src/model/backup-look.ts';
 import { type LogsLook, logsLookFile } from '../../../../src/model/logs-look.ts';
 import { stateDirectory } from '../../../../src/model/places.ts';
@@ -38,6 +41,21 @@ it('waits for the first look after a boot', async () => {
   expect(await ask(undefined)).toMatchObject([{ outcome: 'unknown' }]);
   expect(await ask(undefined, { uptime: minute })).toMatchObject([{ outcome: 'pass' }]);
   expect(await ask(since(90), { uptime: minute })).toMatchObject([{ outcome: 'pass' }]);
+});
+
+it('warns while none is stored for want of a backup, and no longer', async () => {
+  const first = looked({ v: 1, at: 0 }, undefined, undefined, now - 20 * minute);
+  const later = looked(first, undefined, undefined, now);
+  expect(await ask(later)).toMatchObject([
+    { outcome: 'degraded', because: expect.stringContaining('agent backup now') },
+  ]);
+  expect(await ask(looked({ v: 1, at: 0 }, undefined, undefined, now))).toMatchObject([
+    { outcome: 'pass', found: 'none is stored' },
+  ]);
+  const end = { position: parsePoint('0-1-7'), state: [], isEncrypted: false } as LogsEnd;
+  expect(await ask(looked(later, end, undefined, now))).toMatchObject([
+    { outcome: 'pass', found: 'stored in time' },
+  ]);
 });
 
 it('tells of lost logs until the next backup', async () => {
