@@ -16,6 +16,7 @@ import { instancesIn, tagsIn } from '../model/state.ts';
 import { runChecks } from '../observe/checks.ts';
 import { createCloud } from '../providers/cloud/index.ts';
 import { createPeers } from '../providers/peers/index.ts';
+import type { CopyPlace } from '../providers/roles/copy.ts';
 import { createRoleStore } from '../providers/roles/index.ts';
 import type { RoleStore } from '../providers/roles/port.ts';
 import { createSecrets } from '../providers/secrets/index.ts';
@@ -37,6 +38,7 @@ export interface AssembleOptions {
   readonly adapters: Adapters;
   readonly loaded: LoadedConfig;
   readonly state: StateHolder;
+  readonly recordCopy: CopyPlace;
   readonly engine: (ports: CollectPorts, config: AgentConfig) => Engine;
   /** Told of each pass's facts; answers whether they are news for the peers. */
   readonly see: (facts: Facts, assembly: Assembly) => boolean;
@@ -59,12 +61,21 @@ const cloudOf = (config: AgentConfig, { adapters, state }: Pick<AssembleOptions,
   });
 
 /** One store per incarnation: the adapter keeps its clients. */
-const storesOf = (config: AgentConfig, adapters: Adapters, region: string | undefined) => {
+const storesOf = (
+  config: AgentConfig,
+  { adapters, recordCopy }: AssembleOptions,
+  region: string | undefined,
+) => {
   const stores = new Map<string, RoleStore>();
   return (incarnation: string): RoleStore => {
     const store =
       stores.get(incarnation) ??
-      createRoleStore(config, incarnation, { clock: adapters.clock, aws: adapters.aws, region });
+      createRoleStore(config, incarnation, {
+        clock: adapters.clock,
+        aws: adapters.aws,
+        region,
+        copy: recordCopy,
+      });
     stores.set(incarnation, store);
     return store;
   };
@@ -78,7 +89,7 @@ const portsOf = (config: AgentConfig, identity: Identity, options: AssembleOptio
     machine,
     cloud: cloudOf(config, options),
     secrets: createSecrets(config, { clock, aws, region: identity.region }),
-    store: storesOf(config, adapters, identity.region),
+    store: storesOf(config, options, identity.region),
     decode: decodeRecord,
     peers: createPeers(config, { http }),
     proofs: options.proofs,

@@ -66,6 +66,7 @@ export const openAgent = async ({ paths, env, onBug, isDaemon }: OpenOptions): P
             adapters,
             loaded: now,
             state,
+            recordCopy: { path: `${paths.state}/record.json`, writes: isDaemon === true },
             see,
             before,
             own: () => own.facts?.() ?? {},

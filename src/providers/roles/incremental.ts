@@ -5,6 +5,7 @@
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { allPages, type Page } from '../aws/pages.ts';
+import type { RecordCopy } from './copy.ts';
 import { byKey } from './key.ts';
 import { nextKeys } from './next-keys.ts';
 import type { StoreEntry } from './port.ts';
@@ -26,12 +27,22 @@ const walkMs = 60_000;
 /** For how long a host that may not ask by name reads whole records before it tries again, ms. */
 const deniedMs = 600_000;
 
+/** From so many entries on a record is worth a copy. */
+const longRecord = 100;
+
 const hasFault = (error: unknown, fault: ProviderError['fault']): boolean =>
   error instanceof ProviderError && error.fault === fault;
+
+const newestEpoch = (entries: readonly StoreEntry[]): StoreEntry | undefined =>
+  entries
+    .filter(({ key }) => key.startsWith('writer/'))
+    .toSorted((a, b) => a.key.length - b.key.length || byKey(a, b))
+    .at(-1);
 
 export class IncrementalReader {
   readonly #questions: (ctx: CallContext) => Questions;
   readonly #mono: () => number;
+  readonly #copy: RecordCopy | undefined;
   readonly #known = new Map<string, string>();
   /** Said to exist, and not read yet. */
   readonly #expected = new Set<string>();
@@ -41,8 +52,11 @@ export class IncrementalReader {
   #walkedMono = 0;
   #deniedMono = Number.NEGATIVE_INFINITY;
   #turn = 0;
+  /** How many entries the copy has. */
+  #copied = 0;
 
-  constructor(questions: (ctx: CallContext) => Questions, mono: () => number) {
+  constructor(questions: (ctx: CallContext) => Questions, mono: () => number, copy?: RecordCopy) {
+    this.#copy = copy;
     this.#questions = questions;
     this.#mono = mono;
   }
@@ -54,9 +68,32 @@ export class IncrementalReader {
 
   async list(ctx: CallContext): Promise<readonly StoreEntry[]> {
     const questions = this.#questions(ctx);
+    if (!this.#wasWhole && this.#token === undefined) await this.#takeCopy(questions, ctx);
     if (!this.#wasWhole) await this.#readFirst(questions);
     else if (!(await this.#readNext(questions))) this.#keep(await allPages(questions.where, questions.page));
-    return [...this.#known].map(([key, value]) => ({ key, value })).sort(byKey);
+    const entries = [...this.#known].map(([key, value]) => ({ key, value })).sort(byKey);
+    if (entries.length >= Math.max(longRecord, this.#copied + pageSize)) {
+      this.#copied = entries.length;
+      // No reading waits for the disk.
+      void this.#copy?.save(entries);
+    }
+    return entries;
+  }
+
+  /** It counts where the store has the same newest epoch: somebody may have deleted the record, and a new one begun in its place. */
+  async #takeCopy(questions: Questions, ctx: CallContext): Promise<void> {
+    const entries = (await this.#copy?.load(ctx)) ?? [];
+    const witness = newestEpoch(entries);
+    if (witness === undefined) return;
+    const [found] = await questions.named([witness.key]).catch((error: unknown) => {
+      if (hasFault(error, 'denied')) return [];
+      throw error;
+    });
+    if (found?.value !== witness.value) return;
+    this.#keep(entries);
+    this.#copied = entries.length;
+    this.#wasWhole = true;
+    this.#walkedMono = this.#mono();
   }
 
   /** Answers whether any is news. */

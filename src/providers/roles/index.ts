@@ -2,6 +2,7 @@
 import type { Clock } from '../../host/clock/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Aws } from '../aws/client.ts';
+import type { CopyPlace } from './copy.ts';
 import { createDynamoStore } from './dynamodb.ts';
 import { createFileStore } from './file.ts';
 import { prefixOf } from './key.ts';
@@ -13,6 +14,7 @@ export interface RoleStoreDeps {
   readonly aws: Aws;
   /** From the identity; without one AWS_REGION decides. */
   readonly region?: string | undefined;
+  readonly copy?: CopyPlace | undefined;
 }
 
 /** `/hostkeel` → table `hostkeel`: a table's name has no slashes. */
@@ -25,5 +27,5 @@ export const createRoleStore = (config: AgentConfig, incarnation: string, deps: 
   if (config.roles.provider === 'file') return createFileStore(prefix);
   if (config.roles.provider === 'dynamodb')
     return createDynamoStore({ ...options, table: tableOf(config.roles.path) });
-  return createSsmStore(options);
+  return createSsmStore({ ...options, copy: deps.copy });
 };

@@ -6,6 +6,7 @@ import { ProviderError } from '../../model/errors.ts';
 import { roleKeys } from '../../model/roles.ts';
 import type { Aws, AwsSource } from '../aws/client.ts';
 import { nameOf } from '../aws/errors.ts';
+import { type CopyPlace, recordCopy } from './copy.ts';
 import { createOnly } from './create-only.ts';
 import { IncrementalReader, pageSize, type Questions } from './incremental.ts';
 import { checkedKey, told } from './key.ts';
@@ -18,6 +19,8 @@ export interface AwsStoreOptions {
   readonly region: string | undefined;
   readonly aws: Aws;
   readonly clock: Clock;
+  /** Where SSM's record is kept on this host. */
+  readonly copy?: CopyPlace | undefined;
 }
 
 /** Bytes that a standard parameter holds, and an advanced one at most. */
@@ -113,7 +116,11 @@ export const createSsmStore = (options: AwsStoreOptions): RoleStore => {
   const mono = (): number => options.clock.now().mono;
   const source = (ctx: CallContext): AwsSource => options.aws.source(options.region, budget(ctx, mono));
   const questions = (ctx: CallContext): Questions => questionsOf(source(ctx), options.prefix);
-  const reader = new IncrementalReader(questions, mono);
+  const reader = new IncrementalReader(
+    questions,
+    mono,
+    options.copy && recordCopy(options.copy, options.prefix),
+  );
   return remembering({
     lags: true,
     create: async (key, value, ctx) => {

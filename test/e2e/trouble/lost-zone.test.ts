@@ -1,5 +1,7 @@
 /** The writer's zone is lost: its host is gone, and EC2 fails whatever asks for it. The other zones fail over, and replace the host. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Aws } from '../../support/aws/index.ts';
+import type { Host } from '../../support/bed/index.ts';
 import { startLoad } from '../../support/client/load.ts';
 import { agentYaml, type Cluster, idOf, prepareHost } from '../../support/cluster/cluster.ts';
 import { sentenceOf, until } from '../../support/cluster/look.ts';
@@ -11,8 +13,25 @@ const zone = 'eu-west-1c';
 
 let cluster: Cluster;
 
+/** A cluster of some age: the agents do all of it without reading their record whole. */
+const age = async ({ name }: Host, { world }: Aws): Promise<void> => {
+  if (name !== 'orders-1') return;
+  const first = Object.keys(await world.parameters('/hostkeel')).find((key) => key.endsWith('/writer/1'));
+  const put = (key: string, value: object) =>
+    world.putParameter(String(first).replace('writer/1', key), JSON.stringify({ v: 1, ...value }));
+  for (let number = 1; number <= 50; number += 1) {
+    await put(`ticket/${number}`, {
+      number,
+      instance: 'i-0',
+      unit: 'mariadb.service',
+      at: '2026-01-01T00:00:00Z',
+    });
+    await put(`ticket-done/${number}`, { number, result: 'done', at: '2026-01-01T00:00:00Z' });
+  }
+};
+
 beforeAll(async () => {
-  cluster = await settledCluster({ name: 'zone', yamlAtBoot: yaml });
+  cluster = await settledCluster({ name: 'zone', yamlAtBoot: yaml, prepare: age });
 }, 600_000);
 
 afterAll(async () => {
@@ -35,12 +54,16 @@ it('opens and tags another writer, and gives the lost vote to a new host, while 
   const rest = hosts.filter((host) => host !== lost);
   await aws.world.setZone(idOf(lost), zone);
   await aws.world.setAccount({ disrupted: { zone } });
+  await aws.calls.clear();
   const at = Date.now();
   await lost.pullPlug();
   await load.untilAcknowledged(at, rest);
   const { writer, losses, verdict } = await load.stop();
   expect(verdict.violations.filter((v) => v.includes('took writes'))).toEqual([]);
   expect([losses.ofNew, losses.ofOld]).toEqual([[], []]);
+  const pages = await aws.calls.count({ action: 'GetParametersByPath', host: writer.address });
+  expect(pages).toBeLessThanOrEqual(1 + Math.floor((Date.now() - at) / 60_000));
+  expect(await writer.readFile('/var/lib/hostkeel/record.json')).toContain('ticket-done/50');
   await until(
     'the new writer has its tag',
     async () => (await aws.world.tags(idOf(writer)))['hostkeel:role'] === 'writer',

@@ -1,19 +1,24 @@
 /** A long record is read once, and then only what is new in it. */
+
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ProviderError } from '../../../../src/model/errors.ts';
+import { type RecordCopy, recordCopy } from '../../../../src/providers/roles/copy.ts';
 import { IncrementalReader, pageSize } from '../../../../src/providers/roles/incremental.ts';
 import { within } from '../../../support/contract/limits.ts';
 
 const epochs = (count: number): string[] =>
   Array.from({ length: count }, (_, n) => [`writer/${n + 1}`, `opened/${n + 1}`]).flat();
 
-const storeOf = (keys: string[]) => {
+const storeOf = (keys: string[], copy?: RecordCopy, value = 'x') => {
   const seen = { calls: 0, mono: 0, callsLeft: Number.POSITIVE_INFINITY };
   const entries = (found: readonly string[]) => {
     seen.calls += 1;
     if (seen.callsLeft-- <= 0) throw new ProviderError('throttled', 'Rate exceeded', '');
-    return found.map((key) => ({ key, value: 'x' }));
+    return found.map((key) => ({ key, value }));
   };
   const reader = new IncrementalReader(
     () => ({
@@ -31,6 +36,7 @@ const storeOf = (keys: string[]) => {
       },
     }),
     () => seen.mono,
+    copy,
   );
   const list = async () => (await reader.list(within(60_000))).map(({ key }) => key);
   return { seen, reader, list };
@@ -103,4 +109,43 @@ it('has each entry of any history at the next reading, and one that comes out of
       }
     }),
   );
+});
+
+describe('an agent that starts anew', () => {
+  let folder: string;
+  const saved: Promise<void>[] = [];
+  const copyOf = (prefix: string, writes = true): RecordCopy => {
+    const copy = recordCopy({ path: join(folder, 'record.json'), writes }, prefix);
+    return { ...copy, save: async (entries) => void saved.push(copy.save(entries)) };
+  };
+  const callsFor = async (keys: string[], copy: RecordCopy, value?: string): Promise<number> => {
+    const { seen, list } = storeOf(keys, copy, value);
+    expect(await list()).toEqual(keys.toSorted());
+    await Promise.all(saved);
+    return seen.calls;
+  };
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'hostkeel-record-'));
+  });
+  afterEach(() => rmSync(folder, { recursive: true }));
+
+  it('reads only what came since its copy', async () => {
+    expect(await callsFor(epochs(500), copyOf('/a'))).toBe(100);
+    expect(await callsFor(epochs(501), copyOf('/a'))).toBe(4);
+  });
+
+  it('takes no copy that is damaged, of another record, or of one that was deleted', async () => {
+    await callsFor(epochs(60), copyOf('/a'));
+    expect(await callsFor(epochs(60), copyOf('/b', false))).toBe(12);
+    expect(await callsFor(epochs(2), copyOf('/a', false))).toBe(2);
+    expect(await callsFor(epochs(60), copyOf('/a', false), 'begun anew')).toBe(13);
+    writeFileSync(join(folder, 'record.json'), '{"v":1,"prefix":"/a","entries":[null]}');
+    expect(await callsFor(epochs(60), copyOf('/a', false))).toBe(12);
+  });
+
+  it('has none of a short record, nor after a command that only looked', async () => {
+    await callsFor(epochs(10), copyOf('/a'));
+    await callsFor(epochs(60), copyOf('/a', false));
+    expect(readdirSync(folder)).toEqual([]);
+  });
 });

@@ -1,0 +1,49 @@
+/**
+ * This host's copy of a long record. The agent of an open writer has seconds to start, and reading thousands of entries takes longer. It only
+ * saves calls: one that is missing, damaged or of another record is none.
+ */
+import { readFile } from 'node:fs/promises';
+import { replaceFile } from '../../host/files/atomic.ts';
+import { isFields, parseJson } from '../../lib/json.ts';
+import type { CallContext } from '../../model/call.ts';
+import { bounded } from '../bounded.ts';
+import type { StoreEntry } from './port.ts';
+
+export interface RecordCopy {
+  load(ctx: CallContext): Promise<readonly StoreEntry[]>;
+  /** Never rejects. */
+  save(entries: readonly StoreEntry[]): Promise<void>;
+}
+
+export interface CopyPlace {
+  readonly path: string;
+  /** Only the daemon does: commands that look change nothing. */
+  readonly writes: boolean;
+}
+
+/** For a disk that stands still, ms. */
+const loadMs = 1_000;
+
+const isEntry = (value: unknown): value is StoreEntry =>
+  isFields(value) && typeof value['key'] === 'string' && typeof value['value'] === 'string';
+
+export const recordCopy = ({ path, writes }: CopyPlace, prefix: string): RecordCopy => {
+  let isSaving = false;
+  return {
+    async load(ctx) {
+      const text = await bounded({ ...ctx, deadlineMs: loadMs }, path, () => readFile(path, 'utf8')).catch(
+        () => '',
+      );
+      const found = parseJson(text);
+      const entries = isFields(found) && found['v'] === 1 && found['prefix'] === prefix && found['entries'];
+      return Array.isArray(entries) && entries.every(isEntry) ? entries : [];
+    },
+    async save(entries) {
+      if (!writes || isSaving) return;
+      isSaving = true;
+      const look = { mode: 0o600, uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
+      await replaceFile(path, JSON.stringify({ v: 1, prefix, entries }), look).catch(() => undefined);
+      isSaving = false;
+    },
+  };
+};
