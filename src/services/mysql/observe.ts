@@ -24,6 +24,7 @@ import { isPortTaken } from './observe-port.ts';
 import { observeSettings } from './observe-settings.ts';
 import type { AccountRow, Observed, ServerState } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
+import { withoutLostProbe } from './probe.ts';
 import { observeReach } from './reach.ts';
 import { watchedSince } from './watched.ts';
 
@@ -89,7 +90,10 @@ const askServer = async (
   ];
   const rows = own.length === 0 ? [] : await ports.sql.query({ socket }, own, ctx);
   const identity = tables.has('identity') ? rows[0]?.[0] : undefined;
-  const accounts = (tables.has('account') ? (rows.at(-1) ?? []) : []).map(accountOf);
+  const recorded = (tables.has('account') ? (rows.at(-1) ?? []) : []).map(accountOf);
+  const accounts = await withoutLostProbe(recorded, async (q) =>
+    (await ports.sql.query({ socket }, [q], ctx)).flat(),
+  );
   const ours = new Set(accounts.map(({ username }) => `'${username}'@'%'`));
   return {
     ...server,

@@ -1,7 +1,7 @@
-/** The write that shows whether this server still commits: one row of the cluster's, through binary log and fsync. Pure. */
+/** The write that shows whether this server still commits: one row of the cluster's, through binary log and fsync. */
 import type { WriteProbe } from '../../model/lease.ts';
 import type { Text } from '../../model/secret.ts';
-import type { ServerState } from './observed.ts';
+import type { AccountRow, ServerState } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 
 /**
@@ -25,6 +25,19 @@ const write =
 
 /** Its row in `hostkeel.account`. Another `version` has writers make role and procedure anew. */
 const recorded = { purpose: 'probe', version: '1' };
+
+const procedureQuestion: Text = [
+  "SELECT routine_name FROM information_schema.routines WHERE routine_schema = 'hostkeel' AND routine_name = 'write_probe'",
+];
+
+/** Without the probe's row where its procedure is gone, as from data that came by a dump without routines. */
+export const withoutLostProbe = async (
+  accounts: readonly AccountRow[],
+  ask: (question: Text) => Promise<readonly unknown[]>,
+): Promise<readonly AccountRow[]> => {
+  const others = accounts.filter(({ purpose }) => purpose !== recorded.purpose);
+  return others.length === accounts.length || (await ask(procedureQuestion)).length > 0 ? accounts : others;
+};
 
 /** What the open writer lacks for the probe, behind the agent's tables; empty when it is there or not asked for. Idempotent. */
 export const probeStatements = (options: MysqlOptions, { accounts }: ServerState): readonly Text[] => {

@@ -61,6 +61,14 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
       ),
     );
 
+    it('gets the procedure of its probe again when that is lost', async () => {
+      await run(writer, [['DROP PROCEDURE hostkeel.write_probe']]);
+      await lab.settle();
+      const before = await executed();
+      await run(writer, tries);
+      expect(dialect.behind(before, await executed())).toBe(1);
+    });
+
     it('is closed by rungs: the first gives up after a second, and does it once the client is gone', async () => {
       const [close = [], kill = []] = dialect.closing.map((rung) => rung.map((statement) => [statement]));
       const { ended } = await hold(writer);
