@@ -50,6 +50,10 @@ export interface Freshness {
   readonly rolesMs: number;
 }
 
+/** The cloud has said something of its machine. Where it has not, in a disrupted zone, the record knows a voter's address. */
+const isDescribed = ({ address, machine, forgottenSince }: Member): boolean =>
+  address !== undefined || machine !== undefined || forgottenSince !== undefined;
+
 /**
  * Who is asked: the members that are not gone, and each voter whose machine may run. One that was taken out of the group runs
  * on, and may be the writer: what it says counts until it has lost its vote, also for a host that never saw it in a list.
@@ -62,7 +66,7 @@ const askedOf = ({ members, incarnation }: MemberList, { voters }: AgentState): 
     ...members.flatMap((m) =>
       m.address !== undefined && isAsked(m) ? [{ instance: m.id, address: m.address }] : [],
     ),
-    ...voting.filter(({ instance }) => !members.some(({ id }) => id === instance)),
+    ...voting.filter(({ instance }) => !members.some((m) => m.id === instance && isDescribed(m))),
   ];
 };
 

@@ -51,7 +51,7 @@ const missing = (before: Member, isForgotten: boolean, mono: number, settleMs: n
   return { ...member, absentSince, lifecycle: proved ? 'gone' : 'unknown', because };
 };
 
-/** A voter that ended before this host came, and that the cloud knows no more: it was a member by the record alone. */
+/** A voter that ended before this host came, and of which the cloud says nothing: it was a member by the record alone. */
 const unseen = (id: string): Member => ({
   id,
   lifecycle: 'unknown',
@@ -59,26 +59,34 @@ const unseen = (id: string): Member => ({
   tags: {},
 });
 
-/** An address and an end hold for ever. That a machine was stopped says nothing of now. */
-const completed = (member: Member, previous: readonly Member[]): Member => {
-  const before = member.undescribed && previous.find(({ id }) => id === member.id);
+const withFormerTags = (member: Member, before: Member): Member => {
+  const formerTags = before.formerTags ?? before.tags;
+  const hasLost = Object.keys(member.tags).length < Object.keys(formerTags).length;
+  return member.lifecycle === 'leaving' && hasLost ? { ...member, formerTags } : member;
+};
+
+/** What earlier lists add to one that is listed. An address and an end hold for ever; that a machine was stopped says nothing of now. */
+const completed = (member: Member, before: Member | undefined): Member => {
   if (before === undefined) return member;
+  if (!member.undescribed) return withFormerTags(member, before);
   if (before.machine === 'terminated') return before;
   const { address, tags } = before;
-  return { ...member, ...(address === undefined ? {} : { address }), tags };
+  return withFormerTags({ ...member, ...(address === undefined ? {} : { address }), tags }, before);
 };
 
 const byId = (a: Member, b: Member): number => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0);
 
 const join = (
   previous: readonly Member[],
-  { members: present, forgotten = [] }: MemberList,
+  { members: present, forgotten = [], unanswered = [] }: MemberList,
   mono: number,
   settleMs: number,
   recorded: readonly string[],
 ): readonly Member[] => {
   const ids = new Set(present.map((m) => m.id));
-  const strangers = forgotten.filter((id) => !ids.has(id) && !previous.some((m) => m.id === id));
+  const strangers = [...forgotten, ...unanswered].filter(
+    (id) => !ids.has(id) && !previous.some((m) => m.id === id),
+  );
   const absent = [...previous, ...strangers.map(unseen)]
     .filter((m) => !ids.has(m.id))
     .map((m) => missing(m, forgotten.includes(m.id), mono, settleMs));
@@ -86,7 +94,8 @@ const join = (
     .filter((m) => m.lifecycle === 'gone')
     .toSorted((a, b) => (b.absentSince ?? 0) - (a.absentSince ?? 0))
     .filter(({ id }, i) => i < keptGone || recorded.includes(id));
-  const listed = present.map((member) => completed(member, previous));
+  const earlier = new Map(previous.map((member) => [member.id, member]));
+  const listed = present.map((member) => completed(member, earlier.get(member.id)));
   return [...listed, ...absent.filter((m) => m.lifecycle !== 'gone'), ...gone].toSorted(byId);
 };
 

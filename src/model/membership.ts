@@ -23,6 +23,8 @@ export interface Member {
   readonly machine?: 'stopped' | 'terminated';
   /** The cloud lists it and says nothing of its machine, which is new or in a disrupted zone: address and tags are those of earlier lists. */
   readonly undescribed?: true;
+  /** Set by the agent: the tags that it had before its group took them away, as it does from one that leaves. */
+  readonly formerTags?: Member['tags'];
   /** It leaves, and the cloud waits for somebody's word before it takes the machine away. */
   readonly held?: true;
   /**
@@ -51,6 +53,8 @@ export interface MemberList {
   readonly members: readonly Member[];
   /** Ids of earlier lists that the cloud was asked for and does not know. Absent: none. */
   readonly forgotten?: readonly string[];
+  /** Such ids that are in the group no more, and for whose machines the cloud does not answer. Absent: none. */
+  readonly unanswered?: readonly string[];
 }
 
 /** Who this host is. */

@@ -169,6 +169,7 @@ export const instancesIn = (state: AgentState): readonly string[] => {
 
 /** An instance's tags in the last list of members; undefined where that has none. */
 export const tagsIn = (state: AgentState, instance: string): Member['tags'] | undefined => {
-  const tags = state.members?.value.members.find(({ id }) => id === instance)?.tags ?? {};
+  const member = state.members?.value.members.find(({ id }) => id === instance);
+  const tags = member?.formerTags ?? member?.tags ?? {};
   return Object.keys(tags).length === 0 ? undefined : tags;
 };

@@ -148,7 +148,8 @@ const keyUse = (
   service: string,
   context: { readonly [key: string]: Scope['Resource'] },
 ): Pick<Statement, 'Resource' | 'Condition'> => ({
-  Resource: arn(names, 'kms', 'key/*'),
+  // The key is in the region of the bucket or the secret, which need not be the host's.
+  Resource: `arn:${partitionOf(names.region ?? '*').name}:kms:*:*:key/*`,
   Condition: { StringLike: { 'kms:ViaService': `${service}.*`, ...context } },
 });
 

@@ -25,7 +25,7 @@ export interface Questions {
 /** Between two pages of the slow walk through all of it, which finds what no number foretells, ms. */
 const walkMs = 60_000;
 /** For how long a host that may not ask by name reads whole records before it tries again, ms. */
-const deniedMs = 600_000;
+const deniedMs = 60_000;
 
 /** From so many entries on a record is worth a copy. */
 const longRecord = 100;
@@ -70,7 +70,7 @@ export class IncrementalReader {
     const questions = this.#questions(ctx);
     if (!this.#wasWhole && this.#token === undefined) await this.#takeCopy(questions, ctx);
     if (!this.#wasWhole) await this.#readFirst(questions);
-    else if (!(await this.#readNext(questions))) this.#keep(await allPages(questions.where, questions.page));
+    else await this.#readAgain(questions);
     const entries = [...this.#known].map(([key, value]) => ({ key, value })).sort(byKey);
     if (entries.length >= Math.max(longRecord, this.#copied + pageSize)) {
       this.#copied = entries.length;
@@ -128,6 +128,14 @@ export class IncrementalReader {
     if (from !== undefined) await this.#readNext(questions);
   }
 
+  async #readAgain(questions: Questions): Promise<void> {
+    const result = await this.#readNext(questions);
+    if (result === 'read') return;
+    this.#keep(await allPages(questions.where, questions.page));
+    // Only now: credentials that fail for a moment are denied, too, and a long record may never be read whole in time.
+    if (result === 'denied') this.#deniedMono = this.#mono();
+  }
+
   /** Undefined where a whole reading is as short, or the only way. What is less likely fills the call, in turns. */
   #names(): readonly string[] | undefined {
     const isDenied = this.#mono() - this.#deniedMono < deniedMs;
@@ -140,25 +148,24 @@ export class IncrementalReader {
     return [...new Set([...first, ...inTurn])].slice(0, pageSize);
   }
 
-  /** False when the record has to be read whole instead. */
-  async #readNext(questions: Questions): Promise<boolean> {
+  /** Unless it is `read`, the record has to be read whole instead. */
+  async #readNext(questions: Questions): Promise<'read' | 'denied' | 'unforeseeable'> {
     for (let isNews = true; isNews; ) {
       const names = this.#names();
-      if (names === undefined) return false;
+      if (names === undefined) return 'unforeseeable';
       try {
         isNews = this.#keep(await questions.named(names));
       } catch (error) {
         if (!hasFault(error, 'denied')) throw error;
-        this.#deniedMono = this.#mono();
-        return false;
+        return 'denied';
       }
     }
-    if (this.#mono() - this.#walkedMono < walkMs) return true;
+    if (this.#mono() - this.#walkedMono < walkMs) return 'read';
     this.#walkedMono = this.#mono();
     await this.#nextPage(questions, this.#token).catch((error: unknown) => {
       // The reading itself is done.
       if (!(error instanceof ProviderError)) throw error;
     });
-    return true;
+    return 'read';
   }
 }

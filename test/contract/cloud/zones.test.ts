@@ -44,8 +44,8 @@ const agent = (more: Partial<AwsAsgOptions> = {}) =>
   });
 
 const read = async (cloud = agent()) => {
-  const { members, forgotten } = await cloud.members(await cloud.identify(soon()), soon());
-  return { forgotten, of: ({ id }: Instance) => members.find((member) => member.id === id) };
+  const { members, forgotten, unanswered } = await cloud.members(await cloud.identify(soon()), soon());
+  return { forgotten, unanswered, of: ({ id }: Instance) => members.find((member) => member.id === id) };
 };
 
 describe('a disrupted zone', () => {
@@ -74,9 +74,9 @@ describe('a disrupted zone', () => {
     await read(cloud);
     for (const { id } of [near, far]) await world.terminate(id);
     await world.setAccount({ disrupted: { zone: lost } });
-    const { of, forgotten } = await read(cloud);
+    const { of, forgotten, unanswered } = await read(cloud);
     expect(of(near)).toMatchObject({ lifecycle: 'gone', machine: 'terminated' });
-    expect([of(far), forgotten]).toEqual([undefined, undefined]);
+    expect([of(far), forgotten, unanswered]).toEqual([undefined, undefined, [far.id]]);
   });
 
   it('is an outage when it is the only one', async () => {
@@ -133,8 +133,9 @@ describe('a host whose metadata shows no tags', () => {
     expect(error.remedy).toBe('nothing to do: it is asked again');
   });
 
-  it('keeps those that its group has taken away', async () => {
+  it('takes no answer without any for its tags: it waits, or keeps those that it had', async () => {
     await world.removeTags(own.id);
+    await expectFault(agent().identify(soon()), 'not-found');
     expect((await agent({ tagsSeen: () => services }).identify(soon())).tags).toEqual(services);
   });
 });

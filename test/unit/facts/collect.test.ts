@@ -112,6 +112,17 @@ describe('a round of questions', () => {
     expect(world.peers.calls.at(-1)?.asked).toEqual(['i-b', 'i-c']);
   });
 
+  it('asks voters of a zone for which the cloud has never answered it, in the group or out of it', async () => {
+    const entry = votersEntry(['i-a', 'i-b', 'i-d']);
+    const state: AgentState = { ...emptyState, voters: { incarnation: 'first', entry } };
+    const world = collecting(state);
+    const { address: _, ...bare } = fakeMember('i-b', '10.0.0.2');
+    world.cloud.put({ ...bare, undescribed: true });
+    world.cloud.list = { ...world.cloud.list, unanswered: ['i-d'] };
+    await base(world, false, state);
+    expect(world.peers.calls.at(-1)?.asked.toSorted()).toEqual(['i-b', 'i-c', 'i-d']);
+  });
+
   it('keeps each instance that the record names on the list, however many are gone', async () => {
     const holders = Array.from({ length: 40 }, (_, i) => `i-${i}`);
     const state: AgentState = { ...emptyState, holders };

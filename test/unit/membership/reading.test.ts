@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { mergeReading } from '../../../src/membership/reading.ts';
 import type { Member, MemberList } from '../../../src/model/membership.ts';
 import { type Known, known, lastKnown, type Reading, unknown } from '../../../src/model/reading.ts';
-import { emptyState, instancesIn } from '../../../src/model/state.ts';
+import { emptyState, instancesIn, tagsIn } from '../../../src/model/state.ts';
 import { instant, list, member, members } from '../../support/membership/build.ts';
 
 const settleMs = 10_000;
@@ -57,6 +57,21 @@ describe('a member of whose machine the cloud says nothing', () => {
     });
     expect(merged({ machine: 'stopped' })).not.toHaveProperty('machine');
   });
+});
+
+it('remembers the tags that a group takes from a member that leaves, reading after reading', () => {
+  const own: Member = { id: 'i-1', lifecycle: 'active', because: '', tags: { 'hostkeel:services': 'mysql' } };
+  const bare = known(list([{ ...own, lifecycle: 'leaving', tags: {} }]), instant(2_000));
+  const members = lastKnown(mergeAll(known(list([own]), instant(1_000)), bare, bare));
+  expect(members?.value.members[0]?.tags).toEqual({});
+  expect(members && tagsIn({ ...emptyState, members }, 'i-1')).toEqual(own.tags);
+});
+
+it('takes a voter that it never saw, and whose zone does not answer, for gone from the group, and never for ended', () => {
+  const reading = (mono: number) => known({ ...list(members(1, 2)), unanswered: ['i-3'] }, instant(mono));
+  const third = lastKnown(mergeAll(reading(1_000), reading(3_600_000)))?.value.members[2];
+  expect(third).toMatchObject({ id: 'i-3', lifecycle: 'gone' });
+  expect(third).not.toHaveProperty('machine');
 });
 
 describe('a member that a complete reading lacks', () => {

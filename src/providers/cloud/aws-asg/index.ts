@@ -105,7 +105,7 @@ const identifier = (options: AwsAsgOptions, metadata: Metadata): Cloud['identify
     asked = found.asked;
     const remembered = options.tagsSeen?.(instance);
     const source = aws.source(region, () => left(remembered === undefined ? undefined : briefMs));
-    tags ??= await readOwnTags(source, instance, remembered);
+    tags ??= await readOwnTags(source, { instance, isInGroup: asked !== undefined }, remembered);
     const group = found.group ?? tags[groupTag];
     return { ...identity, tags, ...(group === undefined ? {} : { group }) };
   };

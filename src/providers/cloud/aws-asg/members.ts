@@ -64,14 +64,14 @@ const refusePartial = async (
 
 /**
  * Members sorted by id. `before` are ids of earlier lists: one that is terminated, or stopped outside of the group, is
- * `gone`; one that EC2 no longer knows is named, and one for which it does not answer is only absent.
+ * `gone`; one that EC2 no longer knows, or does not answer for, is named.
  */
 export const readMembers = async (
   source: AwsSource,
   selection: Selection,
   reading: GroupReading,
   before: readonly string[],
-): Promise<Pick<MemberList, 'members' | 'forgotten'>> => {
+): Promise<Pick<MemberList, 'members' | 'forgotten' | 'unanswered'>> => {
   const others = [...new Set(before)].filter((id) => !reading.instances.has(id));
   const machines = await readMachines(source, reading.instances);
   const { found, unanswered } = await findMachines(source, others, machines.unanswered.size > 0);
@@ -89,5 +89,6 @@ export const readMembers = async (
   return {
     members: [...listed, ...ended].sort((a, b) => (a.id < b.id ? -1 : 1)),
     ...(forgotten.length === 0 ? {} : { forgotten }),
+    ...(unanswered.size === 0 ? {} : { unanswered: [...unanswered].toSorted() }),
   };
 };

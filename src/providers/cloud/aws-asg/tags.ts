@@ -12,18 +12,20 @@ import { readMachine } from './machines.ts';
  */
 export const readOwnTags = async (
   source: AwsSource,
-  instance: string,
+  { instance, isInGroup }: { readonly instance: string; readonly isInGroup: boolean },
   remembered: Identity['tags'] | undefined,
 ): Promise<Identity['tags']> => {
   const machine = await readMachine(source, instance).catch((error: unknown) => {
     if (error instanceof ProviderError && remembered !== undefined) return undefined;
     throw error;
   });
-  const tags = machine?.tags[groupTag] === undefined ? (remembered ?? machine?.tags) : machine.tags;
+  if (machine?.tags[groupTag] !== undefined) return machine.tags;
+  // Of a new instance EC2 may show the machine before its tags.
+  const tags = remembered ?? (isInGroup ? undefined : machine?.tags);
   if (tags !== undefined) return tags;
   throw new ProviderError(
     'not-found',
-    `EC2 does not know this instance ${instance} yet, and its metadata shows no tags`,
+    `neither EC2 nor the metadata shows the tags of this instance ${instance} yet`,
     'nothing to do: it is asked again',
   );
 };

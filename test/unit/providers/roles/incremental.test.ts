@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ProviderError } from '../../../../src/model/errors.ts';
+import { ProviderError, type ProviderFault } from '../../../../src/model/errors.ts';
 import { type RecordCopy, recordCopy } from '../../../../src/providers/roles/copy.ts';
 import { IncrementalReader, pageSize } from '../../../../src/providers/roles/incremental.ts';
 import { within } from '../../../support/contract/limits.ts';
@@ -14,10 +14,15 @@ const epochs = (count: number): string[] =>
   Array.from({ length: count }, (_, n) => [`writer/${n + 1}`, `opened/${n + 1}`]).flat();
 
 const storeOf = (keys: string[], copy?: RecordCopy, value = 'x') => {
-  const seen = { calls: 0, mono: 0, callsLeft: Number.POSITIVE_INFINITY };
+  const seen = {
+    calls: 0,
+    mono: 0,
+    callsLeft: Number.POSITIVE_INFINITY,
+    fault: 'throttled' as ProviderFault,
+  };
   const entries = (found: readonly string[]) => {
     seen.calls += 1;
-    if (seen.callsLeft-- <= 0) throw new ProviderError('throttled', 'Rate exceeded', '');
+    if (seen.callsLeft-- <= 0) throw new ProviderError(seen.fault, 'Rate exceeded', '');
     return found.map((key) => ({ key, value }));
   };
   const reader = new IncrementalReader(
@@ -79,6 +84,15 @@ it('finds what no number foretells by a page a minute, and reads such a record w
   expect(await list()).toHaveLength(21);
   keys.push('once/broker/1');
   expect(await list()).toHaveLength(22);
+});
+
+it('asks by name again as soon as credentials work that had failed', async () => {
+  const { seen, list } = storeOf(epochs(50));
+  await list();
+  Object.assign(seen, { callsLeft: 0, fault: 'denied' });
+  await expect(list()).rejects.toMatchObject({ fault: 'denied' });
+  seen.callsLeft = 1;
+  expect(await list()).toHaveLength(100);
 });
 
 it('asks at once for an entry that a create has met', async () => {
