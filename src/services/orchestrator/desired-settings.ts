@@ -84,6 +84,8 @@ const typeNames: { readonly [type in SettingType]: string } = {
   string: 'a text',
   int: 'a whole number',
   uint: 'a whole number that is not negative',
+  int32: 'a whole number below 2147483648',
+  float: 'a number',
   boolean: 'true or false',
   'string[]': 'a list of texts',
   map: 'an object with texts as values',
@@ -107,6 +109,18 @@ const problemOf = (
   return `settings.${key}: expected ${typeNames[setting.type]}, found ${found(value)}`;
 };
 
+/** Percona's build does not start with less. */
+const tooSmall = ({ settings, poll_seconds }: OrchestratorOptions): readonly string[] =>
+  Object.entries({
+    DeadInstancePollSecondsMultiplyFactor: 1,
+    DeadInstancePollSecondsMax: poll_seconds,
+  }).flatMap(([key, least]) => {
+    const value = settings[key];
+    return typeof value === 'number' && value < least
+      ? [`settings.${key}: Orchestrator does not start with ${value}: at least ${least}`]
+      : [];
+  });
+
 /** Combinations that end the process although each key is right. */
 const pairProblems = (settings: JsonObject): readonly string[] => {
   const lag = settings['FailMasterPromotionOnLagMinutes'];
@@ -127,6 +141,7 @@ export const settingsProblems = (options: OrchestratorOptions, servers = 'mysql'
     ([key, value]) => problemOf(key, value, options, servers) ?? [],
   ),
   ...pairProblems(options.settings),
+  ...tooSmall(options),
 ];
 
 export interface SettingsInput {

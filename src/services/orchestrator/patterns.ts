@@ -10,6 +10,7 @@ const patternKeys: ReadonlySet<string> = new Set([
   'DiscoveryIgnoreHostnameFilters',
   'DiscoveryIgnoreMasterHostnameFilters',
   'DiscoveryIgnoreReplicaHostnameFilters',
+  'DiscoveryIgnoreReplicationUsernameFilters',
   'OSCIgnoreHostnameFilters',
   'PhysicalEnvironmentPattern',
   'ProblemIgnoreHostnameFilters',

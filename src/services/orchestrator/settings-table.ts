@@ -6,7 +6,7 @@ import { isFields } from '../../lib/json.ts';
 import type { Json } from '../../model/json.ts';
 
 /** Go's types: a fraction in an `int`, or a negative `uint`, is as fatal as a text there. */
-export type SettingType = 'string' | 'int' | 'uint' | 'boolean' | 'string[]' | 'map';
+export type SettingType = 'string' | 'int' | 'uint' | 'int32' | 'float' | 'boolean' | 'string[]' | 'map';
 
 export interface Setting {
   readonly type: SettingType;
@@ -169,12 +169,30 @@ const restart: { readonly [key: string]: SettingType } = {
   KVClusterMasterPrefix: 'string',
 };
 
+/** Of Percona's build; openark's passes over them. Rendered only where they are named, so each is taken up by a restart. */
+const percona: { readonly [key: string]: SettingType } = {
+  LowerReplicaVersionAllowed: 'boolean',
+  MySQLTopologyMaxAllowedPacket: 'int32',
+  MySQLOrchestratorMaxAllowedPacket: 'int32',
+  DeadInstancePollSecondsMultiplyFactor: 'float',
+  DeadInstancePollSecondsMax: 'uint',
+  DeadInstanceDiscoveryMaxConcurrency: 'uint',
+  DeadInstanceDiscoveryLogsEnabled: 'boolean',
+  DiscoveryIgnoreReplicationUsernameFilters: 'string[]',
+  EnableDiscoveryFiltersLogs: 'boolean',
+  PrependMessagesWithOrcIdentity: 'string',
+  CustomOrcIdentity: 'string',
+};
+
 const entries: readonly (readonly [string, Setting])[] = [
   ...Object.entries(hot).map(([key, [type, fallback]]): [string, Setting] => [
     key,
     { type, taken: 'hot', fallback },
   ]),
-  ...Object.entries(restart).map(([key, type]): [string, Setting] => [key, { type, taken: 'restart' }]),
+  ...Object.entries({ ...restart, ...percona }).map(([key, type]): [string, Setting] => [
+    key,
+    { type, taken: 'restart' },
+  ]),
 ];
 
 export const settingsTable: ReadonlyMap<string, Setting> = new Map(entries);
@@ -186,6 +204,8 @@ export const fitsType = (type: SettingType, value: Json): boolean => {
   if (type === 'string') return isText(value);
   if (type === 'boolean') return typeof value === 'boolean';
   if (type === 'int') return Number.isSafeInteger(value);
+  if (type === 'int32') return typeof value === 'number' && (value | 0) === value;
+  if (type === 'float') return typeof value === 'number' && Number.isFinite(Math.fround(value));
   if (type === 'uint') return Number.isSafeInteger(value) && Number(value) >= 0;
   if (type === 'string[]') return Array.isArray(value) && value.every(isText);
   return isFields(value) && Object.values(value).every(isText);

@@ -18,6 +18,33 @@ describe('settings that are passed through', () => {
     ]);
   });
 
+  it("may be those of Percona's build", () => {
+    const percona = {
+      LowerReplicaVersionAllowed: true,
+      MySQLTopologyMaxAllowedPacket: -1,
+      MySQLOrchestratorMaxAllowedPacket: 1024,
+      DeadInstancePollSecondsMultiplyFactor: 1.5,
+      DeadInstancePollSecondsMax: 5,
+      DeadInstanceDiscoveryMaxConcurrency: 2,
+      DeadInstanceDiscoveryLogsEnabled: true,
+      DiscoveryIgnoreReplicationUsernameFilters: ['^debezium$'],
+      EnableDiscoveryFiltersLogs: false,
+      PrependMessagesWithOrcIdentity: 'custom',
+      CustomOrcIdentity: 'orders',
+    };
+    expect(problems(percona)).toEqual([]);
+    const fatal = {
+      MySQLTopologyMaxAllowedPacket: 2 ** 31,
+      DeadInstancePollSecondsMultiplyFactor: 0.5,
+      DeadInstancePollSecondsMax: 4,
+    };
+    expect(problems(fatal)).toEqual([
+      'settings.MySQLTopologyMaxAllowedPacket: expected a whole number below 2147483648, found number 2147483648',
+      'settings.DeadInstancePollSecondsMultiplyFactor: Orchestrator does not start with 0.5: at least 1',
+      'settings.DeadInstancePollSecondsMax: Orchestrator does not start with 4: at least 5',
+    ]);
+  });
+
   it('are refused with a wrong type, which would end Orchestrator at SIGHUP', () => {
     expect(
       problems({
