@@ -41,7 +41,11 @@ export const judgeCluster = (
   return [
     judgeBookies(registry),
     judgeCopies(registry, pause && pauseWords(pause)),
-    judgeVersions(service, base, lastKnown(version)?.value),
+    judgeVersions(service, base, lastKnown(version)?.value, {
+      version: [4, 15],
+      otherwise:
+        'there is no httpServerHost, and the admin API listens on every address, whatever http_bind says',
+    }),
   ];
 };
 

@@ -43,7 +43,10 @@ export const judgeCluster = (
   observed: Observed,
 ): readonly Judgement[] => [
   judgeEnsemble(inQuorum(service, base, observed)),
-  judgeVersions(service, base, tellOf(observed).version ?? undefined),
+  judgeVersions(service, base, tellOf(observed).version ?? undefined, {
+    version: [3, 6],
+    otherwise: 'there is no db.autocreate, and a server that lost its data votes as if it had them',
+  }),
 ];
 
 /** The verdicts on one observation. Pure. */

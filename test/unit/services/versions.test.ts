@@ -38,3 +38,14 @@ it('is degraded where they differ, and says who has which, also on a host that h
 it('is unknown where nobody tells it', () => {
   expect(verdict(undefined, has(null), undefined)).toMatchObject({ outcome: 'unknown', found: 'not told' });
 });
+
+it('is degraded where it is too old for a setting, and says what does not hold', () => {
+  const alone = { identity: known(identity(1), instant(0)), peers: [] };
+  const least = { version: [4, 15], otherwise: 'it listens everywhere' } as const;
+  expect(judgeVersions('bookkeeper', alone, '4.9.2', least)).toMatchObject({
+    outcome: 'degraded',
+    because: 'before 4.15 it listens everywhere: upgrade it',
+  });
+  for (const version of ['4.15.0', '5.0.0', 'trunk'])
+    expect(judgeVersions('bookkeeper', alone, version, least).outcome).toBe('pass');
+});
