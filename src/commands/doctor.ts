@@ -2,6 +2,7 @@
 import { type Command, emit } from '../cli/command.ts';
 import { openAgent } from '../compose/open.ts';
 import { examine, exitOf, type Finding, type Probe } from '../doctor/doctor.ts';
+import { packageProbes } from '../doctor/packages.ts';
 import { insideProbes, probesFor } from '../doctor/probes.ts';
 import { columns } from '../lib/columns.ts';
 import { type Style, styled } from '../report/style.ts';
@@ -42,7 +43,10 @@ const probesOf = async (
   try {
     const { ports, services } = await agent.assembly(ctx.signal);
     const tags = services.flatMap((service) => service.tags);
-    const probes = probesFor({ ...adapters, ...ports, tags }, agent.config, ctx.paths);
+    const probes = [
+      ...probesFor({ ...adapters, ...ports, tags }, agent.config, ctx.paths),
+      ...packageProbes(adapters.packages, services),
+    ];
     return services.some(({ backup }) => backup !== undefined) ? [...probes, backupProbe(ctx)] : probes;
   } catch (error) {
     return [

@@ -17,6 +17,8 @@ export interface StepKinds {
     readonly exact?: ExactPackage;
     /** In the version in which one of these is installed. */
     readonly beside?: readonly string[];
+    /** For people: which repository has it. */
+    readonly source?: string;
   };
   'archive.unpack': Archive;
   'user.create': { readonly name: string; readonly home: string };

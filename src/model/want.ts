@@ -12,6 +12,8 @@ export interface PackageWant {
   readonly exact?: ExactPackage;
   /** Of the very version that one of these has here: a newer one would bring a newer server, and restart it. */
   readonly beside?: readonly string[];
+  /** For people: which repository has it, where distributions do not. */
+  readonly source?: string;
   readonly because: string;
 }
 

@@ -15,7 +15,7 @@ import type { Reading } from '../model/reading.ts';
 import type { RebuildView } from '../model/rebuild.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../model/switchover.ts';
 import type { Serving, Verdict } from '../model/verdict.ts';
-import type { DesiredStage, WaitWant } from '../model/want.ts';
+import type { DesiredStage, PackageWant, WaitWant } from '../model/want.ts';
 import type { BaseFacts, Profile, ServicePorts, Settled } from './profile.ts';
 
 export interface BoundService {
@@ -60,6 +60,8 @@ export interface BoundService {
   drained(facts: Facts): boolean;
   /** Names of the tags that it sets on members. */
   readonly tags: readonly string[];
+  /** Undefined when it needs none from elsewhere. */
+  readonly package?: PackageWant | undefined;
   /** Undefined when its data is not backed up. */
   readonly backup?: BackupSettings | undefined;
   /** Empty when the service takes no part in a failover. */
@@ -127,6 +129,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
       name: service,
       profile: profile.name,
       tags: profile.tags?.(whole.input) ?? [],
+      package: profile.package?.(whole.input),
       backup: profile.backup?.(whole.input),
       observe: async (base, ports, ctx) => {
         const seen = await profile.observe(await settle(base, ports, ctx), base, ports, ctx);

@@ -20,7 +20,7 @@ import type { RebuildView } from '../model/rebuild.ts';
 import type { Specimen } from '../model/specimen.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../model/switchover.ts';
 import type { Serving, Verdict } from '../model/verdict.ts';
-import type { DesiredStage, FileWant, WaitWant } from '../model/want.ts';
+import type { DesiredStage, FileWant, PackageWant, WaitWant } from '../model/want.ts';
 
 /** What a profile may ask. Reading only: whatever changes the host is a step. */
 export interface ServicePorts {
@@ -188,6 +188,8 @@ export interface Profile<Options, Observed> {
    * state, or the cloud's word): whether they can. What cannot be seen is needed. Pure.
    */
   readonly drained?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => boolean;
+  /** The package that it needs on every host and that no distribution has: `agent doctor` looks for it. Pure. */
+  readonly package?: (input: ProfileInput<Options>) => PackageWant;
   /** The names of the tags that it sets on members: the host needs the permission. Pure. */
   readonly tags?: (input: ProfileInput<Options>) => readonly string[];
   /** For services whose data can be backed up: where to, undefined when the options do not say. Pure. */

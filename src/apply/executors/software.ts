@@ -96,7 +96,7 @@ const installBeside = async (
 /** The lists are read again only when they know none of the names: a fresh host has none. */
 const installing =
   (sources: Sources): Executor<'package.install'> =>
-  async ({ anyOf, exact, beside = [] }, context) => {
+  async ({ anyOf, exact, beside = [], source }, context) => {
     const { packages } = sources;
     const [only = ''] = anyOf;
     if (exact !== undefined) return { changed: await installExactly(sources, only, exact, context) };
@@ -111,7 +111,7 @@ const installing =
       throw new OperatorError(
         'unavailable',
         `no repository of this host has the package ${anyOf.join(' or ')}`,
-        'add the repository that has it, or bake the package into the image',
+        `add the repository that has it${source === undefined ? '' : ` (${source})`}, or bake the package into the image`,
       );
     }
     await installBeside(packages, name, beside, context);

@@ -11,7 +11,7 @@ const availability = (anyOf: readonly string[], available: ReadonlySet<string>):
 };
 
 export const planPackage = (want: PackageWant, { stage, current }: PlanContext): Part => {
-  const { anyOf, exact, beside } = want;
+  const { anyOf, exact, beside, source } = want;
   const found = anyOf.find((name) => current.installed.has(name));
   const version = current.installed.get(found ?? '') ?? '';
   const subject = anyOf.join('|');
@@ -24,7 +24,8 @@ export const planPackage = (want: PackageWant, { stage, current }: PlanContext):
   const because = `${differs}; wanted: ${want.because}`;
   const id = stepId(stage.name, 'package.install', subject);
   const pinned = { ...(exact === undefined ? {} : { exact }), ...(beside === undefined ? {} : { beside }) };
-  return { steps: [{ id, kind: 'package.install', because, anyOf, ...pinned }] };
+  const from = source === undefined ? {} : { source };
+  return { steps: [{ id, kind: 'package.install', because, anyOf, ...pinned, ...from }] };
 };
 
 export const planArchive = (want: ArchiveWant, { stage, current }: PlanContext): Part => {

@@ -4,7 +4,7 @@ import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { VotersEntry } from '../../model/roles.ts';
 import { type SecretBundle, secretMatches, withDoubts } from '../../model/secret.ts';
-import type { DesiredStage, Want } from '../../model/want.ts';
+import type { DesiredStage, PackageWant, Want } from '../../model/want.ts';
 import type { ProfileInput } from '../profile.ts';
 import { yieldFirst } from './coordination.ts';
 import { directories, type OrchestratorSecrets, pickSecrets, userWant } from './desired-files.ts';
@@ -19,9 +19,12 @@ import { paths } from './paths.ts';
 
 type Input = ProfileInput<OrchestratorOptions>;
 
-const packageWant = (options: OrchestratorOptions): Want => ({
+export const packageWant = (options: OrchestratorOptions): PackageWant => ({
   kind: 'package',
   anyOf: options.packages,
+  ...(options.packages.includes('percona-orchestrator')
+    ? { source: "Percona's has percona-orchestrator: percona-release setup pdps-8.0" }
+    : {}),
   because: 'the service comes with it',
 });
 

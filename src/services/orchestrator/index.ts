@@ -5,7 +5,7 @@ import { arbiter } from './arbiter.ts';
 import { check } from './check.ts';
 import { contradictions } from './contradictions.ts';
 import { coordination } from './coordination.ts';
-import { desired } from './desired.ts';
+import { desired, packageWant } from './desired.ts';
 import { render } from './desired-rendered.ts';
 import { settingsProblems } from './desired-settings.ts';
 import { drill } from './drill.ts';
@@ -41,6 +41,7 @@ export const orchestratorProfile: Profile<OrchestratorOptions, Observed> = {
   name: 'orchestrator',
   summary: 'Orchestrator under raft: detects dead MySQL masters, picks successors, calls the failover hook',
   options: optionsSchema,
+  package: ({ options }) => packageWant(options),
   votes: true,
   validate: (input) => [
     ...contradictions(input),

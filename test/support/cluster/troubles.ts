@@ -99,7 +99,7 @@ export const troubles: readonly Trouble[] = [
     heal: sh('rm -r /srv/repo; mv /srv/away /srv/repo; touch /srv/repo/Packages'),
     code: 69,
     says: /percona-orchestrator/,
-    remedy: /add the repository that has it/,
+    remedy: /add the repository that has it \(Percona's has percona-orchestrator/,
   },
   {
     name: 'port-mysql',
