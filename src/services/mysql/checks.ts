@@ -9,6 +9,7 @@ import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { checkBackups } from './backup-seen.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { dialects } from './dialect/index.ts';
+import { saysOpen } from './dialect/rows.ts';
 import { findErrant } from './errant.ts';
 import { holdOf, tellHold } from './log-hold.ts';
 import { names, parseMarker } from './marker.ts';
@@ -130,5 +131,5 @@ export const serving = async (
 export const isOpen = async ({ options }: Input, ports: ServicePorts, ctx: CallContext): Promise<boolean> => {
   const look = 'SELECT @@global.read_only AS closed';
   const [[row] = []] = await ports.sql.query({ socket: options.socket }, [[look]], ctx);
-  return row?.['closed'] === 0;
+  return saysOpen(row, 'closed');
 };

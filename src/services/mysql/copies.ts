@@ -16,13 +16,13 @@ import { names } from './marker.ts';
 import type { CopyState, DialectName, Observed, WriterLogs } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 
-/** Debian's package, and that of MariaDB's own repositories for others. */
-const copyPackages = ['mariadb-backup', 'MariaDB-backup'] as const;
+/** Debian's package, that of MariaDB's own repositories for others, and Amazon's. */
+const copyPackages = ['mariadb-backup', 'MariaDB-backup', 'mariadb1011-backup'] as const;
 /** It depends on programs of the same version. */
 export const copyPackageWant = (because: string): PackageWant => ({
   kind: 'package',
   anyOf: copyPackages,
-  beside: ['mariadb-server-core', 'mariadb-server', 'MariaDB-server'],
+  beside: ['mariadb-server-core', 'mariadb-server', 'MariaDB-server', 'mariadb1011-server'],
   because,
 });
 export const copyTool = '/usr/bin/mariadb-backup';

@@ -10,7 +10,7 @@ export const render = (
   { options, config }: ProfileInput<MysqlOptions>,
   { host, identity, incarnation }: Specimen,
 ): readonly FileWant[] => {
-  const name = chooseDialect(options.dialect, { mariadb: false, mysql: false });
+  const name = chooseDialect(options.dialect, { mariadb: false, mysql: false }, options.packages);
   return settingsFiles({
     dialect: dialects[name],
     options,

@@ -7,9 +7,11 @@ import type { ProfileInput } from '../profile.ts';
 import { copyPackageWant } from './copies.ts';
 import { neededPurposes } from './desired/accounts.ts';
 import { effectStages } from './desired/effects.ts';
+import { maskWants } from './desired/package.ts';
 import { recordStage, recordWants } from './desired/record-stage.ts';
 import { closeStage, closeWants, roleWants } from './desired/role-stage.ts';
-import { serviceWants } from './desired/service-stage.ts';
+import { isMember, serviceWants } from './desired/service-stage.ts';
+import { versionWants } from './desired/version.ts';
 import type { Observed } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 
@@ -32,6 +34,18 @@ const missingKeys = ({ config }: Input, facts: Facts): DesiredStage['prerequisit
       remedy: withDoubts(`add it: ${uses[purpose] ?? 'it is needed'}`, bundle),
       exit: 'config',
     }));
+};
+
+/** Of a member; a new server goes no further until this is so. */
+const packageStages = (
+  input: Input,
+  observed: Observed,
+  shared: Pick<DesiredStage, 'service' | 'timeoutMs' | 'shouldRun'>,
+): readonly DesiredStage[] => {
+  const name = `${input.service}/package`;
+  const wants = [...maskWants(name, observed), ...versionWants(input.config, observed)];
+  if (wants.length === 0 || !isMember(observed)) return [];
+  return [{ ...shared, name, required: false, dependsOn: [], prerequisites: [], wants }];
 };
 
 /** `<service>` is ready when its server answers on the socket: it waits for no other host and no other service. */
@@ -83,6 +97,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
           },
         ]
       : []),
+    ...packageStages(input, observed, shared),
     ...effectStages(input, facts, observed),
   ];
 };

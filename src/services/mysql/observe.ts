@@ -20,6 +20,7 @@ import { isFetched } from './marker.ts';
 import { observeAdoption } from './observe-adoption.ts';
 import { observeDatadir } from './observe-datadir.ts';
 import { observeLogs } from './observe-logs.ts';
+import { observePackage } from './observe-package.ts';
 import { isPortTaken } from './observe-port.ts';
 import { observeSettings } from './observe-settings.ts';
 import type { AccountRow, Observed, ServerState } from './observed.ts';
@@ -127,7 +128,7 @@ export const observedDialect = async (ports: ServicePorts, options: MysqlOptions
     isThere(ports, dialects.mysql.binary),
   ]);
   const installed = { mariadb, mysql };
-  const name = chooseDialect(options.dialect, installed);
+  const name = chooseDialect(options.dialect, installed, options.packages);
   return { dialect: dialects[name], installed: installed[name] };
 };
 
@@ -231,6 +232,7 @@ export const observe = async (
     server: whole,
     ...copies,
     ...(await observeAdoption(ports.files, options, dialect, datadir)),
+    ...(await observePackage(ports, options.datadir, { dialect: dialect.name, unit, datadir }, ctx)),
     ...watch(ports, options, { dialect, datadir, server: whole }),
     ...((await isThere(ports, timerPath)) ? { hasBackupTimer: true as const } : {}),
     ...((await isThere(ports, proofTimerPath)) ? { hasProofTimer: true as const } : {}),

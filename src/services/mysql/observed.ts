@@ -164,6 +164,10 @@ export interface Observed {
   readonly server: Reading<ServerState>;
   /** The unit is down, and something else listens on the server's port. */
   readonly portTaken?: true;
+  /** MySQL: the package's unit of another name than the agent's, while it is not masked. */
+  readonly otherUnit?: UnitState;
+  /** MySQL: the data has no marker, and is as the installation of a package left it. */
+  readonly untouched?: true;
   /** MariaDB: the program that copies its data is there. */
   readonly hasCopyTool?: boolean;
   /** What makes backups when they are due; absent where it is not there. */

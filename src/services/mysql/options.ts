@@ -40,7 +40,7 @@ export const optionsSchema = z.strictObject({
   dialect: z
     .enum(['auto', 'mariadb', 'mysql'])
     .default('auto')
-    .describe('auto: what is installed; MariaDB when nothing is'),
+    .describe('auto: what is installed, else what packages names, else MariaDB'),
   packages: z
     .array(z.string().min(1))
     .min(1)

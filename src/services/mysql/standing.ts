@@ -11,6 +11,7 @@ import { isSamePlace, type Place, waitForPlace } from './desired/place.ts';
 import { noteKeys } from './desired/role-input.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { dialects } from './dialect/index.ts';
+import { saysOpen } from './dialect/rows.ts';
 import { names, parseMarker } from './marker.ts';
 import { bounded, observedDialect } from './observe.ts';
 import type { MysqlOptions } from './options.ts';
@@ -96,7 +97,7 @@ export const unspoken = async (ports: ServicePorts, ctx: CallContext): Promise<G
   const places = await placesIn(ports.files);
   for (const { socket, datadir, dialect } of places) {
     const rows = await ports.sql.query({ socket }, [[look]], ctx).catch(() => []);
-    if (rows[0]?.[0]?.['closed'] !== 0) continue;
+    if (!saysOpen(rows[0]?.[0], 'closed')) continue;
     if (!(await ports.files.exists(`${datadir}/${names.marker}`))) continue;
     const standing = await standingIn(places, ports, ctx);
     const { unit, closing } = dialects[standing?.place.dialect ?? dialect];

@@ -1,4 +1,5 @@
 /** Judges what the checks saw. Pure: expected, found, why it counts, and what a pass does not prove. */
+import { isAtLeast } from '../../lib/version.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
@@ -47,6 +48,15 @@ export const judgeLogin = (login: Login): Judgement => {
 
 const threads = (r: ReplicationState): string => `from ${r.host}: receiver ${r.io}, applier ${r.sql}`;
 
+const withoutTls =
+  'from 11.4 on MariaDB demands TLS of its source, and older ones have none by default: give every server ssl_cert and ssl_key, ' +
+  'or run here STOP SLAVE; CHANGE MASTER TO MASTER_SSL_VERIFY_SERVER_CERT=0; START SLAVE';
+
+const troubleOf = ({ error }: ReplicationState, version: string): string =>
+  /MariaDB/.test(version) && isAtLeast(version, 11, 4) && /\b(SSL|TLS)\b/.test(error)
+    ? `${error}; ${withoutTls}`
+    : error || 'not both threads run';
+
 export const judgeReplication = (server: Reading<ServerState>, role: RecordedRole): Judgement => {
   const expected =
     role.kind === 'replica'
@@ -69,7 +79,7 @@ export const judgeReplication = (server: Reading<ServerState>, role: RecordedRol
   if (replication.io === 'running' && replication.sql === 'running')
     return say('pass', found, 'both threads run');
   const connecting = replication.io === 'connecting' && replication.sql === 'running';
-  return say(connecting ? 'degraded' : 'fail', found, replication.error || 'not both threads run');
+  return say(connecting ? 'degraded' : 'fail', found, troubleOf(replication, server.value.version));
 };
 
 export const judgeLag = (server: Reading<ServerState>, role: RecordedRole): Judgement => {

@@ -20,6 +20,7 @@ import { encodeMarker, type InitRecord, keptFolder, keptName, names } from '../m
 import type { DatadirState, Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { decideRebuild } from '../rebuild.ts';
+import { hadWriter } from './adoption.ts';
 import { foreignEntries } from './foreign.ts';
 import { removalWants } from './removal.ts';
 import { markerOf, noteKeys } from './role-input.ts';
@@ -75,13 +76,14 @@ const prepare = (
   facts: Facts,
   discards: boolean,
   { kept = keptName(facts.at.wall), server = newUuid(facts) }: Partial<InitRecord> = {},
+  because = asked,
 ): readonly Want[] => {
   const folder = `${options.datadir}/${keptFolder}`;
   const record: InitRecord = { v: 1, phase: 'aside', server, kept, ...(discards ? { discards } : {}) };
   return [
-    write(service, `${options.datadir}/${names.init}`, 'root', encodeMarker(record), asked),
-    rootsOwn(service, folder, asked),
-    rootsOwn(service, `${folder}/${kept}`, asked),
+    write(service, `${options.datadir}/${names.init}`, 'root', encodeMarker(record), because),
+    rootsOwn(service, folder, because),
+    rootsOwn(service, `${folder}/${kept}`, because),
     readBack('there is a place for the old data'),
   ];
 };
@@ -155,6 +157,19 @@ export const dropBlankWants = (
   const isBlank = server.kind === 'known' ? server.value.blank : placeIn(state)?.discards === true;
   return isBlank ? untilGivenUp(input, facts, observed, state, { discards: true, last: [] }) : undefined;
 };
+
+/**
+ * What the installation of a package made, and nobody used. It has no marker, so all from step 3 on follows. It is kept all the same:
+ * its files do not tell of what was done past the binary log. Undefined for any other data, and for what a person offers to begin with.
+ */
+export const untouchedWants = (
+  input: Input,
+  facts: Facts,
+  observed: Observed,
+): readonly Want[] | undefined =>
+  observed.untouched && (!input.options.adopt || hadWriter(facts) === true)
+    ? prepare(input, facts, false, {}, 'the package made this data, and nobody has used it')
+    : undefined;
 
 /** From the moment when the marker is gone; undefined once nothing of the old data stands in the way. */
 export const asideWants = (

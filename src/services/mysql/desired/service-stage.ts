@@ -12,7 +12,7 @@ import type { Marker } from '../marker.ts';
 import type { DatadirState, Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { waitToAdopt } from './adoption.ts';
-import { asideWants, dropBlankWants, giveUpWants } from './aside.ts';
+import { asideWants, dropBlankWants, giveUpWants, untouchedWants } from './aside.ts';
 import { beginningOf } from './beginning.ts';
 import { bootWants } from './boot-files.ts';
 import { type ConfigInput, coldOf, settingsFiles } from './config-file.ts';
@@ -21,9 +21,11 @@ import { dataLost } from './data-lost.ts';
 import { datadirWants } from './datadir.ts';
 import { foreignEntries } from './foreign.ts';
 import { orBackup } from './joining.ts';
+import { beforePackage, distributionWants, maskWants, serverPackage } from './package.ts';
 import { noteKeys } from './role-input.ts';
 import { seedFrom } from './seed.ts';
 import { waitFor } from './steps.ts';
+import { versionWants } from './version.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
@@ -73,7 +75,8 @@ const unitWant = (
 const installation = ({ options }: Input, observed: Observed): readonly Want[] => {
   const dialect = dialects[observed.dialect];
   return [
-    { kind: 'package', anyOf: options.packages ?? dialect.packages, because: 'the server comes with it' },
+    ...beforePackage(observed, options.datadir),
+    serverPackage(dialect, options),
     { kind: 'user', name: 'mysql', home: '/nonexistent', because: 'the server runs as it' },
   ];
 };
@@ -94,6 +97,9 @@ const markerOf = (observed: Observed): Marker | undefined => {
   const marker = lastKnown(observed.datadir)?.value.marker;
   return marker?.kind === 'ok' ? marker.value : undefined;
 };
+
+/** What is wrong with the package of one that may have clients is said beside this stage, on which its role depends. */
+export const isMember = (observed: Observed): boolean => markerOf(observed)?.decided === true;
 
 /** A server that is down does not say whether anybody used it. */
 const servedBefore = ({ service }: Input, { state: { notes } }: Facts): boolean =>
@@ -132,10 +138,30 @@ const beforeSettings = (
   const waiting = waitToAdopt(input, facts, observed, state);
   if (waiting !== undefined) return [waiting];
   return (
+    untouchedWants(input, facts, observed) ??
     dropBlankWants(input, facts, observed, state) ??
     giveUpWants(input, facts, observed, state) ??
     asideWants(input, observed, state)
   );
+};
+
+const setUp = (
+  input: Input,
+  facts: Facts,
+  observed: Observed,
+  files: readonly FileWant[],
+): readonly Want[] => {
+  const dialect = dialects[observed.dialect];
+  return [
+    folder(dirname(dialect.configPath)),
+    folder(dirname(dialect.unitPath)),
+    ...(observed.installed ? judgeWant(input.service, input.options, dialect, files, facts.state) : []),
+    // Before the package: installing it must neither make a database nor start a server.
+    ...files,
+    ...bootWants(dialect),
+    ...distributionWants(facts.host, dialect, input.options),
+    ...installation(input, observed),
+  ];
 };
 
 const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigInput): readonly Want[] => {
@@ -171,17 +197,9 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
   });
   // A refusal comes before anything is touched.
   if (data.some((want) => want.kind === 'refuse')) return data;
-  const settings: readonly Want[] = [
-    folder(dirname(config.dialect.configPath)),
-    folder(dirname(config.dialect.unitPath)),
-    ...(observed.installed
-      ? judgeWant(input.service, input.options, config.dialect, files, facts.state)
-      : []),
-    // Before the package: installing it must neither make a database nor start a server.
-    ...files,
-    ...bootWants(config.dialect),
-    ...installation(input, observed),
-  ];
+  const masking = isMember(observed) ? [] : maskWants(input.service, observed);
+  if (masking.length > 0) return masking;
+  const settings = setUp(input, facts, observed, files);
   if (!observed.installed) {
     return [
       ...settings,
@@ -195,6 +213,7 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
     ...(data.some((w) => w.kind === 'wait')
       ? []
       : started(config, files, observed, servedBefore(input, facts))),
+    ...(isMember(observed) ? [] : versionWants(input.config, observed)),
   ];
 };
 

@@ -8,13 +8,15 @@ import { mysql } from './mysql.ts';
 export const dialects: { readonly [name in DialectName]: Dialect } = { mariadb, mysql };
 
 /**
- * What the configuration says, else what is installed, else MariaDB. Only MariaDB's program is asked for: its package
- * also brings a /usr/sbin/mysqld.
+ * What the configuration says, else what is installed, else what `packages` would install, else MariaDB. Only MariaDB's program
+ * is asked for: its package also brings a /usr/sbin/mysqld.
  */
 export const chooseDialect = (
   configured: MysqlOptions['dialect'],
   installed: { readonly mariadb: boolean; readonly mysql: boolean },
+  packages: MysqlOptions['packages'] = [],
 ): DialectName => {
   if (configured !== 'auto') return configured;
-  return !installed.mariadb && installed.mysql ? 'mysql' : 'mariadb';
+  const namesMysql = packages.length > 0 && packages.every((name) => /^(mysql|percona)-/.test(name));
+  return !installed.mariadb && (installed.mysql || namesMysql) ? 'mysql' : 'mariadb';
 };

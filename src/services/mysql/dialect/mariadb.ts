@@ -1,6 +1,7 @@
 /** MariaDB 10.11 and later. */
 import { dirname } from 'node:path';
 import type { Row } from '../../../host/sql/port.ts';
+import { isBefore } from '../../../lib/version.ts';
 import { encodeSecret, encodeText, type Text } from '../../../model/secret.ts';
 import { beyond, countBehind, nameBeyond, parseBinlogState } from '../gtid/mariadb-state.ts';
 import type { RelayPosition, ReplicationState, SourceLogs } from '../observed.ts';
@@ -8,7 +9,7 @@ import { close, closing } from './closing.ts';
 import { common, pair } from './common.ts';
 import type { AccountPurpose, Dialect, ServerBase, SettingsInput } from './dialect.ts';
 import { mariadbReceived, mariadbRelay } from './received.ts';
-import { column, flag, number, strangers, text, thread } from './rows.ts';
+import { column, flag, isClosed, number, strangers, text, thread } from './rows.ts';
 
 const settings = (input: SettingsInput): readonly (readonly [string, string])[] => [
   ...common(input),
@@ -36,9 +37,15 @@ const questions: readonly Text[] = [
     ' @@global.binlog_expire_logs_seconds AS log_expiry, @@global.log_bin_basename AS log_base,',
     " (SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'UPTIME') AS uptime",
   ],
-  // SUPER no longer covers it since 10.11.
-  ["SELECT grantee FROM information_schema.user_privileges WHERE privilege_type = 'READ_ONLY ADMIN'"],
+  [
+    'SELECT grantee, privilege_type AS privilege FROM information_schema.user_privileges',
+    " WHERE privilege_type IN ('READ_ONLY ADMIN', 'SUPER')",
+  ],
 ];
+
+/** Before 10.11 SUPER writes in spite of read_only, too. */
+const bypassing = (rows: readonly Row[] = [], version: string): readonly Row[] =>
+  rows.filter((row) => text(row, 'privilege') !== 'SUPER' || isBefore(version, 10, 11));
 
 const readServer = (answers: readonly (readonly Row[])[]): ServerBase => {
   const row = answers[0]?.[0];
@@ -46,7 +53,7 @@ const readServer = (answers: readonly (readonly Row[])[]): ServerBase => {
   return {
     version: text(row, 'version'),
     serverId: number(row, 'server_id'),
-    readOnly: flag(row, 'read_only'),
+    readOnly: isClosed(row, 'read_only'),
     networking: !flag(row, 'skip_networking'),
     executed,
     blank: executed === '' && text(row, 'slave_pos') === '',
@@ -54,7 +61,7 @@ const readServer = (answers: readonly (readonly Row[])[]): ServerBase => {
     persisted: [],
     ...(row?.['log_expiry'] === undefined ? {} : { logExpiry: number(row, 'log_expiry') }),
     ...(text(row, 'log_base') === '' ? {} : { logBase: text(row, 'log_base') }),
-    bypass: strangers(column(answers[1], 'grantee')),
+    bypass: strangers(column(bypassing(answers[1], text(row, 'version')), 'grantee')),
     uptimeSeconds: number(row, 'uptime'),
   };
 };
@@ -103,10 +110,7 @@ const applyReceived = ({ io, sql, relay }: ReplicationState): readonly Text[] =>
 };
 
 /** From 10.10 on CHANGE MASTER itself makes the position of what the server wrote. */
-const knowsDemotion = (version: string): boolean => {
-  const [, major = 11, minor = 0] = /^(\d+)\.(\d+)/.exec(version) ?? [];
-  return Number(major) > 10 || (Number(major) === 10 && Number(minor) >= 10);
-};
+const knowsDemotion = (version: string): boolean => !isBefore(version, 10, 10);
 
 const follow: Dialect['follow'] = ({ address, port, credential }, demoted, version) => [
   ...(demoted && !knowsDemotion(version) ? [['SET GLOBAL gtid_slave_pos = @@global.gtid_current_pos']] : []),
@@ -161,7 +165,7 @@ RestartSec=1
 export const mariadb: Dialect = {
   name: 'mariadb',
   binary: '/usr/sbin/mariadbd',
-  packages: ['mariadb-server'],
+  packages: ['mariadb-server', 'MariaDB-server', 'mariadb1011-server'],
   unit: 'mariadb.service',
   configPath: '/etc/mysql/mariadb.conf.d/zz-hostkeel.cnf',
   config: (lines) =>

@@ -150,7 +150,14 @@ const grants: { readonly [purpose in AccountPurpose]: readonly { on: string; wha
 export const mysql: Dialect = {
   name: 'mysql',
   binary: '/usr/sbin/mysqld',
-  packages: ['mysql-server-core', 'mysql-server-core-8.0', 'mysql-server', 'mysql-community-server'],
+  // Percona's comes last: its repository may be there for Orchestrator alone, and a new member must get what the others have.
+  packages: [
+    'mysql-server-core',
+    'mysql-server-core-8.0',
+    'mysql-server',
+    'mysql-community-server',
+    'percona-server-server',
+  ],
   unit: 'mysql.service',
   configPath: '/etc/mysql/hostkeel.cnf',
   config: (lines) => ['[mysqld]', ...lines, ''].join('\n'),

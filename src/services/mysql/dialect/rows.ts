@@ -13,6 +13,14 @@ export const number = (row: Row | undefined, column: string): number => Number(t
 export const flag = (row: Row | undefined, column: string): boolean =>
   /^(1|ON|YES)$/i.test(text(row, column));
 
+/** Of read_only: from MariaDB 12 on it is a text, and all but OFF close. */
+export const isClosed = (row: Row | undefined, column: string): boolean =>
+  flag(row, column) || text(row, column).startsWith('NO_LOCK');
+
+/** Not the opposite: a server that does not say is neither. */
+export const saysOpen = (row: Row | undefined, column: string): boolean =>
+  /^(0|OFF)$/.test(text(row, column));
+
 /** A column of every row. */
 export const column = (rows: readonly Row[] | undefined, name: string): readonly string[] =>
   (rows ?? []).map((row) => text(row, name));
@@ -20,8 +28,9 @@ export const column = (rows: readonly Row[] | undefined, name: string): readonly
 export const thread = (value: string): ThreadState =>
   value === 'Yes' ? 'running' : /^(Connecting|Preparing)$/.test(value) ? 'connecting' : 'stopped';
 
+const ownAccount =
+  /^'(root|mysql|mariadb\.sys|mysql\.(sys|session|infoschema)|percona\.telemetry)'@'localhost'$/;
+
 /** `'user'@'host'` as information_schema writes it, without the accounts that a server needs itself. */
 export const strangers = (grantees: readonly string[]): readonly string[] =>
-  [...new Set(grantees)]
-    .filter((g) => !/^'(root|mysql|mariadb\.sys|mysql\.(sys|session|infoschema))'@'localhost'$/.test(g))
-    .toSorted();
+  [...new Set(grantees)].filter((g) => !ownAccount.test(g)).toSorted();

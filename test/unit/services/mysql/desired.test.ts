@@ -30,7 +30,7 @@ describe('the stage of a server', () => {
       'file /etc/mysql/hostkeel/my.cnf',
       'file /etc/mysql/hostkeel/boot.sh',
       'file /etc/systemd/system/mariadb.service.d/zz-hostkeel.conf',
-      'package mariadb-server',
+      'package mariadb-server or MariaDB-server or mariadb1011-server',
       'user mysql',
       'wait until the server is installed',
     ]);

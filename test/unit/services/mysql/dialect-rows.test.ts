@@ -88,7 +88,7 @@ describe('a MariaDB', () => {
   });
 
   it('asks for the privilege that passes read_only by its name of 10.11', () => {
-    expect(describeText(mariadb.questions[1] ?? [])).toContain("privilege_type = 'READ_ONLY ADMIN'");
+    expect(describeText(mariadb.questions[1] ?? [])).toContain("IN ('READ_ONLY ADMIN', 'SUPER')");
   });
 });
 

@@ -251,7 +251,7 @@ describe('the dialect of a host', () => {
   });
 
   it('is installed by the first package that the repositories know', () => {
-    expect(mariadb.packages).toEqual(['mariadb-server']);
+    expect(mariadb.packages[0]).toBe('mariadb-server');
     // The core package brings the program without a unit that would start on any data.
     expect(mysql.packages[0]).toBe('mysql-server-core');
   });

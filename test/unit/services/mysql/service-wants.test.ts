@@ -150,8 +150,11 @@ describe('the packages', () => {
     by.observed('i-1', { dialect, installed: false, datadir: by.emptyDatadir(), server: 'no socket' });
 
   it.each([
-    ['mariadb', 'package mariadb-server'],
-    ['mysql', 'package mysql-server-core or mysql-server-core-8.0 or mysql-server or mysql-community-server'],
+    ['mariadb', 'package mariadb-server or MariaDB-server or mariadb1011-server'],
+    [
+      'mysql',
+      'package mysql-server-core or mysql-server-core-8.0 or mysql-server or mysql-community-server or percona-server-server',
+    ],
   ] as const)('of %s are its own', (dialect, line) => {
     expect(told(wants(blank(dialect)))).toContain(line);
   });
