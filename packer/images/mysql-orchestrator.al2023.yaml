@@ -4,7 +4,10 @@
 image: mysql-orchestrator
 packages:
   - { name: mysql-community-server, version: "8.4.*" }
-  - { name: orchestrator, version: "3.2.6*" }
+  # Percona's build, from Percona's repository (percona-release): openark's, named orchestrator, cannot read MySQL 8.4.
+  - { name: percona-orchestrator, version: "3.2.6*" }
+# Its package brings none.
+users: [{ name: orchestrator, home: /var/lib/orchestrator }]
 data:
   - { path: /var/lib/mysql, owner: mysql, mode: "0755" }
   - { path: /var/lib/orchestrator, owner: orchestrator, mode: "0750" }

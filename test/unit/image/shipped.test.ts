@@ -35,6 +35,7 @@ const safety: { readonly [file: string]: object } = {
   'agent.debian-12.yaml': { kernel: everywhere },
   'mysql-orchestrator.al2023.yaml': {
     ...server,
+    packages: [{ name: 'mysql-community-server' }, { name: 'percona-orchestrator' }],
     files: [{ path: '/etc/mysql/my.cnf', content: '[mysqld]\nread_only = 1\nskip_replica_start = 1\n' }],
     units: { disabled: ['mysqld.service', 'orchestrator.service'] },
   },
@@ -47,6 +48,17 @@ const safety: { readonly [file: string]: object } = {
       },
     ],
     units: { disabled: ['mariadb.service', 'mariadb.socket', 'orchestrator.service'] },
+  },
+  'percona.debian-12.yaml': {
+    ...server,
+    users: [{ name: 'orchestrator' }],
+    files: [
+      {
+        path: '/etc/mysql/mysql.conf.d/zz-baked.cnf',
+        content: '[mysqld]\nread_only = 1\nskip_replica_start = 1\n',
+      },
+    ],
+    units: { disabled: ['mysql.service', 'orchestrator.service'] },
   },
   'pulsar-base.al2023.yaml': pulsar,
   'pulsar-base.debian-12.yaml': pulsar,
