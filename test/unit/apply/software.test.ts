@@ -38,6 +38,12 @@ describe('a package', () => {
     });
   });
 
+  it('that nobody has is told with the repository that has it', async () => {
+    expect(await run({ kind: 'package.install', anyOf: ['a'], source: 'that of its maker' })).toMatchObject({
+      remedy: 'add the repository that has it (that of its maker), or bake the package into the image',
+    });
+  });
+
   it('that goes with a server is installed in the version of that one, and never with a newer server', async () => {
     host.packages.known.add('tool');
     host.packages.present.set('server', '1:10.11.18');
