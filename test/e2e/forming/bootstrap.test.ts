@@ -1,4 +1,7 @@
-/** Three blank hosts with MySQL that get power at the same time become one cluster, and do so again after a power cut. */
+/**
+ * Three blank hosts that get power at the same time install MySQL and Orchestrator from packages like Percona's and become one
+ * cluster, and do so again after a power cut.
+ */
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { policyOf } from '../../../src/compose/iam-policy.ts';
@@ -19,7 +22,7 @@ const bootWatched = async (): Promise<Formed> => ({
 
 beforeAll(async () => {
   const form = async (): Promise<Formed> => {
-    cluster = await layCluster({ name: 'mysql-three', server: 'mysql' });
+    cluster = await layCluster({ name: 'mysql-three', server: 'percona' });
     return bootWatched();
   };
   formation = (await sighted(form)).verdict;
@@ -41,6 +44,21 @@ describe('three blank hosts booted at once', () => {
     );
     // From power-on: at 50 ms, half a minute and more of formation is hundreds of looks at each.
     expect(Math.min(...Object.values(formation.looks))).toBeGreaterThan(200);
+  });
+
+  it("have Percona's packages, which made no data and start no server at the next boot", async () => {
+    for (const host of cluster.hosts) {
+      const states = [
+        'dpkg-query',
+        '-Wf',
+        '${db:Status-Status} ',
+        'percona-server-server',
+        'percona-orchestrator',
+      ];
+      expect((await host.run(states)).trim()).toBe('installed installed');
+      expect((await host.run(['ls', '-A', '/var/lib/mysql/lost+found'])).trim()).toBe('');
+      expect((await host.exec(['systemctl', 'is-enabled', 'mysql'])).stdout.trim()).toBe('disabled');
+    }
   });
 
   it('are one raft group of three with one leader', async () => {

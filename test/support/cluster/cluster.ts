@@ -5,7 +5,7 @@ import type { Aws, Group } from '../aws/index.ts';
 import { type Bed, createBed, type Host, type Image, shortHash } from '../bed/index.ts';
 import { withLock } from '../bed/lock.ts';
 import { cacheRoot } from '../bed/paths.ts';
-import { clusterImage, type ServerName } from './images.ts';
+import { clusterImage, type Installation } from './images.ts';
 import { untilConverged } from './look.ts';
 import { allowOwn } from './policy.ts';
 
@@ -69,7 +69,7 @@ export interface ClusterOptions {
   /** Folder of other programs than those of the package. */
   readonly dist?: string;
   /** Default MariaDB. */
-  readonly server?: ServerName;
+  readonly server?: Installation;
   /** Default: `clusterImage`. */
   readonly image?: Image;
   /** Further tags of each instance, by its number from 0 on. */

@@ -11,8 +11,12 @@ import {
 import { type Baked, baked, forClusters } from '../image/baked.ts';
 import { sourceImage } from '../image/source.ts';
 import { buildOrchestratorDeb } from '../orchestrator/index.ts';
+import { perconaImage } from '../percona/image.ts';
 
 export type ServerName = 'mariadb' | 'mysql';
+
+/** `percona`: MySQL in packages like Percona's, none of which is installed. */
+export type Installation = ServerName | 'percona';
 
 /**
  * As hosts are without an image of their own: the server is there and disabled, and the agent installs Orchestrator from a
@@ -46,7 +50,11 @@ const small = `services:
  * MariaDB's is the image that Packer makes; hosts with MySQL have none, and install. `dist` names a folder of programs that
  * they run instead of the package's.
  */
-export const clusterImage = async (dist?: string, server?: ServerName): Promise<Image> => {
+export const clusterImage = async (dist?: string, server?: Installation): Promise<Image> => {
+  if (server === 'percona')
+    return forClusters(await perconaImage(dist), {
+      'etc/hostkeel/conf.d/10-small.yaml': `${small}      dialect: mysql\n`,
+    });
   if (server === 'mysql')
     return forClusters(await installingImage(dist, [], server), {
       'etc/hostkeel/conf.d/10-small.yaml': small,
