@@ -5,7 +5,7 @@ packages:
   # Copies of the data for new members are made with it.
   - { name: mariadb-backup, version: "1:10.11.*" }
   # openark's build, which no repository of Debian's has. Give its package to Packer (-var packages=…), or name its url and sha256
-  # here. Percona's is percona-orchestrator, from Percona's repository: see percona.debian-12.yaml.
+  # here. Percona's is percona-orchestrator, from Percona's repository: see mysql-orchestrator.percona.debian-12.yaml.
   - { name: orchestrator, version: "1:3.2.6*" }
 data:
   - { path: /var/lib/mysql, owner: mysql, mode: "0755" }

@@ -49,7 +49,7 @@ const safety: { readonly [file: string]: object } = {
     ],
     units: { disabled: ['mariadb.service', 'mariadb.socket', 'orchestrator.service'] },
   },
-  'percona.debian-12.yaml': {
+  'mysql-orchestrator.percona.debian-12.yaml': {
     ...server,
     users: [{ name: 'orchestrator' }],
     files: [
