@@ -9,7 +9,6 @@ import type { UnitState } from '../../model/units.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { observeLeftOut } from './clones.ts';
 import { copyTool, observeCopy, observeSource } from './copies.ts';
-import { logTimerPath, proofTimerPath, timerPath } from './desired/backup-timer.ts';
 import { removingUnit } from './desired/removal.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { chooseDialect, dialects } from './dialect/index.ts';
@@ -23,6 +22,7 @@ import { observeLogs } from './observe-logs.ts';
 import { observePackage } from './observe-package.ts';
 import { isPortTaken } from './observe-port.ts';
 import { observeSettings } from './observe-settings.ts';
+import { observeTimers } from './observe-timers.ts';
 import type { AccountRow, Observed, ServerState } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 import { withoutLostProbe } from './probe.ts';
@@ -234,14 +234,12 @@ export const observe = async (
     ...(await observeAdoption(ports.files, options, dialect, datadir)),
     ...(await observePackage(ports, options.datadir, { dialect: dialect.name, unit, datadir }, ctx)),
     ...watch(ports, options, { dialect, datadir, server: whole }),
-    ...((await isThere(ports, timerPath)) ? { hasBackupTimer: true as const } : {}),
-    ...((await isThere(ports, proofTimerPath)) ? { hasProofTimer: true as const } : {}),
+    ...(await observeTimers(ports.files)),
     ...(leftOut === undefined ? {} : { leftOut }),
     ...(leftCopy === undefined ? {} : { leftCopy }),
     ...(base.rebuild?.kind === 'go' ? { rebuilds: true as const } : {}),
     ...(removing ? { removing: true as const } : {}),
     ...(base.dataBytes === undefined ? {} : { dataBytes: base.dataBytes }),
-    ...((await isThere(ports, logTimerPath)) ? { hasLogTimer: true as const } : {}),
     ...(whole.kind === 'known'
       ? {
           lacking: await observeLacking(input, base, ports),
