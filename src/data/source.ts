@@ -1,7 +1,9 @@
 /** What has to be known of a server before its data is read. */
+
 import type { Sql } from '../host/sql/port.ts';
 import type { CallContext } from '../model/call.ts';
 import { OperatorError } from '../model/errors.ts';
+import { meansOpen } from '../model/read-only.ts';
 import type { DialectName } from './backup/manifest.ts';
 
 export interface SourceServer {
@@ -40,7 +42,7 @@ export const lookAtSource = async (sql: Sql, socket: string, ctx: CallContext): 
     // MySQL breaks it into lines.
     state: String(more['state'] ?? '').replaceAll(/\s/g, ''),
     nameCase: Number(row['name_case'] ?? 0),
-    open: Number(row['closed']) === 0,
+    open: meansOpen(row['closed']),
     followers: Number(row['followers'] ?? 0),
     ...(Number(row['copies'] ?? 0) > 0 ? { isCopied: true as const } : {}),
   };

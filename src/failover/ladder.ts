@@ -2,11 +2,13 @@
  * The ladder of closing an open server (docs/roles.md R5): keep writes out, end the clients' connections, and at the
  * bound kill the server, which boots closed. The listeners say 503 before the first rung.
  */
+
 import type { Clock } from '../host/clock/port.ts';
 import type { Row, Sql } from '../host/sql/port.ts';
 import { budget, type Limits, withDeadline } from '../lib/deadline.ts';
 import { messageOf } from '../lib/message.ts';
 import type { Guarded } from '../model/lease.ts';
+import { meansOpen } from '../model/read-only.ts';
 
 export interface LadderPorts {
   readonly clock: Clock;
@@ -37,7 +39,7 @@ const always = (): AbortSignal => new AbortController().signal;
 
 const look = 'SELECT @@global.read_only AS closed';
 /** A server that does not say so counts as closed by others. */
-const saysOpen = ([rows]: readonly (readonly Row[])[]): boolean => rows?.[0]?.['closed'] === 0;
+const saysOpen = ([rows]: readonly (readonly Row[])[]): boolean => meansOpen(rows?.[0]?.['closed']);
 
 /**
  * It is looked at twice: before the first rung, whose locks may be held, and within it, where a slow machine has more time

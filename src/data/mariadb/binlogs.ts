@@ -1,6 +1,7 @@
 /** The binary logs of a MariaDB server of this host. */
 
 import { OperatorError } from '../../model/errors.ts';
+import { meansOpen } from '../../model/read-only.ts';
 import type { LogKind } from '../backup/logs/kind.ts';
 import { listBinlogs } from '../backup/logs/local.ts';
 import { parseGtid } from './gtid.ts';
@@ -19,6 +20,6 @@ export const lookAtBinlogs: LogKind['look'] = async (sql, socket, ctx) => {
       'leave gtid_domain_id as it is, everywhere',
     );
   const known = state.split(',').flatMap((text) => parseGtid(text) ?? []);
-  const [server, isOpen] = [String(row['server']), Number(row['closed']) === 0];
+  const [server, isOpen] = [String(row['server']), meansOpen(row['closed'])];
   return { logs, position: parseGtid(position), state: known, server, isOpen };
 };

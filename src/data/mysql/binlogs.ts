@@ -1,4 +1,5 @@
 /** The binary logs of a MySQL server of this host. */
+import { meansOpen } from '../../model/read-only.ts';
 import type { LogKind } from '../backup/logs/kind.ts';
 import { listBinlogs } from '../backup/logs/local.ts';
 import { parseExecuted } from './executed.ts';
@@ -16,6 +17,6 @@ export const lookAtBinlogs: LogKind['look'] = async (sql, socket, ctx) => {
     position,
     state: position === undefined ? [] : [position],
     server: String(row['server']).toLowerCase(),
-    isOpen: Number(row['closed']) === 0,
+    isOpen: meansOpen(row['closed']),
   };
 };

@@ -1,5 +1,7 @@
 /** Reads columns of answers: servers differ in how they write booleans and in the case of names. Pure. */
+
 import type { Row } from '../../../host/sql/port.ts';
+import { meansOpen } from '../../../model/read-only.ts';
 import type { ThreadState } from '../observed.ts';
 
 /** Empty when the column is absent or NULL. */
@@ -18,8 +20,7 @@ export const isClosed = (row: Row | undefined, column: string): boolean =>
   flag(row, column) || text(row, column).startsWith('NO_LOCK');
 
 /** Not the opposite: a server that does not say is neither. */
-export const saysOpen = (row: Row | undefined, column: string): boolean =>
-  /^(0|OFF)$/.test(text(row, column));
+export const saysOpen = (row: Row | undefined, column: string): boolean => meansOpen(text(row, column));
 
 /** A column of every row. */
 export const column = (rows: readonly Row[] | undefined, name: string): readonly string[] =>
