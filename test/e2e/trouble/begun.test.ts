@@ -155,16 +155,12 @@ it('brings back every row up to the last stored binary log, on all hosts of the 
 
 it('replaces a host by one that begins with the newest backup, and asks no other server for a copy', async () => {
   const writer = await writerOf(present);
-  const lost = present.find((host) => host !== writer);
-  if (lost === undefined) throw new Error('three hosts are needed');
-  await until(
-    'its agent has watched it for longer than two clocks may differ',
-    async () => Number(await sql(writer, uptime)) > 90,
-    () => sql(writer, uptime),
-    120_000,
-  );
-  const old = new Set((await stored(writer)).backups.map(({ id }) => id));
-  const made = async () => (await stored(writer)).backups.find(({ id }) => !old.has(id))?.id;
+  const [lost, replica] = present.filter((host) => host !== writer);
+  if (lost === undefined || replica === undefined) throw new Error('three hosts are needed');
+  const made = async (): Promise<string | undefined> => {
+    const { backups, incarnation } = await stored(writer);
+    return backups.findLast((one) => one.incarnation === incarnation && one.problem === undefined)?.id;
+  };
   await until(
     'a host has made a backup of the new cluster',
     async () => {
@@ -173,6 +169,18 @@ it('replaces a host by one that begins with the newest backup, and asks no other
     },
     async () => JSON.stringify(await stored(writer)),
     240_000,
+  );
+  await until(
+    'its agent has watched it for longer than two clocks may differ',
+    async () => Number(await sql(writer, uptime)) > 90,
+    () => sql(writer, uptime),
+    120_000,
+  );
+  // Only one that is begun after that counts. A timer may have made the first one before, and may be looking just now.
+  await until(
+    'a replica has made another',
+    async () => (await agent(replica, 'backup', 'now')).code === 0,
+    async () => (await agent(replica, 'backup', 'now')).stderr,
   );
   await sql(writer, 'USE shop; INSERT INTO orders SELECT seq FROM seq_2001_to_3000');
   await lost.pullPlug();
