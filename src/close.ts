@@ -5,8 +5,8 @@
  */
 import { once } from 'node:events';
 import { serverKiller } from './compose/kill.ts';
-import { climb } from './failover/ladder.ts';
-import { unrenewed } from './failover/lease.ts';
+import { climb } from './failover/effects/ladder.ts';
+import { unrenewed } from './failover/lease/terms.ts';
 import { systemClock } from './host/clock/system.ts';
 import { tmpfsLease } from './host/lease/tmpfs.ts';
 import { systemProcesses } from './host/processes/system.ts';

@@ -10,7 +10,7 @@ beforeAll(async () => {
 const isPure = (f: string): boolean =>
   /^src\/(model|plan|report|membership)\//.test(f) ||
   /^src\/services\/[^/]+\/(desired[^/]*\.ts|desired\/|verdict)/.test(f) ||
-  /^src\/failover\/decide/.test(f);
+  /^src\/failover\/(?!(inbox|effects)\/)/.test(f);
 
 const phaseNames = ['facts', 'plan', 'apply', 'observe', 'report'];
 const phaseOf = (f: string): string | undefined => phaseNames.find((p) => f.startsWith(`src/${p}/`));
@@ -113,7 +113,7 @@ describe('architecture', () => {
       /^(@aws-sdk|zod|pino|mysql2|yaml|node:(net|https?|dgram|crypto|child_process))/.test(f),
     );
     expect(reached).toEqual([]);
-    expect(reach(graph, 'src/hook.ts').has('src/failover/event.ts')).toBe(true);
+    expect(reach(graph, 'src/hook.ts').has('src/failover/recovery/event.ts')).toBe(true);
   });
 
   it('closing without an agent reaches no configuration and no cloud: the lease says all that it takes', () => {
@@ -121,7 +121,7 @@ describe('architecture', () => {
       /^(@aws-sdk|zod|pino|yaml|src\/(config|services|providers)\/)/.test(f),
     );
     expect(reached).toEqual([]);
-    expect(reach(graph, 'src/close.ts').has('src/failover/ladder.ts')).toBe(true);
+    expect(reach(graph, 'src/close.ts').has('src/failover/effects/ladder.ts')).toBe(true);
   });
 
   it('secrets are opened in one place', () => {

@@ -1,6 +1,6 @@
 /** `agent failover-hook --phase PHASE`: described here, carried out by the launcher and the hook's own bundle. */
 import type { Command } from '../cli/command.ts';
-import { phases, policyTable } from '../failover/phases.ts';
+import { phases, policyTable } from '../failover/recovery/phases.ts';
 import { columns } from '../lib/columns.ts';
 import { OperatorError } from '../model/errors.ts';
 

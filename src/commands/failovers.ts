@@ -1,6 +1,6 @@
 /** `agent failovers [UID]`: each failover's timeline, from this host's hooks, the record and what each agent did. */
 import { type Command, type CommandContext, emit } from '../cli/command.ts';
-import { readJournal } from '../failover/journal.ts';
+import { readJournal } from '../failover/inbox/journal.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { EpochsReport } from '../report/epochs.ts';
 import { failoversJson, failoversText, groupFailovers } from '../report/failovers.ts';

@@ -7,7 +7,7 @@ import { selectServices } from '../config/services.ts';
 import { Cycle, type Engine, type OwnFacts } from '../daemon/cycle.ts';
 import { Governor } from '../daemon/governor.ts';
 import { Collector, type CollectPorts } from '../facts/collect.ts';
-import { decodeRecord } from '../failover/record.ts';
+import { decodeRecord } from '../failover/record/entries.ts';
 import type { StateHolder } from '../host/state/holder.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';

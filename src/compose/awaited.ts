@@ -1,7 +1,7 @@
 /** What this agent says to a group that waits for its word: by services and votes, as far as this host has any. */
 import { ownStatus } from '../daemon/own-status.ts';
-import { launchOpen, unwell } from '../failover/decide-launched.ts';
-import { voteOpen } from '../failover/decide-leaving.ts';
+import { launchOpen, unwell } from '../failover/members/launched.ts';
+import { voteOpen } from '../failover/members/leaving.ts';
 import type { Open } from '../membership/hook-wait.ts';
 import { launchStages, leavingStages } from '../membership/leaving.ts';
 import type { AgentConfig } from '../model/config.ts';

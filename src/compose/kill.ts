@@ -1,6 +1,6 @@
 /** SIGKILL to a server's unit: the last rung of closing. It boots closed. */
 
-import type { LadderPorts } from '../failover/ladder.ts';
+import type { LadderPorts } from '../failover/effects/ladder.ts';
 import { complaint, succeeded } from '../host/processes/failed.ts';
 import type { Processes } from '../host/processes/port.ts';
 import type { Units } from '../host/units/port.ts';

@@ -1,7 +1,7 @@
 /** Asks this host's server between two passes: the one that a service tells of, else whatever runs here on data of this agent. */
 import { OpenWatch, type OpenWatchDeps, type SeenServer } from '../daemon/open-watch.ts';
-import { takeoverGraceMs } from '../failover/decide-types.ts';
-import { defaultTerms } from '../failover/lease.ts';
+import { defaultTerms } from '../failover/lease/terms.ts';
+import { takeoverGraceMs } from '../failover/role/types.ts';
 import { withDeadline } from '../lib/deadline.ts';
 import type { BoundService } from '../services/bind.ts';
 import { profiles } from '../services/index.ts';

@@ -1,5 +1,5 @@
 /** Closes the guarded server, and remembers that the agent itself did: a later look tells that from a person's decision. */
-import type { Climbed } from '../failover/ladder.ts';
+import type { Climbed } from '../failover/effects/ladder.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { ClosedRecord, Guarded } from '../model/lease.ts';
 import { isSameOpening, type Opening } from './held-lease.ts';

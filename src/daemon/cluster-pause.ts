@@ -2,9 +2,9 @@
  * A pause of the whole cluster, and its end before its time: one more word in the role store, which any agent carries out
  * (docs/roles.md R11). Nothing is remembered here: an agent that dies in between leaves what it wrote, or nothing.
  */
-import { createIfOurs } from '../failover/create.ts';
-import { clusterPause } from '../failover/decide-pause.ts';
-import { decodeRecord, encode } from '../failover/record.ts';
+import { createIfOurs } from '../failover/effects/create.ts';
+import { decodeRecord, encode } from '../failover/record/entries.ts';
+import { clusterPause } from '../failover/recovery/pause.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { CallContext } from '../model/call.ts';
 import { OperatorError } from '../model/errors.ts';

@@ -1,5 +1,5 @@
 /** A failover rehearsed on a person's order, from a cycle of its own. It reads, and changes nothing. */
-import { decideDrill } from '../failover/decide-drill.ts';
+import { decideDrill } from '../failover/drill/decide.ts';
 import type { DrillSettings } from '../model/drill.ts';
 import { OperatorError } from '../model/errors.ts';
 import { vetoPath } from '../model/places.ts';

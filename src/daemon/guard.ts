@@ -4,8 +4,8 @@
  * Invariants: a lease ends L after an instant before its proof was asked for; it stands in the runtime directory before
  * the server opens; a new agent takes over the end that it finds, never a new one.
  */
-import type { Proof } from '../failover/decide-lease.ts';
-import { type LeaseTerms, leaseEnd } from '../failover/lease.ts';
+import type { Proof } from '../failover/lease/decide.ts';
+import { type LeaseTerms, leaseEnd } from '../failover/lease/terms.ts';
 import type { LeaseFile } from '../host/lease/port.ts';
 import type { Guarded, GuardedView, LeaseView } from '../model/lease.ts';
 import type { Serving } from '../model/verdict.ts';

@@ -1,6 +1,6 @@
 /** The daemon's loop: journal what came, run a cycle, say one sentence when something is new, wait. */
 
-import type { JournaledEvent } from '../failover/journal.ts';
+import type { JournaledEvent } from '../failover/inbox/journal.ts';
 import type { Clock } from '../host/clock/port.ts';
 import { messageOf } from '../lib/message.ts';
 import type { AgentConfig } from '../model/config.ts';

@@ -1,5 +1,5 @@
 /** What this agent tells the others about itself, from its own facts. */
-import { highestWriter } from '../failover/decide-epochs.ts';
+import { highestWriter } from '../failover/record/epochs.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import type { JsonObject } from '../model/json.ts';

@@ -3,7 +3,7 @@
  * as it is refused. One that was begun has stopped the writes for a moment: should it fail, the next comes late and ever later.
  * Nothing is remembered of it on disk: an agent that starts anew sees that its host still leaves.
  */
-import { leavesWithWrites } from '../failover/decide-leaving.ts';
+import { leavesWithWrites } from '../failover/members/leaving.ts';
 import type { Clock } from '../host/clock/port.ts';
 import { messageOf } from '../lib/message.ts';
 import { showDuration } from '../lib/quantity.ts';

@@ -2,7 +2,7 @@
  * A promotion from the question to its end. The order is in memory only and stands until its epoch is claimed, something
  * speaks against it, or ten minutes are over; what was claimed goes on by the record, also after a crash.
  */
-import { promotionProgress } from '../failover/promotion-progress.ts';
+import { promotionProgress } from '../failover/promotion/progress.ts';
 import type { Clock } from '../host/clock/port.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Facts } from '../model/facts.ts';

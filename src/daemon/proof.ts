@@ -1,6 +1,7 @@
 /** Asks for the proof that no epoch above the writer's exists: the other voters' agents, then a role store that proves it (R6). */
-import { kinOf } from '../failover/decide-epochs.ts';
-import { type Proof, proofFromStore, proofFromVoters } from '../failover/decide-lease.ts';
+
+import { type Proof, proofFromStore, proofFromVoters } from '../failover/lease/decide.ts';
+import { kinOf } from '../failover/record/epochs.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { Units } from '../host/units/port.ts';
 import { budget, withDeadline } from '../lib/deadline.ts';

@@ -1,7 +1,7 @@
 /** The daemon's life: lock, listeners, signals, loop, farewell. Reads top to bottom. */
 import { join } from 'node:path';
-import type { JournaledEvent } from '../failover/journal.ts';
-import { defaultTerms } from '../failover/lease.ts';
+import type { JournaledEvent } from '../failover/inbox/journal.ts';
+import { defaultTerms } from '../failover/lease/terms.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { StateHolder } from '../host/state/holder.ts';
 import { messageOf } from '../lib/message.ts';

@@ -1,5 +1,5 @@
 /** The daemon's own metrics, from its last snapshot. */
-import { clusterPause } from '../failover/decide-pause.ts';
+import { clusterPause } from '../failover/recovery/pause.ts';
 import { lastKnown } from '../model/reading.ts';
 import type { ClusterPause } from '../model/roles.ts';
 import { pauseInForce } from '../model/state.ts';

@@ -2,7 +2,7 @@
  * What systemd is told: READY after the first converged cycle, until then more time and for whom it
  * waits; the watchdog is fed only while the loop turns.
  */
-import { defaultTerms } from '../failover/lease.ts';
+import { defaultTerms } from '../failover/lease/terms.ts';
 import type { Clock } from '../host/clock/port.ts';
 
 /** Sends lines to NOTIFY_SOCKET; does nothing when there is none. */

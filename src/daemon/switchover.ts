@@ -2,9 +2,9 @@
  * A switchover from the question to its end: planned from a cycle of its own, begun at most once at a time, and watched
  * by what the cycles see. In memory only: what an agent that dies in between leaves is settled by docs/roles.md R4 and R5.
  */
-import { decideSwitchover } from '../failover/decide-switchover.ts';
-import { failureOf } from '../failover/switchover-lost.ts';
-import { progressOf } from '../failover/switchover-progress.ts';
+import { decideSwitchover } from '../failover/switchover/decide.ts';
+import { failureOf } from '../failover/switchover/lost.ts';
+import { progressOf } from '../failover/switchover/progress.ts';
 import type { Clock } from '../host/clock/port.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Facts } from '../model/facts.ts';

@@ -3,8 +3,8 @@
  * at least once a second. Pure. A cause that stays is not urgent for ever: an outage of hours goes on at the pace of a
  * cluster that forms.
  */
-import { highestWriter, openedOf } from '../failover/decide-epochs.ts';
-import { isRunning, successorOf, unsettled } from '../failover/decide-evidence.ts';
+import { highestWriter, openedOf } from '../failover/record/epochs.ts';
+import { isRunning, successorOf, unsettled } from '../failover/role/evidence.ts';
 import { newestVoters } from '../membership/listed.ts';
 import type { Facts } from '../model/facts.ts';
 import { lastKnown } from '../model/reading.ts';

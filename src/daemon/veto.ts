@@ -1,6 +1,6 @@
 /** Keeps the file that lets the hook stop takeovers and recoveries while the cluster is paused (docs/roles.md R10). */
-import { clusterPause } from '../failover/decide-pause.ts';
-import { vetoContent } from '../failover/decide-veto.ts';
+import { clusterPause } from '../failover/recovery/pause.ts';
+import { vetoContent } from '../failover/recovery/veto.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { Files } from '../host/files/port.ts';
 import type { Facts } from '../model/facts.ts';

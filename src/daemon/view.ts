@@ -1,5 +1,5 @@
 /** What the listeners see of the daemon. */
-import type { ProofsGiven } from '../failover/proofs-given.ts';
+import type { ProofsGiven } from '../failover/lease/proofs-given.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { PeerStatus } from '../model/peer.ts';
 import { lastKnown } from '../model/reading.ts';

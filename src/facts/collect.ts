@@ -1,7 +1,7 @@
 /** Asks the ports and makes one immutable `Facts`. What could not be read is unknown, with its last good value. */
-import { type Claimed, trackClaimed } from '../failover/claimed.ts';
-import { trackOpenness, trackServers } from '../failover/openness.ts';
-import type { ProofsGiven } from '../failover/proofs-given.ts';
+import { type Claimed, trackClaimed } from '../failover/lease/claimed.ts';
+import type { ProofsGiven } from '../failover/lease/proofs-given.ts';
+import { trackOpenness, trackServers } from '../failover/role/openness.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { Machine } from '../host/machine/port.ts';
 import { newestVoters } from '../membership/listed.ts';

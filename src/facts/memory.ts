@@ -1,7 +1,7 @@
 /** What a collector keeps from one pass to the next, and what of that outlives a reload of the configuration. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Claimed } from '../failover/claimed.ts';
-import type { OpennessBy } from '../failover/openness.ts';
+import type { Claimed } from '../failover/lease/claimed.ts';
+import type { OpennessBy } from '../failover/role/openness.ts';
 import type { Clock } from '../host/clock/port.ts';
 import { newStability, type StabilityTrack } from '../membership/stability.ts';
 import type { AgentConfig } from '../model/config.ts';

@@ -1,5 +1,5 @@
 /** Failovers as people read them: one recovery or epoch a block, with everything that this host knows of it in order. */
-import { factsOf, showEndpoint } from '../failover/decode.ts';
+import { factsOf, showEndpoint } from '../failover/recovery/decode.ts';
 import type { EpochReport, EpochsReport } from './epochs.ts';
 import { type TimelineEntry, timelineOf, timelineText } from './timeline.ts';
 

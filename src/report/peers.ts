@@ -1,6 +1,6 @@
 /** The other members' agents, and what they say: `agent peers`. */
 
-import { clusterPause } from '../failover/decide-pause.ts';
+import { clusterPause } from '../failover/recovery/pause.ts';
 import { columns } from '../lib/columns.ts';
 import { showDuration } from '../lib/quantity.ts';
 import { newestVoters } from '../membership/listed.ts';

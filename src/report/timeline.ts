@@ -1,6 +1,6 @@
 /** One failover from its first sign to the last thing that followed from it, in order. Times are of several clocks. */
-import { isFromTakeover } from '../failover/decide-epochs.ts';
-import { factsOf, showEndpoint } from '../failover/decode.ts';
+import { isFromTakeover } from '../failover/record/epochs.ts';
+import { factsOf, showEndpoint } from '../failover/recovery/decode.ts';
 import { showDuration } from '../lib/quantity.ts';
 import type { EpochReport, EpochsReport } from './epochs.ts';
 import type { Failover, ShownEvent } from './failovers.ts';

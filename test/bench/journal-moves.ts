@@ -2,10 +2,10 @@
 import { constants, mkdirSync, writeFileSync } from 'node:fs';
 import { open, readdir, readFile, rename, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { answerHook } from '../../src/failover/answer.ts';
-import { journalLimits } from '../../src/failover/decide-kept.ts';
-import { makeEvent } from '../../src/failover/event.ts';
-import { takeEvents } from '../../src/failover/intake.ts';
+import { answerHook } from '../../src/failover/inbox/answer.ts';
+import { takeEvents } from '../../src/failover/inbox/intake.ts';
+import { makeEvent } from '../../src/failover/recovery/event.ts';
+import { journalLimits } from '../../src/failover/recovery/kept.ts';
 import { randomFrom, stormHooks } from '../support/hook/storm.ts';
 
 export const stormSize = 1_000;

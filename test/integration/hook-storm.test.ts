@@ -9,11 +9,11 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { answerHook } from '../../src/failover/answer.ts';
-import { journalLimits } from '../../src/failover/decide-kept.ts';
-import { makeEvent } from '../../src/failover/event.ts';
-import { takeEvents } from '../../src/failover/intake.ts';
-import { readJournal } from '../../src/failover/journal.ts';
+import { answerHook } from '../../src/failover/inbox/answer.ts';
+import { takeEvents } from '../../src/failover/inbox/intake.ts';
+import { readJournal } from '../../src/failover/inbox/journal.ts';
+import { makeEvent } from '../../src/failover/recovery/event.ts';
+import { journalLimits } from '../../src/failover/recovery/kept.ts';
 import { type Hook, installedHook } from '../support/hook/hook.ts';
 import { type Garbage, garbage, randomFrom, type StormHook, stormHooks } from '../support/hook/storm.ts';
 

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { maxValue } from '../../src/failover/event.ts';
-import { phases } from '../../src/failover/phases.ts';
+import { maxValue } from '../../src/failover/recovery/event.ts';
+import { phases } from '../../src/failover/recovery/phases.ts';
 import { type Hook, installedHook, recovery } from '../support/hook/hook.ts';
 
 let hook: Hook;

@@ -1,5 +1,5 @@
 /** What goes to services and to the store: SQL, API calls, create-only entries, and the agent's own notes. */
-import { isSameClaim } from '../../failover/create.ts';
+import { isSameClaim } from '../../failover/effects/create.ts';
 import type { Http, HttpAnswer } from '../../host/http/port.ts';
 import type { Sql } from '../../host/sql/port.ts';
 import { showDuration } from '../../lib/quantity.ts';

@@ -1,5 +1,5 @@
 /** What each listener answers. The peer listener has no details and no secrets; loopback has both but secrets. */
-import { epochAsked } from '../../failover/proofs-given.ts';
+import { epochAsked } from '../../failover/lease/proofs-given.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { PromotionWish } from '../../model/promotion.ts';

@@ -1,6 +1,6 @@
 /** At which settings a bookie ends at its start, as BookKeeper 4.14 to 4.18 looks at them. Pure. */
-import { numberOf, type Pair, pairProblems, shareProblems, type Term } from '../java/bounds.ts';
-import type { Settings } from '../java/options.ts';
+import { numberOf, type Pair, pairProblems, shareProblems, type Term } from '../common/bounds.ts';
+import type { Settings } from '../common/options.ts';
 
 const full: Term = { key: 'diskUsageThreshold', preset: 0.95 };
 const warning: Term = { key: 'diskUsageWarnThreshold', preset: 0.9 };

@@ -1,11 +1,11 @@
 /** Asks this host's bookie and its ZooKeeper, and has the answers judged. */
-import { clusterPause, pauseWords } from '../../failover/decide-pause.ts';
+import { clusterPause, pauseWords } from '../../failover/recovery/pause.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
-import { judgeProcess } from '../java/verdicts.ts';
-import { type Judgement, timed } from '../judgement.ts';
+import { type Judgement, timed } from '../common/judgement.ts';
+import { judgeProcess } from '../common/verdicts.ts';
+import { judgeVersions } from '../common/versions.ts';
 import type { BaseFacts, Check, ProfileInput, ServicePorts } from '../profile.ts';
-import { judgeVersions } from '../versions.ts';
 import { judgeZookeeper } from '../zookeeper/verdict-reach.ts';
 import { askInfo, judgeClientPort } from './client-port.ts';
 import { bookieOn } from './identity.ts';

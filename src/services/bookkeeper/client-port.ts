@@ -3,7 +3,7 @@
  * while nobody gets through to this one. Pure: what is sent, and what the answer says.
  */
 import type { LineAnswer, LineQuestion } from '../../host/line/port.ts';
-import { type Judgement, judge } from '../judgement.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
 
 /** Field 1, the header: version 3, operation 8 (GET_BOOKIE_INFO), transaction 1. Field 105: total and free room. */
 const question = [0x0a, 6, 0x08, 3, 0x10, 8, 0x18, 1, 0xca, 0x06, 2, 0x08, 3];

@@ -1,7 +1,7 @@
 /** Whether a bookie may start on its data: the marks on its disks and the one in ZooKeeper must be of one bookie. Pure. */
 import type { RefuseWant } from '../../model/want.ts';
-import { refuse } from '../java/desired-steps.ts';
-import { markerName } from '../java/marker.ts';
+import { refuse } from '../common/desired-steps.ts';
+import { markerName } from '../common/marker.ts';
 import { parseCookie } from './cookie.ts';
 import type { BookieVolume } from './observed.ts';
 import type { Registry } from './registry.ts';

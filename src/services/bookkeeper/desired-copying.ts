@@ -1,7 +1,7 @@
 /** The unit that gives other bookies copies of all that one holds, and then takes that one out of service. Pure. */
 import type { UnitWant, Want } from '../../model/want.ts';
-import { runningUnit } from '../java/desired-stage.ts';
-import type { UnitPlaces } from '../java/places.ts';
+import { runningUnit } from '../common/desired-stage.ts';
+import type { UnitPlaces } from '../common/places.ts';
 import type { ProfileInput } from '../profile.ts';
 import { copyingFile } from './desired-files.ts';
 import type { BookkeeperOptions } from './options.ts';

@@ -5,7 +5,7 @@
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DoWant, Want } from '../../model/want.ts';
-import { waitFor } from '../java/desired-steps.ts';
+import { waitFor } from '../common/desired-steps.ts';
 import type { ProfileInput } from '../profile.ts';
 import { copyingWants } from './desired-copying.ts';
 import type { BookieVolume, Observed } from './observed.ts';

@@ -10,10 +10,10 @@ import {
   shareOf,
   shortLived,
   unitFile,
-} from '../java/desired-files.ts';
-import { markerName } from '../java/marker.ts';
-import { mib, type Settings } from '../java/options.ts';
-import type { UnitPlaces } from '../java/places.ts';
+} from '../common/desired-files.ts';
+import { markerName } from '../common/marker.ts';
+import { mib, type Settings } from '../common/options.ts';
+import type { UnitPlaces } from '../common/places.ts';
 import type { Server } from '../zookeeper/servers.ts';
 import { fittingWarning } from './bounds.ts';
 import type { BookkeeperOptions } from './options.ts';

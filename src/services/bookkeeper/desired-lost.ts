@@ -3,14 +3,14 @@
  * stay in ZooKeeper, and it would count among those that are away for ever. So the record tells whose data each bookie is; once
  * the group is whole again without it, one of the others makes what copies still lack and takes it out of service. Pure.
  */
-import { encode } from '../../failover/record.ts';
+import { encode } from '../../failover/record/entries.ts';
 import { countedMembers } from '../../membership/digest.ts';
 import { decideOnce } from '../../membership/once.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DesiredStage, Want } from '../../model/want.ts';
-import { create, waitFor } from '../java/desired-steps.ts';
+import { create, waitFor } from '../common/desired-steps.ts';
 import type { ProfileInput } from '../profile.ts';
 import { copyingWants } from './desired-copying.ts';
 import { bookieOn } from './identity.ts';

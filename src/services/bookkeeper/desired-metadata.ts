@@ -3,7 +3,7 @@ import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Want } from '../../model/want.ts';
-import { refuse, waitFor } from '../java/desired-steps.ts';
+import { refuse, waitFor } from '../common/desired-steps.ts';
 import { isHolding } from './desired-lost.ts';
 import type { BookieVolume } from './observed.ts';
 

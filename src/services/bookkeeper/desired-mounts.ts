@@ -5,7 +5,7 @@
 import type { Facts } from '../../model/facts.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { DesiredStage, RefuseWant } from '../../model/want.ts';
-import { refuse } from '../java/desired-steps.ts';
+import { refuse } from '../common/desired-steps.ts';
 import type { BookieVolume } from './observed.ts';
 
 const keyOf = (service: string): string => `${service}.volumes`;

@@ -4,7 +4,7 @@
  */
 import type { Facts } from '../../model/facts.ts';
 import type { DesiredStage } from '../../model/want.ts';
-import { pauseWants, type Switch } from '../pause-wants.ts';
+import { pauseWants, type Switch } from '../common/pause-wants.ts';
 import type { ProfileInput } from '../profile.ts';
 import type { Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';

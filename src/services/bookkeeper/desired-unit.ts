@@ -2,7 +2,7 @@
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { FileWant, UnitWant } from '../../model/want.ts';
-import { runningUnit } from '../java/desired-stage.ts';
+import { runningUnit } from '../common/desired-stage.ts';
 import { holderOf } from './desired-lost.ts';
 import type { BookieVolume } from './observed.ts';
 import { unitName } from './places.ts';

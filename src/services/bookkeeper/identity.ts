@@ -1,5 +1,5 @@
 /** Who a bookie is: the identity of its data, and so never an address, which the next instance has too. Pure. */
-import type { Marker } from '../java/marker.ts';
+import type { Marker } from '../common/marker.ts';
 import type { BookieVolume } from './observed.ts';
 
 export const bookieIdOf = ({ volume }: Pick<Marker, 'volume'>): string => `bookie-${volume.slice(0, 12)}`;

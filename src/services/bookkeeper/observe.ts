@@ -12,9 +12,9 @@ import {
   type Started,
   unitOf,
   versionOf,
-} from '../java/look.ts';
-import { markerName, parseMarker } from '../java/marker.ts';
-import type { UnitPlaces } from '../java/places.ts';
+} from '../common/look.ts';
+import { markerName, parseMarker } from '../common/marker.ts';
+import type { UnitPlaces } from '../common/places.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';

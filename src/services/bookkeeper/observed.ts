@@ -1,7 +1,7 @@
 /** What one look at this host's bookie told. Everything that could not be seen is unknown with its reason. */
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
-import type { Volume } from '../java/desired-volumes.ts';
+import type { Volume } from '../common/desired-volumes.ts';
 import type { Reached } from '../zookeeper/reach.ts';
 import type { Server } from '../zookeeper/servers.ts';
 import type { Cookie } from './cookie.ts';

@@ -8,7 +8,7 @@ import {
   port,
   restartHung,
   settings,
-} from '../java/options.ts';
+} from '../common/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { serversOption, serversProblems } from '../zookeeper/servers.ts';
 import { boundProblems } from './bounds.ts';

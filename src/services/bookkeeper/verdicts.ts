@@ -1,6 +1,6 @@
 /** Judges what the checks saw. Pure: expected, found, why it counts, and what a pass does not prove. */
 import type { Reading } from '../../model/reading.ts';
-import { type Judgement, judge } from '../judgement.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
 import type { Reached } from '../zookeeper/reach.ts';
 import { bookieIdOf } from './identity.ts';
 import type { BookieState, BookieVolume } from './observed.ts';

@@ -1,10 +1,10 @@
 /** Asks this host's broker, its ZooKeeper and what is registered there, and has the answers judged. */
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
-import { judgeProcess } from '../java/verdicts.ts';
-import { type Judgement, timed } from '../judgement.ts';
+import { type Judgement, timed } from '../common/judgement.ts';
+import { judgeProcess } from '../common/verdicts.ts';
+import { judgeVersions } from '../common/versions.ts';
 import type { BaseFacts, Check, ProfileInput, ServicePorts } from '../profile.ts';
-import { judgeVersions } from '../versions.ts';
 import { judgeZookeeper } from '../zookeeper/verdict-reach.ts';
 import { type Health, HealthProbe } from './health.ts';
 import { observe, processOf, webUrl } from './observe.ts';

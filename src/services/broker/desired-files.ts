@@ -11,8 +11,8 @@ import {
   shareOf,
   shortLived,
   unitFile,
-} from '../java/desired-files.ts';
-import { mib } from '../java/options.ts';
+} from '../common/desired-files.ts';
+import { mib } from '../common/options.ts';
 import { nameOfServer, type Server } from '../zookeeper/servers.ts';
 import type { BrokerOptions } from './options.ts';
 import { placesOf, unit } from './places.ts';

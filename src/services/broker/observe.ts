@@ -6,7 +6,7 @@ import {
   lookAtProcess,
   missingOf,
   type Started,
-} from '../java/look.ts';
+} from '../common/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';

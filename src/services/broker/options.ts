@@ -1,6 +1,6 @@
 /** What may be said about a broker in the configuration. */
 import * as z from 'zod';
-import { needProblems } from '../java/bounds.ts';
+import { needProblems } from '../common/bounds.ts';
 import {
   absolute,
   commonProblems,
@@ -10,7 +10,7 @@ import {
   restartHung,
   settings,
   user,
-} from '../java/options.ts';
+} from '../common/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { serversOption, serversProblems } from '../zookeeper/servers.ts';
 import { reservedBecause } from './reserved.ts';

@@ -1,6 +1,6 @@
 /** Where a broker's files are. */
-import type { Names } from '../java/desired-listens.ts';
-import { type Distribution, distributionOf, unitPlaces } from '../java/places.ts';
+import type { Names } from '../common/desired-listens.ts';
+import { type Distribution, distributionOf, unitPlaces } from '../common/places.ts';
 import type { BrokerOptions } from './options.ts';
 
 export const unit = unitPlaces('broker');

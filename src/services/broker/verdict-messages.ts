@@ -1,7 +1,7 @@
 /** Judges whether clients of the cluster find a broker that takes their messages and gives them back. Pure. */
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
-import { type Judgement, judge } from '../judgement.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
 import type { Health } from './health.ts';
 import type { Observed } from './observed.ts';
 

@@ -1,5 +1,5 @@
 /** Judges what the checks saw. Pure: what others lack is said to be theirs, because no restart of a broker mends it. */
-import { type Judgement, judge } from '../judgement.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
 import type { Health } from './health.ts';
 import type { Metadata } from './observed.ts';
 

@@ -6,7 +6,7 @@ import { stateDirectory } from '../../model/places.ts';
 import { decodeProofLook, proofLookFile } from '../../model/proof-look.ts';
 import type { Instant } from '../../model/time.ts';
 import type { Outcome } from '../../model/verdict.ts';
-import type { Judgement } from '../judgement.ts';
+import type { Judgement } from '../common/judgement.ts';
 import { logTimerPath, proofTimerPath, timerPath } from './desired/backup-timer.ts';
 import type { MysqlOptions } from './options.ts';
 import { judgeBackup, judgeUnseen } from './verdict-backup.ts';

@@ -4,7 +4,7 @@ import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Serving, Verdict } from '../../model/verdict.ts';
-import { type Judgement, timed } from '../judgement.ts';
+import { type Judgement, timed } from '../common/judgement.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { checkBackups } from './backup-seen.ts';
 import type { Dialect } from './dialect/dialect.ts';

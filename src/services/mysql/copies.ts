@@ -1,5 +1,5 @@
 /** Whether this host's server can give copies, whether it needs one itself, and how far that is. */
-import { beganWithData, highestWriter, lastOpened } from '../../failover/decide-epochs.ts';
+import { beganWithData, highestWriter, lastOpened } from '../../failover/record/epochs.ts';
 import type { Files } from '../../host/files/port.ts';
 import type { Row, SqlEndpoint } from '../../host/sql/port.ts';
 import { isFields, parseJson } from '../../lib/json.ts';

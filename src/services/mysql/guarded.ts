@@ -1,7 +1,7 @@
 /** Whether this host's server takes writes, or may from one moment to the next: then its agent keeps it on a lease (R6). */
 
-import { highestWriter, sameHolder } from '../../failover/decide-epochs.ts';
-import { type OpeningNote, takeoverGraceMs } from '../../failover/decide-types.ts';
+import { highestWriter, sameHolder } from '../../failover/record/epochs.ts';
+import { type OpeningNote, takeoverGraceMs } from '../../failover/role/types.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { GuardedView } from '../../model/lease.ts';
 import { lastKnown } from '../../model/reading.ts';

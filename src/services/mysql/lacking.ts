@@ -1,6 +1,6 @@
 /** Up to when the others have what this server wrote: by what their agents tell, and by what was stored. */
-import { kinOf } from '../../failover/decide-epochs.ts';
-import { publishedBy, staleAfterMs } from '../../failover/decide-voters.ts';
+import { kinOf } from '../../failover/record/epochs.ts';
+import { publishedBy, staleAfterMs } from '../../failover/role/voters.ts';
 import type { Sql } from '../../host/sql/port.ts';
 import { newestVoters } from '../../membership/listed.ts';
 import type { BackupLook } from '../../model/backup-look.ts';

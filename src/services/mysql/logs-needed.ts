@@ -1,5 +1,5 @@
 /** Who needs binary logs of this server. Pure. */
-import { beganWithData, kinOf } from '../../failover/decide-epochs.ts';
+import { beganWithData, kinOf } from '../../failover/record/epochs.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { BaseFacts, ProfileInput } from '../profile.ts';
 import { noCloneBecause } from './clones.ts';

@@ -1,7 +1,7 @@
 /** What stands in a data directory to tell whose it is. Pure. */
 import type { Fields } from '../../lib/json.ts';
 import { copyDirectory } from '../../model/copy.ts';
-import { markerReader, type Parsed } from '../marker-file.ts';
+import { markerReader, type Parsed } from '../common/marker-file.ts';
 
 /** The marker: it exists only where the data is complete and ours; a unit condition lets no mysqld start without it. */
 export interface Marker {

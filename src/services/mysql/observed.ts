@@ -2,7 +2,7 @@
 import type { CopyProgress } from '../../model/copy.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
-import type { Parsed } from '../marker-file.ts';
+import type { Parsed } from '../common/marker-file.ts';
 import type { InitRecord, Marker } from './marker.ts';
 
 export type DialectName = 'mariadb' | 'mysql';

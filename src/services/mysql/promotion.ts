@@ -1,5 +1,5 @@
 /** Whether a person may promote this server, as its role is thought about (docs/roles.md R2). Pure. */
-import { decidePromotion } from '../../failover/decide-promotion.ts';
+import { decidePromotion } from '../../failover/promotion/decide.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PromotionDecision, PromotionWish } from '../../model/promotion.ts';
 import type { ProfileInput } from '../profile.ts';

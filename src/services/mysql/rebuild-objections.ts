@@ -1,8 +1,8 @@
 /** What speaks against giving this server's data up for that of the others (docs/failover.md). Pure. */
-import { kinOf, openedOf } from '../../failover/decide-epochs.ts';
-import { isRunning, successorOf, unsettled } from '../../failover/decide-evidence.ts';
-import { clusterPause, pauseWords } from '../../failover/decide-pause.ts';
-import { publishedBy, staleAfterMs } from '../../failover/decide-voters.ts';
+import { kinOf, openedOf } from '../../failover/record/epochs.ts';
+import { clusterPause, pauseWords } from '../../failover/recovery/pause.ts';
+import { isRunning, successorOf, unsettled } from '../../failover/role/evidence.ts';
+import { publishedBy, staleAfterMs } from '../../failover/role/voters.ts';
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import { newestVoters } from '../../membership/listed.ts';
 import type { Facts } from '../../model/facts.ts';

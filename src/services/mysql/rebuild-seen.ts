@@ -1,5 +1,5 @@
 /** How far a rebuild is, whether it is needed without a person, and whether older data may be needed still (docs/failover.md). Pure. */
-import { highestWriter, openedOf } from '../../failover/decide-epochs.ts';
+import { highestWriter, openedOf } from '../../failover/record/epochs.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { RebuildDecision, RebuildStep, RebuildView } from '../../model/rebuild.ts';

@@ -1,5 +1,5 @@
 /** Whether this server may begin anew with the data of the others, what that loses, and how far it is (docs/failover.md). Pure. */
-import { highestWriter } from '../../failover/decide-epochs.ts';
+import { highestWriter } from '../../failover/record/epochs.ts';
 import { addressOf } from '../../membership/listed.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';

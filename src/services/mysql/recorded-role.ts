@@ -1,6 +1,6 @@
 /** What the record says about this server, for checks and load balancers. Pure. */
-import { highestKnown, highestWriter, kinOf, openedOf, sameHolder } from '../../failover/decide-epochs.ts';
-import { executedOpen, publishedBy } from '../../failover/decide-voters.ts';
+import { highestKnown, highestWriter, kinOf, openedOf, sameHolder } from '../../failover/record/epochs.ts';
+import { executedOpen, publishedBy } from '../../failover/role/voters.ts';
 import { addressOf } from '../../membership/listed.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Holder } from '../../model/roles.ts';

@@ -1,7 +1,7 @@
 /** How old the newest backup is, by what this host's timed run noted. Pure. */
 import { showDuration } from '../../lib/quantity.ts';
 import type { BackupLook } from '../../model/backup-look.ts';
-import { type Judgement, judge } from '../judgement.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
 
 /** Of the time from one to the next. */
 const late = { degraded: 1.5, fail: 3 };

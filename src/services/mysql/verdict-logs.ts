@@ -1,7 +1,7 @@
 /** Whether binary logs are stored in time, by what this host's timed run noted. Pure; times in ms. */
 import { showDuration } from '../../lib/quantity.ts';
 import type { LogsLook } from '../../model/logs-look.ts';
-import { type Judgement, judge } from '../judgement.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
 
 /** Another host has had time to take over, and to store a log of the largest size. */
 const lateMs = (every: number): number => 3 * every + 600_000;

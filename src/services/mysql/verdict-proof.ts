@@ -1,7 +1,7 @@
 /** When a backup was last restored and checked, by what this host's timed run noted. Pure; times in ms. */
 import { showDuration } from '../../lib/quantity.ts';
 import type { ProofLook } from '../../model/proof-look.ts';
-import { type Judgement, judge } from '../judgement.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
 
 /** Of the time from one proof to the next. */
 const late = { degraded: 1.5, fail: 3 };

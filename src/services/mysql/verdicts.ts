@@ -3,7 +3,7 @@ import { isAtLeast } from '../../lib/version.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
-import { type Judgement, judge, judgeUnit } from '../judgement.ts';
+import { type Judgement, judge, judgeUnit } from '../common/judgement.ts';
 import { bootDropIn } from './desired/boot-files.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import type { DatadirState, ReplicationState, ServerState } from './observed.ts';

@@ -1,12 +1,12 @@
 /** Asks this host's Orchestrator and has the answers judged. */
-import { clusterPause, pauseWords } from '../../failover/decide-pause.ts';
+import { clusterPause, pauseWords } from '../../failover/recovery/pause.ts';
 import { countedMembers } from '../../membership/digest.ts';
 import { newestVoters } from '../../membership/listed.ts';
 import type { CallContext } from '../../model/call.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import type { VotersEntry } from '../../model/roles.ts';
 import type { Verdict } from '../../model/verdict.ts';
-import { timed } from '../judgement.ts';
+import { timed } from '../common/judgement.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { ownRecoveries } from './arbiter.ts';
 import { type Observed, observe } from './observe.ts';

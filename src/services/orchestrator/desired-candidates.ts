@@ -13,7 +13,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import { pauseInForce } from '../../model/state.ts';
 import type { DoWant, Want } from '../../model/want.ts';
-import { evenPaused } from '../wants.ts';
+import { evenPaused } from '../common/wants.ts';
 import type { TopologyInstance } from './api.ts';
 import { type Caller, call, isPlain } from './desired-call.ts';
 

@@ -11,7 +11,7 @@ import {
   type Text,
 } from '../../model/secret.ts';
 import type { DirectoryWant, FileWant, UserWant } from '../../model/want.ts';
-import { sandbox } from '../sandbox.ts';
+import { sandbox } from '../common/sandbox.ts';
 import { paths } from './paths.ts';
 
 export interface OrchestratorSecrets {

@@ -2,8 +2,8 @@
  * What the agent beside raft's leader does for the whole cluster (a pause of it: any agent). Stages of their own: none of
  * it is needed for this host to be well, and one that fails keeps no other back.
  */
-import { highestWriter, openedOf } from '../../failover/decide-epochs.ts';
-import { clusterPause } from '../../failover/decide-pause.ts';
+import { highestWriter, openedOf } from '../../failover/record/epochs.ts';
+import { clusterPause } from '../../failover/recovery/pause.ts';
 import { addressOf, newestVoters } from '../../membership/listed.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';

@@ -4,7 +4,7 @@
  */
 import type { Facts } from '../../model/facts.ts';
 import type { Want } from '../../model/want.ts';
-import { pauseWants as wantsOf } from '../pause-wants.ts';
+import { pauseWants as wantsOf } from '../common/pause-wants.ts';
 import { type Caller, call } from './desired-call.ts';
 import type { Observed } from './observe.ts';
 import { raftLeader } from './raft-leader.ts';

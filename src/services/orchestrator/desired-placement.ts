@@ -5,7 +5,7 @@
  * raft's leader does for the cluster, nobody would do. Yielding is asked of the leader, which names nobody as the next one
  * for sure: who leads afterwards is read, and trying has a limit.
  */
-import { isGone } from '../../failover/decide-voters.ts';
+import { isGone } from '../../failover/role/voters.ts';
 import { isFields } from '../../lib/json.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Json, JsonObject } from '../../model/json.ts';

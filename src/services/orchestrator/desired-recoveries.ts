@@ -3,7 +3,7 @@
  * longer in downtime (docs/roles.md R2, R4, R8). An acknowledged recovery blocks no next one, so none is acknowledged
  * while the writer that it made may still have to open.
  */
-import { highestWriter, openedOf } from '../../failover/decide-epochs.ts';
+import { highestWriter, openedOf } from '../../failover/record/epochs.ts';
 import type { ArbiterView, SeenRecovery, SeenServer } from '../../model/arbiter.ts';
 import type { RoleRecord, WriterEntry } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';

@@ -1,6 +1,6 @@
 /** A change of the voters as steps, in raft or in the record: one, and everything is read again before the next. */
-import { decideMembers, type MembersInput, nextList } from '../../failover/decide-members.ts';
-import { encode } from '../../failover/record.ts';
+import { decideMembers, type MembersInput, nextList } from '../../failover/members/decide.ts';
+import { encode } from '../../failover/record/entries.ts';
 import type { MembershipChange } from '../../membership/change-view.ts';
 import { nameOfVoter } from '../../membership/digest.ts';
 import { type Expected, expectedMembers } from '../../membership/expected.ts';

@@ -1,5 +1,5 @@
 /** Which agents tell something of now, and which one acts in the place of the agent beside raft's leader. */
-import { staleAfterMs } from '../../failover/decide-voters.ts';
+import { staleAfterMs } from '../../failover/role/voters.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';

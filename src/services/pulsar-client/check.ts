@@ -4,7 +4,7 @@ import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { clientToken, showing } from '../broker/token.ts';
-import { type Judgement, judge, timed } from '../judgement.ts';
+import { type Judgement, judge, timed } from '../common/judgement.ts';
 import type { BaseFacts, Check, ServicePorts } from '../profile.ts';
 import { writtenIn } from './brokers.ts';
 import { observe } from './observe.ts';

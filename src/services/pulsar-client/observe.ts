@@ -1,6 +1,6 @@
 /** Looks at what is written for the clients of this host. */
 import type { Reading } from '../../model/reading.ts';
-import { attempt, missingOf } from '../java/look.ts';
+import { attempt, missingOf } from '../common/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import type { ClientOptions } from './options.ts';
 

@@ -1,6 +1,6 @@
 /** What may be said about Pulsar's clients on a host in the configuration. */
 import * as z from 'zod';
-import { absolute, settingProblems, settings, user } from '../java/options.ts';
+import { absolute, settingProblems, settings, user } from '../common/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { brokerServices } from './brokers.ts';
 

@@ -1,9 +1,9 @@
 /** Asks this host's server and has the answers judged. */
 import { known, lastKnown, type Reading } from '../../model/reading.ts';
-import { judgeProcess } from '../java/verdicts.ts';
-import { type Judgement, timed } from '../judgement.ts';
+import { type Judgement, timed } from '../common/judgement.ts';
+import { judgeProcess } from '../common/verdicts.ts';
+import { judgeVersions } from '../common/versions.ts';
 import type { BaseFacts, Check, ProfileInput } from '../profile.ts';
-import { judgeVersions } from '../versions.ts';
 import { inForce, inQuorum } from './in-force.ts';
 import { type Ensemble, tellOf } from './members.ts';
 import { clientHost, observe } from './observe.ts';

@@ -1,5 +1,5 @@
 /** The data volume: whose it is, which slot it has, and when empty data is the beginning. Nothing is ever deleted. */
-import { encode } from '../../failover/record.ts';
+import { encode } from '../../failover/record/entries.ts';
 import { assignedBy } from '../../membership/slot-assigned.ts';
 import { nameOfSlot } from '../../membership/slot-claim.ts';
 import type { SlotDecision } from '../../membership/slot-view.ts';
@@ -8,9 +8,9 @@ import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
 import type { SlotEntry, VotersEntry } from '../../model/roles.ts';
 import type { Want } from '../../model/want.ts';
-import { create, refuse, waitFor, write } from '../java/desired-steps.ts';
-import { type Volumes, volumesTurn, writeMarkers } from '../java/desired-volumes.ts';
-import type { Marker } from '../java/marker.ts';
+import { create, refuse, waitFor, write } from '../common/desired-steps.ts';
+import { type Volumes, volumesTurn, writeMarkers } from '../common/desired-volumes.ts';
+import type { Marker } from '../common/marker.ts';
 import { inQuorum } from './in-force.ts';
 import { ensembleOf, isSettled } from './members.ts';
 import type { DataState, Observed } from './observed.ts';

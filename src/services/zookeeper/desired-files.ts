@@ -9,8 +9,8 @@ import {
   pulsarLogging,
   shareOf,
   unitFile,
-} from '../java/desired-files.ts';
-import { mib } from '../java/options.ts';
+} from '../common/desired-files.ts';
+import { mib } from '../common/options.ts';
 import type { ZookeeperOptions } from './options.ts';
 import { type Places, placesOf, unit } from './places.ts';
 

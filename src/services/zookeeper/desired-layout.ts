@@ -2,7 +2,7 @@
 import { nameOfVoter } from '../../membership/digest.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { RefuseWant } from '../../model/want.ts';
-import { refuse } from '../java/desired-steps.ts';
+import { refuse } from '../common/desired-steps.ts';
 
 /** By the word of their agents; undefined where none of `instances` is known to lack the service. */
 export const withoutServer = (

@@ -2,14 +2,14 @@
  * A server whose host leaves: the cloud may have it once all others carry the ensemble, so that a quorum keeps the data whatever
  * happens next. Two that leave at once would each count on the other, so the record says whose turn it is. Pure.
  */
-import { encode } from '../../failover/record.ts';
+import { encode } from '../../failover/record/entries.ts';
 import { leavingBecause } from '../../membership/leaving.ts';
 import { decideOnce } from '../../membership/once.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DesiredStage, Want } from '../../model/want.ts';
-import { create, waitFor } from '../java/desired-steps.ts';
+import { create, waitFor } from '../common/desired-steps.ts';
 import { othersTrouble } from './desired-unit.ts';
 import { inQuorum } from './in-force.ts';
 import { type Ensemble, nameOfHolder, wantedEnsemble } from './members.ts';

@@ -1,7 +1,7 @@
 /** What one look at this host's server told. Everything that could not be seen is unknown with its reason. */
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
-import type { ParsedMarker } from '../java/marker.ts';
+import type { ParsedMarker } from '../common/marker.ts';
 import type { Ports } from './ports.ts';
 import type { Conf, Mntr, Said, Srvr } from './words.ts';
 

@@ -1,6 +1,6 @@
 /** What may be said about a ZooKeeper server in the configuration. */
 import * as z from 'zod';
-import { needProblems, type Pair, pairProblems } from '../java/bounds.ts';
+import { needProblems, type Pair, pairProblems } from '../common/bounds.ts';
 import {
   absolute,
   commonProblems,
@@ -9,7 +9,7 @@ import {
   port,
   restartHung,
   settings,
-} from '../java/options.ts';
+} from '../common/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { timing } from './desired-files.ts';
 import { reservedBecause } from './reserved.ts';

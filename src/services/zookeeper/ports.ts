@@ -3,7 +3,7 @@
  * that know only the old one. Pure.
  */
 import type { RefuseWant } from '../../model/want.ts';
-import { refuse } from '../java/desired-steps.ts';
+import { refuse } from '../common/desired-steps.ts';
 import type { ZookeeperOptions } from './options.ts';
 import { placesOf, unitName } from './places.ts';
 

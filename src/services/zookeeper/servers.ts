@@ -6,7 +6,7 @@ import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { VotersEntry } from '../../model/roles.ts';
 import type { WaitWant } from '../../model/want.ts';
-import { waitFor } from '../java/desired-steps.ts';
+import { waitFor } from '../common/desired-steps.ts';
 import { foundersOf, readTold } from './members.ts';
 import { optionsSchema } from './options.ts';
 

@@ -1,5 +1,5 @@
 /** Judges what another service sees of its ZooKeeper. Pure. */
-import { type Judgement, judge } from '../judgement.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
 import type { Reached } from './reach.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Judges the ensemble as its members' agents tell of it, each at its own moment. Pure. */
 import { quorumOf } from '../../membership/digest.ts';
-import { type Judgement, judge } from '../judgement.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
 import { type Ensemble, type EnsembleMember, nameOfHolder } from './members.ts';
 
 const names = (members: readonly EnsembleMember[]): string =>

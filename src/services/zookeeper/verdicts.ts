@@ -1,6 +1,6 @@
 /** Judges what the checks saw. Pure: expected, found, why it counts, and what a pass does not prove. */
 import type { Reading } from '../../model/reading.ts';
-import { type Judgement, judge } from '../judgement.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
 import type { Conf, Said, Srvr } from './words.ts';
 
 /** Whether a ZooKeeper answers at all. Each way of not answering has a cause of its own. */

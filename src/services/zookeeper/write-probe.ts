@@ -1,6 +1,6 @@
 /** Has a server make a node that goes with the session in which it was made: a write that a majority took. Pure. */
 import type { LineAnswer, LineQuestion } from '../../host/line/port.ts';
-import { type Judgement, judge } from '../judgement.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
 import { askSession, int, readSession, sized } from './session.ts';
 
 const create = 1;

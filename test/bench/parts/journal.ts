@@ -2,7 +2,7 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { keepReserve } from '../../../src/failover/reserve.ts';
+import { keepReserve } from '../../../src/failover/inbox/reserve.ts';
 import { cacheRoot, type Host, step } from '../../support/bed/index.ts';
 import { agent } from '../../support/cluster/look.ts';
 import { fillJournal, layStorm, moveBare, stormSize, takeAll } from '../journal-moves.ts';

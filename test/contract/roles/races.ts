@@ -1,6 +1,6 @@
 /** Two hosts decide by the same reading and claim at the same moment, many times over: the store lets one have it. */
 import { expect, it } from 'vitest';
-import { decodeRecord, encode, type RecordEntry } from '../../../src/failover/record.ts';
+import { decodeRecord, encode, type RecordEntry } from '../../../src/failover/record/entries.ts';
 import { decideOnce } from '../../../src/membership/once.ts';
 import { decideSlot } from '../../../src/membership/slots.ts';
 import { known } from '../../../src/model/reading.ts';

@@ -1,8 +1,8 @@
 /** An SSM that is behind for as long as it likes: no writer keeps its lease by it (docs/roles.md R6). */
 import { expect, it } from 'vitest';
 import { askForProof } from '../../../src/daemon/proof.ts';
-import { defaultTerms, fenceEnd } from '../../../src/failover/lease.ts';
-import { decodeRecord, encode } from '../../../src/failover/record.ts';
+import { defaultTerms, fenceEnd } from '../../../src/failover/lease/terms.ts';
+import { decodeRecord, encode } from '../../../src/failover/record/entries.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { createSsmStore } from '../../../src/providers/roles/ssm.ts';
 import * as by from '../../support/builders/mysql.ts';

@@ -1,7 +1,7 @@
 /** What every role store promises (docs/roles.md R1). */
 import { describe, expect, it } from 'vitest';
-import { createIfOurs } from '../../../src/failover/create.ts';
-import { encode } from '../../../src/failover/record.ts';
+import { createIfOurs } from '../../../src/failover/effects/create.ts';
+import { encode } from '../../../src/failover/record/entries.ts';
 import type { WriterEntry } from '../../../src/model/roles.ts';
 import type { RoleStore } from '../../../src/providers/roles/port.ts';
 import { type Harness, shared } from '../../support/contract/harness.ts';

@@ -1,6 +1,6 @@
 /** `fencing: fast`: Orchestrator opens the successor at once, and for up to a lease two servers may be open (R12). */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { defaultTerms } from '../../../src/failover/lease.ts';
+import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import type { Host } from '../../support/bed/index.ts';
 import { type Load, type Seen, startLoad } from '../../support/client/load.ts';
 import { untilWhole } from '../../support/cluster/blank.ts';

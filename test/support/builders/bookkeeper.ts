@@ -8,7 +8,7 @@ import type { BookieVolume, Observed } from '../../../src/services/bookkeeper/ob
 import { type BookkeeperOptions, optionsSchema } from '../../../src/services/bookkeeper/options.ts';
 import { unitName } from '../../../src/services/bookkeeper/places.ts';
 import { registryPaths } from '../../../src/services/bookkeeper/registry.ts';
-import type { Marker } from '../../../src/services/java/marker.ts';
+import type { Marker } from '../../../src/services/common/marker.ts';
 import type { ProfileInput } from '../../../src/services/profile.ts';
 import type { Reached } from '../../../src/services/zookeeper/reach.ts';
 import { askZnodes, readZnodes } from '../../../src/services/zookeeper/znodes.ts';

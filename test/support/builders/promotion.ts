@@ -1,5 +1,5 @@
 /** A writer that is gone and nobody follows: i-1 held epoch 1 and is terminated, i-3 is there, this host is i-2. */
-import type { RoleInput } from '../../../src/failover/decide-types.ts';
+import type { RoleInput } from '../../../src/failover/role/types.ts';
 import { known } from '../../../src/model/reading.ts';
 import * as by from './mysql.ts';
 import { arbiter, type RoleCase, roleInput } from './role.ts';

@@ -1,5 +1,5 @@
 /** What a decision about a role looks at, by hand: this host's server is closed, and everything is well. */
-import type { Gtids, LocalServer, RoleInput } from '../../../src/failover/decide-types.ts';
+import type { Gtids, LocalServer, RoleInput } from '../../../src/failover/role/types.ts';
 import { digest } from '../../../src/membership/digest.ts';
 import { decideVoters } from '../../../src/membership/voters.ts';
 import type { ArbiterView, SeenRecovery, SeenServer } from '../../../src/model/arbiter.ts';

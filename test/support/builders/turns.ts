@@ -3,7 +3,7 @@ import { Cycle, type Engine } from '../../../src/daemon/cycle.ts';
 import { Governor } from '../../../src/daemon/governor.ts';
 import type { Collector } from '../../../src/facts/collect.ts';
 import { inspect } from '../../../src/facts/inspect.ts';
-import { decodeRecord } from '../../../src/failover/record.ts';
+import { decodeRecord } from '../../../src/failover/record/entries.ts';
 import { known } from '../../../src/model/reading.ts';
 import type { UnitWant, Want } from '../../../src/model/want.ts';
 import { makePlan } from '../../../src/plan/make.ts';

@@ -7,7 +7,7 @@ import type { OnceEntry, RoleRecord, SlotEntry } from '../../../src/model/roles.
 import { Secret } from '../../../src/model/secret.ts';
 import { emptyState } from '../../../src/model/state.ts';
 import type { UnitState } from '../../../src/model/units.ts';
-import type { Marker } from '../../../src/services/java/marker.ts';
+import type { Marker } from '../../../src/services/common/marker.ts';
 import type { ProfileInput } from '../../../src/services/profile.ts';
 import type { Told } from '../../../src/services/zookeeper/members.ts';
 import type { DataState, Observed } from '../../../src/services/zookeeper/observed.ts';

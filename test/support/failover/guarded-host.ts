@@ -3,9 +3,9 @@
  * server that starts anew, agents that die or hang, and the closing unit. In steps of 100 ms.
  */
 import type { Guard, Present } from '../../../src/daemon/guard.ts';
-import type { Proof } from '../../../src/failover/decide-lease.ts';
-import type { Climbed } from '../../../src/failover/ladder.ts';
-import { defaultTerms as terms } from '../../../src/failover/lease.ts';
+import type { Climbed } from '../../../src/failover/effects/ladder.ts';
+import type { Proof } from '../../../src/failover/lease/decide.ts';
+import { defaultTerms as terms } from '../../../src/failover/lease/terms.ts';
 import { FakeClock } from '../fakes/clock.ts';
 import { FakeLeaseFile, guardedServer, guardIn, proved, unproved } from '../fakes/guard.ts';
 import { type Chance, chanceOf } from './model/chance.ts';

@@ -1,5 +1,5 @@
 /** Which terms of lease and fence wait hold at all (docs/roles.md R6). */
-import type { LeaseTerms } from '../../../src/failover/lease.ts';
+import type { LeaseTerms } from '../../../src/failover/lease/terms.ts';
 
 const durations = (terms: LeaseTerms): readonly (readonly [name: string, ms: number])[] => {
   const { drift: _, named: __, ...rest } = terms;

@@ -2,9 +2,10 @@
  * A world for histories of the first epoch: agents with partial and old views, one store, crashes between steps. Only
  * what the decision is made of; whatever an agent does follows from `decideRole` alone.
  */
-import { decideRole } from '../../../src/failover/decide-role.ts';
-import type { OpeningNote, RoleDecision, RoleInput } from '../../../src/failover/decide-types.ts';
-import { decodeRecord } from '../../../src/failover/record.ts';
+
+import { decodeRecord } from '../../../src/failover/record/entries.ts';
+import { decideRole } from '../../../src/failover/role/decide.ts';
+import type { OpeningNote, RoleDecision, RoleInput } from '../../../src/failover/role/types.ts';
 import { digest } from '../../../src/membership/digest.ts';
 import { decideVoters } from '../../../src/membership/voters.ts';
 import { known } from '../../../src/model/reading.ts';

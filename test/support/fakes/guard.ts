@@ -1,8 +1,8 @@
 /** What a guard is joined from: a server, a lease's file in memory, and ports that do what the test says. */
 import { Guard, type GuardDeps, type Present } from '../../../src/daemon/guard.ts';
-import type { Proof } from '../../../src/failover/decide-lease.ts';
-import type { Climbed } from '../../../src/failover/ladder.ts';
-import { defaultTerms } from '../../../src/failover/lease.ts';
+import type { Climbed } from '../../../src/failover/effects/ladder.ts';
+import type { Proof } from '../../../src/failover/lease/decide.ts';
+import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import type { LeaseFile } from '../../../src/host/lease/port.ts';
 import type { ClosedRecord, Guarded, LeaseRecord } from '../../../src/model/lease.ts';
 import { FakeClock } from './clock.ts';

@@ -1,5 +1,5 @@
 /** The guard of a lab's host: it has a proof at any time, for the opening that is noted. */
-import { defaultTerms, leaseEnd } from '../../../src/failover/lease.ts';
+import { defaultTerms, leaseEnd } from '../../../src/failover/lease/terms.ts';
 import type { LeaseView } from '../../../src/model/lease.ts';
 import type { AgentState } from '../../../src/model/state.ts';
 import type { Instant } from '../../../src/model/time.ts';

@@ -1,6 +1,6 @@
 /** What the profile must do on real servers, the same for every dialect. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { encode } from '../../../src/failover/record.ts';
+import { encode } from '../../../src/failover/record/entries.ts';
 import { encodeMarker, parseMarker } from '../../../src/services/mysql/marker.ts';
 import { bundle, openedEntry, writerEntry } from '../builders/mysql.ts';
 import { first, isReadOnly, outcomes, until } from './ask.ts';

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ownStatus } from '../../../src/daemon/own-status.ts';
-import { decodeRecord } from '../../../src/failover/record.ts';
+import { decodeRecord } from '../../../src/failover/record/entries.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { diskFiles } from '../../../src/host/files/disk.ts';
 import { createHttp } from '../../../src/host/http/node.ts';

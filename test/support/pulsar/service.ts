@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { UnitState } from '../../../src/model/units.ts';
 import type { UnitWant } from '../../../src/model/want.ts';
 import type { BoundService } from '../../../src/services/bind.ts';
-import { unitPlaces } from '../../../src/services/java/places.ts';
+import { unitPlaces } from '../../../src/services/common/places.ts';
 import { ServerProcess } from '../mysql/process.ts';
 
 /** Several servers share two cores: what they save here they lose on a host. */

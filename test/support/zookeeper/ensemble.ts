@@ -4,7 +4,7 @@ import { Governor } from '../../../src/daemon/governor.ts';
 import type { Snapshot } from '../../../src/daemon/snapshot.ts';
 import type { Collector } from '../../../src/facts/collect.ts';
 import { inspect } from '../../../src/facts/inspect.ts';
-import { decodeRecord } from '../../../src/failover/record.ts';
+import { decodeRecord } from '../../../src/failover/record/entries.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { MemberList } from '../../../src/model/membership.ts';
 import { known, unknown } from '../../../src/model/reading.ts';

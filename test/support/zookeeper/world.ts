@@ -1,10 +1,10 @@
 /** Agents of one ensemble in memory, quick enough for many histories: what the profile wants is done on servers that elect. */
 import { nextRecord } from '../../../src/apply/record.ts';
-import { decodeRecord } from '../../../src/failover/record.ts';
+import { decodeRecord } from '../../../src/failover/record/entries.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import { known, unknown } from '../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../src/model/roles.ts';
-import { parseMarker } from '../../../src/services/java/marker.ts';
+import { parseMarker } from '../../../src/services/common/marker.ts';
 import { zookeeperProfile } from '../../../src/services/zookeeper/index.ts';
 import { slotsIn, tellOf } from '../../../src/services/zookeeper/members.ts';
 import type { DataState, Observed } from '../../../src/services/zookeeper/observed.ts';

@@ -1,7 +1,7 @@
 /** `agent promote` over the daemon's socket: each end has its exit code, and each step is told once. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { controlRoutes } from '../../../src/daemon/http/routes.ts';
-import { decidePromotion } from '../../../src/failover/decide-promotion.ts';
+import { decidePromotion } from '../../../src/failover/promotion/decide.ts';
 import { type PromotionReport, promotionReport } from '../../../src/report/promotion.ts';
 import { type TestHost, testHost } from '../../support/builders/host.ts';
 import * as by from '../../support/builders/mysql.ts';

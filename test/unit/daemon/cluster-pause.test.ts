@@ -1,7 +1,7 @@
 /** What is said of the whole cluster stands in the role store before anything else happens, and once. */
 import { describe, expect, it } from 'vitest';
 import { ClusterPauses } from '../../../src/daemon/cluster-pause.ts';
-import { decodeRecord } from '../../../src/failover/record.ts';
+import { decodeRecord } from '../../../src/failover/record/entries.ts';
 import type { ArbiterView } from '../../../src/model/arbiter.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import { known, type Reading, unknown } from '../../../src/model/reading.ts';

@@ -1,7 +1,7 @@
 /** The real guard on a host where anything dies, hangs or comes late: no older writer outlives the arithmetic of R6. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { defaultTerms, fenceEnd } from '../../../src/failover/lease.ts';
+import { defaultTerms, fenceEnd } from '../../../src/failover/lease/terms.ts';
 import { GuardedHost, stepMs } from '../../support/failover/guarded-host.ts';
 
 const kinds = ['agent dies', 'agent hangs', 'server starts anew', 'cut off', 'reached again'] as const;

@@ -1,7 +1,7 @@
 /** A takeover's successor is open before it claims: its guard closes it when that takes too long (docs/roles.md R5). */
 import { describe, expect, it } from 'vitest';
-import { takeoverGraceMs as graceMs } from '../../../src/failover/decide-types.ts';
-import { defaultTerms } from '../../../src/failover/lease.ts';
+import { defaultTerms } from '../../../src/failover/lease/terms.ts';
+import { takeoverGraceMs as graceMs } from '../../../src/failover/role/types.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { guardedServer, guardIn } from '../../support/fakes/guard.ts';
 

@@ -1,6 +1,6 @@
 /** No service of the configuration speaks of the server that is open here: it is closed all the same, at the latest at its lease's end. */
 import { describe, expect, it } from 'vitest';
-import { defaultTerms } from '../../../src/failover/lease.ts';
+import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import { guardedServer, guardIn, unproved } from '../../support/fakes/guard.ts';
 
 const { leaseMs } = defaultTerms;

@@ -1,7 +1,7 @@
 /** An open server is on a lease: renewed by proofs, closed when they end, told apart from what a person closed. */
 import { describe, expect, it } from 'vitest';
-import type { Proof } from '../../../src/failover/decide-lease.ts';
-import { defaultTerms } from '../../../src/failover/lease.ts';
+import type { Proof } from '../../../src/failover/lease/decide.ts';
+import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { guardedServer, guardIn, unproved } from '../../support/fakes/guard.ts';
 

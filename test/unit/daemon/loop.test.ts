@@ -6,7 +6,7 @@ import { Loop, type LoopDeps } from '../../../src/daemon/loop.ts';
 import { Board, type Snapshot } from '../../../src/daemon/snapshot.ts';
 import { Supervision } from '../../../src/daemon/supervision.ts';
 import { Wakeups } from '../../../src/daemon/wakeups.ts';
-import { makeEvent } from '../../../src/failover/event.ts';
+import { makeEvent } from '../../../src/failover/recovery/event.ts';
 import type { Clock } from '../../../src/host/clock/port.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
 import { OperatorError } from '../../../src/model/errors.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { presentIn } from '../../../src/compose/guard.ts';
 import { OpenWatch } from '../../../src/daemon/open-watch.ts';
-import { takeoverGraceMs } from '../../../src/failover/decide-types.ts';
+import { takeoverGraceMs } from '../../../src/failover/role/types.ts';
 import { boundService } from '../../support/builders/daemon.ts';
 import * as by from '../../support/builders/mysql.ts';
 import { FakeClock } from '../../support/fakes/clock.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { peerKeyOf } from '../../../src/compose/open.ts';
 import { type DaemonDeps, runDaemon } from '../../../src/daemon/run.ts';
-import { ProofsGiven } from '../../../src/failover/proofs-given.ts';
+import { ProofsGiven } from '../../../src/failover/lease/proofs-given.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { stateHolder } from '../../../src/host/state/holder.ts';
 import { OperatorError } from '../../../src/model/errors.ts';

@@ -1,7 +1,7 @@
 /** systemd hears READY once, and only after a converged cycle. */
 import { describe, expect, it } from 'vitest';
 import { Supervision } from '../../../src/daemon/supervision.ts';
-import { defaultTerms } from '../../../src/failover/lease.ts';
+import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 
 const setUp = (watchdogMs: number) => {
   const sent: (readonly string[])[] = [];

@@ -6,7 +6,7 @@ import type { Assembled, PresentAgent } from '../../../src/daemon/agent.ts';
 import { Board } from '../../../src/daemon/snapshot.ts';
 import { type ViewDeps, viewOf } from '../../../src/daemon/view.ts';
 import { Wakeups } from '../../../src/daemon/wakeups.ts';
-import { ProofsGiven } from '../../../src/failover/proofs-given.ts';
+import { ProofsGiven } from '../../../src/failover/lease/proofs-given.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import { known, unknown } from '../../../src/model/reading.ts';
 import { emptyState } from '../../../src/model/state.ts';

@@ -1,7 +1,7 @@
 /** A writer whose disk stands still is found by its silence, and by nothing else. */
 import { describe, expect, it } from 'vitest';
 import { Prober, seenOpen, stalledMs } from '../../../src/daemon/write-probe.ts';
-import { defaultTerms } from '../../../src/failover/lease.ts';
+import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import type { Sql } from '../../../src/host/sql/port.ts';
 import type { CallContext } from '../../../src/model/call.ts';

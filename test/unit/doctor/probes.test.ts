@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { examine, exitOf, type Finding } from '../../../src/doctor/doctor.ts';
 import { type DoctorPorts, probesFor } from '../../../src/doctor/probes.ts';
-import { decodeRecord } from '../../../src/failover/record.ts';
+import { decodeRecord } from '../../../src/failover/record/entries.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
 import { ProviderError } from '../../../src/model/errors.ts';
 import { clusterConfig } from '../../support/builders/config.ts';

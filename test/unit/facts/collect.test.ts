@@ -1,8 +1,8 @@
 /** One round of questions: whatever fails is unknown with its last good answer, and nobody acts on an empty one. */
 import { describe, expect, it } from 'vitest';
 import { Collector } from '../../../src/facts/collect.ts';
-import { freshMs } from '../../../src/failover/decide-clear.ts';
-import { encode } from '../../../src/failover/record.ts';
+import { encode } from '../../../src/failover/record/entries.ts';
+import { freshMs } from '../../../src/failover/role/clear.ts';
 import type { ArbiterView } from '../../../src/model/arbiter.ts';
 import { lastKnown, unknown } from '../../../src/model/reading.ts';
 import { type AgentState, emptyState } from '../../../src/model/state.ts';

@@ -1,7 +1,7 @@
 /** An ensemble grows while hosts read late, crash and restart in any order: two quorums always share a server. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { decodeRecord, encode } from '../../../src/failover/record.ts';
+import { decodeRecord, encode } from '../../../src/failover/record/entries.ts';
 import { holdersOf } from '../../../src/membership/slot-claim.ts';
 import { decideSlot } from '../../../src/membership/slots.ts';
 import { known } from '../../../src/model/reading.ts';

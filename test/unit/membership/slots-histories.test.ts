@@ -1,7 +1,7 @@
 /** Random histories of claims, crashes, losses and replacements: what must never happen to a slot. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { decodeRecord, encode } from '../../../src/failover/record.ts';
+import { decodeRecord, encode } from '../../../src/failover/record/entries.ts';
 import { holdersOf } from '../../../src/membership/slot-claim.ts';
 import type { SlotDecision } from '../../../src/membership/slot-view.ts';
 import { decideSlot } from '../../../src/membership/slots.ts';

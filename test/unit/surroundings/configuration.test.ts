@@ -3,7 +3,7 @@
  * opens, and a person reads why; a reload alone never takes the writes away.
  */
 import { describe, expect, it } from 'vitest';
-import { defaultTerms, fenceEnd } from '../../../src/failover/lease.ts';
+import { defaultTerms, fenceEnd } from '../../../src/failover/lease/terms.ts';
 import { SurroundedHost } from '../../support/failover/surrounded-host.ts';
 
 type Change = readonly [

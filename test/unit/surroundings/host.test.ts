@@ -5,7 +5,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { defaultTerms, fenceEnd } from '../../../src/failover/lease.ts';
+import { defaultTerms, fenceEnd } from '../../../src/failover/lease/terms.ts';
 import { agentUnit, closingUnit } from '../../support/failover/closing-units.ts';
 import { SurroundedHost } from '../../support/failover/surrounded-host.ts';
 

@@ -1,5 +1,5 @@
 /** Has all applied that came from the old writer, before this server may write (docs/roles.md R3). */
-import { highestWriter, openedOf, sameHolder } from '../../../failover/decide-epochs.ts';
+import { highestWriter, openedOf, sameHolder } from '../../../failover/record/epochs.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RefuseWant, Want } from '../../../model/want.ts';
 import type { ReplicationState } from '../observed.ts';

@@ -9,7 +9,7 @@
  *
  * Then the data directory is an empty one, and gets the data of the others like any new server's.
  */
-import { beganWithData, lastOpened } from '../../../failover/decide-epochs.ts';
+import { beganWithData, lastOpened } from '../../../failover/record/epochs.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { AgentState } from '../../../model/state.ts';

@@ -3,7 +3,7 @@
  * when that successor never claims, they stay there: under a server that is not the writer.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { isRunning, unsettled } from '../../../failover/decide-evidence.ts';
+import { isRunning, unsettled } from '../../../failover/role/evidence.ts';
 import type { ArbiterView, SeenRecovery } from '../../../model/arbiter.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';

@@ -1,7 +1,7 @@
 /** The timers that make backups, prove them and store binary logs when that is due, on every host (docs/backups.md). Pure. */
 import type { Facts } from '../../../model/facts.ts';
 import type { DesiredStage, FileWant, UnitWant, Want } from '../../../model/want.ts';
-import { fingerprintOf } from '../../fingerprint.ts';
+import { fingerprintOf } from '../../common/fingerprint.ts';
 import type { ProfileInput } from '../../profile.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';

@@ -3,8 +3,9 @@
  * first of the voters that are not terminated. The others stay empty until there is a writer, and then get copies: its binary logs do not
  * reach back to the first transaction. Pure.
  */
-import { lastOpened } from '../../../failover/decide-epochs.ts';
-import { leftOf, majorityLost, whyOff } from '../../../failover/decide-left.ts';
+
+import { leftOf, majorityLost, whyOff } from '../../../failover/claim/left.ts';
+import { lastOpened } from '../../../failover/record/epochs.ts';
 import { nameOfVoter } from '../../../membership/digest.ts';
 import { decideVoters, type VotersDecision } from '../../../membership/voters.ts';
 import type { Facts } from '../../../model/facts.ts';

@@ -1,7 +1,7 @@
 /** The server's settings and its unit, as text. */
 import { bufferPoolBytes } from '../../../model/buffer-pool.ts';
 import type { FileWant } from '../../../model/want.ts';
-import { fingerprintOf } from '../../fingerprint.ts';
+import { fingerprintOf } from '../../common/fingerprint.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { isAge } from '../expiry.ts';
 import { type Marker, names } from '../marker.ts';

@@ -2,7 +2,7 @@
  * Fills the scratch directory with a copy of another server's data, or with a backup. A unit of its own does it, which outlives the
  * agent; a pass only looks at it. One that ended without its last word is removed and begun anew, after a pause that grows. Pure.
  */
-import { lastOpened } from '../../../failover/decide-epochs.ts';
+import { lastOpened } from '../../../failover/record/epochs.ts';
 import { showDuration, showSize } from '../../../lib/quantity.ts';
 import { describeBegin } from '../../../model/backup.ts';
 import type { CopyProgress } from '../../../model/copy.ts';

@@ -3,9 +3,10 @@
  * decides what comes then. The record cannot go on without a majority of its voters, a machine that the cloud has forgotten may run on,
  * and a volume of a terminated one may have newer data than any backup. Pure.
  */
-import { lastOpened } from '../../../failover/decide-epochs.ts';
-import { beginAnew } from '../../../failover/decide-left.ts';
-import { isGivenUp, isTerminated } from '../../../failover/decide-voters.ts';
+
+import { beginAnew } from '../../../failover/claim/left.ts';
+import { lastOpened } from '../../../failover/record/epochs.ts';
+import { isGivenUp, isTerminated } from '../../../failover/role/voters.ts';
 import { newestVoters } from '../../../membership/listed.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { MysqlOptions } from '../options.ts';

@@ -3,7 +3,7 @@
  * promotion whose hooks never ran has them too (docs/roles.md R8). Stages of their own: one that fails keeps no other
  * back, and none is needed to serve. An action may run twice (a crash between its end and the note), never not at all.
  */
-import { highestWriter } from '../../../failover/decide-epochs.ts';
+import { highestWriter } from '../../../failover/record/epochs.ts';
 import { showDuration } from '../../../lib/quantity.ts';
 import { formerAddressOf } from '../../../membership/listed.ts';
 import type { Facts } from '../../../model/facts.ts';

@@ -1,7 +1,7 @@
 /** Transactions that the writer lacks are never thrown away (docs/roles.md R9): they are named, and a person is asked. */
-import { highestWriter } from '../../../failover/decide-epochs.ts';
-import { decideRole } from '../../../failover/decide-role.ts';
-import { executedOpen, peerOf } from '../../../failover/decide-voters.ts';
+import { highestWriter } from '../../../failover/record/epochs.ts';
+import { decideRole } from '../../../failover/role/decide.ts';
+import { executedOpen, peerOf } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';

@@ -1,5 +1,5 @@
 /** Replicating from the recorded writer: set up when its epoch begins, and again when it was led astray within it. */
-import type { RoleDecision } from '../../../failover/decide-types.ts';
+import type { RoleDecision } from '../../../failover/role/types.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { type Credential, secretTag } from '../../../model/secret.ts';

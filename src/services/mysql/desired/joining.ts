@@ -3,7 +3,7 @@
  * Each pass looks again whether they still do, while the backup is fetched and once more before it counts: another host may have become the
  * writer. What speaks against it is noted, and the member gets a copy instead. Pure.
  */
-import { highestWriter } from '../../../failover/decide-epochs.ts';
+import { highestWriter } from '../../../failover/record/epochs.ts';
 import { showMoment } from '../../../lib/moment.ts';
 import { showDuration, showSize } from '../../../lib/quantity.ts';
 import type { CopyProgress, JoiningBackup } from '../../../model/copy.ts';

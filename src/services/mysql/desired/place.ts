@@ -2,12 +2,12 @@
  * Which server the options mean: its program, its data and its socket. A running one stays where it is, and data that the
  * record's writer stands on is left by no line of a configuration. Pure.
  */
-import { highestWriter, sameHolder } from '../../../failover/decide-epochs.ts';
+import { highestWriter, sameHolder } from '../../../failover/record/epochs.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { WaitWant } from '../../../model/want.ts';
-import type { Parsed } from '../../marker-file.ts';
+import type { Parsed } from '../../common/marker-file.ts';
+import { waitFor } from '../../common/wants.ts';
 import type { BaseFacts } from '../../profile.ts';
-import { waitFor } from '../../wants.ts';
 import { dialects } from '../dialect/index.ts';
 import type { Marker } from '../marker.ts';
 import type { DialectName } from '../observed.ts';

@@ -3,7 +3,7 @@
  * for no service and is given while the server is down, and a claim or a fence wait elsewhere counts on it (docs/roles.md
  * R2, R6). Pure.
  */
-import { decideAcknowledgement } from '../../../failover/decide-acknowledge.ts';
+import { decideAcknowledgement } from '../../../failover/role/acknowledge.ts';
 import { decideVoters } from '../../../membership/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Want } from '../../../model/want.ts';

@@ -1,5 +1,5 @@
 /** From facts and what was observed to what the decision about roles looks at. */
-import type { OpeningNote, RoleInput } from '../../../failover/decide-types.ts';
+import type { OpeningNote, RoleInput } from '../../../failover/role/types.ts';
 import { decideVoters } from '../../../membership/voters.ts';
 import type { Facts, Openness } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';

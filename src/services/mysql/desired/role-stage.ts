@@ -1,6 +1,6 @@
 /** Stage `<service>/role`: this server's role by the record, then what follows from it. */
-import { decideRole } from '../../../failover/decide-role.ts';
-import type { RoleDecision } from '../../../failover/decide-types.ts';
+import { decideRole } from '../../../failover/role/decide.ts';
+import type { RoleDecision } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { effectOf } from '../../../model/state.ts';

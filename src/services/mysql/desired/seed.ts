@@ -2,7 +2,7 @@
  * What an empty data directory is filled with: nothing, where the writer's binary logs are short and hold all that was ever written,
  * else a copy of a living server. The writer gives one only where no replica could. Pure.
  */
-import { highestWriter } from '../../../failover/decide-epochs.ts';
+import { highestWriter } from '../../../failover/record/epochs.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';

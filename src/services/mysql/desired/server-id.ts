@@ -1,5 +1,5 @@
 /** A server_id that nobody else has: created in the role store, then kept with the data. */
-import { encode } from '../../../failover/record.ts';
+import { encode } from '../../../failover/record/entries.ts';
 import { countedMembers } from '../../../membership/digest.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';

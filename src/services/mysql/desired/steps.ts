@@ -1,10 +1,10 @@
 /** Wants that are one step each, with ids that stay the same from plan to plan. */
-import type { RecordEntry } from '../../../failover/record.ts';
+import type { RecordEntry } from '../../../failover/record/entries.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { AgentState, EffectRef } from '../../../model/state.ts';
 import type { DoWant } from '../../../model/want.ts';
 
-export { evenFull, evenPaused, refuse, waitFor } from '../../wants.ts';
+export { evenFull, evenPaused, refuse, waitFor } from '../../common/wants.ts';
 
 export const sql = (
   stage: string,

@@ -2,8 +2,8 @@
  * A recovery that finds no successor leaves replication stopped on every replica [R], and nobody starts it when the writer is
  * back. Whom a person stopped stays as it is (docs/roles.md R9).
  */
-import { successorOf, unsettled } from '../../../failover/decide-evidence.ts';
-import { peerOf, publishedBy } from '../../../failover/decide-voters.ts';
+import { successorOf, unsettled } from '../../../failover/role/evidence.ts';
+import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { ReplicationState } from '../observed.ts';
 import { takeover } from './astray.ts';

@@ -1,5 +1,5 @@
 /** The unit of a MySQL whose package has none, or whose package's unit would start on any data. */
-import { sandbox } from '../../sandbox.ts';
+import { sandbox } from '../../common/sandbox.ts';
 import type { MysqlOptions } from '../options.ts';
 
 /** A whole unit below /etc, so that one from a package does not count. Restarted when it dies: it boots closed. */

@@ -1,7 +1,8 @@
 /** What a decision does to the world of the model. */
-import { decideAcknowledgement } from '../../../../src/failover/decide-acknowledge.ts';
-import type { RoleDecision, RoleInput } from '../../../../src/failover/decide-types.ts';
-import { defaultTerms, leaseEnd } from '../../../../src/failover/lease.ts';
+
+import { defaultTerms, leaseEnd } from '../../../../src/failover/lease/terms.ts';
+import { decideAcknowledgement } from '../../../../src/failover/role/acknowledge.ts';
+import type { RoleDecision, RoleInput } from '../../../../src/failover/role/types.ts';
 import { startClosing } from './guard.ts';
 import { type Host, monoOf, setOpen } from './host.ts';
 import { closedFor, statusOf } from './look.ts';

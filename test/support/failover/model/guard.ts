@@ -1,8 +1,9 @@
 /** The lease of an open server, and what closes it when its agent is alive, dead or hung (docs/roles.md R5, R6). */
-import { highestWriter } from '../../../../src/failover/decide-epochs.ts';
-import { takeoverGraceMs } from '../../../../src/failover/decide-types.ts';
-import { provedByVoters } from '../../../../src/failover/decide-voters.ts';
-import { defaultTerms, leaseEnd } from '../../../../src/failover/lease.ts';
+
+import { defaultTerms, leaseEnd } from '../../../../src/failover/lease/terms.ts';
+import { highestWriter } from '../../../../src/failover/record/epochs.ts';
+import { takeoverGraceMs } from '../../../../src/failover/role/types.ts';
+import { provedByVoters } from '../../../../src/failover/role/voters.ts';
 import { newestVoters } from '../../../../src/membership/listed.ts';
 import { lastKnown } from '../../../../src/model/reading.ts';
 import { type Host, isServing, monoOf, setOpen, trueOf } from './host.ts';

@@ -1,7 +1,7 @@
 /** One host of the model: its clock, its database server, its agent, and what each of them keeps. */
-import type { Claimed } from '../../../../src/failover/claimed.ts';
-import type { OpeningNote, RoleInput } from '../../../../src/failover/decide-types.ts';
-import { ProofsGiven } from '../../../../src/failover/proofs-given.ts';
+import type { Claimed } from '../../../../src/failover/lease/claimed.ts';
+import { ProofsGiven } from '../../../../src/failover/lease/proofs-given.ts';
+import type { OpeningNote, RoleInput } from '../../../../src/failover/role/types.ts';
 import type { MemberList } from '../../../../src/model/membership.ts';
 import type { PeerStatus } from '../../../../src/model/peer.ts';
 import type { PromotionOrder } from '../../../../src/model/promotion.ts';

@@ -1,7 +1,7 @@
 /** What an agent of the model sees in one pass, and what it tells the others. */
-import { trackClaimed } from '../../../../src/failover/claimed.ts';
-import { highestWriter } from '../../../../src/failover/decide-epochs.ts';
-import type { RoleInput } from '../../../../src/failover/decide-types.ts';
+import { trackClaimed } from '../../../../src/failover/lease/claimed.ts';
+import { highestWriter } from '../../../../src/failover/record/epochs.ts';
+import type { RoleInput } from '../../../../src/failover/role/types.ts';
 import { digest } from '../../../../src/membership/digest.ts';
 import { newestVoters } from '../../../../src/membership/listed.ts';
 import type { MemberList } from '../../../../src/model/membership.ts';

@@ -3,9 +3,9 @@
  * which may be old by now. Each new list is held to its rule with full knowledge of every disk.
  */
 import fc from 'fast-check';
-import { decideMembers, type MembersInput, nextList } from '../../../../src/failover/decide-members.ts';
-import type { RoleInput } from '../../../../src/failover/decide-types.ts';
-import { encode } from '../../../../src/failover/record.ts';
+import { decideMembers, type MembersInput, nextList } from '../../../../src/failover/members/decide.ts';
+import { encode } from '../../../../src/failover/record/entries.ts';
+import type { RoleInput } from '../../../../src/failover/role/types.ts';
 import type { MembershipChange } from '../../../../src/membership/change-view.ts';
 import { quorumOf } from '../../../../src/membership/digest.ts';
 import { newestVoters } from '../../../../src/membership/listed.ts';

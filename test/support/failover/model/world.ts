@@ -2,9 +2,10 @@
  * Agents, servers, store and arbiter in one true time, by steps of 200 ms. Agents decide with the real `decideRole`; the
  * leases, the acknowledgements and the closing of a server whose agent is dead follow docs/roles.md R5 and R6.
  */
-import { decideRole } from '../../../../src/failover/decide-role.ts';
-import type { RoleDecision, RoleInput } from '../../../../src/failover/decide-types.ts';
-import { defaultTerms, holderTerms } from '../../../../src/failover/lease.ts';
+
+import { defaultTerms, holderTerms } from '../../../../src/failover/lease/terms.ts';
+import { decideRole } from '../../../../src/failover/role/decide.ts';
+import type { RoleDecision, RoleInput } from '../../../../src/failover/role/types.ts';
 import { addressOf, openedEntry, serverOf, votersEntry, writerEntry } from '../../builders/mysql.ts';
 import { act } from './act.ts';
 import { Arbiter } from './arbiter.ts';

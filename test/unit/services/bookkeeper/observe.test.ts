@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { observe } from '../../../../src/services/bookkeeper/observe.ts';
 import { unitName } from '../../../../src/services/bookkeeper/places.ts';
-import { encodeMarker } from '../../../../src/services/java/marker.ts';
+import { encodeMarker } from '../../../../src/services/common/marker.ts';
 import * as by from '../../../support/builders/bookkeeper.ts';
 import { facts } from '../../../support/builders/zookeeper.ts';
 import { timed, within } from '../../../support/contract/limits.ts';

@@ -1,6 +1,6 @@
 /** What the role decision is handed on from the facts, beside what the server itself says. */
 import { expect, it } from 'vitest';
-import type { RoleInput } from '../../../../src/failover/decide-types.ts';
+import type { RoleInput } from '../../../../src/failover/role/types.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { presentOf } from '../../../../src/services/mysql/desired/role-input.ts';
 import { drill } from '../../../../src/services/mysql/drill.ts';

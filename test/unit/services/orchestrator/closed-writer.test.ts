@@ -1,6 +1,6 @@
 /** A writer that stays closed while its server lives is taken over from, once; then a person is told (docs/roles.md R5). */
 import { describe, expect, it } from 'vitest';
-import { staleAfterMs } from '../../../../src/failover/decide-voters.ts';
+import { staleAfterMs } from '../../../../src/failover/role/voters.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { known } from '../../../../src/model/reading.ts';
 import { type EffectRecord, emptyState } from '../../../../src/model/state.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Units } from '../../../../src/host/units/port.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
-import { encodeMarker, parseMarker } from '../../../../src/services/java/marker.ts';
+import { encodeMarker, parseMarker } from '../../../../src/services/common/marker.ts';
 import { observe } from '../../../../src/services/zookeeper/observe.ts';
 import * as by from '../../../support/builders/zookeeper.ts';
 import { timed, within } from '../../../support/contract/limits.ts';

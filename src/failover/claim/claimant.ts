@@ -1,0 +1,100 @@
+/** What a claimant must have, whatever it claims by, and what its entry says (docs/roles.md R2, R3). Pure. */
+import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
+import { holderTerms } from '../lease/terms.ts';
+import { encode } from '../record/entries.ts';
+import { isRunning, unsettled } from '../role/evidence.ts';
+import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
+import { isGone } from '../role/voters.ts';
+
+/** What was received from the old master is applied first; undefined when it is. */
+export const unapplied = ({ local }: RoleInput, whatFor: string): RoleDecision | undefined => {
+  if (local.open || (local.received === 'applied' && local.receives !== true)) return undefined;
+  if (local.received !== 'unknown') {
+    return { kind: 'apply', because: `${whatFor}, and it has not applied all that it received` };
+  }
+  return wait(
+    'it is known whether all that was received is applied',
+    ['the server'],
+    `${whatFor}, and its replication could not be looked at`,
+  );
+};
+
+/** What a claimant must have, whatever it claims by. */
+export const lacking = (input: RoleInput, top: WriterEntry, whatFor: string): RoleDecision | undefined => {
+  const { local, gtid, self } = input;
+  if (isGone(input, self.instance)) {
+    return {
+      kind: 'refuse',
+      exit: 'refused',
+      because: `${whatFor}, but this host is not in the group any more`,
+      remedy: 'attach it again; nobody else has what it received last',
+    };
+  }
+  if (local.blank) {
+    return {
+      kind: 'refuse',
+      exit: 'refused',
+      because: `${whatFor}, but this server is blank`,
+      remedy: 'bring a member back that has the data',
+    };
+  }
+  const pending = unapplied(input, whatFor);
+  if (pending !== undefined) return pending;
+  return gtid.contains(local.executed, top.baseGtid)
+    ? undefined
+    : {
+        kind: 'refuse',
+        exit: 'refused',
+        because: `${whatFor}, but this server lacks transactions that epoch ${top.epoch} began with: it has ${local.executed}, and they are ${top.baseGtid}`,
+        remedy:
+          'bring the server with those transactions back; only agent promote --writer-gone --give-up-transactions gives them up',
+      };
+};
+
+export interface Claim {
+  readonly recoveryUid: string | null;
+  readonly reason: string;
+  /** A takeover may have opened this server already. */
+  readonly takeover?: boolean;
+  readonly because: string;
+  /** What whoever succeeds it must have; all that this server executed when absent. */
+  readonly baseGtid?: string;
+}
+
+/** Ended, acknowledged or orphaned by now: no evidence for any later claim. None where the arbiter is silent. */
+export const settledNow = (
+  { arbiter }: RoleInput,
+  record: RoleRecord | undefined,
+  own: string | null = null,
+): readonly string[] => {
+  if (arbiter?.kind !== 'known') return [];
+  const left = record === undefined ? arbiter.value.recoveries : unsettled(record, arbiter.value);
+  return left
+    .filter((recovery) => recovery.uid !== own && (!isRunning(recovery) || recovery.orphaned === true))
+    .map((recovery) => recovery.uid)
+    .toSorted();
+};
+
+export const claimOf = (
+  input: RoleInput,
+  record: RoleRecord,
+  entry: VotersEntry,
+  top: WriterEntry,
+  { recoveryUid, reason, takeover = false, because, baseGtid = input.local.executed }: Claim,
+): RoleDecision => ({
+  kind: 'create',
+  entry: encode.writer({
+    v: 1,
+    epoch: top.epoch + 1,
+    holder: { instance: input.self.instance, server: input.self.server },
+    recoveryUid,
+    recoveries: settledNow(input, record, recoveryUid),
+    reason,
+    takeover,
+    terms: holderTerms(),
+    baseGtid,
+    voters: entry.number,
+    at: new Date(input.at.wall).toISOString(),
+  }),
+  because,
+});

@@ -1,0 +1,100 @@
+/** Claiming the next epoch from the arbiter's evidence: only the successor, for itself (docs/roles.md R2). Pure. */
+import type { ArbiterView, SeenRecovery } from '../../model/arbiter.ts';
+import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
+import { decideOrdered } from '../promotion/decide.ts';
+import { lastOpened } from '../record/epochs.ts';
+import { addressOf, isHere, nameAt } from '../role/address.ts';
+import { askAnew } from '../role/clear.ts';
+import { currentRecovery, isFollowedByAll, successorOf } from '../role/evidence.ts';
+import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
+import { isGone, peerOf, publishedBy, wordOf } from '../role/voters.ts';
+import { claimOf, lacking } from './claimant.ts';
+import { decideSuccession } from './succession.ts';
+
+/**
+ * The recorded writer's own agent says that its server is open: it did not die, and what it wrote since would be lost.
+ * A takeover counts as undone only when the arbiter sees it writable, too. In R12 the successor is open already.
+ */
+const stillServes = (
+  input: RoleInput,
+  record: RoleRecord,
+  view: ArbiterView,
+  { kind }: SeenRecovery,
+): RoleDecision | undefined => {
+  const opened = lastOpened(record);
+  if (opened === undefined || (input.fencing === 'fast' && input.local.open)) return undefined;
+  const word = wordOf(input, opened.holder.instance);
+  const { readOnly, server } = publishedBy(peerOf(input, opened.holder.instance), input.service);
+  if (word === undefined || server !== opened.holder.server || readOnly !== false) return undefined;
+  const address = addressOf(input, opened.holder.instance) ?? '';
+  const seen = view.servers.find((s) => s.address.host === address);
+  if (kind === 'takeover' && seen?.readOnly !== false) return undefined;
+  return wait(
+    `the server of ${nameAt(input, address)} is closed or silent`,
+    [nameAt(input, address)],
+    'its own agent says that it is open: it did not fail, and its writes since then would be lost',
+  );
+};
+
+const byRecovery = (
+  input: RoleInput,
+  record: RoleRecord,
+  entry: VotersEntry,
+  top: WriterEntry,
+  view: ArbiterView,
+  recovery: SeenRecovery,
+): RoleDecision => {
+  const orphan = successorOf(recovery) === undefined;
+  const failed = nameAt(input, recovery.failed.host);
+  const takeover = recovery.kind === 'takeover';
+  const kind = takeover ? 'takeover from' : 'recovery of';
+  const reason = orphan ? `orphaned ${kind} ${failed}` : `${kind} ${failed}`;
+  const whatFor = `${reason} (${recovery.uid}) makes this server the next writer`;
+  return (
+    stillServes(input, record, view, recovery) ??
+    lacking(input, top, whatFor) ??
+    claimOf(input, record, entry, top, { recoveryUid: recovery.uid, reason, takeover, because: whatFor })
+  );
+};
+
+/** It runs without a successor: nobody claims unless its leader died and everybody follows this server. */
+const isOrphanHere = (
+  input: RoleInput,
+  entry: VotersEntry,
+  view: ArbiterView,
+  recovery: SeenRecovery,
+): boolean =>
+  successorOf(recovery) === undefined &&
+  recovery.orphaned === true &&
+  isFollowedByAll(
+    input,
+    view,
+    entry.members.map((voter) => voter.address),
+  );
+
+/** The arbiter's choice is dead for good: nothing is waited for. */
+const isLost = (input: RoleInput, entry: VotersEntry, recovery: SeenRecovery): boolean => {
+  const host = successorOf(recovery)?.host;
+  const voter = entry.members.find((member) => member.address === host);
+  return voter !== undefined && isGone(input, voter.instance);
+};
+
+/** Undefined: nothing is to be claimed here, and the record stands. */
+export const decideClaim = (
+  input: RoleInput,
+  record: RoleRecord,
+  entry: VotersEntry,
+  top: WriterEntry,
+): RoleDecision | undefined => {
+  const ordered = decideOrdered({ input, record, entry, top });
+  if (ordered !== undefined) return ordered;
+  const { arbiter } = input;
+  const isOpen = lastOpened(record)?.epoch === top.epoch;
+  const succession = isOpen ? undefined : decideSuccession(input, record, entry, top);
+  if (arbiter?.kind !== 'known') return succession;
+  const view = arbiter.value;
+  const recovery = currentRecovery(input, record, view);
+  if (recovery === undefined || isLost(input, entry, recovery)) return succession;
+  if (!isHere(input, successorOf(recovery)) && !isOrphanHere(input, entry, view, recovery)) return undefined;
+  return askAnew(input, view) ?? byRecovery(input, record, entry, top, view, recovery);
+};

@@ -1,0 +1,187 @@
+/**
+ * The first epoch (docs/roles.md R1–R3): nobody ever wrote, Orchestrator is not asked.
+ * Invariants: one epoch is claimed by one server (create-only); who opens has read that its epoch is the highest after a
+ * majority persisted it, and after its own `opened` entry stood; a claim above another one is made only when that one's
+ * holder is gone for good, and never when it has opened.
+ */
+import { showDuration } from '../../lib/quantity.ts';
+import { nameOfVoter } from '../../membership/digest.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { Voter, VotersEntry, WriterEntry } from '../../model/roles.ts';
+import { holderTerms } from '../lease/terms.ts';
+import { encode } from '../record/entries.ts';
+import { sameHolder } from '../record/epochs.ts';
+import { stateOf, untoldData } from '../role/adopted.ts';
+import { decideOpening } from '../role/open.ts';
+import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
+import { isLeaving, isTerminated, peerOf, publishedBy, unacknowledged } from '../role/voters.ts';
+import { settledNow } from './claimant.ts';
+import { beginAnew, leftOf, majorityLost, whyOff } from './left.ts';
+
+/** Its instance runs other data now: the server that claimed can never open. */
+const dataReplaced = (input: RoleInput, { holder }: WriterEntry): boolean => {
+  if (holder.instance === input.self.instance) return holder.server !== input.self.server;
+  const server = publishedBy(peerOf(input, holder.instance), input.service).server;
+  return server !== undefined && server !== holder.server;
+};
+
+/** Why a voter does not count as present and agreeing; undefined when it does. */
+const absence = (input: RoleInput, voter: Voter): string | undefined => {
+  const name = nameOfVoter(voter);
+  const peer = peerOf(input, voter.instance);
+  const status = peer?.status;
+  if (status === undefined)
+    return `${name}: ${whyOff(input, voter) ?? `its agent has not answered (${peer?.because ?? 'not asked yet'})`}`;
+  if (status.cluster !== input.cluster || status.incarnation !== input.incarnation)
+    return `${name}: belongs to ${status.cluster}/${status.incarnation}`;
+  if (status.digest !== input.digest) return `${name}: sees another member list`;
+  if (status.record !== 'read') return `${name}: has not read the role store yet`;
+  const { blank, server, awaitsData } = publishedBy(peer, input.service);
+  if (awaitsData) return undefined;
+  return blank === undefined || server === undefined ? `${name}: its server does not answer yet` : undefined;
+};
+
+const late = (input: RoleInput, entry: VotersEntry, missing: readonly string[]): RoleDecision => {
+  const passedMs = input.at.wall - Date.parse(entry.at);
+  if (passedMs <= input.bootstrapTimeoutMs) {
+    return wait(
+      'every voter is present with its server',
+      missing,
+      'the first epoch is claimed only when nobody can be missed',
+    );
+  }
+  const timeout = showDuration(input.bootstrapTimeoutMs);
+  return {
+    kind: 'refuse',
+    exit: 'tempfail',
+    because: `${timeout} after voters/${entry.number} was claimed not every voter is present: ${missing.join('; ')}`,
+    remedy: `start the missing hosts; when one is lost for good before the cluster held data, ${beginAnew}`,
+  };
+};
+
+/**
+ * Whose turn it is: the one server that already has data when there is one, else the lowest instance id. One that leaves comes last:
+ * the group need not wait for it, and it may be taken away right after it was opened.
+ */
+const claimant = (input: RoleInput, rest: readonly Voter[]): Voter | RoleDecision => {
+  const filled = rest.filter((v) => stateOf(input, v).blank === false);
+  const adopted = filled.filter((v) => stateOf(input, v).adopted);
+  const staying = rest.filter((v) => !isLeaving(input, v.instance));
+  const [first] = (staying.length === 0 ? rest : staying).toSorted((a, b) =>
+    a.instance < b.instance ? -1 : 1,
+  );
+  if (filled.length === 0 && first !== undefined) return first;
+  const [only] = adopted;
+  if (filled.length === 1 && only !== undefined) return only;
+  return {
+    kind: 'refuse',
+    exit: 'refused',
+    because: `no server has written by the role record, yet there are transactions on ${filled.map(nameOfVoter).join(', ')}`,
+    remedy:
+      'bring the role record of that data back (roles.path, cluster.incarnation); or let one host alone keep its data, adopted (docs/adopting.md), and move that of the others away',
+  };
+};
+
+const reasonOf = ({ adopted, blank, restored }: RoleInput['local']): string => {
+  if (blank || !adopted) return 'first epoch';
+  return `first epoch, ${restored ?? 'adopted data'}`;
+};
+
+/** An empty server whose configuration knows of no backup would have the others begin without their data. */
+const overlooksBackup = (input: RoleInput, others: readonly Voter[]): RoleDecision | undefined => {
+  const { blank, unpreceded } = input.local;
+  if (!blank || unpreceded) return undefined;
+  const waiting = others.filter((v) => publishedBy(peerOf(input, v.instance), input.service).awaitsData);
+  if (waiting.length === 0) return undefined;
+  return {
+    kind: 'refuse',
+    exit: 'refused',
+    because: `${waiting.map(nameOfVoter).join(', ')} would begin with a backup (backup.begin), and this host began with an empty server`,
+    remedy:
+      'set backup.begin on this host, too, and empty its data directory (docs/backups.md); or leave it out on all hosts for a cluster without data',
+  };
+};
+
+const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: string): RoleDecision => ({
+  kind: 'create',
+  entry: encode.writer({
+    v: 1,
+    epoch,
+    holder: { instance: input.self.instance, server: input.self.server },
+    recoveryUid: null,
+    // Orchestrator may have watched adopted data for years: what it recovered then says nothing of this record.
+    recoveries: settledNow(input, lastKnown(input.roles)?.value),
+    reason: reasonOf(input.local),
+    ...(input.local.adopted ? { adopted: true } : {}),
+    terms: holderTerms(),
+    baseGtid: input.local.executed,
+    voters: entry.number,
+    at: new Date(input.at.wall).toISOString(),
+  }),
+  because,
+});
+
+/** Nobody has claimed, or who had cannot open any more: terminated voters are left out, all the others must be there. */
+const elect = (input: RoleInput, entry: VotersEntry, epoch: number): RoleDecision => {
+  const rest = leftOf(input, entry.members);
+  const gone = entry.members.filter((v) => !rest.includes(v)).map((v) => v.instance);
+  const others = rest.filter((v) => v.instance !== input.self.instance);
+  const missing = others.map((v) => absence(input, v)).filter((reason) => reason !== undefined);
+  if (missing.length > 0) return late(input, entry, missing);
+  const turn = claimant(input, rest);
+  if ('kind' in turn) return turn;
+  if (turn.instance !== input.self.instance) {
+    return wait(`writer/${epoch} is claimed`, [nameOfVoter(turn)], 'its turn is first');
+  }
+  const overlooked = overlooksBackup(input, others);
+  if (overlooked !== undefined) return overlooked;
+  const because =
+    gone.length === 0
+      ? 'all voters are present'
+      : `${gone.join(', ')} ${gone.length === 1 ? 'is' : 'are'} gone and never opened`;
+  return claim(input, entry, epoch, `${because}, and this host is the first of them`);
+};
+
+const ownClaim = (input: RoleInput, entry: VotersEntry, top: WriterEntry): RoleDecision => {
+  const missing = unacknowledged(input, entry, top.epoch);
+  if (missing !== undefined) return missing;
+  // An opening that this reading lacks may have happened all the same: the store may be behind.
+  if (top.epoch > 1 && input.roles.kind === 'known' && input.roleStore === 'ssm')
+    return decideOpening(input, input.roles.value, entry, top);
+  if (!input.local.reachable) {
+    return { kind: 'admit', because: `writer/${top.epoch} is this server's, acknowledged by a majority` };
+  }
+  return {
+    kind: 'create',
+    entry: encode.opened({
+      v: 1,
+      epoch: top.epoch,
+      previousClosed: 'none',
+      at: new Date(input.at.wall).toISOString(),
+    }),
+    because: `writer/${top.epoch} is the highest, acknowledged by a majority; nobody wrote before`,
+  };
+};
+
+/** No epoch has an `opened` entry. The record was read in this pass, and this agent acknowledged its highest epoch. */
+export const decideFirstEpoch = (
+  input: RoleInput,
+  entry: VotersEntry,
+  top: WriterEntry | undefined,
+): RoleDecision => {
+  const refusal = majorityLost(input, entry.members) ?? untoldData(input, entry.members);
+  if (refusal !== undefined) return refusal;
+  if (top === undefined) return elect(input, entry, 1);
+  if (sameHolder(top.holder, input.self)) return ownClaim(input, entry, top);
+  const { instance } = top.holder;
+  if (dataReplaced(input, top)) return elect(input, entry, top.epoch + 1);
+  if (!isTerminated(input, instance)) {
+    const voter = entry.members.find((v) => v.instance === instance);
+    return wait(
+      `opened/${top.epoch}`,
+      [voter === undefined ? instance : nameOfVoter(voter)],
+      'it claimed the first epoch and has not opened yet',
+    );
+  }
+  return elect(input, entry, top.epoch + 1);
+};

@@ -1,0 +1,33 @@
+/** Who counts in a cluster that never had a writer, and whether that is a majority (docs/roles.md R2). Pure. */
+import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
+import type { Voter } from '../../model/roles.ts';
+import type { RefuseDecision, RoleInput } from '../role/types.ts';
+import { isOff, isTerminated } from '../role/voters.ts';
+
+type Input = Pick<RoleInput, 'members'>;
+
+export const beginAnew =
+  'delete the group and make a new one, or set cluster.incarnation to a new value on all hosts';
+
+/** A voter that is only stopped, or out of the group, may have the only data there is: it is waited for. */
+export const leftOf = (input: Input, voters: readonly Voter[]): readonly Voter[] =>
+  voters.filter(({ instance }) => !isTerminated(input, instance));
+
+/** A terminated voter never comes back, and nobody takes its vote before there is a writer. */
+export const majorityLost = (input: Input, voters: readonly Voter[]): RefuseDecision | undefined => {
+  const left = leftOf(input, voters);
+  if (left.length >= quorumOf(voters.length)) return undefined;
+  const lost = voters.filter((voter) => !left.includes(voter)).map(nameOfVoter);
+  return {
+    kind: 'refuse',
+    exit: 'refused',
+    because: `${lost.join(', ')} are terminated, which leaves ${left.length} of ${voters.length} voters, and by the role record the cluster never had a writer`,
+    remedy: `save what data the other hosts have, if any; then ${beginAnew}`,
+  };
+};
+
+/** Undefined for one that runs, as far as anybody knows. */
+export const whyOff = (input: Input, { instance }: Voter): string | undefined =>
+  isOff(input, instance, 0)
+    ? 'it is stopped, and may have data: start it, or terminate it if nobody needs that'
+    : undefined;

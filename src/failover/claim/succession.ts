@@ -1,0 +1,93 @@
+/**
+ * Without a recovery (docs/roles.md R2): the highest epoch was never opened and its holder will not open it. The voter
+ * that has the most claims. Pure.
+ */
+import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
+import type { RoleRecord, Voter, VotersEntry, WriterEntry } from '../../model/roles.ts';
+import { sameHolder } from '../record/epochs.ts';
+import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
+import { isGone, peerOf, publishedBy, wordOf } from '../role/voters.ts';
+import { claimOf, lacking } from './claimant.ts';
+
+/** Why its holder will not open it; undefined when it may. */
+const givenUp = (input: RoleInput, { epoch, holder }: WriterEntry): string | undefined => {
+  if (isGone(input, holder.instance)) return `${holder.instance} is gone`;
+  if (holder.instance === input.self.instance) return 'this instance has other data now';
+  const word = wordOf(input, holder.instance);
+  const told = word?.holder !== undefined && sameHolder(word.holder, holder);
+  if (told && word.closedEpochs.includes(epoch)) return `${holder.instance} released it`;
+  const { server } = publishedBy(peerOf(input, holder.instance), input.service);
+  return server !== undefined && server !== holder.server
+    ? `${holder.instance} has other data now`
+    : undefined;
+};
+
+interface Candidate {
+  readonly voter: Voter;
+  readonly executed: string;
+  readonly received: string | undefined;
+}
+
+const candidates = (input: RoleInput, entry: VotersEntry): readonly Candidate[] =>
+  entry.members.flatMap((voter): readonly Candidate[] => {
+    if (isGone(input, voter.instance)) return [];
+    if (voter.instance === input.self.instance) {
+      return [{ voter, executed: input.local.executed, received: 'applied' }];
+    }
+    if (wordOf(input, voter.instance) === undefined) return [];
+    const { executed, received } = publishedBy(peerOf(input, voter.instance), input.service);
+    return executed === undefined ? [] : [{ voter, executed, received }];
+  });
+
+/** Whose turn it is: who contains all the others, the lowest id among equals; undefined when nobody does. */
+const greatest = (input: RoleInput, all: readonly Candidate[]): Voter | undefined =>
+  all
+    .filter((a) => all.every((b) => input.gtid.contains(a.executed, b.executed)))
+    .map((a) => a.voter)
+    .toSorted((a, b) => (a.instance < b.instance ? -1 : 1))[0];
+
+/** Undefined while its holder may open it. */
+export const decideSuccession = (
+  input: RoleInput,
+  record: RoleRecord,
+  entry: VotersEntry,
+  top: WriterEntry,
+): RoleDecision | undefined => {
+  const why = givenUp(input, top);
+  if (why === undefined) return undefined;
+  const next = `writer/${top.epoch + 1}`;
+  const because = `epoch ${top.epoch} was never opened, and ${why}`;
+  const missing = lacking(input, top, because);
+  if (missing !== undefined && missing.kind !== 'refuse') return missing;
+  const all = candidates(input, entry);
+  const needed = quorumOf(entry.members.length);
+  if (all.length < needed) {
+    const silent = entry.members.filter((voter) => !all.some((c) => c.voter === voter));
+    return wait(`${needed} voters tell what they executed`, silent.map(nameOfVoter), because);
+  }
+  const busy = all.filter(({ received }) => received !== undefined && received !== 'applied');
+  if (busy.length > 0) {
+    const whom = busy.map(({ voter }) => nameOfVoter(voter));
+    return wait('the other voters applied what they received', whom, because);
+  }
+  const turn = greatest(input, all);
+  if (turn === undefined) {
+    return {
+      kind: 'refuse',
+      exit: 'refused',
+      because: `${because}; no voter has the transactions of all: ${all.map((c) => `${nameOfVoter(c.voter)} ${c.executed}`).join('; ')}`,
+      remedy:
+        'bring the missing ones to one of them by replication; only agent promote --writer-gone --give-up-transactions gives some up',
+    };
+  }
+  if (turn.instance !== input.self.instance)
+    return wait(`${next} is claimed`, [nameOfVoter(turn)], `${because}; it has the most transactions`);
+  return (
+    missing ??
+    claimOf(input, record, entry, top, {
+      recoveryUid: null,
+      reason: why,
+      because: `${because}; this server has the most transactions`,
+    })
+  );
+};

@@ -1,0 +1,60 @@
+/** What would keep any successor from writing, as it stands now. Pure. */
+import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { Voter } from '../../model/roles.ts';
+import type { Objection } from '../../model/switchover.ts';
+import { moving } from '../switchover/decide.ts';
+import type { SwitchoverLook } from '../switchover/look.ts';
+import type { DrillInput } from './case.ts';
+
+/** What no choice of a successor helps against. */
+export const blocksOf = (
+  input: DrillInput,
+  look: SwitchoverLook,
+  lost: Voter | undefined,
+): readonly Objection[] => {
+  const { view, statuses, list, facts } = look;
+  const record = lastKnown(facts.roles)?.value;
+  const { roles } = input.facts;
+  const rest = list.members.filter(({ instance }) => instance !== lost?.instance);
+  const heard = rest.filter(({ instance }) => statuses.has(instance));
+  const needed = quorumOf(list.members.length);
+  return [
+    ...(roles.kind === 'unknown'
+      ? [
+          {
+            because: `the role store does not answer (${roles.because}): nobody claims`,
+            remedy: 'agent doctor says why',
+          },
+        ]
+      : []),
+    ...(view.enabled === false
+      ? [
+          {
+            because: 'the recoveries of Orchestrator are disabled for all clusters',
+            remedy: 'agent resume --cluster, or enable-global-recoveries in Orchestrator',
+          },
+        ]
+      : []),
+    ...(heard.length >= needed
+      ? []
+      : [
+          {
+            because: `${heard.length} of ${list.members.length} voters' agents would be left that answer, ${needed} are needed`,
+            remedy: 'start the others: agent peers',
+          },
+        ]),
+    ...(record === undefined ? [] : moving(record, look)),
+  ];
+};
+
+/** Raft loses its leader with the host: the next one begins anew. */
+export const aboutLeader = (look: SwitchoverLook, lost: Voter | undefined): readonly Objection[] =>
+  lost === undefined || lost.address !== look.view.leader
+    ? []
+    : [
+        {
+          because: `raft's leader is on ${nameOfVoter(lost)} too: its Orchestrators elect another one first, where the hooks are called then`,
+          remedy: 'its agent moves it away within a minute where another host is well',
+        },
+      ];

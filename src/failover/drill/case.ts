@@ -1,0 +1,206 @@
+/** One choice of a successor, played through; or none, when the writer is not who is lost. Pure. */
+import { nameOfVoter } from '../../membership/digest.ts';
+import type { ArbiterView, SeenServer } from '../../model/arbiter.ts';
+import type { DrillCase, DrillSettings } from '../../model/drill.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { Voter } from '../../model/roles.ts';
+import type { Objection, Place } from '../../model/switchover.ts';
+import { proofFromStore, proofFromVoters } from '../lease/decide.ts';
+import { highestWriter } from '../record/epochs.ts';
+import type { OpeningNote } from '../role/types.ts';
+import { type SwitchoverInput, type SwitchoverLook, seenAt } from '../switchover/look.ts';
+import { type DrillFailure, type HeardHooks, hearHooks } from './hooks.ts';
+import { type DrillRun, runDrill } from './run.ts';
+import { type DrillWorld, withServer } from './world.ts';
+
+/** `target` is whom a takeover names. */
+export interface DrillInput extends SwitchoverInput {
+  /** Instance or address of who is lost; absent: the writer. */
+  readonly lose?: string;
+  /** A takeover instead of a loss. */
+  readonly graceful: boolean;
+  readonly settings: DrillSettings;
+  /** The maintenance that is declared to the hooks of this host; empty when none is. */
+  readonly veto: string;
+}
+
+const placeOf = (look: SwitchoverLook, voter: Voter): Place => ({
+  ...voter,
+  port: seenAt(look, voter.address)?.address.port ?? 3306,
+});
+
+export const worldOf = (look: SwitchoverLook, settings: DrillSettings): DrillWorld | undefined => {
+  const { facts, service, list, view, statuses, top, writer } = look;
+  const record = lastKnown(facts.roles)?.value;
+  if (record === undefined) return undefined;
+  const voters = new Set(list.members.map(({ instance }) => instance));
+  const note: OpeningNote = { epoch: top.epoch, start: 'now', phase: 'open' };
+  return {
+    facts,
+    settings,
+    service,
+    list,
+    at: facts.at,
+    record,
+    view,
+    statuses: new Map([...statuses].filter(([instance]) => voters.has(instance))),
+    notes: new Map([[writer.instance, note]]),
+    claimed: new Map(),
+  };
+};
+
+/** What the arbiter has done when it names the successor. */
+const moved = (world: DrillWorld, failure: DrillFailure, heard: HeardHooks): DrillWorld => {
+  const { failed, successor, graceful } = failure;
+  const { named } = heard;
+  // By the rule of R12 the arbiter opens it, as it does in a takeover.
+  const opens = graceful || world.settings.fencing === 'fast';
+  if (named?.failed === undefined || named.successor === undefined) return world;
+  const at = ({ address, port }: Place) => ({ host: address, port });
+  const seen = (server: SeenServer): SeenServer => {
+    const { host } = server.address;
+    if (host === failed.address) return { ...server, alive: graceful, readOnly: true };
+    if (host === successor.address) return { ...server, readOnly: !opens };
+    return { ...server, master: at(successor) };
+  };
+  const recovery: ArbiterView['recoveries'][number] = {
+    uid: named.uid ?? '',
+    kind: graceful ? 'takeover' : 'master',
+    failed: { host: named.failed.host, port: named.failed.port ?? failed.port },
+    successor: { host: named.successor.host, port: named.successor.port ?? successor.port },
+    successful: true,
+    endedAt: 'now',
+    acknowledged: false,
+  };
+  const { view, statuses } = world;
+  const recoveries = [recovery, ...view.recoveries];
+  let next: DrillWorld = { ...world, view: { ...view, recoveries, servers: view.servers.map(seen) } };
+  for (const { instance } of statuses.values()) {
+    const patch =
+      instance === successor.instance
+        ? { replicatesFrom: null, readOnly: !opens }
+        : instance === failed.instance
+          ? { readOnly: true }
+          : { replicatesFrom: successor.address };
+    next = withServer(next, instance, patch);
+  }
+  return next;
+};
+
+const without = (world: DrillWorld, instance: string): DrillWorld => {
+  const statuses = new Map(world.statuses);
+  statuses.delete(instance);
+  return { ...world, statuses };
+};
+
+const stoppedBy = ({ hooks }: HeardHooks): readonly Objection[] =>
+  hooks.flatMap(({ phase, veto }) =>
+    veto === undefined
+      ? []
+      : [
+          {
+            because: `the hook ${phase} would stop it: ${veto}`,
+            remedy: 'end that maintenance: agent resume --cluster',
+          },
+        ],
+  );
+
+/** The old writer's tag first, the new one's last (docs/failover.md). */
+const tagsOf = ({ writer, list }: SwitchoverLook, to: string): DrillCase['tags'] => {
+  const others = list.members.map(({ instance }) => instance).filter((id) => id !== to);
+  const inOrder = others.toSorted((a, b) => Number(b === writer.instance) - Number(a === writer.instance));
+  return [...inOrder.map((instance) => ({ instance, value: 'replica' })), { instance: to, value: 'writer' }];
+};
+
+const caseOf = (
+  look: SwitchoverLook,
+  settings: DrillSettings,
+  run: DrillRun,
+  heard: HeardHooks,
+  successor: Place | undefined,
+): DrillCase => {
+  const { world, ends, fence, hosts, blocks } = run;
+  const top = highestWriter(world.record) ?? look.top;
+  const writer = ends ? look.list.members.find((v) => v.instance === top.holder.instance) : undefined;
+  const moves = writer !== undefined && top.epoch > look.top.epoch;
+  return {
+    ...(successor === undefined ? {} : { successor }),
+    ends,
+    epoch: top.epoch,
+    ...(writer === undefined ? {} : { writer }),
+    ...(fence === undefined ? {} : { fence }),
+    hooks: heard.hooks,
+    hosts,
+    tags: moves && settings.tags === true ? tagsOf(look, top.holder.instance) : [],
+    actions: moves ? (settings.actions ?? []) : [],
+    blocks: [...stoppedBy(heard), ...blocks],
+  };
+};
+
+export const rehearse = (
+  input: DrillInput,
+  look: SwitchoverLook,
+  world: DrillWorld,
+  to: Voter,
+): DrillCase => {
+  const { settings, veto, graceful, own, facts } = input;
+  const { writer, list, view } = look;
+  const [failed, successor] = [placeOf(look, writer), placeOf(look, to)];
+  const followers = list.members.filter(({ instance }) => instance !== writer.instance);
+  const failure: DrillFailure = {
+    failed,
+    successor,
+    replicas: followers.map((voter) => placeOf(look, voter)),
+    cluster: own.cluster,
+    leader: view.leader,
+    graceful,
+    at: facts.at,
+    vetoes: settings.vetoes ?? [],
+    veto,
+  };
+  const heard = hearHooks(failure);
+  const left = graceful ? world : without(world, writer.instance);
+  const run = runDrill(moved(left, failure, heard), {
+    ...(graceful ? {} : { lost: writer.instance }),
+    first: to.instance,
+  });
+  const ends = run.ends && heard.named !== undefined;
+  return caseOf(look, settings, { ...run, ends }, heard, successor);
+};
+
+/** Somebody else is lost: the writer stays, if it can renew its lease (R6). */
+export const withoutReplica = (
+  input: DrillInput,
+  look: SwitchoverLook,
+  world: DrillWorld,
+  lost: Voter,
+): DrillCase => {
+  const { top, list, statuses, writer, facts } = look;
+  const rest = without(world, lost.instance);
+  const run = runDrill(rest, { lost: lost.instance });
+  const status = statuses.get(writer.instance);
+  const proof = proofFromVoters({
+    epoch: top.epoch,
+    self: writer.instance,
+    cluster: input.own.cluster,
+    incarnation: input.own.incarnation,
+    list,
+    acknowledged: status && { epoch: status.acknowledged, voters: status.voters },
+    answers: [...rest.statuses.values()]
+      .filter(({ instance }) => instance !== writer.instance)
+      .map((told) => ({ instance: told.instance, address: told.address, status: told })),
+  });
+  const store =
+    input.facts.roles.kind === 'known' ? proofFromStore(top.epoch, input.facts.roles.value) : undefined;
+  const keeps = proof.kind === 'proved' || (proof.kind === 'none' && store?.kind === 'proved');
+  const blocks = keeps
+    ? run.blocks
+    : [
+        {
+          because: `${nameOfVoter(writer)} would lose its lease: ${proof.because}; the role store does not answer`,
+          remedy: 'bring the other voters or the role store back: agent peers, agent doctor',
+        },
+      ];
+  const ends = run.ends && keeps && facts.arbiter !== undefined;
+  return caseOf(look, input.settings, { ...run, ends, blocks }, { hooks: [], named: undefined }, undefined);
+};

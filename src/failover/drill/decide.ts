@@ -1,0 +1,95 @@
+/**
+ * What would happen if a host were lost now, or the writes moved on purpose: the decisions themselves, made for every
+ * host from what its agent tells, with a made-up recovery. Nothing of it is done. Pure.
+ */
+import { nameOfVoter } from '../../membership/digest.ts';
+import type { DrillDecision } from '../../model/drill.ts';
+import { known } from '../../model/reading.ts';
+import type { Voter } from '../../model/roles.ts';
+import { decideSwitchover, lookOf } from '../switchover/decide.ts';
+import type { SwitchoverLook } from '../switchover/look.ts';
+import { aboutLeader, blocksOf } from './blocks.ts';
+import { type DrillInput, rehearse, withoutReplica, worldOf } from './case.ts';
+import { successorsOf } from './successors.ts';
+import type { DrillWorld } from './world.ts';
+
+const takeoverDrill = (input: DrillInput, look: SwitchoverLook, world: DrillWorld): DrillDecision => {
+  const { writer, top, list } = look;
+  const common = { kind: 'drill', what: 'takeover', of: writer, writer, epoch: top.epoch } as const;
+  const plan = decideSwitchover({ ...input, facts: look.facts });
+  if (plan.kind === 'unknown') return plan;
+  const blocks = blocksOf(input, look, undefined);
+  if (plan.kind === 'refuse') {
+    const said = new Set(plan.reasons.map(({ because }) => because));
+    const all = [...plan.reasons, ...blocks.filter(({ because }) => !said.has(because))];
+    return { ...common, cases: [], blocks: all, concerns: [] };
+  }
+  const to = list.members.find(({ instance }) => instance === plan.to.instance) ?? plan.to;
+  return { ...common, cases: [rehearse(input, look, world, to)], blocks, concerns: [] };
+};
+
+const lossDrill = (
+  input: DrillInput,
+  look: SwitchoverLook,
+  world: DrillWorld,
+  lost: Voter,
+): DrillDecision => {
+  const { writer, top } = look;
+  const common = { kind: 'drill', what: 'loss', of: lost, writer, epoch: top.epoch } as const;
+  if (lost.instance !== writer.instance) {
+    const [only, blocks] = [withoutReplica(input, look, world, lost), blocksOf(input, look, lost)];
+    // Nobody has to claim.
+    const cases = [only];
+    const concerns = [...aboutLeader(look, lost), ...(only.ends ? blocks : [])];
+    return { ...common, cases, blocks: only.ends ? [] : blocks, concerns };
+  }
+  const { possible, excluded, concerns } = successorsOf(look, input.settings);
+  const cases = possible.map((to) => rehearse(input, look, world, to));
+  const nobody = {
+    because: 'Orchestrator may promote nobody',
+    remedy: 'bring a voter that follows the writer: agent peers',
+  };
+  return {
+    ...common,
+    cases,
+    blocks: [...(possible.length === 0 ? [nobody, ...excluded] : []), ...blocksOf(input, look, lost)],
+    concerns: [...(possible.length === 0 ? [] : excluded), ...concerns, ...aboutLeader(look, lost)],
+  };
+};
+
+/** An outage of the store is no reason not to look: its entries never change. */
+const remembering = (facts: DrillInput['facts']): DrillInput['facts'] => {
+  const { roles, at } = facts;
+  return roles.kind === 'unknown' && roles.lastGood !== undefined
+    ? { ...facts, roles: known(roles.lastGood.value, at) }
+    : facts;
+};
+
+export const decideDrill = (input: DrillInput): DrillDecision => {
+  const look = lookOf({ ...input, facts: remembering(input.facts) });
+  if ('kind' in look) return look;
+  const { list, writer } = look;
+  const world = worldOf(look, input.settings);
+  const lost =
+    input.lose === undefined
+      ? writer
+      : list.members.find(({ instance, address }) => instance === input.lose || address === input.lose);
+  if (lost === undefined || world === undefined)
+    return {
+      kind: 'refuse',
+      reasons: [
+        {
+          because: `"${input.lose ?? ''}" is no voter`,
+          remedy: `name one of ${list.members.map(nameOfVoter).join(', ')}`,
+        },
+      ],
+    };
+  if (list.members.length === 1)
+    return {
+      kind: 'refuse',
+      reasons: [
+        { because: 'there is no other voter', remedy: 'a single server has nobody who could follow it' },
+      ],
+    };
+  return input.graceful ? takeoverDrill(input, look, world) : lossDrill(input, look, world, lost);
+};

@@ -1,0 +1,110 @@
+/**
+ * The hooks of a rehearsed failover: environments with the names and the shapes that the recorded ones have, read by
+ * what reads the real ones. Pure.
+ */
+import type { DrillHook } from '../../model/drill.ts';
+import type { Place } from '../../model/switchover.ts';
+import type { Instant } from '../../model/time.ts';
+import { factsOf, type HookFacts, showEndpoint } from '../recovery/decode.ts';
+import { makeEvent } from '../recovery/event.ts';
+import { phaseOf } from '../recovery/phases.ts';
+import { decideVeto } from '../recovery/veto.ts';
+
+export interface DrillFailure {
+  readonly failed: Place;
+  readonly successor: Place;
+  /** All that follow the failed one. */
+  readonly replicas: readonly Place[];
+  readonly cluster: string;
+  /** Address of raft's leader, on whose host hooks are called. */
+  readonly leader: string;
+  readonly graceful: boolean;
+  readonly at: Instant;
+  /** Phases that are configured only for a veto. */
+  readonly vetoes: readonly string[];
+  /** Of the maintenance that is declared on this host; empty when none is. */
+  readonly veto: string;
+}
+
+/** The phases of a recorded death and of a recorded takeover, in their order. */
+const death = ['detection', 'pre', 'post-master', 'post'];
+const takeover = ['pre-graceful', ...death, 'post-graceful'];
+
+const endpoint = ({ address, port }: Place): string => `${address}:${port}`;
+
+/** Orchestrator gives a detection and its recovery different ones. */
+const uidOf = (phase: string, { at }: DrillFailure): string => {
+  if (phase === 'pre-graceful') return '';
+  return phase === 'detection' ? `${at.wall}000000:d` : `${at.wall}000001:d`;
+};
+
+/** All but a detection and the one before a recovery know the successor. */
+const namesSuccessor = (phase: string): boolean => phaseOf(phase)?.needs.includes('SUCCESSOR_HOST') === true;
+
+export const environmentOf = (phase: string, failure: DrillFailure): Record<string, string> => {
+  const { failed, successor, replicas, cluster, leader, graceful } = failure;
+  const chosen = namesSuccessor(phase);
+  return {
+    ORC_AUTO_INTERMEDIATE_MASTER_RECOVERY: 'true',
+    ORC_AUTO_MASTER_RECOVERY: 'true',
+    ORC_COMMAND: graceful ? 'graceful-master-takeover-auto' : '',
+    ORC_COUNT_REPLICAS: String(replicas.length),
+    ORC_FAILED_HOST: failed.address,
+    ORC_FAILED_PORT: String(failed.port),
+    ORC_FAILURE_CLUSTER: endpoint(failed),
+    ORC_FAILURE_CLUSTER_ALIAS: cluster,
+    ORC_FAILURE_CLUSTER_DOMAIN: '',
+    ORC_FAILURE_DESCRIPTION: '',
+    ORC_FAILURE_TYPE: 'DeadMaster',
+    ORC_INSTANCE_TYPE: 'master',
+    ORC_IS_CO_MASTER: 'false',
+    ORC_IS_DOWNTIMED: 'false',
+    ORC_IS_MASTER: 'true',
+    ORC_IS_SUCCESSFUL: String(chosen),
+    ORC_LOST_REPLICAS: '',
+    ORC_ORCHESTRATOR_HOST: leader,
+    ORC_RECOVERY_UID: uidOf(phase, failure),
+    ORC_REPLICA_HOSTS: replicas.map(endpoint).join(','),
+    ...(chosen
+      ? {
+          ORC_SUCCESSOR_ALIAS: '',
+          ORC_SUCCESSOR_HOST: successor.address,
+          ORC_SUCCESSOR_PORT: String(successor.port),
+        }
+      : {}),
+    ...(chosen && phase !== 'pre-graceful' ? { ORC_SUCCESSOR_BINLOG_COORDINATES: '' } : {}),
+  };
+};
+
+const wordsOf = ({ failureType, failed, successor }: HookFacts): string => {
+  const to = successor === undefined ? '' : ` → ${showEndpoint(successor)}`;
+  return `${failureType ?? 'failure'} of ${showEndpoint(failed)}${to}`;
+};
+
+export interface HeardHooks {
+  readonly hooks: readonly DrillHook[];
+  /** What the last one that names a successor says: who a recovery would name. */
+  readonly named: HookFacts | undefined;
+}
+
+/** As far as they would be called: what a maintenance stops calls no more of them. */
+export const hearHooks = (failure: DrillFailure): HeardHooks => {
+  const { graceful, vetoes, veto, at, leader } = failure;
+  const hooks: DrillHook[] = [];
+  let named: HookFacts | undefined;
+  for (const phase of graceful ? takeover : death) {
+    if (phaseOf(phase)?.veto !== 'never' && !vetoes.includes(phase)) continue;
+    const event = makeEvent(phase, environmentOf(phase, failure), at.wall, 0);
+    const facts = factsOf(event);
+    const stopped = decideVeto(event, veto, at.mono);
+    hooks.push({
+      phase: event.phase,
+      says: `on ${leader}: ${wordsOf(facts)}`,
+      invalid: event.invalid,
+      ...(stopped === undefined ? {} : { veto: stopped }),
+    });
+    if (stopped !== undefined) return { hooks, named: undefined };
+    if (event.phase !== 'pre-graceful' && facts.successor !== undefined) named = facts;
+  }
+  return { hooks, named };
+};

@@ -1,0 +1,152 @@
+/** A rehearsal from the recovery that names a successor to one open writer, by the decisions themselves. Pure. */
+import { nameOfVoter } from '../../membership/digest.ts';
+import type { DrillFence, DrillHost, DrillStep } from '../../model/drill.ts';
+import type { Objection } from '../../model/switchover.ts';
+import { fenceOf } from '../lease/fence.ts';
+import { highestWriter, openedOf } from '../record/epochs.ts';
+import { decideRole } from '../role/decide.ts';
+import type { RoleDecision, RoleInput } from '../role/types.ts';
+import { carryOut, type DrillWorld, inputOf, later, serverOf } from './world.ts';
+
+/** How finely time passes while everybody waits, ms. */
+const tickMs = 100;
+/** Longer than every wait of docs/roles.md that ends by itself, ms. */
+const longestMs = 90_000;
+
+/** What is shown of a decision; undefined: nothing happens. */
+const wordsOf = (decision: RoleDecision): string | undefined => {
+  switch (decision.kind) {
+    case 'create':
+      return `creates ${decision.entry.key}: ${decision.because}`;
+    case 'acknowledge':
+      return `acknowledges epoch ${decision.epoch}`;
+    case 'apply':
+      return `stops its receiver and applies what it has: ${decision.because}`;
+    case 'close':
+      return `closes its server: ${decision.because}`;
+    case 'open':
+      return `opens its server: ${decision.because}`;
+    case 'follow':
+      return `follows ${decision.writer.instance} (${decision.address})`;
+    case 'wait':
+      return `waits until ${decision.until}${decision.for.length === 0 ? '' : ` (${decision.for.join(', ')})`}: ${decision.because}`;
+    case 'refuse':
+      return `refuses: ${decision.because}`;
+    default:
+      return undefined;
+  }
+};
+
+/** A wait is the same one while its reason counts down. */
+const keyOf = (decision: RoleDecision): string =>
+  decision.kind === 'wait' ? `wait ${decision.until}` : `${decision.kind} ${wordsOf(decision) ?? ''}`;
+
+interface Played {
+  readonly world: DrillWorld;
+  readonly last: ReadonlyMap<string, RoleDecision>;
+  readonly steps: ReadonlyMap<string, readonly DrillStep[]>;
+  readonly fence?: DrillFence;
+}
+
+const isOpen = (world: DrillWorld, id: string): boolean => serverOf(world, id).readOnly === false;
+
+/** Exactly one server is open: that of the highest epoch, which is open by the record. */
+export const hasOneWriter = (world: DrillWorld): boolean => {
+  const top = highestWriter(world.record);
+  const open = [...world.statuses.keys()].filter((id) => isOpen(world, id));
+  return (
+    top !== undefined &&
+    openedOf(world.record, top.epoch) !== undefined &&
+    open.length === 1 &&
+    open[0] === top.holder.instance
+  );
+};
+
+/** Of the claimant, as it stands when a majority is behind its claim. */
+const fenceAt = (world: DrillWorld, input: RoleInput): DrillFence | undefined => {
+  const top = highestWriter(world.record);
+  const { claimed } = input;
+  if (top === undefined || claimed?.epoch !== top.epoch || openedOf(world.record, top.epoch) !== undefined)
+    return undefined;
+  const { until, previousClosed, unproved } = fenceOf(input, world.record, top, claimed.mono);
+  return { waitMs: Math.max(0, until - claimed.mono), previousClosed, unproved };
+};
+
+const told = (played: Played, id: string, decision: RoleDecision): Played['steps'] => {
+  const says = wordsOf(decision);
+  const before = played.last.get(id);
+  if (says === undefined || (before !== undefined && keyOf(before) === keyOf(decision))) return played.steps;
+  const afterMs = played.world.at.mono - played.world.facts.at.mono;
+  const step = { afterMs, kind: decision.kind, says };
+  return new Map(played.steps).set(id, [...(played.steps.get(id) ?? []), step]);
+};
+
+const turn = (played: Played, id: string): Played => {
+  const { world } = played;
+  const input = inputOf(world, id);
+  if (input === undefined) return played;
+  const decision = decideRole(input);
+  const fence = fenceAt(world, input) ?? played.fence;
+  return {
+    world: carryOut(world, id, input, decision),
+    last: new Map(played.last).set(id, decision),
+    steps: told(played, id, decision),
+    ...(fence === undefined ? {} : { fence }),
+  };
+};
+
+/** Everybody in turn, again and again, until nothing changes and time changes nothing either. */
+const play = (world: DrillWorld, order: readonly string[]): Played => {
+  let played: Played = { world, last: new Map(), steps: new Map() };
+  while (played.world.at.mono - world.at.mono < longestMs) {
+    const before = played.world;
+    for (const id of order) played = turn(played, id);
+    if (played.world !== before) continue;
+    if (hasOneWriter(played.world)) return played;
+    played = { ...played, world: later(played.world, tickMs) };
+  }
+  return played;
+};
+
+/** Why it stands where it stands: what the agents that hold it up say. */
+const blocksOf = ({ last, world }: Played, order: readonly string[]): readonly Objection[] => {
+  const names = new Map(world.list.members.map((voter) => [voter.instance, nameOfVoter(voter)]));
+  return order.flatMap((id): readonly Objection[] => {
+    const decision = last.get(id);
+    if (decision?.kind !== 'wait' && decision?.kind !== 'refuse') return [];
+    const because = `${names.get(id) ?? id} ${wordsOf(decision)}`;
+    const remedy =
+      decision.kind === 'refuse' ? decision.remedy : 'bring what it waits for: agent peers, agent status';
+    return [{ because, remedy }];
+  });
+};
+
+export interface DrillRun {
+  readonly world: DrillWorld;
+  readonly ends: boolean;
+  readonly fence?: DrillFence;
+  readonly hosts: readonly DrillHost[];
+  readonly blocks: readonly Objection[];
+}
+
+/** `lost`: the instance whose host is lost; `first`: who decides first, the successor. */
+export const runDrill = (
+  world: DrillWorld,
+  { lost, first }: { readonly lost?: string; readonly first?: string },
+): DrillRun => {
+  const ids = [...world.statuses.keys()];
+  const order = ids.toSorted((a, b) => Number(b === first) - Number(a === first) || (a < b ? -1 : 1));
+  const played = play(world, order);
+  const ends = hasOneWriter(played.world);
+  const hosts = world.list.members.map((voter): DrillHost => {
+    const part = voter.instance === lost ? 'lost' : world.statuses.has(voter.instance) ? 'acts' : 'silent';
+    return { ...voter, part, steps: played.steps.get(voter.instance) ?? [] };
+  });
+  return {
+    world: played.world,
+    ends,
+    ...(played.fence === undefined ? {} : { fence: played.fence }),
+    hosts,
+    blocks: ends ? [] : blocksOf(played, order),
+  };
+};

@@ -1,0 +1,80 @@
+/** Whom the arbiter may name when a writer is lost, and what is not as it should be about them. Pure. */
+import { nameOfVoter } from '../../membership/digest.ts';
+import type { DrillSettings } from '../../model/drill.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { Voter } from '../../model/roles.ts';
+import type { Objection } from '../../model/switchover.ts';
+import { successorLagSeconds } from '../role/voters.ts';
+import { publishedOf, type SwitchoverLook, seenAt } from '../switchover/look.ts';
+import { withErrant } from '../switchover/target.ts';
+
+export interface Successors {
+  /** The likeliest first: the least behind, the lowest instance id among equals. */
+  readonly possible: readonly Voter[];
+  /** Why each of the others is not. */
+  readonly excluded: readonly Objection[];
+  readonly concerns: readonly Objection[];
+}
+
+/** Undefined when the arbiter may name it. */
+const unfit = (look: SwitchoverLook, voter: Voter, barred: readonly string[]): string | undefined => {
+  const { statuses, writer, facts } = look;
+  const member = lastKnown(facts.members)?.value.members.find(({ id }) => id === voter.instance);
+  const status = statuses.get(voter.instance);
+  const seen = seenAt(look, voter.address);
+  if (member?.lifecycle === 'leaving' || member?.lifecycle === 'gone')
+    return `it is ${member.lifecycle} by the cloud`;
+  if (status === undefined) return 'its agent does not answer, so it would not open and is not promoted';
+  if (status.paused === true) return 'its agent is paused, so it is not promoted';
+  if (barred.includes(voter.address)) return 'it is registered must_not at Orchestrator';
+  if (seen?.alive !== true) return 'Orchestrator does not see it alive';
+  if (seen.downtimed) return 'Orchestrator has it in downtime';
+  return seen.master?.host === writer.address
+    ? undefined
+    : `Orchestrator does not see it follow ${nameOfVoter(writer)}`;
+};
+
+const objection = (voter: Voter, because: string, remedy: string): Objection => ({
+  because: `${nameOfVoter(voter)}: ${because}`,
+  remedy,
+});
+
+/** What keeps nobody from writing, but makes it slower or leaves this host behind. */
+const concernsOf = (look: SwitchoverLook, voter: Voter): readonly Objection[] => {
+  const errant = withErrant(look, voter);
+  if (errant !== undefined) return [errant];
+  const { lagSeconds } = publishedOf(look, voter.instance);
+  if (lagSeconds === undefined || lagSeconds > successorLagSeconds) {
+    const lag = lagSeconds === undefined ? 'an unknown time' : `${lagSeconds} s`;
+    return [objection(voter, `it is ${lag} behind, and applies all that first`, 'look at its replication')];
+  }
+  if (look.statuses.get(voter.instance)?.governor?.well !== false) return [];
+  return [
+    objection(
+      voter,
+      'its agent is not well: something failed, is waited for or was just changed there',
+      'agent status there',
+    ),
+  ];
+};
+
+export const successorsOf = (look: SwitchoverLook, settings: DrillSettings): Successors => {
+  const others = look.list.members.filter(({ instance }) => instance !== look.writer.instance);
+  const why = new Map(others.map((voter) => [voter, unfit(look, voter, settings.barred ?? [])]));
+  const lag = ({ instance }: Voter): number =>
+    publishedOf(look, instance).lagSeconds ?? Number.POSITIVE_INFINITY;
+  const possible = others
+    .filter((voter) => why.get(voter) === undefined)
+    .toSorted((a, b) => {
+      const [left, right] = [lag(a), lag(b)];
+      return left === right ? (a.instance < b.instance ? -1 : 1) : left - right;
+    });
+  const excluded = [...why].flatMap(([voter, because]) =>
+    because === undefined ? [] : [objection(voter, because, 'mend that')],
+  );
+  return {
+    possible,
+    excluded,
+    concerns: possible.flatMap((voter) => concernsOf(look, voter)),
+  };
+};

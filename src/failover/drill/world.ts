@@ -1,0 +1,206 @@
+/** The hosts of a rehearsal as their agents tell them now, and what each decision would do to them. Pure. */
+import { digest } from '../../membership/digest.ts';
+import type { ArbiterView } from '../../model/arbiter.ts';
+import type { DrillSettings } from '../../model/drill.ts';
+import type { Facts } from '../../model/facts.ts';
+import type { JsonObject } from '../../model/json.ts';
+import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
+import { known, lastKnown } from '../../model/reading.ts';
+import type { RoleRecord, VotersEntry } from '../../model/roles.ts';
+import type { Instant } from '../../model/time.ts';
+import { type Claimed, trackClaimed } from '../lease/claimed.ts';
+import { decodeRecord } from '../record/entries.ts';
+import type { OpeningNote, RoleDecision, RoleInput } from '../role/types.ts';
+import { publishedBy } from '../role/voters.ts';
+
+export interface DrillWorld {
+  readonly facts: Facts;
+  readonly settings: DrillSettings;
+  readonly service: string;
+  readonly list: VotersEntry;
+  /** Of the rehearsal; it begins with that of the facts. */
+  readonly at: Instant;
+  readonly record: RoleRecord;
+  readonly view: ArbiterView;
+  /** Of those who take part. */
+  readonly statuses: ReadonlyMap<string, PeerStatus>;
+  readonly notes: ReadonlyMap<string, OpeningNote>;
+  readonly claimed: ReadonlyMap<string, Claimed>;
+}
+
+/** No server starts anew in a rehearsal. */
+const start = 'now';
+
+const answerOf = (status: PeerStatus): PeerAnswer => {
+  const { instance, address } = status;
+  return { instance, address, status };
+};
+
+export const serverOf = ({ statuses, service }: Pick<DrillWorld, 'statuses' | 'service'>, id: string) => {
+  const status = statuses.get(id);
+  return publishedBy(status === undefined ? undefined : answerOf(status), service);
+};
+
+const receivedOf = (text: string | undefined): RoleInput['local']['received'] =>
+  text === 'applied' || text === 'pending' ? text : 'unknown';
+
+const localOf = (world: DrillWorld, id: string): RoleInput['local'] => {
+  const { readOnly, blank, executed, adopted, received, replicatesFrom } = serverOf(world, id);
+  const since = world.facts.at.mono;
+  return {
+    open: readOnly === false,
+    blank: blank !== false,
+    executed: executed ?? '',
+    start,
+    adopted,
+    reachable: true,
+    received: receivedOf(received),
+    receives: replicatesFrom !== undefined,
+    ...(readOnly === false ? { openSince: since } : { closedSince: since }),
+  };
+};
+
+const gtidsOf = (lacks: NonNullable<DrillSettings['lacks']>) => ({
+  contains: (a: string, b: string) => lacks(a, b)?.length === 0,
+  lacks,
+});
+
+/** The other voters, also those who tell nothing. */
+const peersOf = ({ list, statuses }: DrillWorld, id: string): readonly PeerAnswer[] =>
+  list.members.flatMap(({ instance, address }): readonly PeerAnswer[] => {
+    if (instance === id) return [];
+    const status = statuses.get(instance);
+    return [status === undefined ? { instance, address, because: 'it takes no part' } : answerOf(status)];
+  });
+
+/** What this host's agent would look at. Undefined for one that takes no part. */
+export const inputOf = (world: DrillWorld, id: string): RoleInput | undefined => {
+  const { facts, settings, service, list, at, record, view, notes } = world;
+  const status = world.statuses.get(id);
+  if (status === undefined) return undefined;
+  const { cluster, incarnation, instance, address, acknowledged: epoch, voters } = status;
+  const peers = peersOf(world, id);
+  const acknowledged = { epoch, voters };
+  const look = { record, own: { instance, acknowledged }, peers, cluster, incarnation, now: at };
+  const claimed = trackClaimed(world.claimed.get(id), look);
+  const members = lastKnown(facts.members)?.value;
+  const opening = notes.get(id);
+  return {
+    at,
+    service,
+    cluster,
+    incarnation,
+    self: { instance, address, server: serverOf(world, id).server ?? '' },
+    local: localOf(world, id),
+    roles: known(record, at),
+    voters: { kind: 'agreed', entry: list },
+    members: facts.members,
+    digest: members === undefined ? '' : digest(members),
+    peers,
+    peersAsked: at.mono,
+    acknowledged,
+    arbiter: known({ ...view, asked: at }, at),
+    ...(opening === undefined ? {} : { opening }),
+    ...(claimed === undefined ? {} : { claimed }),
+    bootstrapTimeoutMs: 0,
+    gtid: gtidsOf(settings.lacks ?? ((a, b) => (a === b ? [] : [b]))),
+    roleStore: settings.roleStore ?? 'ssm',
+    fencing: settings.fencing ?? 'strict',
+  };
+};
+
+export const withServer = (world: DrillWorld, id: string, patch: JsonObject): DrillWorld => {
+  const status = world.statuses.get(id);
+  if (status === undefined) return world;
+  const services = {
+    ...status.services,
+    [world.service]: { ...status.services[world.service], ...patch },
+  };
+  return { ...world, statuses: new Map(world.statuses).set(id, { ...status, services }) };
+};
+
+const acknowledging = (world: DrillWorld, id: string, epoch: number, voters: number): DrillWorld => {
+  const status = world.statuses.get(id);
+  if (status === undefined) return world;
+  // Until then it had prolonged the old lease.
+  const told = { ...status, acknowledged: epoch, voters, lastProofMs: 0 };
+  return { ...world, statuses: new Map(world.statuses).set(id, told) };
+};
+
+/** Its own older epochs, once it is closed and has acknowledged a higher one. */
+const sayingClosed = (world: DrillWorld, id: string): DrillWorld => {
+  const status = world.statuses.get(id);
+  if (status === undefined || serverOf(world, id).readOnly !== true) return world;
+  const closedEpochs = world.record.writers
+    .filter(({ epoch, holder }) => holder.instance === id && epoch < status.acknowledged)
+    .map(({ epoch }) => epoch);
+  if (closedEpochs.every((epoch) => status.closedEpochs.includes(epoch))) return world;
+  return { ...world, statuses: new Map(world.statuses).set(id, { ...status, closedEpochs }) };
+};
+
+const noted = (world: DrillWorld, id: string, epoch: number): DrillWorld => ({
+  ...world,
+  notes: new Map(world.notes).set(id, { epoch, start, phase: 'open' }),
+});
+
+const seenOpen = (world: DrillWorld, id: string, open: boolean): DrillWorld => {
+  const address = world.statuses.get(id)?.address;
+  const servers = world.view.servers.map((server) =>
+    server.address.host === address ? { ...server, readOnly: !open } : server,
+  );
+  return { ...world, view: { ...world.view, servers } };
+};
+
+/** The same world when it changes nothing. */
+const effectOf = (world: DrillWorld, id: string, decision: RoleDecision): DrillWorld => {
+  switch (decision.kind) {
+    case 'create': {
+      const { writers, opened } = decodeRecord([decision.entry]);
+      const { record } = world;
+      const next = {
+        writers: [...record.writers, ...writers],
+        opened: [...record.opened, ...opened],
+      };
+      return { ...world, record: { ...record, ...next } };
+    }
+    case 'acknowledge':
+      return acknowledging(world, id, decision.epoch, decision.voters);
+    case 'apply':
+      return withServer(world, id, { received: 'applied', replicatesFrom: null });
+    case 'close':
+      return seenOpen(withServer(world, id, { readOnly: true }), id, false);
+    case 'open': {
+      const open = withServer(world, id, { readOnly: false, replicatesFrom: null });
+      return noted(seenOpen(open, id, true), id, decision.epoch);
+    }
+    case 'serve':
+      return decision.noted ? world : noted(world, id, decision.epoch);
+    case 'follow':
+      return serverOf(world, id).replicatesFrom === decision.address
+        ? world
+        : withServer(world, id, { replicatesFrom: decision.address });
+    default:
+      return world;
+  }
+};
+
+/** What one host's decision does to the world; the same world when it changes nothing. */
+export const carryOut = (
+  world: DrillWorld,
+  id: string,
+  input: RoleInput,
+  decision: RoleDecision,
+): DrillWorld => {
+  const isNews = input.claimed !== undefined && world.claimed.get(id)?.epoch !== input.claimed.epoch;
+  const heard =
+    isNews && input.claimed !== undefined
+      ? { ...world, claimed: new Map(world.claimed).set(id, input.claimed) }
+      : world;
+  return sayingClosed(effectOf(heard, id, decision), id);
+};
+
+/** Nothing else changes. */
+export const later = (world: DrillWorld, ms: number): DrillWorld => ({
+  ...world,
+  at: { wall: world.at.wall + ms, mono: world.at.mono + ms },
+});

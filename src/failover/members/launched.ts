@@ -1,0 +1,91 @@
+/**
+ * Whether a new host can take the place of another, so that the group may count it as in service: its server has the data,
+ * and it has its vote where one is free (docs/roles.md, members and voters). Pure.
+ */
+import { isFields } from '../../lib/json.ts';
+import { nameOfVoter } from '../../membership/digest.ts';
+import { expectedMembers } from '../../membership/expected.ts';
+import type { Open } from '../../membership/hook-wait.ts';
+import { addressOf, newestVoters } from '../../membership/listed.ts';
+import type { ClusterConfig } from '../../model/config.ts';
+import type { Facts } from '../../model/facts.ts';
+import type { PeerStatus } from '../../model/peer.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { VotersEntry, WriterEntry } from '../../model/roles.ts';
+import { highestWriter, openedOf } from '../record/epochs.ts';
+import { publishedBy, serviceOf, successorLagSeconds } from '../role/voters.ts';
+
+type Seen = Pick<Facts, 'members' | 'roles' | 'peers'>;
+
+const followsUntil = "this host's server follows the writer";
+
+/** Why its server is no use yet: it has to be the writer's, or to follow that. */
+const behind = (facts: Seen, top: WriterEntry, own: PeerStatus): string | undefined => {
+  const { instance, address } = own;
+  const told = publishedBy({ instance, address, status: own }, serviceOf(own) ?? '');
+  if (own.record !== 'read' || own.acknowledged !== top.epoch)
+    return `epoch ${top.epoch} is not acknowledged here`;
+  if (top.holder.instance === instance) return told.readOnly === false ? undefined : 'it is not open yet';
+  if (told.readOnly !== true) return 'it does not run yet';
+  if (told.replicatesFrom === undefined || told.replicatesFrom !== addressOf(facts, top.holder.instance))
+    return 'it does not follow yet';
+  if (told.lagSeconds === undefined) return 'its replication does not run';
+  return told.lagSeconds <= successorLagSeconds ? undefined : `it is ${told.lagSeconds} s behind`;
+};
+
+/** An agent of an earlier version gives a vote only to a host that is in service already. */
+const admitsLaunching = (facts: Seen, { members }: VotersEntry): boolean =>
+  members.every(({ instance }) => {
+    const services = facts.peers.find((p) => p.instance === instance)?.status?.services ?? {};
+    const rafts = Object.values(services).filter((told) => isFields(told['raft']));
+    return rafts.every((told) => told['admitsLaunching'] === true);
+  });
+
+/** A place on the list, now or as soon as who leaves has given it up. */
+const isPlaceFree = (facts: Seen, list: VotersEntry, expected: ClusterConfig['expected']): boolean => {
+  const members = lastKnown(facts.members)?.value;
+  const wanted = expectedMembers(expected, members?.desired ?? 0);
+  const goes = ({ instance }: { readonly instance: string }): boolean => {
+    const lifecycle = members?.members.find(({ id }) => id === instance)?.lifecycle;
+    return lifecycle === 'gone' || lifecycle === 'leaving';
+  };
+  return wanted.kind === 'ok' && list.members.filter((voter) => !goes(voter)).length < wanted.count;
+};
+
+/** `own`: what this agent tells the others. */
+export const launchOpen = (
+  facts: Seen,
+  { expected }: Pick<ClusterConfig, 'expected'>,
+  own: PeerStatus,
+): Open | undefined => {
+  const record = lastKnown(facts.roles)?.value;
+  const list = record && newestVoters(record);
+  const top = record && highestWriter(record);
+  if (
+    record === undefined ||
+    list === undefined ||
+    top === undefined ||
+    openedOf(record, top.epoch) === undefined
+  )
+    return { until: followsUntil, for: ['the writer'], because: 'no writer is open yet' };
+  const why = behind(facts, top, own);
+  if (why !== undefined) return { until: followsUntil, for: [top.holder.instance], because: why };
+  if (list.members.some(({ instance }) => instance === own.instance)) return unwell(own);
+  if (!isPlaceFree(facts, list, expected) || !admitsLaunching(facts, list)) return undefined;
+  return {
+    until: 'this host has a vote',
+    for: list.members.map(nameOfVoter),
+    because:
+      'a place is free, or will be soon, and the next host may leave as soon as this one is in service',
+  };
+};
+
+/** For a host without a writer's server, and for a voter: all that runs on it is needed. */
+export const unwell = ({ governor }: Pick<PeerStatus, 'governor'>): Open | undefined =>
+  governor?.well === true
+    ? undefined
+    : {
+        until: 'everything on this host runs and is settled',
+        for: ['its services'],
+        because: 'something failed, is waited for or was just changed here',
+      };

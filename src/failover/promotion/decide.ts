@@ -1,0 +1,137 @@
+/**
+ * Whether this host may be promoted on a person's word that the writer is gone, and the claim that follows
+ * (docs/roles.md R2). From there on it goes the ordinary way: majority, fence, opening. Pure.
+ */
+
+import { showDuration } from '../../lib/quantity.ts';
+import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
+import type { Lacked, PromotionDecision, PromotionWish } from '../../model/promotion.ts';
+import type { Voter } from '../../model/roles.ts';
+import type { Objection } from '../../model/switchover.ts';
+import { claimOf, unapplied } from '../claim/claimant.ts';
+import { leasesOver } from '../lease/fence.ts';
+import { highestWriter, lastOpened, sameHolder } from '../record/epochs.ts';
+import { doubtOf } from '../role/acknowledge.ts';
+import { addressOf } from '../role/address.ts';
+import { askAnew } from '../role/clear.ts';
+import type { RoleDecision, RoleInput } from '../role/types.ts';
+import { nameOfHolder, notGone, type PromotionLook, proofOf, rivalsOf } from './gone.ts';
+import { lackedOf, lacking, ownState, quorum, recoveries, silentVoters } from './objections.ts';
+
+const refuse = (...reasons: readonly Objection[]): PromotionDecision => ({ kind: 'refuse', reasons });
+
+const selfOf = ({ self }: RoleInput): Voter => ({ instance: self.instance, address: self.address });
+
+const elsewhere = ({ self }: RoleInput, target: string | undefined): readonly Objection[] =>
+  target === undefined || target === self.instance || target === self.address
+    ? []
+    : [
+        {
+          because: `${target} is not this host, which is ${nameOfVoter(self)}`,
+          remedy: `run it on ${target}: only a server's own agent claims for it`,
+        },
+      ];
+
+const fenceOf = (look: PromotionLook): string => {
+  const { input } = look;
+  const rivals = rivalsOf(look);
+  const unproved = rivals.filter((rival) => proofOf(input, rival) === undefined);
+  if (unproved.length === 0) {
+    const proofs = rivals.map((rival) => `${nameOfHolder(input, rival)} ${proofOf(input, rival)}`);
+    return `no lease is waited for: ${proofs.join('; ') || 'no other server held an epoch'}`;
+  }
+  const names = unproved.map((rival) => nameOfHolder(input, rival)).join(', ');
+  return `nothing but your word says that ${names} is gone: ${showDuration(leasesOver(input, unproved, 0))} after that acknowledgement its lease is certainly over`;
+};
+
+const sentencesOf = (look: PromotionLook, lacked: readonly Lacked[]): readonly string[] => {
+  const { input, entry, top } = look;
+  const [self, rivals] = [nameOfVoter(selfOf(input)), rivalsOf(look)];
+  const lost = rivals.map((rival) => nameOfHolder(input, rival));
+  const silent = silentVoters(look).filter((v) =>
+    rivals.every(({ holder }) => holder.instance !== v.instance),
+  );
+  return [
+    `${self} applies what it received, and its agent claims epoch ${top.epoch + 1}, which ${quorumOf(entry.members.length)} of ${entry.members.length} voters have to acknowledge`,
+    fenceOf(look),
+    `${self} is opened: /primary is 200 there, and the other servers follow it`,
+    ...(lost.length === 0 ? [] : [`what ${lost.join(', ')} acknowledged and nobody received is lost`]),
+    ...silent.map(
+      (v) => `${nameOfVoter(v)} tells nothing: what only it has is refused as errant when it is back`,
+    ),
+    ...lacked.map(({ gtids, whose }) => `GIVEN UP for good: ${gtids}, which ${whose}`),
+  ];
+};
+
+/** Everything that speaks against it, or what will happen. */
+const judge = (look: PromotionLook, { target, givesUp }: PromotionWish): PromotionDecision => {
+  const { input, top } = look;
+  const lacked = lackedOf(look);
+  const kept = lacked.filter(({ set }) => givesUp !== 'all' && !givesUp.includes(set));
+  const reasons = [
+    ...elsewhere(input, target),
+    ...notGone(look),
+    ...quorum(look),
+    ...recoveries(look),
+    ...ownState(look),
+    ...lacking(kept),
+  ];
+  if (reasons.length > 0) return { kind: 'refuse', reasons };
+  return {
+    kind: 'plan',
+    epoch: top.epoch + 1,
+    from: rivalsOf(look).map(({ holder: { instance } }) => ({
+      instance,
+      address: addressOf(input, instance) ?? '',
+    })),
+    to: selfOf(input),
+    givesUp: lacked,
+    sentences: sentencesOf(look, lacked),
+  };
+};
+
+/** What is needed before anything can be judged. */
+export const decidePromotion = (input: RoleInput, wish: PromotionWish): PromotionDecision => {
+  const { roles, voters } = input;
+  const remedy = 'agent doctor says why';
+  if (roles.kind === 'unknown')
+    return { kind: 'unknown', because: `the role store: ${roles.because}`, remedy };
+  const record = roles.value;
+  const doubt = doubtOf(input, record);
+  if (doubt?.kind === 'refuse') return refuse({ because: doubt.because, remedy: doubt.remedy });
+  if (doubt !== undefined)
+    return { kind: 'unknown', because: `${doubt.until}: ${doubt.because}`, remedy: 'ask again in a moment' };
+  const top = highestWriter(record);
+  if (top === undefined || lastOpened(record) === undefined)
+    return refuse({
+      because: 'no epoch was ever open',
+      remedy: 'wait until the cluster is formed: agent status',
+    });
+  if (sameHolder(top.holder, input.self)) return { kind: 'held', epoch: top.epoch, to: selfOf(input) };
+  if (voters.kind !== 'agreed')
+    return refuse({
+      because: `this host is no voter: ${voters.because}`,
+      remedy: 'promote one of the voters',
+    });
+  return judge({ input, record, entry: voters.entry, top }, wish);
+};
+
+/**
+ * A person's order stands, and nothing speaks against it in this pass either: undefined otherwise, and the order is
+ * dropped by who keeps it.
+ */
+export const decideOrdered = (look: PromotionLook): RoleDecision | undefined => {
+  const { input, record, entry, top } = look;
+  const order = input.promotion;
+  if (order?.epoch !== top.epoch) return undefined;
+  const plan = judge(look, { givesUp: order.givesUp });
+  if (plan.kind !== 'plan') return undefined;
+  const because = 'a person promotes this server: the writer is gone';
+  const gone = plan.givesUp.map(({ gtids, whose }) => `${gtids}, which ${whose}`);
+  const reason = ['promote', ...(gone.length === 0 ? [] : [`gives up ${gone.join('; ')}`])].join(', ');
+  return (
+    unapplied(input, because) ??
+    (input.arbiter?.kind === 'known' ? askAnew(input, input.arbiter.value) : undefined) ??
+    claimOf(input, record, entry, top, { recoveryUid: null, reason, because })
+  );
+};

@@ -1,0 +1,89 @@
+/** Whether everybody who may have written is gone, as far as a person's promotion asks for it (docs/failover.md). Pure. */
+import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
+import type { Objection } from '../../model/switchover.ts';
+import { mayBeOpen } from '../lease/fence.ts';
+import { sameHolder } from '../record/epochs.ts';
+import { addressOf, nameAt } from '../role/address.ts';
+import type { RoleInput } from '../role/types.ts';
+import { isGivenUp, isOff, isTerminated, peerOf, publishedBy } from '../role/voters.ts';
+
+export interface PromotionLook {
+  readonly input: RoleInput;
+  readonly record: RoleRecord;
+  readonly entry: VotersEntry;
+  readonly top: WriterEntry;
+}
+
+/** A stopped machine counts by any reading: after the claim it is asked for again (R6). */
+const ever = Number.NEGATIVE_INFINITY;
+
+export const nameOfHolder = (input: RoleInput, { holder }: WriterEntry): string =>
+  nameAt(input, addressOf(input, holder.instance) ?? holder.instance);
+
+/** The newest epoch of each server but this one that may be open, or may open yet. */
+export const rivalsOf = ({ input, record, top }: PromotionLook): readonly WriterEntry[] =>
+  mayBeOpen(record, top.epoch + 1).filter(
+    ({ holder, epoch }, _, all) =>
+      !sameHolder(holder, input.self) &&
+      all.every((other) => other.epoch <= epoch || !sameHolder(other.holder, holder)),
+  );
+
+/** Its instance answers with other data, and the one server that it runs is closed. */
+const isReplaced = (input: RoleInput, { holder }: WriterEntry): boolean => {
+  if (holder.instance === input.self.instance) return !input.local.open;
+  const { server, readOnly } = publishedBy(peerOf(input, holder.instance), input.service);
+  return server !== undefined && server !== holder.server && readOnly === true;
+};
+
+/** How one knows that it writes no more; undefined where a person's word is all there is. */
+export const proofOf = (input: RoleInput, rival: WriterEntry): string | undefined => {
+  const { instance } = rival.holder;
+  if (isTerminated(input, instance)) return 'is terminated';
+  if (isOff(input, instance, ever)) return 'is stopped; EC2 is asked again after the claim';
+  // Of a static member the fence takes no such word either.
+  return input.unproved !== true && isReplaced(input, rival)
+    ? 'has other data now, and is closed'
+    : undefined;
+};
+
+const cloudSays = (input: RoleInput, instance: string): string => {
+  if (input.members.kind === 'unknown') return `it could not be asked: ${input.members.because}`;
+  const member = input.members.value.members.find(({ id }) => id === instance);
+  return member === undefined ? 'it does not list it' : `it says "${member.because}"`;
+};
+
+const answering = (input: RoleInput, rival: WriterEntry, name: string): Objection | undefined => {
+  const peer = peerOf(input, rival.holder.instance);
+  const remedy = 'where it is well, agent switchover moves the writes; else stop that host first';
+  if (peer?.status !== undefined && !isReplaced(input, rival)) {
+    const open = publishedBy(peer, input.service).readOnly === false;
+    return {
+      because: `${name} is not gone: its agent answers${open ? ', and its server is open' : ''}`,
+      remedy,
+    };
+  }
+  const address = addressOf(input, rival.holder.instance);
+  const servers = input.arbiter?.kind === 'known' ? input.arbiter.value.servers : [];
+  return servers.some((s) => s.address.host === address && s.alive && !s.readOnly)
+    ? { because: `${name} is not gone: Orchestrator sees its server alive and open`, remedy }
+    : undefined;
+};
+
+const objection = (input: RoleInput, rival: WriterEntry): readonly Objection[] => {
+  const { instance } = rival.holder;
+  if (isTerminated(input, instance) || instance === input.self.instance) return [];
+  const name = nameOfHolder(input, rival);
+  const there = answering(input, rival, name);
+  if (there !== undefined) return [there];
+  // Whom nobody can ask for, nobody can stop either: a person's word is all there is, and the lease is waited for.
+  if (proofOf(input, rival) !== undefined || input.unproved === true || isGivenUp(input, instance)) return [];
+  return [
+    {
+      because: `EC2 does not say that ${name}, which holds epoch ${rival.epoch}, is stopped or terminated: ${cloudSays(input, instance)}`,
+      remedy: `stop or terminate it: aws ec2 stop-instances --instance-ids ${instance}`,
+    },
+  ];
+};
+
+export const notGone = (look: PromotionLook): readonly Objection[] =>
+  rivalsOf(look).flatMap((rival) => objection(look.input, rival));

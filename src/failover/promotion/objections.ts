@@ -1,0 +1,133 @@
+/** What speaks against a person's promotion of this host, but for whether the writer is gone (docs/failover.md). Pure. */
+import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
+import type { SeenRecovery } from '../../model/arbiter.ts';
+import type { Lacked } from '../../model/promotion.ts';
+import type { Voter } from '../../model/roles.ts';
+import type { Objection } from '../../model/switchover.ts';
+import { isHere, nameAt } from '../role/address.ts';
+import { currentRecovery, isRunning, successorOf } from '../role/evidence.ts';
+import { epochsUnder, isGivenUp, isGone, peerOf, publishedBy } from '../role/voters.ts';
+import type { PromotionLook } from './gone.ts';
+
+interface Teller {
+  readonly voter: Voter;
+  readonly executed: string;
+}
+
+/** Voters that tell the highest epoch under the newest list, and what they executed; this host is one of them. */
+const tellersOf = ({ input, entry, top }: PromotionLook): readonly Teller[] => {
+  const epochOf = epochsUnder(input, entry);
+  return entry.members.flatMap((voter) => {
+    if (epochOf(voter) !== top.epoch) return [];
+    if (voter.instance === input.self.instance) return [{ voter, executed: input.local.executed }];
+    const { executed } = publishedBy(peerOf(input, voter.instance), input.service);
+    return executed === undefined ? [] : [{ voter, executed }];
+  });
+};
+
+/** Neither tell anything nor are gone: what only they have is not known. */
+export const silentVoters = (look: PromotionLook): readonly Voter[] => {
+  const told = new Set(tellersOf(look).map(({ voter }) => voter.instance));
+  return look.entry.members.filter(({ instance }) => !told.has(instance));
+};
+
+export const quorum = (look: PromotionLook): readonly Objection[] => {
+  const { members } = look.entry;
+  const silent = silentVoters(look);
+  const [told, needed] = [members.length - silent.length, quorumOf(members.length)];
+  if (told >= needed) return [];
+  return [
+    {
+      because: `${told} of ${members.length} voters tell that ${look.top.epoch} is the highest epoch and what they executed, ${needed} are needed; not ${silent.map(nameOfVoter).join(', ')}`,
+      remedy: 'start their agents and servers: agent peers',
+    },
+  ];
+};
+
+/** What this server has not, of what the highest epoch began with and of what the others have. */
+export const lackedOf = (look: PromotionLook): readonly Lacked[] => {
+  const { input, top } = look;
+  const own = input.local.executed;
+  const others = tellersOf(look).filter(({ voter }) => voter.instance !== input.self.instance);
+  const sets = [
+    { whose: `epoch ${top.epoch} began with`, set: top.baseGtid },
+    ...others.map(({ voter, executed }) => ({ whose: `${nameOfVoter(voter)} has`, set: executed })),
+  ];
+  return sets
+    .filter(({ set }) => !input.gtid.contains(own, set))
+    .map(({ whose, set }) => ({
+      whose,
+      set,
+      gtids: input.gtid.lacks(own, set)?.join(', ') ?? `all of ${set}`,
+    }));
+};
+
+export const lacking = (lacked: readonly Lacked[]): readonly Objection[] =>
+  lacked.map(({ gtids, whose }) => ({
+    because: `this server lacks ${gtids}, which ${whose}`,
+    remedy: 'promote a server that has them, or give them up for good with --give-up-transactions',
+  }));
+
+export const ownState = ({ input }: PromotionLook): readonly Objection[] => {
+  const { local, self } = input;
+  const found: readonly (readonly [wrong: boolean, because: string, remedy: string])[] = [
+    [local.open, 'this server is open', 'look why: agent explain'],
+    [local.blank, 'this server is blank', 'promote one that has the data'],
+    [isGone(input, self.instance), 'this host is not in the group any more', 'attach it again'],
+    [
+      local.received === 'unknown',
+      'whether this server has applied what it received cannot be seen',
+      'look at its replication',
+    ],
+  ];
+  return found.filter(([wrong]) => wrong).map(([, because, remedy]) => ({ because, remedy }));
+};
+
+const ofRecovery = ({ input, entry }: PromotionLook, recovery: SeenRecovery): readonly Objection[] => {
+  const { uid, failed, acknowledged } = recovery;
+  const successor = successorOf(recovery);
+  // Whom it names here may lack what keeps it from claiming by that.
+  if (acknowledged || successor === undefined || isHere(input, successor)) return [];
+  const voter = entry.members.find(({ address }) => address === successor.host);
+  if (voter !== undefined && isGone(input, voter.instance)) return [];
+  return [
+    {
+      because: `recovery ${uid} of ${nameAt(input, failed.host)} names ${nameAt(input, successor.host)}`,
+      remedy: 'wait until that one is open; where it will never be, acknowledge the recovery in Orchestrator',
+    },
+  ];
+};
+
+/** Without Orchestrator an opening needs the word of every other voter (docs/roles.md R3). */
+const withoutArbiter = ({ input, entry }: PromotionLook, why: string): readonly Objection[] => {
+  const unsure = entry.members.filter(
+    ({ instance }) =>
+      instance !== input.self.instance &&
+      !isGivenUp(input, instance) &&
+      publishedBy(peerOf(input, instance), input.service).readOnly !== true,
+  );
+  if (unsure.length === 0) return [];
+  return [
+    {
+      because: `Orchestrator does not tell whether a recovery names somebody (${why}), and not every other voter says that its server is closed: ${unsure.map(nameOfVoter).join(', ')}`,
+      remedy: 'start Orchestrator on a majority of the hosts',
+    },
+  ];
+};
+
+export const recoveries = (look: PromotionLook): readonly Objection[] => {
+  const { input, record } = look;
+  const { arbiter } = input;
+  if (arbiter === undefined) return [];
+  if (arbiter.kind === 'unknown') return withoutArbiter(look, arbiter.because);
+  const running = arbiter.value.recoveries.find((r) => isRunning(r) && r.orphaned !== true);
+  if (running !== undefined)
+    return [
+      {
+        because: `recovery ${running.uid} of ${nameAt(input, running.failed.host)} runs`,
+        remedy: 'wait until it has ended, or acknowledge it in Orchestrator when nothing runs it any more',
+      },
+    ];
+  const current = currentRecovery(input, record, arbiter.value);
+  return current === undefined ? [] : ofRecovery(look, current);
+};

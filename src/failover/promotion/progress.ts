@@ -1,0 +1,29 @@
+/** How far a promotion has come, by the record and by what this host sees of itself. Pure. */
+import type { Facts } from '../../model/facts.ts';
+import type { PeerStatus } from '../../model/peer.ts';
+import { type PromotionProgress, type PromotionStep, promotionSteps } from '../../model/promotion.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { highestWriter, openedOf, sameHolder } from '../record/epochs.ts';
+import { serviceOf } from '../role/voters.ts';
+import { publishedOf } from '../switchover/look.ts';
+
+/** `epoch`: that is, or was to be, this server's. An older reading still counts, since entries never change. */
+export const promotionProgress = (epoch: number, facts: Facts, own: PeerStatus): PromotionProgress => {
+  const record = lastKnown(facts.roles)?.value;
+  const entry = record?.writers.find((writer) => writer.epoch === epoch);
+  const claimed = entry !== undefined && own.holder !== undefined && sameHolder(entry.holder, own.holder);
+  const closed = claimed && record !== undefined && openedOf(record, epoch) !== undefined;
+  const look = { statuses: new Map([[own.instance, own]]), service: serviceOf(own) ?? '' };
+  const opened = closed && publishedOf(look, own.instance).readOnly === false;
+  const seen: { readonly [step in PromotionStep]: boolean } = {
+    claimed,
+    acknowledged: claimed && (closed || facts.claimed?.epoch === epoch),
+    closed,
+    opened,
+  };
+  const steps = promotionSteps.filter((name) => seen[name]);
+  if (opened) return { steps, result: 'done' };
+  const highest = record === undefined ? 0 : (highestWriter(record)?.epoch ?? 0);
+  const overtaken = (entry !== undefined && !claimed) || highest > epoch;
+  return overtaken ? { steps, result: 'overtaken' } : { steps };
+};

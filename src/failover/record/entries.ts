@@ -1,0 +1,186 @@
+/** Entries of the role store ↔ the role record (docs/roles.md R1). Pure. */
+import { isFields, parseJson } from '../../lib/json.ts';
+import {
+  type ClusterPause,
+  type Holder,
+  type OnceEntry,
+  type OpenedEntry,
+  type RoleRecord,
+  roleKeys,
+  type SlotEntry,
+  type Ticket,
+  type VotersEntry,
+  type WriterEntry,
+} from '../../model/roles.ts';
+
+import {
+  isOnce,
+  isOpened,
+  isPause,
+  isPauseLifted,
+  isServerId,
+  isSlot,
+  isTicket,
+  isTicketDone,
+  isVoters,
+  isWriter,
+  type PauseEntry,
+  type PauseLiftedEntry,
+  type ServerIdEntry,
+  type TicketDoneEntry,
+  type TicketEntry,
+} from './shapes.ts';
+
+/** One entry: key relative to the cluster's prefix. */
+export interface RecordEntry {
+  readonly key: string;
+  readonly value: string;
+}
+
+type Decoded =
+  | { readonly kind: 'writer'; readonly entry: WriterEntry }
+  | { readonly kind: 'opened'; readonly entry: OpenedEntry }
+  | { readonly kind: 'voters'; readonly entry: VotersEntry }
+  | { readonly kind: 'server-id'; readonly entry: ServerIdEntry }
+  | { readonly kind: 'ticket'; readonly entry: TicketEntry }
+  | { readonly kind: 'ticket-done'; readonly entry: TicketDoneEntry }
+  | { readonly kind: 'pause'; readonly entry: PauseEntry }
+  | { readonly kind: 'pause-lifted'; readonly entry: PauseLiftedEntry }
+  | { readonly kind: 'slot'; readonly entry: SlotEntry }
+  | { readonly kind: 'once'; readonly entry: OnceEntry }
+  | { readonly kind: 'foreign' | 'other' };
+
+const unrelated = (value: unknown): Decoded => ({
+  kind: isFields(value) && value.v === 1 ? 'other' : 'foreign',
+});
+
+/** Decodes a known kind; an entry whose number is not its key's is nobody's. */
+const known: { readonly [kind: string]: (value: unknown, key: string) => Decoded } = {
+  writer: (v, key) =>
+    isWriter(v) && key === roleKeys.writer(v.epoch) ? { kind: 'writer', entry: v } : { kind: 'foreign' },
+  opened: (v, key) =>
+    isOpened(v) && key === roleKeys.opened(v.epoch) ? { kind: 'opened', entry: v } : { kind: 'foreign' },
+  voters: (v, key) =>
+    isVoters(v) && key === roleKeys.voters(v.number) ? { kind: 'voters', entry: v } : { kind: 'foreign' },
+  'server-id': (v, key) =>
+    isServerId(v) && key === roleKeys.serverId(v.serverId)
+      ? { kind: 'server-id', entry: v }
+      : { kind: 'foreign' },
+  slots: (v, key) =>
+    isSlot(v) && key === roleKeys.slot(v) ? { kind: 'slot', entry: v } : { kind: 'foreign' },
+  once: (v, key) =>
+    isOnce(v) && key === roleKeys.once(v) ? { kind: 'once', entry: v } : { kind: 'foreign' },
+  // Tickets and pauses are not about who writes: one that cannot be understood must not keep a server closed.
+  ticket: (v, key) =>
+    isTicket(v) && key === roleKeys.ticket(v.number) ? { kind: 'ticket', entry: v } : unrelated(v),
+  'ticket-done': (v, key) =>
+    isTicketDone(v) && key === roleKeys.ticketDone(v.number)
+      ? { kind: 'ticket-done', entry: v }
+      : unrelated(v),
+  pause: (v, key) =>
+    isPause(v) && key === roleKeys.pause(v.number) ? { kind: 'pause', entry: v } : unrelated(v),
+  'pause-lifted': (v, key) =>
+    isPauseLifted(v) && key === roleKeys.pauseLifted(v.number)
+      ? { kind: 'pause-lifted', entry: v }
+      : unrelated(v),
+};
+
+/** A kind of key that is not known is none of our business, as long as its version is ours. */
+const decodeEntry = ({ key, value }: RecordEntry): Decoded => {
+  const fields = parseJson(value);
+  const decode = known[key.slice(0, key.indexOf('/'))];
+  if (decode !== undefined) return decode(fields, key);
+  return unrelated(fields);
+};
+
+const ascending =
+  <T>(of: (entry: T) => number) =>
+  (a: T, b: T): number =>
+    of(a) - of(b);
+
+/** By service, slot and epoch: the newest of a slot stands last. */
+const bySlot = (a: SlotEntry, b: SlotEntry): number => {
+  if (a.service !== b.service) return a.service < b.service ? -1 : 1;
+  return a.slot - b.slot || a.epoch - b.epoch;
+};
+
+/** Each ticket with its end, if it has one; undefined when there is none. */
+const ticketsOf = (decoded: readonly Decoded[]): readonly Ticket[] | undefined => {
+  const ends = new Map(
+    decoded.flatMap((d) => (d.kind === 'ticket-done' ? [[d.entry.number, d.entry.result] as const] : [])),
+  );
+  const tickets = decoded.flatMap((d) => (d.kind === 'ticket' ? [d.entry] : []));
+  if (tickets.length === 0) return undefined;
+  return tickets
+    .map(({ number, instance, unit }): Ticket => {
+      const ended = ends.get(number);
+      return { number, instance, unit, ...(ended === undefined ? {} : { ended }) };
+    })
+    .sort(ascending((t) => t.number));
+};
+
+/** Each pause with the mark of its end; undefined when there is none. */
+const pausesOf = (decoded: readonly Decoded[]): readonly ClusterPause[] | undefined => {
+  const lifted = new Set(decoded.flatMap((d) => (d.kind === 'pause-lifted' ? [d.entry.number] : [])));
+  const pauses = decoded.flatMap((d) => (d.kind === 'pause' ? [d.entry] : []));
+  if (pauses.length === 0) return undefined;
+  return pauses
+    .map(({ number, by, reason, instance, at, until }): ClusterPause => {
+      const mark = lifted.has(number) ? { lifted: true as const } : {};
+      return { number, by, reason, instance, at, until, ...mark };
+    })
+    .sort(ascending((p) => p.number));
+};
+
+/** `foreign` holds the keys that this version cannot read: an agent that sees one claims and opens nothing. */
+export const decodeRecord = (entries: readonly RecordEntry[]): RoleRecord => {
+  const decoded = entries.map((entry) => ({ key: entry.key, ...decodeEntry(entry) }));
+  const serverIds = decoded.flatMap((d) => (d.kind === 'server-id' ? [d.entry] : []));
+  const tickets = ticketsOf(decoded);
+  const pauses = pausesOf(decoded);
+  const slots = decoded.flatMap((d) => (d.kind === 'slot' ? [d.entry] : [])).sort(bySlot);
+  const once = decoded.flatMap((d) => (d.kind === 'once' ? [d.entry] : [])).sort(ascending((o) => o.epoch));
+  return {
+    writers: decoded.flatMap((d) => (d.kind === 'writer' ? [d.entry] : [])).sort(ascending((w) => w.epoch)),
+    opened: decoded.flatMap((d) => (d.kind === 'opened' ? [d.entry] : [])).sort(ascending((o) => o.epoch)),
+    voters: decoded.flatMap((d) => (d.kind === 'voters' ? [d.entry] : [])).sort(ascending((v) => v.number)),
+    serverIds: serverIds
+      .map(({ serverId, holder }) => ({ serverId, holder }))
+      .sort(ascending((s) => s.serverId)),
+    ...(tickets === undefined ? {} : { tickets }),
+    ...(pauses === undefined ? {} : { pauses }),
+    ...(slots.length === 0 ? {} : { slots }),
+    ...(once.length === 0 ? {} : { once }),
+    foreign: decoded.flatMap((d) => (d.kind === 'foreign' ? [d.key] : [])).sort(),
+  };
+};
+
+/** What a `store.create` step takes. */
+export const encode = {
+  writer: (entry: WriterEntry): RecordEntry => ({
+    key: roleKeys.writer(entry.epoch),
+    value: JSON.stringify(entry),
+  }),
+  opened: (entry: OpenedEntry): RecordEntry => ({
+    key: roleKeys.opened(entry.epoch),
+    value: JSON.stringify(entry),
+  }),
+  voters: (entry: VotersEntry): RecordEntry => ({
+    key: roleKeys.voters(entry.number),
+    value: JSON.stringify(entry),
+  }),
+  serverId: (serverId: number, holder: Holder): RecordEntry => ({
+    key: roleKeys.serverId(serverId),
+    value: JSON.stringify({ v: 1, serverId, holder } satisfies ServerIdEntry),
+  }),
+  slot: (entry: SlotEntry): RecordEntry => ({ key: roleKeys.slot(entry), value: JSON.stringify(entry) }),
+  once: (entry: OnceEntry): RecordEntry => ({ key: roleKeys.once(entry), value: JSON.stringify(entry) }),
+  pause: (pause: Omit<ClusterPause, 'lifted'>): RecordEntry => ({
+    key: roleKeys.pause(pause.number),
+    value: JSON.stringify({ v: 1, ...pause } satisfies PauseEntry),
+  }),
+  pauseLifted: (number: number): RecordEntry => ({
+    key: roleKeys.pauseLifted(number),
+    value: JSON.stringify({ v: 1, number } satisfies PauseLiftedEntry),
+  }),
+} as const;

@@ -1,0 +1,62 @@
+/**
+ * Everybody persists the highest epoch before anything else: that is what a claim and a lease count on (docs/roles.md
+ * R1, R2). It takes the record and the voters' list; no server is asked. Pure.
+ */
+import { newestVoters } from '../../membership/listed.ts';
+import type { RoleRecord } from '../../model/roles.ts';
+import { highestKnown, highestWriter, kinOf } from '../record/epochs.ts';
+import {
+  type AcknowledgeDecision,
+  type RefuseDecision,
+  type RoleInput,
+  type WaitDecision,
+  wait,
+} from './types.ts';
+
+export type RecordInput = Pick<
+  RoleInput,
+  'cluster' | 'incarnation' | 'roles' | 'voters' | 'peers' | 'acknowledged'
+>;
+
+/** What is known besides a reading of the record. */
+export type Known = Pick<RecordInput, 'cluster' | 'incarnation' | 'peers' | 'acknowledged'>;
+
+/** Why nothing follows from a record that was read: it cannot be understood, or shows less than is known. */
+export const doubtOf = (input: Known, record: RoleRecord): RefuseDecision | WaitDecision | undefined => {
+  if (record.foreign.length > 0) {
+    return {
+      kind: 'refuse',
+      exit: 'refused',
+      because: `${record.foreign.join(', ')} in the role store was written by a newer version`,
+      remedy: "bring this host's agent to the version of the others",
+    };
+  }
+  const kin = kinOf(input.peers, input.cluster, input.incarnation);
+  const known = highestKnown(undefined, input.acknowledged?.epoch ?? 0, kin);
+  const read = highestWriter(record)?.epoch ?? 0;
+  if (known > read) return wait(`writer/${known} is read`, ['the role store'], `it shows ${read} only`);
+  const told = kin.map((status) => status.voters);
+  const list = Math.max(input.acknowledged?.voters ?? 0, ...told);
+  const newest = newestVoters(record)?.number ?? 0;
+  return list > newest
+    ? wait(`voters/${list} is read`, ['the role store'], `it shows voters/${newest} only`)
+    : undefined;
+};
+
+/** Undefined when there is nothing to acknowledge, or no reading of this pass to do it by. */
+export const decideAcknowledgement = (input: RecordInput): AcknowledgeDecision | undefined => {
+  if (input.roles.kind === 'unknown') return undefined;
+  const record = input.roles.value;
+  if (doubtOf(input, record) !== undefined) return undefined;
+  const top = highestWriter(record);
+  const list = input.voters.kind === 'agreed' ? input.voters.entry : newestVoters(record);
+  if (top === undefined || list === undefined) return undefined;
+  const { epoch } = top;
+  const acked = input.acknowledged;
+  if (acked?.epoch === epoch && acked.voters === list.number) return undefined;
+  const because =
+    acked?.epoch === epoch
+      ? `voters/${list.number} is the newest list`
+      : `writer/${epoch} is the highest epoch`;
+  return { kind: 'acknowledge', epoch, voters: list.number, because };
+};

@@ -1,0 +1,23 @@
+/** Which address a holder has, and which of the arbiter's words are about this host. Pure. */
+import { newestVoters, addressOf as placeOf } from '../../membership/listed.ts';
+import type { ServerAddress } from '../../model/arbiter.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { RoleInput } from './types.ts';
+
+export const addressOf = (input: RoleInput, instance: string): string | undefined =>
+  instance === input.self.instance
+    ? input.self.address
+    : (placeOf(input, instance) ?? input.peers.find((p) => p.instance === instance)?.address);
+
+export const isHere = (input: RoleInput, server: ServerAddress | undefined): boolean =>
+  server?.host === input.self.address;
+
+/** Who has this address by the newest list of voters: for words to people. */
+export const nameAt = (input: RoleInput, address: string): string => {
+  const record = lastKnown(input.roles)?.value;
+  const voter =
+    record === undefined
+      ? undefined
+      : newestVoters(record)?.members.find((member) => member.address === address);
+  return voter === undefined ? address : `${voter.instance} (${address})`;
+};

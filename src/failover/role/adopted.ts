@@ -1,0 +1,32 @@
+/**
+ * Data that was there before the agent and that no GTID tells of. Replication could neither hand it on nor notice that
+ * others lack it, so its server takes no part. Pure.
+ */
+import { nameOfVoter } from '../../membership/digest.ts';
+import type { Voter } from '../../model/roles.ts';
+import type { RefuseDecision, RoleInput } from './types.ts';
+import { peerOf, publishedBy } from './voters.ts';
+
+/** What is known of a voter's server, this host's own included. */
+export const stateOf = (
+  input: RoleInput,
+  { instance }: Voter,
+): { readonly blank?: boolean | undefined; readonly adopted: boolean } =>
+  instance === input.self.instance ? input.local : publishedBy(peerOf(input, instance), input.service);
+
+/** Undefined when there is none on these hosts. */
+export const untoldData = (input: RoleInput, voters: readonly Voter[]): RefuseDecision | undefined => {
+  const untold = voters.filter((voter) => {
+    const { adopted, blank } = stateOf(input, voter);
+    return adopted && blank === true;
+  });
+  return untold.length === 0
+    ? undefined
+    : {
+        kind: 'refuse',
+        exit: 'refused',
+        because: `the adopted data on ${untold.map(nameOfVoter).join(', ')} has no GTIDs: nobody could replicate it`,
+        remedy:
+          'dump it, move the data directory away so that the server starts blank, and load the dump into the writer once the cluster has one',
+      };
+};

@@ -1,0 +1,91 @@
+/**
+ * What this host's server may do now: one decision from one reading (docs/roles.md R1–R7). Pure.
+ * Closing comes first and needs no store; what opens needs a proof of this very pass.
+ */
+import { newestVoters } from '../../membership/listed.ts';
+import type { VotersDecision } from '../../membership/voters.ts';
+import type { RoleRecord } from '../../model/roles.ts';
+import { decideClaim } from '../claim/decide.ts';
+import { decideFirstEpoch } from '../claim/first-epoch.ts';
+import { highestWriter, lastOpened, openedOf, sameHolder } from '../record/epochs.ts';
+import { decideAcknowledgement, doubtOf } from './acknowledge.ts';
+import { freshMs } from './clear.ts';
+import { mustClose } from './close.ts';
+import { decideFollower } from './follow.ts';
+import { decideOpening, decideWithoutStore, decideWriter } from './open.ts';
+import { type RoleDecision, type RoleInput, wait } from './types.ts';
+
+/**
+ * Not a voter yet, or no more: it follows the open writer, so that it may become one, and never claims or opens. What asks
+ * "every voter" would not ask it (R3).
+ */
+const withoutVote = (
+  input: RoleInput,
+  record: RoleRecord,
+  { until, for: whom, because, joins }: Extract<VotersDecision, { kind: 'wait' }>,
+): RoleDecision => {
+  const top = highestWriter(record);
+  const isOpen = top !== undefined && openedOf(record, top.epoch) !== undefined;
+  return joins === undefined || !isOpen || sameHolder(top.holder, input.self)
+    ? wait(until, whom, because)
+    : decideFollower(input, top);
+};
+
+const fromRecord = (input: RoleInput, record: RoleRecord): RoleDecision => {
+  const { voters } = input;
+  const first = decideAcknowledgement(input);
+  if (first !== undefined) return first;
+  if (voters.kind === 'wait') return withoutVote(input, record, voters);
+  if (voters.kind === 'refuse') return voters;
+  if (voters.kind === 'claim') {
+    const { key, value, because } = voters;
+    return { kind: 'create', entry: { key, value }, because };
+  }
+  const { entry } = voters;
+  const top = highestWriter(record);
+  const opened = lastOpened(record);
+  if (opened === undefined || top === undefined) return decideFirstEpoch(input, entry, top);
+  const isOpen = opened.epoch === top.epoch;
+  if (sameHolder(top.holder, input.self)) {
+    return isOpen ? decideWriter(input, record, entry, top) : decideOpening(input, record, entry, top);
+  }
+  const claim = decideClaim(input, record, entry, top);
+  if (claim !== undefined) return claim;
+  if (isOpen) return decideFollower(input, top);
+  return wait(
+    `opened/${top.epoch}`,
+    [top.holder.instance],
+    `epoch ${top.epoch} succeeds ${opened.epoch} and is not open yet`,
+  );
+};
+
+/** Nothing but the present writer's own re-opening (R7). */
+const withoutStore = (input: RoleInput, because: string): RoleDecision => {
+  const silent = wait('the role store is read', ['the role store'], because);
+  const record = input.roles.kind === 'unknown' ? input.roles.lastGood?.value : undefined;
+  const list = record === undefined ? undefined : newestVoters(record);
+  const top = record === undefined ? undefined : highestWriter(record);
+  if (record === undefined || list === undefined || top === undefined) return silent;
+  if (input.acknowledged?.epoch !== top.epoch || !sameHolder(top.holder, input.self)) return silent;
+  return decideWithoutStore(input, record, list, top) ?? silent;
+};
+
+const needsNews = ({ kind }: RoleDecision): boolean =>
+  kind === 'open' || kind === 'create' || kind === 'admit';
+
+const decide = (input: RoleInput): RoleDecision => {
+  const { roles } = input;
+  if (roles.kind === 'unknown') return withoutStore(input, roles.because);
+  const doubt = doubtOf(input, roles.value);
+  if (doubt !== undefined) return doubt;
+  const decision = fromRecord(input, roles.value);
+  const ageMs = input.at.mono - roles.at.mono;
+  return needsNews(decision) && ageMs > freshMs
+    ? wait('the role store is read anew', ['the role store'], `the last reading is ${ageMs} ms old`)
+    : decision;
+};
+
+export const decideRole = (input: RoleInput): RoleDecision => {
+  const because = input.local.open ? mustClose(input) : undefined;
+  return because === undefined ? decide(input) : { kind: 'close', because };
+};

@@ -1,0 +1,141 @@
+/** The holder of the highest epoch: from its claim to the open server (docs/roles.md R3, R4, R7). Pure. */
+import { showDuration } from '../../lib/quantity.ts';
+import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
+import { unapplied } from '../claim/claimant.ts';
+import { decideReclaim } from '../claim/reclaim.ts';
+import { type Fence, fenceOf, isOpenedByArbiter } from '../lease/fence.ts';
+import { defaultTerms, leaseEnd } from '../lease/terms.ts';
+import { encode } from '../record/entries.ts';
+import { openedOf } from '../record/epochs.ts';
+import { arbiterObjects, freshMs } from './clear.ts';
+import { keepsClosed } from './reopen.ts';
+import { type RoleDecision, type RoleInput, type WaitDecision, wait } from './types.ts';
+import { provedSince, unacknowledged } from './voters.ts';
+
+const admit = (epoch: number): RoleDecision => ({
+  kind: 'admit',
+  because: `epoch ${epoch} is this server's`,
+});
+
+const waitForFence = (input: RoleInput, { until, unproved }: Fence): WaitDecision => ({
+  ...wait(
+    'no older writer can be open any more',
+    unproved,
+    `nothing proves that it is closed; its lease is over in ${showDuration(Math.ceil(until - input.at.mono))}`,
+  ),
+  due: until,
+});
+
+/** t_claim; in R12 it is not waited for. */
+const claimedAt = (input: RoleInput, entry: VotersEntry, top: WriterEntry): number | WaitDecision => {
+  const { epoch } = top;
+  if (isOpenedByArbiter(input, top)) return Number.NEGATIVE_INFINITY;
+  if (input.claimed?.epoch === epoch) return input.claimed.mono;
+  return (
+    unacknowledged(input, entry, epoch) ??
+    wait(`the majority behind writer/${epoch} is noted`, ['this agent'], 'the wait is counted from then')
+  );
+};
+
+/** Its epoch has no `opened` entry, and another one was open before. The record was read in this pass. */
+export const decideOpening = (
+  input: RoleInput,
+  record: RoleRecord,
+  entry: VotersEntry,
+  top: WriterEntry,
+): RoleDecision => {
+  const { epoch } = top;
+  if (!input.local.reachable) return admit(epoch);
+  const pending = unapplied(input, `epoch ${epoch} is this server's`);
+  if (pending !== undefined) return pending;
+  const claimed = claimedAt(input, entry, top);
+  if (typeof claimed !== 'number') return claimed;
+  const fence = fenceOf(input, record, top, claimed);
+  if (input.at.mono < fence.until) return waitForFence(input, fence);
+  if ((provedSince(input, entry, epoch) ?? Number.NEGATIVE_INFINITY) < fence.until) {
+    return wait(
+      `it is proved anew that ${epoch} is the highest epoch`,
+      ['the role store', 'the other voters'],
+      'the proof is asked for after the older writers closed',
+    );
+  }
+  const objection = arbiterObjects(input, record, entry, top);
+  if (objection !== undefined) return objection;
+  const { previousClosed } = fence;
+  const at = new Date(input.at.wall).toISOString();
+  return {
+    kind: 'create',
+    entry: encode.opened({ v: 1, epoch, previousClosed, at }),
+    because: `writer/${epoch} is the highest, and the older writers are closed (${previousClosed})`,
+  };
+};
+
+/** How long the decision of this pass may be carried out; the lease, whose proofs go on meanwhile, may end before. */
+const provedUntil = (input: RoleInput, entry: VotersEntry, epoch: number): number | WaitDecision => {
+  const { roles, at } = input;
+  const t0 = provedSince(input, entry, epoch);
+  const because =
+    roles.kind === 'known' ? 'the role store may be behind' : `the role store is silent (${roles.because})`;
+  if (t0 === undefined) {
+    return wait(
+      `a majority of the voters says that ${epoch} is the highest epoch`,
+      ['the role store', 'the other voters'],
+      because,
+    );
+  }
+  return at.mono - t0 > freshMs
+    ? wait('that is proved anew', ['the role store'], `the last proof is ${at.mono - t0} ms old`)
+    : leaseEnd(at.mono, defaultTerms);
+};
+
+const heldClosed = (epoch: number, why: string): RoleDecision => ({
+  kind: 'refuse',
+  exit: 'refused',
+  because: `this server holds epoch ${epoch} and was open: somebody set read_only afterwards: ${why}`,
+  remedy:
+    'if nobody wants it closed, set read_only to OFF; the agent does not undo what a person or Orchestrator decided',
+});
+
+const whyNow = (input: RoleInput, top: WriterEntry, phase: string | undefined): string => {
+  const { epoch } = top;
+  if (phase === 'open')
+    return `epoch ${epoch}: it was closed, no recovery stands behind that, and every server follows this one`;
+  if (phase === 'closed') return `epoch ${epoch}: its own guard had closed it, and the epoch is proved anew`;
+  if (phase === 'opening') return `epoch ${epoch}: the opening that was noted did not happen`;
+  return `epoch ${epoch} is the highest and this server's; its start ${input.local.start} was not opened yet`;
+};
+
+/** Its epoch is open by the record: once for each (epoch, start of the server), noted before. */
+export const decideWriter = (
+  input: RoleInput,
+  record: RoleRecord,
+  entry: VotersEntry,
+  top: WriterEntry,
+): RoleDecision => {
+  const { opening, local } = input;
+  const { epoch } = top;
+  const phase = opening?.epoch === epoch && opening.start === local.start ? opening.phase : undefined;
+  if (local.open)
+    return decideReclaim(input, record, entry, top) ?? { kind: 'serve', epoch, noted: phase === 'open' };
+  if (!local.reachable) return admit(epoch);
+  const why = phase === 'open' ? keepsClosed(input, record, entry, top) : undefined;
+  if (why !== undefined) return heldClosed(epoch, why);
+  const pending = unapplied(input, `epoch ${epoch} is this server's`);
+  if (pending !== undefined) return pending;
+  const until = provedUntil(input, entry, epoch);
+  if (typeof until !== 'number') return until;
+  const objection = arbiterObjects(input, record, entry, top);
+  if (objection !== undefined) return objection;
+  return { kind: 'open', epoch, notAfter: until, because: whyNow(input, top, phase) };
+};
+
+/** The store is silent (R7): no new writer; the present one may open again. `record` is what was read last. */
+export const decideWithoutStore = (
+  input: RoleInput,
+  record: RoleRecord,
+  entry: VotersEntry,
+  top: WriterEntry,
+): RoleDecision | undefined =>
+  openedOf(record, top.epoch) === undefined || input.local.open
+    ? undefined
+    : decideWriter(input, record, entry, top);

@@ -1,0 +1,40 @@
+/** A read-only that appeared on the recorded, open writer was somebody's decision (docs/roles.md R4). Pure. */
+import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
+import { kinOf } from '../record/epochs.ts';
+import { arbiterObjects, byVoters, settledAfterMs } from './clear.ts';
+import { isFollowedByAll } from './evidence.ts';
+import type { RoleInput } from './types.ts';
+
+/** A takeover that began anew meanwhile is listed by then, ms. */
+const undoneAfterMs = 5_000;
+
+/** A switchover closed it, and whose agent asked for that says that it failed: nobody else wants it closed. */
+const isFailedSwitchover = (input: RoleInput, epoch: number): boolean =>
+  input.failedSwitchover === epoch ||
+  kinOf(input.peers, input.cluster, input.incarnation).some((status) => status.failedSwitchover === epoch);
+
+/** Why it stays closed; undefined when nobody stands behind that decision any more. */
+export const keepsClosed = (
+  input: RoleInput,
+  record: RoleRecord,
+  entry: VotersEntry,
+  top: WriterEntry,
+): string | undefined => {
+  const { closedSince } = input.local;
+  if (closedSince === undefined) return 'since when is not known';
+  const forMs = input.at.mono - closedSince;
+  const afterMs = isFailedSwitchover(input, top.epoch) ? undoneAfterMs : settledAfterMs;
+  if (forMs < afterMs)
+    return `${Math.floor(forMs / 1000)} s ago, and it is undone after ${afterMs / 1000} s at the earliest`;
+  // The arbiter may itself wait for this server: a host that died between its first opening and its first Orchestrator.
+  if (input.arbiter?.kind !== 'known')
+    return byVoters(input, entry, top, '') === undefined
+      ? undefined
+      : 'the arbiter does not say who follows this server, and not every other voter says that it is closed';
+  const objection = arbiterObjects(input, record, entry, top);
+  if (objection !== undefined) return objection.because;
+  const addresses = entry.members.map((voter) => voter.address);
+  return isFollowedByAll(input, input.arbiter.value, addresses)
+    ? undefined
+    : 'not every other server that lives follows this one';
+};

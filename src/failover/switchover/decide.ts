@@ -1,0 +1,191 @@
+/** Whether the writes may be moved on a person's order, to whom, and what will happen (docs/failover.md). Pure. */
+import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
+import { newestVoters } from '../../membership/listed.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { RoleRecord, Voter } from '../../model/roles.ts';
+import type { Objection, Place, SwitchoverDecision } from '../../model/switchover.ts';
+import { acknowledgedUnder, highestWriter, openedOf } from '../record/epochs.ts';
+import { isRunning, successorOf, unsettled } from '../role/evidence.ts';
+import { serviceOf } from '../role/voters.ts';
+import { publishedOf, type SwitchoverInput, type SwitchoverLook, seenAt, statusesOf } from './look.ts';
+import { decideTarget, withErrant } from './target.ts';
+
+const unknown = (because: string, remedy: string) => ({
+  kind: 'unknown' as const,
+  because,
+  remedy,
+});
+
+const refuse = (...reasons: readonly Objection[]) => ({ kind: 'refuse' as const, reasons });
+
+/** All of it must be known, and of now. */
+export const lookOf = (
+  input: SwitchoverInput,
+): SwitchoverLook | Exclude<SwitchoverDecision, { readonly kind: 'plan' }> => {
+  const { facts, own, errant, target } = input;
+  const { roles, arbiter } = facts;
+  if (roles.kind === 'unknown') return unknown(`the role store: ${roles.because}`, 'agent doctor says why');
+  if (roles.value.foreign.length > 0)
+    return unknown(
+      'the role store has entries of a newer version',
+      "bring this host's agent to that version",
+    );
+  const service = serviceOf(own);
+  if (arbiter === undefined || service === undefined)
+    return refuse({
+      because: 'this host does not run a server and an Orchestrator',
+      remedy: 'run it on a host that runs both',
+    });
+  if (arbiter.kind === 'unknown')
+    return unknown(`Orchestrator: ${arbiter.because}`, 'agent check on this host says what is wrong');
+  const list = newestVoters(roles.value);
+  const top = highestWriter(roles.value);
+  const writer = list?.members.find((voter) => voter.instance === top?.holder.instance);
+  if (list === undefined || top === undefined || writer === undefined)
+    return refuse({
+      because: 'no voter is recorded as the writer',
+      remedy: 'wait until the cluster is formed: agent status',
+    });
+  const statuses = statusesOf(input);
+  return {
+    facts,
+    view: arbiter.value,
+    list,
+    top,
+    writer,
+    service,
+    statuses,
+    errant,
+    ...(target === undefined ? {} : { target }),
+  };
+};
+
+/** Something moves the writes already. */
+export const moving = (record: RoleRecord, { top, view, statuses }: SwitchoverLook): readonly Objection[] => {
+  const known = Math.max(...[...statuses.values()].map((status) => status.acknowledged));
+  if (openedOf(record, top.epoch) === undefined || known > top.epoch)
+    return [
+      {
+        because: `epoch ${Math.max(known, top.epoch)} is not open yet: the writes are moving already`,
+        remedy: 'wait until it is open: agent failovers',
+      },
+    ];
+  const failed = [...statuses.values()].find((status) => status.failedSwitchover === top.epoch);
+  if (failed !== undefined)
+    return [
+      {
+        because: `a switchover that ${failed.instance} asked for has just failed, and is being undone`,
+        remedy: 'wait a minute',
+      },
+    ];
+  const busy = unsettled(record, view).find(
+    (r) =>
+      !r.acknowledged &&
+      r.kind !== 'other' &&
+      (isRunning(r) || (successorOf(r) !== undefined && r.kind !== 'intermediate')),
+  );
+  return busy === undefined
+    ? []
+    : [
+        {
+          because: `recovery ${busy.uid} of ${busy.failed.host} is not settled`,
+          remedy: 'wait until it is, or acknowledge it in Orchestrator when nothing runs it any more',
+        },
+      ];
+};
+
+/** The old writer must be well: its own agent closes it, and says so; else everybody waits for its lease. */
+const aboutWriter = (look: SwitchoverLook): readonly Objection[] => {
+  const { writer, top, statuses } = look;
+  const name = nameOfVoter(writer);
+  const status = statuses.get(writer.instance);
+  const remedy = 'look at that host: agent status';
+  if (status === undefined) return [{ because: `the agent of the writer ${name} does not answer`, remedy }];
+  const { server, readOnly } = publishedOf(look, writer.instance);
+  if (server !== top.holder.server)
+    return [{ because: `the server of ${name} is not the one that holds epoch ${top.epoch}`, remedy }];
+  if (status.acknowledged !== top.epoch)
+    return [{ because: `the agent of the writer ${name} has not acknowledged epoch ${top.epoch}`, remedy }];
+  const seen = seenAt(look, writer.address);
+  if (readOnly !== false)
+    return [{ because: `the writer ${name} is closed, or its server is silent`, remedy }];
+  if (seen?.alive !== true)
+    return [{ because: `Orchestrator does not see the writer ${name} alive and open`, remedy }];
+  // It was opened since Orchestrator's last look.
+  if (seen.readOnly)
+    return [
+      {
+        because: `Orchestrator has not seen yet that the writer ${name} is open`,
+        remedy: 'ask again in some seconds',
+      },
+    ];
+  return [];
+};
+
+/** A claim needs the acknowledgement of a majority. */
+const quorum = ({ list, top, statuses }: SwitchoverLook): readonly Objection[] => {
+  const epochOf = acknowledgedUnder(list, [...statuses.values()]);
+  const silent = list.members.filter((voter) => epochOf(voter) !== top.epoch);
+  const needed = quorumOf(list.members.length);
+  const answer = list.members.length - silent.length;
+  if (answer >= needed) return [];
+  return [
+    {
+      because: `${answer} of ${list.members.length} voters' agents have acknowledged epoch ${top.epoch}, ${needed} are needed; not ${silent.map(nameOfVoter).join(', ')}`,
+      remedy: 'start the others: agent peers',
+    },
+  ];
+};
+
+/** Whom Orchestrator cannot move below the new writer: it is told to go without them. */
+const leftOut = ({ view, list, writer }: SwitchoverLook, target: Voter): readonly string[] =>
+  view.servers
+    .filter(({ master, alive }) => master?.host === writer.address && !alive)
+    .filter(({ address }) => address.host !== target.address)
+    .map(({ address: { host } }) => {
+      const voter = list.members.find(({ address }) => address === host);
+      const name = voter === undefined ? host : nameOfVoter(voter);
+      return `${name} does not answer Orchestrator: the writes move without it, and its agent lets it follow ${nameOfVoter(target)} when it is back`;
+    });
+
+const sentencesOf = (look: SwitchoverLook, target: Voter): readonly string[] => {
+  const { top, list, writer } = look;
+  const [from, to] = [nameOfVoter(writer), nameOfVoter(target)];
+  const others = list.members.filter(
+    ({ instance }) => ![writer.instance, target.instance].includes(instance),
+  );
+  return [
+    `Orchestrator lets the other servers follow ${to}, and sets ${from} read_only: writes fail from then on`,
+    `when ${to} has applied everything, Orchestrator opens it; its agent claims the epoch after ${top.epoch}, which ${quorumOf(list.members.length)} of ${list.members.length} voters acknowledge`,
+    `once the agent of ${from} says that it is closed, /primary is 200 at ${to}; clients connect anew`,
+    `${from} follows ${to}`,
+    `if Orchestrator gives up, ${from} is opened again by its own agent as soon as everybody follows it`,
+    ...leftOut(look, target),
+    ...others.flatMap((voter) => {
+      const errant = withErrant(look, voter);
+      return errant === undefined ? [] : [`${errant.because}; it may be unable to follow ${to}`];
+    }),
+  ];
+};
+
+const portOf = (look: SwitchoverLook, { address }: Voter): number =>
+  seenAt(look, address)?.address.port ?? 3306;
+
+export const decideSwitchover = (input: SwitchoverInput): SwitchoverDecision => {
+  const look = lookOf(input);
+  if ('kind' in look) return look;
+  const record = lastKnown(input.facts.roles)?.value;
+  const against =
+    record === undefined ? [] : [...moving(record, look), ...aboutWriter(look), ...quorum(look)];
+  const to = decideTarget(look);
+  const reasons = 'instance' in to ? against : [...against, ...to.reasons];
+  if (!('instance' in to) || reasons.length > 0) return { kind: 'refuse', reasons };
+  const place = (voter: Voter): Place => ({ ...voter, port: portOf(look, voter) });
+  return {
+    kind: 'plan',
+    epoch: look.top.epoch,
+    from: place(look.writer),
+    to: place(to),
+    sentences: sentencesOf(look, to),
+  };
+};

@@ -1,0 +1,64 @@
+/** How a takeover ended whose answer was lost: by the audit and the servers, as they were seen after that. Pure. */
+import type { Facts } from '../../model/facts.ts';
+import type { PeerStatus } from '../../model/peer.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { SwitchoverPlan, TakeoverAnswer } from '../../model/switchover.ts';
+import { successorOf, unsettled } from '../role/evidence.ts';
+import { serviceOf } from '../role/voters.ts';
+import { publishedOf, statusesOf } from './look.ts';
+
+type Doubt = Extract<TakeoverAnswer, { readonly kind: 'doubt' }>;
+
+/** The writer is closed within this time, or not at all: its replicas are moved before, and one that hangs is waited for, ms. */
+export const untouchedAfterMs = 60_000;
+
+export interface Failure {
+  readonly because: string;
+  /** The old writer is open: nobody has to be told. */
+  readonly undone?: true;
+}
+
+/** What an agent tells of itself counts when it has looked since the answer was lost. */
+const told = (facts: Facts, own: PeerStatus, mono: number, address: string): PeerStatus | undefined => {
+  if (own.address === address) return facts.at.mono > mono ? own : undefined;
+  const status = [...statusesOf({ facts, own }).values()].find((one) => one.address === address);
+  const asked = facts.peersAsked ?? 0;
+  return status?.ageMs !== undefined && asked - status.ageMs > mono ? status : undefined;
+};
+
+/** Another process runs where it ran, and the successor was not opened: nothing of it goes on. */
+const isCutShort = (
+  { to }: SwitchoverPlan,
+  { by }: Doubt,
+  own: PeerStatus,
+  at: (address: string) => PeerStatus | undefined,
+): boolean => {
+  const next = at(to.address);
+  if (by === undefined || next === undefined) return false;
+  const token = at(by.address)?.services[by.service]?.['token'];
+  const look = { statuses: new Map([[to.instance, next]]), service: serviceOf(own) ?? '' };
+  return typeof token === 'string' && token !== by.token && publishedOf(look, to.instance).readOnly === true;
+};
+
+/** Why it has failed; undefined while that cannot be told. `mono`: when the answer was lost. */
+export const failureOf = (
+  plan: SwitchoverPlan,
+  doubt: Doubt,
+  mono: number,
+  facts: Facts,
+  own: PeerStatus,
+): Failure | undefined => {
+  const record = lastKnown(facts.roles)?.value;
+  const view = facts.arbiter?.kind === 'known' ? facts.arbiter.value : undefined;
+  if (record === undefined || view === undefined || view.asked.mono <= mono) return undefined;
+  const { from } = plan;
+  const found = unsettled(record, view).find((r) => r.failed.host === from.address && !r.acknowledged);
+  if (found?.endedAt !== undefined && successorOf(found) === undefined)
+    return { because: `recovery ${found.uid} found no successor` };
+  if (isCutShort(plan, doubt, own, (address) => told(facts, own, mono, address)))
+    return { because: 'the Orchestrator that carried it out was restarted meanwhile' };
+  const isOpen = view.servers.some((s) => s.address.host === from.address && s.alive && !s.readOnly);
+  return found === undefined && isOpen && view.asked.mono - mono >= untouchedAfterMs
+    ? { because: `${from.instance} was never closed`, undone: true }
+    : undefined;
+};

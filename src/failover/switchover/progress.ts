@@ -1,0 +1,52 @@
+/** How far a switchover has come, by the record and by what the agents say of their servers. Pure. */
+import type { Facts } from '../../model/facts.ts';
+import type { PeerStatus } from '../../model/peer.ts';
+import { lastKnown } from '../../model/reading.ts';
+import {
+  type SwitchoverPlan,
+  type SwitchoverProgress,
+  type SwitchoverStep,
+  switchoverSteps,
+  type TakeoverAnswer,
+} from '../../model/switchover.ts';
+import { highestWriter, openedOf } from '../record/epochs.ts';
+import { serviceOf } from '../role/voters.ts';
+import { publishedOf, statusesOf } from './look.ts';
+
+/** That the old writer is open counts only from readings of so long after the failure: older ones are of before, ms. */
+const settledMs = 5_000;
+
+const isOpenAt = (facts: Facts, address: string): boolean =>
+  facts.arbiter?.kind === 'known' &&
+  facts.arbiter.value.servers.some((s) => s.address.host === address && s.alive && !s.readOnly);
+
+/** An older reading of the record still counts, since entries never change. `mono`: when the answer came. */
+export const progressOf = (
+  { epoch, from, to }: SwitchoverPlan,
+  answered: { readonly answer: TakeoverAnswer; readonly mono: number } | undefined,
+  facts: Facts,
+  own: PeerStatus,
+): SwitchoverProgress => {
+  const record = lastKnown(facts.roles)?.value;
+  const top = record === undefined ? undefined : highestWriter(record);
+  const look = { statuses: statusesOf({ facts, own }), service: serviceOf(own) ?? '' };
+  const [old, next] = [publishedOf(look, from.instance), publishedOf(look, to.instance)];
+  const moved = top !== undefined && top.epoch > epoch;
+  const claimed = moved && top.holder.instance === to.instance;
+  const opened =
+    claimed && record !== undefined && openedOf(record, top.epoch) !== undefined && next.readOnly === false;
+  const failed = answered?.answer.kind === 'failed' && !moved;
+  const isNews = (facts.peersAsked ?? 0) - (answered?.mono ?? 0) >= settledMs;
+  const seen: { readonly [step in SwitchoverStep]: boolean } = {
+    answered: answered?.answer.kind === 'done',
+    claimed,
+    opened,
+    closed: opened && old.readOnly === true,
+    follows: opened && old.readOnly === true && old.replicatesFrom === to.address,
+    undone: failed && isNews && old.readOnly === false && isOpenAt(facts, from.address),
+  };
+  const steps = switchoverSteps.filter((name) => seen[name]);
+  if (moved && !claimed) return { steps, result: 'overtaken' };
+  if (opened) return { steps, result: 'done' };
+  return failed ? { steps, result: 'failed' } : { steps };
+};

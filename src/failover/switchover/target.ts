@@ -1,0 +1,123 @@
+/** Which voter may take over the writes in a switchover (docs/failover.md). Pure. */
+import { nameOfVoter } from '../../membership/digest.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { Voter } from '../../model/roles.ts';
+import type { Objection } from '../../model/switchover.ts';
+import { successorLagSeconds } from '../role/voters.ts';
+import { errantAt, publishedOf, type SwitchoverLook, seenAt } from './look.ts';
+
+/** Release series as a number: 10.11.6-MariaDB is 10011. */
+const seriesOf = (version: string | undefined): number | undefined => {
+  const match = /^(\d+)\.(\d+)/.exec(version ?? '');
+  return match === null ? undefined : Number(match[1]) * 1_000 + Number(match[2]);
+};
+
+/** Everybody follows it afterwards, and nobody may follow a newer release or another product. */
+const newerThan = (look: SwitchoverLook, voter: Voter): string | undefined => {
+  const own = publishedOf(look, voter.instance);
+  const series = seriesOf(own.version);
+  if (series === undefined) return 'its version is not known';
+  const older = look.list.members.find((other) => {
+    const { version, dialect } = publishedOf(look, other.instance);
+    return version !== undefined && (dialect !== own.dialect || (seriesOf(version) ?? 0) < series);
+  });
+  return older === undefined
+    ? undefined
+    : `it runs ${own.version}, and ${nameOfVoter(older)}, which would follow it, ${publishedOf(look, older.instance).version}`;
+};
+
+const byAgent = (look: SwitchoverLook, voter: Voter): string | undefined => {
+  const { facts, statuses, top } = look;
+  const member = lastKnown(facts.members)?.value.members.find((m) => m.id === voter.instance);
+  // One that a launch hook holds back is in service as soon as its agent says that it is settled.
+  if (member?.lifecycle !== 'active' && member?.launching !== true)
+    return `it is ${member?.lifecycle ?? 'not listed'} by the cloud`;
+  const status = statuses.get(voter.instance);
+  if (status === undefined) return 'its agent does not answer';
+  if (status.paused === true) return 'its agent is paused';
+  if (status.record !== 'read' || status.acknowledged !== top.epoch)
+    return `its agent has not acknowledged epoch ${top.epoch}`;
+  if (status.governor?.well !== true)
+    return 'its agent is not well: something failed, is waited for or was just changed there';
+  return undefined;
+};
+
+const byServer = (look: SwitchoverLook, voter: Voter): string | undefined => {
+  const { writer } = look;
+  const seen = seenAt(look, voter.address);
+  if (seen?.alive !== true || seen.downtimed)
+    return 'Orchestrator does not see it alive, or has it in downtime';
+  const { readOnly, replicatesFrom, lagSeconds } = publishedOf(look, voter.instance);
+  if (readOnly !== true) return 'it is open, or silent';
+  if (replicatesFrom !== writer.address || seen.master?.host !== writer.address)
+    return `it does not follow the writer ${nameOfVoter(writer)} directly`;
+  if (lagSeconds === undefined) return 'its replication does not run, or its lag is not known';
+  if (lagSeconds > successorLagSeconds)
+    return `it is ${lagSeconds} s behind, ${successorLagSeconds} s are allowed`;
+  return seen.barred === true ? 'Orchestrator may not promote it: its promotion rule is must_not' : undefined;
+};
+
+const against = (look: SwitchoverLook, voter: Voter): string | undefined =>
+  byAgent(look, voter) ??
+  byServer(look, voter) ??
+  newerThan(look, voter) ??
+  (errantAt(look, voter) === undefined
+    ? 'what it executed cannot be compared with what the writer did'
+    : undefined);
+
+/** They would become everybody's, or keep the others from following it; undefined when it has none. */
+export const withErrant = (look: SwitchoverLook, voter: Voter): Objection | undefined => {
+  const errant = errantAt(look, voter) ?? [];
+  if (errant.length === 0) return undefined;
+  return {
+    because: `${nameOfVoter(voter)}: it has errant transactions, which the writer lacks: ${errant.join(', ')}`,
+    remedy:
+      'look at them in its binary log, apply what matters on the writer, then run agent rebuild on that host',
+  };
+};
+
+const objection = (look: SwitchoverLook, voter: Voter): readonly Objection[] => {
+  const errant = withErrant(look, voter);
+  if (errant !== undefined) return [errant];
+  const because = against(look, voter);
+  return because === undefined
+    ? []
+    : [{ because: `${nameOfVoter(voter)}: ${because}`, remedy: 'mend that, or name another with --to' }];
+};
+
+interface Refused {
+  readonly reasons: readonly Objection[];
+}
+
+const named = (look: SwitchoverLook, target: string): Voter | Refused => {
+  const { list, writer } = look;
+  const voter = list.members.find(({ instance, address }) => instance === target || address === target);
+  if (voter === undefined) {
+    const names = list.members.map(nameOfVoter).join(', ');
+    return { reasons: [{ because: `"${target}" is no voter`, remedy: `name one of ${names}` }] };
+  }
+  if (voter.instance === writer.instance)
+    return { reasons: [{ because: `${nameOfVoter(voter)} is the writer`, remedy: 'name another' }] };
+  const reasons = objection(look, voter);
+  return reasons.length === 0 ? voter : { reasons };
+};
+
+/** The named one; else the one that is least behind, the lowest instance id among equals. */
+export const decideTarget = (look: SwitchoverLook): Voter | Refused => {
+  const { list, writer, target } = look;
+  if (target !== undefined) return named(look, target);
+  const others = list.members.filter(({ instance }) => instance !== writer.instance);
+  const reasons = others.flatMap((voter) => objection(look, voter));
+  const lag = (voter: Voter): number => publishedOf(look, voter.instance).lagSeconds ?? 0;
+  const [best] = others
+    .filter((voter) => objection(look, voter).length === 0)
+    .toSorted((a, b) => lag(a) - lag(b) || (a.instance < b.instance ? -1 : 1));
+  return (
+    best ?? {
+      reasons:
+        reasons.length > 0
+          ? reasons
+          : [{ because: 'there is no other voter', remedy: 'a single server cannot be switched over' }],
+    }
+  );
+};

@@ -1,0 +1,39 @@
+/** A command that one host runs for the whole cluster, and the others wait for. Pure. */
+import { encode } from '../../failover/record/entries.ts';
+import { decideOnce } from '../../membership/once.ts';
+import type { Facts } from '../../model/facts.ts';
+import type { Identity } from '../../model/membership.ts';
+import type { Want } from '../../model/want.ts';
+import { create, waitFor } from './desired-steps.ts';
+
+export interface OnceCommand {
+  readonly service: string;
+  /** What is so once it ran. */
+  readonly until: string;
+  readonly subject: string;
+  readonly argv: readonly string[];
+  readonly user: string;
+}
+
+/** Wanted as long as it is not seen to be done; it must do no harm where it ran before. */
+export const onceWants = (
+  { service, until, subject, argv, user }: OnceCommand,
+  { at, roles, members }: Facts,
+  self: Identity,
+): readonly Want[] => {
+  const decision = decideOnce({ service, at, self, roles, members });
+  switch (decision.kind) {
+    case 'claim':
+      return create(service, encode.once(decision.entry), `${until}: ${decision.because}`);
+    case 'wait':
+      return [waitFor('barrier', until, decision.for, decision.because)];
+    case 'mine': {
+      const id = `${service}/command.run/${subject}`;
+      const because = `once for the whole cluster: ${decision.because}`;
+      return [
+        { kind: 'do', step: { id, kind: 'command.run', argv, user, timeoutMs: 120_000, because } },
+        waitFor('local', until, [subject], 'it is looked at again'),
+      ];
+    }
+  }
+};

@@ -1,0 +1,52 @@
+/** Wants that are one step each, with ids that stay the same from plan to plan. Pure. */
+import type { RecordEntry } from '../../failover/record/entries.ts';
+import type { AgentState } from '../../model/state.ts';
+import type { StepOf } from '../../model/step.ts';
+import type { DoWant, WaitWant } from '../../model/want.ts';
+import { waitFor } from './wants.ts';
+
+export { refuse, waitFor } from './wants.ts';
+
+/** A file that tells what is so: a roll back of the stage must not put an older one back. */
+export const write = (
+  stage: string,
+  path: string,
+  owner: string,
+  content: string,
+  because: string,
+): DoWant => ({
+  kind: 'do',
+  step: {
+    id: `${stage}/file.write/${path}`,
+    kind: 'file.write',
+    path,
+    mode: 0o640,
+    owner,
+    group: owner,
+    content: [content],
+    lasting: true,
+    because,
+  },
+});
+
+/** Each note takes the place of the one with its key. */
+export const note = (stage: string, notes: AgentState['notes'], because: string): StepOf<'state.note'> => ({
+  id: `${stage}/state.note/${Object.keys(notes).join()}`,
+  kind: 'state.note',
+  patch: {},
+  notes,
+  because,
+});
+
+/** Another host may be first: what the store holds is valid, not what was sent. */
+export const create = (
+  stage: string,
+  { key, value }: RecordEntry,
+  because: string,
+): readonly (DoWant | WaitWant)[] => [
+  {
+    kind: 'do',
+    step: { id: `${stage}/store.create/${key}`, kind: 'store.create', key, value, contested: true, because },
+  },
+  waitFor('local', `${key} is read back`, ['the role store'], 'another host may have been first'),
+];

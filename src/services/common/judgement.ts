@@ -1,0 +1,42 @@
+/** What a profile's checks say of one look: judged by pure functions, timed once. */
+import type { Reading } from '../../model/reading.ts';
+import type { UnitState } from '../../model/units.ts';
+import type { Level, Outcome, Verdict } from '../../model/verdict.ts';
+
+export type Judgement = Omit<Verdict, 'service' | 'durationMs'>;
+
+/** A question, and then its answer. */
+export const judge =
+  (check: string, level: Level, expected: string, doesNotProve: string) =>
+  (outcome: Outcome, found: string, because: string): Judgement => ({
+    check,
+    level,
+    outcome,
+    expected,
+    found,
+    because,
+    doesNotProve,
+  });
+
+/** What systemd says of the service's process. */
+export const judgeUnit = (say: ReturnType<typeof judge>, unit: Reading<UnitState>): Judgement => {
+  if (unit.kind === 'unknown') return say('unknown', 'not seen', unit.because);
+  const { active, sub, result, load } = unit.value;
+  // Its result would be "success": it never ran.
+  if (load !== 'loaded') return say('fail', load, 'systemd cannot load the unit');
+  const found = `${active} (${sub})`;
+  if (active === 'active') return say('pass', found, 'systemd says so');
+  const changing = active === 'activating' || active === 'reloading';
+  return say(changing ? 'degraded' : 'fail', found, `systemd's result is ${result}`);
+};
+
+/** I/O: one look, all verdicts. They share its duration. */
+export const timed = async (
+  service: string,
+  look: () => Promise<readonly Judgement[]>,
+): Promise<readonly Verdict[]> => {
+  const began = performance.now();
+  const judgements = await look();
+  const durationMs = Math.round(performance.now() - began);
+  return judgements.map((judgement) => ({ service, ...judgement, durationMs }));
+};

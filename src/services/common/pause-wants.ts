@@ -1,0 +1,34 @@
+/**
+ * Carries out a pause of the cluster and ends it, whatever the service that recovers the cluster (docs/roles.md R11). Neither
+ * a pause of this agent nor a stage that failed holds it back. Pure.
+ */
+
+import { encode } from '../../failover/record/entries.ts';
+import { decidePause } from '../../failover/recovery/pause.ts';
+import type { Facts } from '../../model/facts.ts';
+import type { ClusterPause } from '../../model/roles.ts';
+import type { DoWant, Want } from '../../model/want.ts';
+import { evenPaused } from './wants.ts';
+
+/** What makes the service hold, or go on. */
+export type Switch = (to: 'enable' | 'disable', pause: ClusterPause, because: string) => DoWant;
+
+const lifted = (stage: string, number: number, because: string): DoWant => {
+  const { key, value } = encode.pauseLifted(number);
+  const id = `${stage}/store.create/${key}`;
+  return { kind: 'do', step: { id, kind: 'store.create', key, value, contested: true, because } };
+};
+
+/** `enabled`: whether it recovers, asked after the record was read. */
+export const pauseWants = (
+  stage: string,
+  { roles, at }: Pick<Facts, 'roles' | 'at'>,
+  enabled: boolean,
+  change: Switch,
+): readonly Want[] => {
+  const decision = decidePause(roles, enabled, at);
+  if (decision === undefined) return [];
+  const { kind, pause, because } = decision;
+  const want = kind === 'lifted' ? lifted(stage, pause.number, because) : change(kind, pause, because);
+  return [evenPaused(want)];
+};

@@ -1,0 +1,45 @@
+/** Which version each host has of a service, as the agents tell it in `version`. Pure. */
+import { isBefore } from '../../lib/version.ts';
+import type { Facts } from '../../model/facts.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { type Judgement, judge } from './judgement.ts';
+
+/** The first version that knows a setting which the agent counts on. An older one passes over it without a word. */
+export interface Least {
+  readonly version: readonly [major: number, minor: number];
+  /** What does not hold before it. */
+  readonly otherwise: string;
+}
+
+/** `own`: that of this host; undefined where it has none, or does not tell. */
+export const judgeVersions = (
+  service: string,
+  { identity, peers }: Pick<Facts, 'identity' | 'peers'>,
+  own: string | undefined,
+  least?: Least,
+): Judgement => {
+  const say = judge('versions', 'quorum', 'one version', 'that hosts which are not heard have it too');
+  const self = { instance: lastKnown(identity)?.value.instance ?? 'this host', version: own as unknown };
+  const others = peers.map(({ instance, status }) => ({
+    instance,
+    version: status?.services[service]?.['version'],
+  }));
+  const told = [self, ...others].filter(({ version }) => typeof version === 'string');
+  const hosts = Map.groupBy(told, ({ version }) => String(version));
+  const versions = [...hosts.keys()].toSorted();
+  if (versions.length === 0) return say('unknown', 'not told', 'no host tells its version');
+  const old = least === undefined ? [] : versions.filter((version) => isBefore(version, ...least.version));
+  if (least !== undefined && old.length === versions.length)
+    return say(
+      'degraded',
+      old.join(', '),
+      `before ${least.version.join('.')} ${least.otherwise}: upgrade it`,
+    );
+  if (versions.length === 1) return say('pass', versions.join(), `told by ${told.length}`);
+  const whose = versions.map((version) => {
+    const names = hosts.get(version)?.map(({ instance }) => instance);
+    return `${version}: ${names?.toSorted().join(', ')}`;
+  });
+  const because = `${whose.join('; ')}: an upgrade is not through, or was never finished`;
+  return say('degraded', versions.join(', '), because);
+};

@@ -1,0 +1,288 @@
+/** A rehearsal: who claims, waits, opens and closes when a host is lost or the writes move, and what blocks it. */
+import { describe, expect, it } from 'vitest';
+import type { DrillInput } from '../../../../src/failover/drill/case.ts';
+import { decideDrill } from '../../../../src/failover/drill/decide.ts';
+import { environmentOf } from '../../../../src/failover/drill/hooks.ts';
+import type { Drill } from '../../../../src/model/drill.ts';
+import { known, unknown } from '../../../../src/model/reading.ts';
+import { drillReport } from '../../../../src/report/drill.ts';
+import * as by from '../../../support/builders/mysql.ts';
+import { arbiter, recovery, seen, words } from '../../../support/builders/role.ts';
+import { place, type SwitchoverCase, switchoverInput } from '../../../support/builders/switchover.ts';
+import { recordedHooks } from '../../../support/recordings/hooks.ts';
+
+const lacks = (a: string, b: string) => b.split(',').filter((word) => !words.contains(a, word));
+
+type More = Partial<Omit<DrillInput, 'facts' | 'own'>>;
+
+const input = (given: SwitchoverCase = {}, more: More = {}): DrillInput => {
+  const told = Object.fromEntries(
+    by.ids.map((id) => {
+      if (given.told !== undefined && id in given.told && given.told[id] === undefined)
+        return [id, undefined];
+      const { status = {}, server = {} } = given.told?.[id] ?? {};
+      const holder = { instance: id, server: by.serverOf(id) };
+      return [
+        id,
+        { status: { holder, ...status }, server: { executed: 'a', received: 'applied', ...server } },
+      ];
+    }),
+  );
+  const settings = { lacks, fencing: 'strict', ...more.settings } as const;
+  return { graceful: false, veto: '', ...switchoverInput({ ...given, told }), ...more, settings };
+};
+
+const drill = (given: SwitchoverCase = {}, more: More = {}): Drill => {
+  const decision = decideDrill(input(given, more));
+  if (decision.kind !== 'drill') throw new Error(JSON.stringify(decision));
+  return decision;
+};
+
+const outcome = (found: Drill) => drillReport(found).outcome;
+const kindsOf = (found: Drill, id: string): readonly string[] =>
+  found.cases[0]?.hosts.find(({ instance }) => instance === id)?.steps.map(({ kind }) => kind) ?? [];
+const because = (list: readonly { readonly because: string }[]): string =>
+  list.map((one) => one.because).join('\n');
+
+const silentStore = {
+  roles: unknown(
+    'throttled',
+    known(by.record({ writers: [by.writerEntry(1, 'i-1')], opened: [by.openedEntry(1)] }), by.now),
+  ),
+};
+
+describe('the loss of the writer', () => {
+  it('is followed by one writer, whomever Orchestrator names, after the lease of the lost one', () => {
+    const found = drill(
+      {},
+      { settings: { tags: true, actions: [{ name: 'dns', argv: ['/bin/dns', 'x'] }] } },
+    );
+    expect(outcome(found)).toBe('one-writer');
+    expect(
+      found.cases.map(({ successor, writer, epoch }) => [successor?.instance, writer?.instance, epoch]),
+    ).toEqual([
+      ['i-2', 'i-2', 2],
+      ['i-3', 'i-3', 2],
+    ]);
+    const [first] = found.cases;
+    expect(first?.fence).toEqual({
+      waitMs: 12_007,
+      previousClosed: 'lease',
+      unproved: ['i-1 (10.0.0.1)'],
+    });
+    expect(kindsOf(found, 'i-1')).toEqual([]);
+    expect(kindsOf(found, 'i-2')).toEqual(['create', 'acknowledge', 'wait', 'create', 'open']);
+    expect(kindsOf(found, 'i-3')).toEqual(['acknowledge', 'wait', 'follow']);
+    expect(first?.tags.map(({ instance, value }) => `${instance} ${value}`)).toEqual([
+      'i-1 replica',
+      'i-3 replica',
+      'i-2 writer',
+    ]);
+    expect(first?.actions).toEqual([{ name: 'dns', argv: ['/bin/dns', 'x'] }]);
+  });
+
+  it('waits for the lease as long as the role store in use asks for', () => {
+    const waitOf = (roleStore: 'ssm' | 'dynamodb') =>
+      drill({}, { settings: { roleStore } }).cases[0]?.fence?.waitMs;
+    expect([waitOf('ssm'), waitOf('dynamodb')]).toEqual([12_007, 10_007]);
+  });
+
+  it('is waited for by nobody where Orchestrator opens (R12)', () => {
+    const found = drill({}, { settings: { fencing: 'fast' } });
+    expect(outcome(found)).toBe('one-writer');
+    expect(found.cases[0]).toMatchObject({ epoch: 2, fence: { waitMs: 0, previousClosed: 'none' } });
+    expect(kindsOf(found, 'i-2')).toEqual(['create', 'acknowledge', 'create']);
+  });
+
+  it('calls hooks that are understood like the recorded ones', () => {
+    const { hooks = [] } = drill({}, { settings: { vetoes: ['pre'] } }).cases[0] ?? {};
+    const leader = 'on 10.0.0.3: DeadMaster of 10.0.0.1:3306';
+    expect(hooks).toEqual([
+      { phase: 'detection', says: leader, invalid: [] },
+      { phase: 'pre', says: leader, invalid: [] },
+      { phase: 'post-master', says: `${leader} → 10.0.0.2:3306`, invalid: [] },
+      { phase: 'post', says: `${leader} → 10.0.0.2:3306`, invalid: [] },
+    ]);
+  });
+
+  const disabled = () => {
+    const view = arbiter([], [seen('i-1', undefined, { readOnly: false }), seen('i-2', 'i-1')]);
+    return { arbiter: view.kind === 'known' ? known({ ...view.value, enabled: false }, by.now) : view };
+  };
+  const maintenance = JSON.stringify({ v: 1, reason: 'disks', by: 'anna', until: by.now.mono + 60_000 });
+
+  it.each<[string, SwitchoverCase, More, RegExp]>([
+    ['recoveries are disabled', { facts: disabled() }, {}, /recoveries of Orchestrator are disabled/],
+    ['the store is silent', { facts: silentStore }, {}, /role store does not answer \(throttled\)/],
+    [
+      'a maintenance',
+      {},
+      { veto: maintenance, settings: { vetoes: ['pre'] } },
+      /pre would stop it: anna: disks/,
+    ],
+    ['no majority is left', { told: { 'i-2': undefined } }, {}, /1 of 3 voters' agents would be left/],
+    [
+      'all are paused',
+      { told: { 'i-2': { status: { paused: true } }, 'i-3': { status: { paused: true } } } },
+      {},
+      /promote nobody[\s\S]*paused/,
+    ],
+    [
+      'one is not settled',
+      { recoveries: [recovery('r', 'i-1', 'i-2')] },
+      {},
+      /recovery r of 10.0.0.1 is not settled/,
+    ],
+    [
+      'it lacks what the epoch began with',
+      {
+        told: { 'i-2': { server: { executed: 'b' } } },
+        facts: {
+          roles: known(
+            by.record({
+              writers: [by.writerEntry(1, 'i-1', { baseGtid: 'a' })],
+              opened: [by.openedEntry(1)],
+            }),
+            by.now,
+          ),
+        },
+      },
+      {},
+      /i-2 \(10.0.0.2\) refuses: .*lacks transactions/,
+    ],
+  ])('would not end with one: %s', (_, given, more, words) => {
+    const found = drill(given, more);
+    expect(outcome(found)).toBe('blocked');
+    expect(because([...found.blocks, ...found.cases.flatMap(({ blocks }) => blocks)])).toMatch(words);
+  });
+
+  const lifecycle = (is: 'gone' | 'leaving') => {
+    const list = by.members();
+    const members = list.members.map((m) => (m.id === 'i-2' ? { ...m, lifecycle: is } : m));
+    return { members: known({ ...list, members }, by.now) };
+  };
+  it.each<[string, SwitchoverCase, More]>([
+    ['it is leaving by the cloud', { facts: lifecycle('leaving') }, {}],
+    ['it is gone by the cloud', { facts: lifecycle('gone') }, {}],
+    ['its agent is paused', { told: { 'i-2': { status: { paused: true } } } }, {}],
+    ['it is registered must_not at Orchestrator', {}, { settings: { barred: [by.addressOf('i-2')] } }],
+    ['Orchestrator does not see it alive', { seen: { 'i-2': { alive: false } } }, {}],
+    ['Orchestrator has it in downtime', { seen: { 'i-2': { downtimed: true } } }, {}],
+    [
+      'Orchestrator does not see it follow i-1 (10.0.0.1)',
+      { seen: { 'i-2': { master: { host: '10.0.0.3', port: 3306 } } } },
+      {},
+    ],
+  ])('leaves out whom Orchestrator would not promote, and says why: %s', (why, given, more) => {
+    const found = drill(given, more);
+    expect(found.cases.map(({ successor }) => successor?.instance)).toEqual(['i-3']);
+    expect(because(found.concerns)).toContain(`i-2 (10.0.0.2): ${why}`);
+  });
+
+  it('tells of a successor that is not well, and of one that has what the writer lacks', () => {
+    const governor = { well: false, wants: [] };
+    const concerns = (executed: string) =>
+      because(drill({ told: { 'i-2': { status: { governor }, server: { executed } } } }).concerns);
+    expect(concerns('a')).toMatch(/^i-2 \(10\.0\.0\.2\): its agent is not well/);
+    expect(concerns('a,b')).toBe('i-2 (10.0.0.2): it has errant transactions, which the writer lacks: b');
+    expect(because(drill({ told: { 'i-2': { server: { lagSeconds: null } } } }).concerns)).toBe(
+      'i-2 (10.0.0.2): it is an unknown time behind, and applies all that first',
+    );
+  });
+
+  it('names what only makes it slower', () => {
+    const found = drill({ told: { 'i-2': { server: { lagSeconds: 40, received: 'pending' } } } });
+    expect([outcome(found), because(found.concerns)]).toEqual([
+      'one-writer',
+      'i-2 (10.0.0.2): it is 40 s behind, and applies all that first',
+    ]);
+    expect(found.cases.map(({ successor }) => successor?.instance)).toEqual(['i-3', 'i-2']);
+  });
+});
+
+it('the loss of a replica leaves the writer, as long as it is on a lease', () => {
+  expect(outcome(drill({}, { lose: 'i-3' }))).toBe('one-writer');
+  expect(drill({}, { lose: '10.0.0.3' }).cases[0]).toMatchObject({ epoch: 1, writer: { instance: 'i-1' } });
+  const alone = { told: { 'i-2': undefined }, facts: silentStore };
+  expect(outcome(drill(alone, { lose: 'i-3' }))).toBe('blocked');
+  // The store alone proves it as well, and so do the voters.
+  expect(outcome(drill({ told: { 'i-2': undefined } }, { lose: 'i-3' }))).toBe('one-writer');
+  expect(outcome(drill({ facts: silentStore }, { lose: 'i-3' }))).toBe('one-writer');
+});
+
+it('the loss of a replica moves no tag and runs no action, and is told where it takes raft’s leader along', () => {
+  const settings = { tags: true, actions: [{ name: 'dns', argv: ['/bin/dns'] }] };
+  const found = drill({}, { lose: 'i-3', settings });
+  expect(found.cases[0]).toMatchObject({ tags: [], actions: [] });
+  expect(because(found.concerns)).toMatch(/^raft's leader is on i-3 \(10\.0\.0\.3\) too/);
+  expect(drill({}, { lose: 'i-2', settings }).concerns).toEqual([]);
+});
+
+describe('a takeover', () => {
+  it("ends at once, by the old writer's word", () => {
+    const found = drill({ target: 'i-2' }, { graceful: true });
+    expect(outcome(found)).toBe('one-writer');
+    expect(found.cases[0]).toMatchObject({ epoch: 2, fence: { waitMs: 0, previousClosed: 'ack' } });
+    expect(kindsOf(found, 'i-1')).toEqual(['acknowledge', 'wait', 'follow']);
+  });
+
+  it('does not begin while a maintenance stops it', () => {
+    const until = by.now.mono + 60_000;
+    const veto = JSON.stringify({ v: 1, reason: 'disks', by: 'anna', until });
+    const found = drill({ target: 'i-2' }, { graceful: true, veto, settings: { vetoes: ['pre-graceful'] } });
+    expect(outcome(found)).toBe('blocked');
+    expect(found.cases[0]?.hooks.map(({ phase, veto: by }) => [phase, by])).toEqual([
+      ['pre-graceful', 'anna: disks'],
+    ]);
+  });
+
+  it('is blocked by what a switchover is refused for', () => {
+    const found = drill({ target: 'i-2', told: { 'i-2': { status: { paused: true } } } }, { graceful: true });
+    expect([outcome(found), because(found.blocks)]).toEqual([
+      'blocked',
+      'i-2 (10.0.0.2): its agent is paused',
+    ]);
+  });
+});
+
+it('nothing is rehearsed where nothing is known, or nobody is', () => {
+  expect(decideDrill(input({ facts: { arbiter: unknown('it is silent') } })).kind).toBe('unknown');
+  expect(decideDrill(input({}, { lose: 'i-9' })).kind).toBe('refuse');
+  const one = by.record({
+    writers: [by.writerEntry(1, 'i-1')],
+    opened: [by.openedEntry(1)],
+    voters: [by.votersEntry(['i-1'])],
+  });
+  expect(decideDrill(input({ facts: { roles: known(one, by.now) } }))).toMatchObject({
+    kind: 'refuse',
+    reasons: [{ because: 'there is no other voter' }],
+  });
+});
+
+it('a made-up hook has the variables of a recorded one', () => {
+  const at = (graceful: boolean) => ({
+    failed: place('i-1'),
+    successor: place('i-2'),
+    replicas: [place('i-2')],
+    cluster: 'orders',
+    leader: '10.0.0.3',
+    graceful,
+    at: by.now,
+    vetoes: [],
+    veto: '',
+  });
+  for (const scenario of ['dead-master-no-promotion', 'graceful-auto-no-promotion']) {
+    const recorded = recordedHooks().filter((hook) => hook.scenario === scenario);
+    expect(recorded.length).toBeGreaterThan(3);
+    for (const { phase, env } of recorded)
+      expect([
+        phase,
+        ...Object.keys(environmentOf(phase, at(scenario.startsWith('graceful')))).sort(),
+      ]).toEqual([
+        phase,
+        ...Object.keys(env)
+          .filter((name) => name.startsWith('ORC_'))
+          .sort(),
+      ]);
+  }
+});

@@ -1,0 +1,109 @@
+/** Each rung may fail or hang: at the bound the server is killed, and whoever climbs is back. */
+import { describe, expect, it } from 'vitest';
+import { climb, type LadderPorts } from '../../../../src/failover/effects/ladder.ts';
+import { systemClock } from '../../../../src/host/clock/system.ts';
+import { describeText } from '../../../../src/model/secret.ts';
+import { guardedServer } from '../../../support/fakes/guard.ts';
+
+type Answer = 'done' | 'fails' | 'hangs';
+
+/** F for these tests, ms: 300 of it are for the kill. */
+const closeMs = 700;
+
+const look = 'SELECT @@global.read_only AS closed';
+const [readOnly, clients] = ['SET GLOBAL read_only = 1', 'KILL CLIENTS'];
+const first = `${look}; ${readOnly}`;
+
+const ladder = (
+  answers: { [statement: string]: readonly Answer[] },
+  kill: Answer = 'done',
+  /** What @@global.read_only is. */
+  closed = 0,
+) => {
+  const asked: string[] = [];
+  const killed: string[] = [];
+  const act = async (answer: Answer): Promise<void> => {
+    if (answer === 'fails') throw new Error('it fails');
+    if (answer === 'hangs') await new Promise(() => undefined);
+  };
+  const ports: LadderPorts = {
+    clock: systemClock(),
+    sql: {
+      query: async (endpoint, statements, ctx) => {
+        const text = statements.map(describeText).join('; ');
+        expect(endpoint).toEqual({ socket: '/run/mysqld/mysqld.sock' });
+        expect(ctx.signal.aborted).toBe(false);
+        asked.push(text);
+        const before = asked.filter((a) => a === text).length - 1;
+        await act(answers[text]?.[before] ?? 'done');
+        return text.startsWith(look) ? [[{ closed }]] : [];
+      },
+    },
+    kill: async ({ unit }) => {
+      killed.push(unit);
+      await act(kill);
+    },
+  };
+  return { asked, killed, run: () => climb(guardedServer(), ports, closeMs) };
+};
+
+describe('the ladder', () => {
+  it('keeps writes out, ends the connections of clients, and closes once more what was opened meanwhile', async () => {
+    const { run, asked, killed } = ladder({});
+    expect(await run()).toMatchObject({ by: 'read_only', because: '' });
+    expect([asked, killed]).toEqual([[look, first, clients, readOnly], []]);
+  });
+
+  it('tries the first rung again once those are gone who held its locks', async () => {
+    const { run, asked, killed } = ladder({ [first]: ['fails'] });
+    expect(await run()).toMatchObject({ by: 'read_only' });
+    expect([asked, killed]).toEqual([[look, first, clients, readOnly], []]);
+  });
+
+  for (const [name, answers] of Object.entries({
+    'the first rung fails twice': { [first]: ['fails'], [readOnly]: ['fails'] },
+    'clients cannot be ended': { [clients]: ['fails'] },
+  } as const)) {
+    it(`kills the server when ${name}`, async () => {
+      const { run, killed } = ladder(answers);
+      expect(await run()).toMatchObject({ by: 'kill', because: 'it fails' });
+      expect(killed).toEqual(['mariadb.service']);
+    });
+  }
+
+  for (const hanging of [first, clients]) {
+    it(`kills the server within the bound when ${hanging} hangs`, async () => {
+      const { run, killed } = ladder({ [hanging]: ['hangs'] });
+      const climbed = await run();
+      expect(climbed).toMatchObject({ by: 'kill', because: 'no answer within 400 ms' });
+      expect(climbed.ms).toBeLessThan(closeMs);
+      expect(killed).toEqual(['mariadb.service']);
+    });
+  }
+
+  it.each([
+    ['open', 0, 'done', true],
+    ['closed by others', 1, 'done', false],
+    ['open, and slow to say so', 0, 'hangs', true],
+  ] as const)('tells whether it found the server open: it is %s', async (_, closed, answer, wasOpen) => {
+    const found = await ladder({ [look]: [answer] }, 'done', closed).run();
+    expect(found).toMatchObject({ by: 'read_only', wasOpen });
+  });
+
+  it('takes a server that never said so for closed by others', async () => {
+    const found = await ladder({ [look]: ['fails'], [first]: ['fails'] }).run();
+    expect(found).toMatchObject({ by: 'read_only', wasOpen: false });
+  });
+
+  it('tells that it was open also when only the kill closes it', async () => {
+    expect(await ladder({ [clients]: ['fails'] }).run()).toMatchObject({ by: 'kill', wasOpen: true });
+  });
+
+  it('says so within the bound when the kill fails or hangs as well', async () => {
+    const failing = await ladder({ [first]: ['hangs'] }, 'fails').run();
+    expect(failing).toMatchObject({ by: 'nothing', because: 'no answer within 400 ms; it fails' });
+    const hanging = await ladder({ [first]: ['hangs'] }, 'hangs').run();
+    expect(hanging.because).toBe('no answer within 400 ms; no answer within 300 ms');
+    expect(hanging.ms).toBeLessThan(closeMs + 200);
+  });
+});

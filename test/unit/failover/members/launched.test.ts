@@ -1,0 +1,72 @@
+/** When a new host may count as in service: it has the data, and a vote where one is free. */
+import { describe, expect, it } from 'vitest';
+import { launchOpen } from '../../../../src/failover/members/launched.ts';
+import type { JsonObject } from '../../../../src/model/json.ts';
+import type { PeerStatus } from '../../../../src/model/peer.ts';
+import { comes, type Given, leaves, seenBy } from '../../../support/builders/leaving.ts';
+import { answer, list, member, members, status } from '../../../support/membership/build.ts';
+
+const follows = { server: 's-4', readOnly: true, replicatesFrom: '10.0.0.1', lagSeconds: 0 };
+const told = (server: object, more: Partial<PeerStatus> = {}): PeerStatus =>
+  status(4, list(members(1, 2, 3, 4)), {
+    acknowledged: 1,
+    governor: { well: true, wants: [] },
+    services: { mysql: { ...follows, ...server } },
+    ...more,
+  });
+const cluster = { expected: 'auto' as const };
+const open = (given: Given, own = told({})) =>
+  launchOpen(seenBy({ self: 4, ...given, members: [comes(4), ...(given.members ?? [])] }), cluster, own)
+    ?.until;
+
+describe('a new host', () => {
+  it('is ready beside a full list as soon as its server follows the writer', () => {
+    expect(open({})).toBeUndefined();
+  });
+
+  it.each<[string, object]>([
+    ['follows nobody', { replicatesFrom: null }],
+    ['follows another replica', { replicatesFrom: '10.0.0.2' }],
+    ['is 11 s behind', { lagSeconds: 11 }],
+    ['has stopped to replicate', { lagSeconds: null }],
+    ['is silent', { readOnly: undefined }],
+  ])('is not while its server %s', (_, server) => {
+    expect(open({}, told(server))).toBe("this host's server follows the writer");
+  });
+
+  it('is not before a writer is open, nor before it knows of it', () => {
+    expect(open({ opened: false })).toBe("this host's server follows the writer");
+    expect(open({}, told({}, { acknowledged: 0 }))).toBe("this host's server follows the writer");
+  });
+
+  it.each<[string, Given]>([
+    ['a voter is missing', { voters: [1, 2] }],
+    ['a voter is gone', { members: [member(3, { lifecycle: 'gone' })] }],
+    ['a voter leaves', { members: [leaves(3)] }],
+  ])('waits for its vote when %s', (_, given) => {
+    expect(open(given)).toBe('this host has a vote');
+  });
+
+  it('is ready with its vote once all that runs here is well', () => {
+    expect(open({ voters: [1, 2, 4] })).toBeUndefined();
+    const busy = told({}, { governor: { well: false, wants: [] } });
+    expect(open({ voters: [1, 2, 4] }, busy)).toBe('everything on this host runs and is settled');
+  });
+
+  it('does not wait for a vote that agents of an earlier version give only to who is in service', () => {
+    const facts = seenBy({ self: 4, members: [comes(4)], voters: [1, 2] });
+    const peers = (raft: JsonObject) => [
+      answer(2, list(members(1)), { services: { orchestrator: { raft: { known: true }, ...raft } } }),
+    ];
+    expect(launchOpen({ ...facts, peers: peers({}) }, cluster, told({}))).toBeUndefined();
+    const newer = peers({ admitsLaunching: true });
+    expect(launchOpen({ ...facts, peers: newer }, cluster, told({}))?.until).toBe('this host has a vote');
+  });
+});
+
+it('the first writer of a new cluster is ready once it is open', () => {
+  const own = (readOnly: boolean) => told({ readOnly, replicatesFrom: null, lagSeconds: null });
+  const first = { voters: [2, 3, 4], writer: 4 };
+  expect(open(first, own(false))).toBeUndefined();
+  expect(open(first, own(true))).toBe("this host's server follows the writer");
+});

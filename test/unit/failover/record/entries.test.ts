@@ -1,0 +1,145 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { decodeRecord, encode } from '../../../../src/failover/record/entries.ts';
+import type { OpenedEntry, VotersEntry, WriterEntry } from '../../../../src/model/roles.ts';
+
+const at = '2026-01-02T03:04:05.000Z';
+const holder = { instance: 'i-1', server: 'uuid-1' };
+const writer = (epoch: number, more: Partial<WriterEntry> = {}): WriterEntry => ({
+  v: 1,
+  epoch,
+  holder,
+  recoveryUid: null,
+  recoveries: [],
+  reason: 'first epoch',
+  baseGtid: '',
+  voters: 1,
+  at,
+  ...more,
+});
+const opened = (epoch: number): OpenedEntry => ({ v: 1, epoch, previousClosed: 'none', at });
+const voters = (number: number): VotersEntry => ({
+  v: 1,
+  number,
+  members: [{ instance: 'i-1', address: '10.0.0.11' }],
+  at,
+});
+
+const slot = (number: number, epoch: number) =>
+  ({
+    v: 1,
+    service: 'zk',
+    slot: number,
+    epoch,
+    instance: 'i-1',
+    address: '10.0.0.1',
+    volume: 'vol-1',
+    founding: false,
+    at,
+  }) as const;
+
+const pause = (number: number) => ({ number, by: 'ada', reason: 'disks', instance: 'i-1', at, until: at });
+
+describe('decodeRecord', () => {
+  it('reads what encode wrote, sorted by number and not by letters', () => {
+    const entries = [
+      encode.writer(writer(10, { recoveryUid: 'r', recoveries: ['a', 'b'], baseGtid: '0-1-5' })),
+      encode.writer(writer(2)),
+      encode.opened(opened(2)),
+      encode.voters(voters(1)),
+      encode.serverId(11, holder),
+      encode.serverId(2, holder),
+      encode.pause(pause(10)),
+      encode.pause(pause(2)),
+      encode.pauseLifted(2),
+    ];
+    expect(decodeRecord(entries)).toEqual({
+      writers: [writer(2), writer(10, { recoveryUid: 'r', recoveries: ['a', 'b'], baseGtid: '0-1-5' })],
+      opened: [opened(2)],
+      voters: [voters(1)],
+      serverIds: [
+        { serverId: 2, holder },
+        { serverId: 11, holder },
+      ],
+      pauses: [{ ...pause(2), lifted: true }, pause(10)],
+      foreign: [],
+    });
+  });
+
+  it('is the same whatever the order of the entries', () => {
+    const entries = [1, 2, 3, 4].flatMap((n) => [
+      encode.writer(writer(n)),
+      encode.opened(opened(n)),
+      encode.voters(voters(n)),
+    ]);
+    const expected = decodeRecord(entries);
+    fc.assert(
+      fc.property(fc.shuffledSubarray(entries, { minLength: entries.length }), (shuffled) => {
+        expect(decodeRecord(shuffled)).toEqual(expected);
+      }),
+    );
+  });
+
+  it('is empty for an empty store', () => {
+    expect(decodeRecord([])).toEqual({ writers: [], opened: [], voters: [], serverIds: [], foreign: [] });
+  });
+
+  it.each([
+    ['a newer version', 'writer/1', JSON.stringify({ ...writer(1), v: 2 })],
+    ['no JSON', 'writer/1', 'half of {'],
+    ['a number that is not its key’s', 'writer/2', JSON.stringify(writer(1))],
+    ['a key with another way to write its number', 'writer/01', JSON.stringify(writer(1))],
+    ['a holder that is an address', 'writer/1', JSON.stringify({ ...writer(1), holder: '10.0.0.1' })],
+    [
+      'a word for closing that is not known',
+      'opened/1',
+      JSON.stringify({ ...opened(1), previousClosed: 'hope' }),
+    ],
+    [
+      'a voter without an address',
+      'voters/1',
+      JSON.stringify({ ...voters(1), members: [{ instance: 'i-1' }] }),
+    ],
+    ['a server id that is no number', 'server-id/7', JSON.stringify({ v: 1, serverId: '7', holder })],
+    ['a kind of a newer version', 'lease/1', '{"v":2}'],
+    ['a kind without a version', 'lease/1', '{}'],
+  ])('calls an entry foreign that has %s', (_, key, value) => {
+    const record = decodeRecord([{ key, value }, encode.voters(voters(3))]);
+    expect(record.foreign).toEqual([key]);
+    expect(record).toMatchObject({ writers: [], opened: [], voters: [voters(3)], serverIds: [] });
+  });
+
+  it.each([
+    ['ticket/1', '{"v":1}'],
+    ['pause/1', JSON.stringify({ v: 1, ...pause(1), until: 'tomorrow' })],
+    ['pause/2', JSON.stringify({ v: 1, ...pause(1) })],
+  ])('leaves %s alone that is of this version and not about who writes: %s', (key, value) => {
+    const { foreign, pauses } = decodeRecord([{ key, value }]);
+    expect([foreign, pauses]).toEqual([[], undefined]);
+  });
+
+  it('keeps what a newer agent added to an entry of this version', () => {
+    const value = JSON.stringify({ ...writer(1), note: 'more' });
+    expect(decodeRecord([{ key: 'writer/1', value }]).writers).toMatchObject([{ epoch: 1, note: 'more' }]);
+  });
+});
+
+describe('slots', () => {
+  it('are read by slot and epoch, as numbers', () => {
+    const entries = [slot(10, 1), slot(2, 10), slot(2, 9)].map(encode.slot);
+    expect(decodeRecord(entries).slots).toEqual([slot(2, 9), slot(2, 10), slot(10, 1)]);
+  });
+
+  it.each([
+    ['a newer version', { v: 2 }],
+    ['nobody', { instance: '' }],
+    ['no volume', { volume: '' }],
+    ['slot 0', { slot: 0 }],
+    ['another place', { epoch: 4 }],
+  ])('of %s are nobody’s', (_, more) => {
+    const { key, value } = encode.slot(slot(2, 3));
+    const changed = { key, value: JSON.stringify({ ...JSON.parse(value), ...more }) };
+    expect(decodeRecord([changed])).toMatchObject({ foreign: ['slots/zk/2/3'] });
+    expect(decodeRecord([changed]).slots).toBeUndefined();
+  });
+});

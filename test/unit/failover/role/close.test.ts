@@ -1,0 +1,109 @@
+/** What closes an open server, and what may stay open for a while (docs/roles.md R5, R12). */
+import { describe, expect, it } from 'vitest';
+import { decideRole } from '../../../../src/failover/role/decide.ts';
+import type { RoleInput } from '../../../../src/failover/role/types.ts';
+import type { ArbiterView } from '../../../../src/model/arbiter.ts';
+import { known, unknown } from '../../../../src/model/reading.ts';
+import type { RoleRecord } from '../../../../src/model/roles.ts';
+import * as by from '../../../support/builders/mysql.ts';
+import { arbiter, recovery, roleInput, seen } from '../../../support/builders/role.ts';
+
+const one: Partial<RoleRecord> = { writers: [by.writerEntry(1, 'i-1')], opened: [by.openedEntry(1)] };
+const taken = recovery('r1', 'i-1', 'i-2', { kind: 'takeover' });
+const closedHolder = seen('i-1', 'i-2');
+
+const decide = (input: Partial<RoleInput>, record = one, since: number | undefined = by.now.mono - 30_000) =>
+  decideRole(
+    roleInput({
+      self: 'i-2',
+      record,
+      local: {
+        open: true,
+        blank: false,
+        executed: 'a',
+        ...(since === undefined ? {} : { openSince: since }),
+      },
+      facts: { peers: [by.silent('i-1'), by.peer('i-3')] },
+      input: { acknowledged: { epoch: 1, voters: 1 }, arbiter: arbiter([taken], [closedHolder]), ...input },
+    }),
+  );
+
+describe('the successor of a takeover', () => {
+  it('stays open for 30 s, and claims', () => {
+    expect(decide({})).toMatchObject({ kind: 'create', entry: { key: 'writer/2' } });
+    expect(decide({}, one, by.now.mono - 30_001).kind).toBe('close');
+    const { openSince: _, ...local } = roleInput({ local: { open: true, blank: false } }).local;
+    expect(decide({ local }).kind).toBe('close');
+  });
+
+  it('stays open until its claim is opened', () => {
+    const record = {
+      ...one,
+      writers: [...(one.writers ?? []), by.writerEntry(2, 'i-2', { recoveryUid: 'r1' })],
+    };
+    const input = { acknowledged: { epoch: 2, voters: 1 }, claimed: { epoch: 2, mono: by.now.mono } };
+    expect(decide(input, record)).toMatchObject({
+      kind: 'wait',
+      until: 'no older writer can be open any more',
+    });
+    expect(decide({ ...input, arbiter: arbiter([], [closedHolder]) }, record).kind).toBe('close');
+  });
+
+  it.each([
+    ['the old one is writable', arbiter([taken], [seen('i-1', undefined, { readOnly: false })])],
+    ['the old one is not seen', arbiter([taken], [seen('i-1', undefined, { alive: false })])],
+    [
+      'the takeover names another',
+      arbiter([recovery('r1', 'i-1', 'i-3', { kind: 'takeover' })], [closedHolder]),
+    ],
+    ['nothing was taken over', arbiter([], [closedHolder])],
+    ['the arbiter is silent', unknown<ArbiterView>('no leader')],
+  ])('closes when %s', (_, view) => {
+    expect(decide({ arbiter: view })).toMatchObject({ kind: 'close', because: 'epoch 1 is held by i-1' });
+  });
+
+  it('stays open while the takeover has not named it yet', () => {
+    const running = arbiter([recovery('r1', 'i-1', undefined, { kind: 'takeover' })], [closedHolder]);
+    expect(decide({ arbiter: running }).kind).not.toBe('close');
+  });
+
+  it('closes for another that claimed after it', () => {
+    const record = { ...one, writers: [...(one.writers ?? []), by.writerEntry(2, 'i-3')] };
+    expect(decide({ acknowledged: { epoch: 2, voters: 1 } }, record)).toMatchObject({
+      kind: 'close',
+      because: 'epoch 2 is held by i-3',
+    });
+  });
+});
+
+describe('with fencing: fast', () => {
+  const fast = { fencing: 'fast' } as const;
+  it('what Orchestrator opened stays open, however long, and claims', () => {
+    const died = arbiter([recovery('r1', 'i-1', 'i-2')]);
+    expect(decide({ ...fast, arbiter: died }, one, 0)).toMatchObject({ kind: 'create' });
+    expect(decide({ ...fast, arbiter: unknown<ArbiterView>('no leader') }, one, 0).kind).not.toBe('close');
+  });
+
+  it('what Orchestrator opened while the store is silent stays open, and claims when the store is back', () => {
+    const died = arbiter([recovery('r1', 'i-1', 'i-2')]);
+    const roles = unknown('throttled', known(by.record(one), by.now));
+    expect(decide({ ...fast, arbiter: died, roles }, one, 0)).toMatchObject({
+      kind: 'wait',
+      until: 'the role store is read',
+    });
+  });
+
+  it('what is open stays so until its own epoch is noted as open', () => {
+    const record = { ...one, writers: [...(one.writers ?? []), by.writerEntry(2, 'i-2')] };
+    const input = { ...fast, acknowledged: { epoch: 2, voters: 1 }, arbiter: arbiter([]) };
+    expect(decide(input, record, 0).kind).not.toBe('close');
+    expect(decide({ ...input, fencing: 'strict' }, record, 0).kind).toBe('close');
+  });
+
+  it('what was the writer closes for the epoch of another', () => {
+    const opening = { epoch: 0, start: 's1', phase: 'open' } as const;
+    const silent = unknown<ArbiterView>('no leader');
+    expect(decide({ ...fast, arbiter: silent, opening }, one, 0).kind).toBe('close');
+    expect(decide({ ...fast, arbiter: arbiter([]) }, one, 0).kind).toBe('close');
+  });
+});

@@ -1,0 +1,230 @@
+/** When the writes may be moved on purpose, to whom, and what is said about it. */
+import { describe, expect, it } from 'vitest';
+import { decideSwitchover } from '../../../../src/failover/switchover/decide.ts';
+import { known, unknown } from '../../../../src/model/reading.ts';
+import { mariadb } from '../../../../src/services/mysql/dialect/mariadb.ts';
+import { mysql } from '../../../../src/services/mysql/dialect/mysql.ts';
+import { findErrant } from '../../../../src/services/mysql/errant.ts';
+import * as by from '../../../support/builders/mysql.ts';
+import { recovery } from '../../../support/builders/role.ts';
+import { place, type SwitchoverCase, switchoverInput } from '../../../support/builders/switchover.ts';
+
+const decide = (given: SwitchoverCase = {}) => decideSwitchover(switchoverInput(given));
+/** Why not, in one text. */
+const reasons = (given: SwitchoverCase): string => {
+  const decision = decide(given);
+  if (decision.kind !== 'refuse') throw new Error(`not refused but ${decision.kind}`);
+  return decision.reasons.map((r) => r.because).join('; ');
+};
+
+describe('a switchover', () => {
+  it('goes to the lowest of those that are least behind, and says what will happen', () => {
+    const decision = decide();
+    expect(decision).toMatchObject({ kind: 'plan', epoch: 1, from: place('i-1'), to: place('i-2') });
+    expect(decision.kind === 'plan' && decision.sentences).toEqual([
+      'Orchestrator lets the other servers follow i-2 (10.0.0.2), and sets i-1 (10.0.0.1) read_only: writes fail from then on',
+      'when i-2 (10.0.0.2) has applied everything, Orchestrator opens it; its agent claims the epoch after 1, which 2 of 3 voters acknowledge',
+      'once the agent of i-1 (10.0.0.1) says that it is closed, /primary is 200 at i-2 (10.0.0.2); clients connect anew',
+      'i-1 (10.0.0.1) follows i-2 (10.0.0.2)',
+      'if Orchestrator gives up, i-1 (10.0.0.1) is opened again by its own agent as soon as everybody follows it',
+    ]);
+    expect(decide({ told: { 'i-2': { server: { lagSeconds: 2 } } } })).toMatchObject({ to: place('i-3') });
+  });
+
+  it.each(['i-3', '10.0.0.3'])('goes to the one that is named: %s', (target) => {
+    expect(decide({ target })).toMatchObject({ kind: 'plan', to: place('i-3') });
+  });
+
+  it('goes without a replica that is dead, and says so', () => {
+    const dead = { 'i-3': { alive: false } };
+    const decision = decide({ seen: dead, told: { 'i-3': undefined } });
+    expect(decision.kind === 'plan' && decision.sentences.at(-1)).toBe(
+      'i-3 (10.0.0.3) does not answer Orchestrator: the writes move without it, and its agent lets it follow i-2 (10.0.0.2) when it is back',
+    );
+    const elsewhere = { 'i-3': { alive: false, master: { host: '10.0.0.2', port: 3306 } } };
+    expect(decide({ seen: elsewhere })).toMatchObject({ kind: 'plan', sentences: { length: 5 } });
+  });
+
+  it('goes to nobody who is no voter, nor to the writer', () => {
+    expect(reasons({ target: 'i-9' })).toBe('"i-9" is no voter');
+    expect(reasons({ target: 'i-1' })).toBe('i-1 (10.0.0.1) is the writer');
+  });
+});
+
+describe('a target', () => {
+  const gone = known(by.members(by.ids, { 'i-2': 'gone' }), by.now);
+  it.each<[string, SwitchoverCase]>([
+    ['it is gone by the cloud', { facts: { members: gone } }],
+    ['its agent does not answer', { told: { 'i-2': undefined } }],
+    ['its agent is paused', { told: { 'i-2': { status: { paused: true } } } }],
+    ['its agent has not acknowledged epoch 1', { told: { 'i-2': { status: { record: 'new' } } } }],
+    ['its agent has not acknowledged epoch 1', { told: { 'i-2': { status: { acknowledged: 0 } } } }],
+    ['its agent is not well', { told: { 'i-2': { status: { governor: { well: false, wants: [] } } } } }],
+    ['Orchestrator does not see it alive', { seen: { 'i-2': { alive: false } } }],
+    ['Orchestrator does not see it alive, or has it in downtime', { seen: { 'i-2': { downtimed: true } } }],
+    ['its promotion rule is must_not', { seen: { 'i-2': { barred: true } } }],
+    ['it is open, or silent', { told: { 'i-2': { server: { readOnly: false } } } }],
+    ['it does not follow the writer', { told: { 'i-2': { server: { replicatesFrom: '10.0.0.3' } } } }],
+    ['it does not follow the writer', { seen: { 'i-2': { master: { host: '10.0.0.3', port: 3306 } } } }],
+    ['its lag is not known', { told: { 'i-2': { server: { lagSeconds: null } } } }],
+    ['it is 11 s behind, 10 s are allowed', { told: { 'i-2': { server: { lagSeconds: 11 } } } }],
+    [
+      'and i-1 (10.0.0.1), which would follow it, 10.11.6',
+      { told: { 'i-2': { server: { version: '11.4.2-MariaDB' } } } },
+    ],
+    ['its version is not known', { told: { 'i-2': { server: { version: null } } } }],
+  ])('is none when %s', (because, given) => {
+    expect(reasons({ ...given, target: 'i-2' })).toContain(`i-2 (10.0.0.2): `);
+    expect(reasons({ ...given, target: 'i-2' })).toContain(because);
+    // Another one is taken where none is named.
+    expect(decide(given)).toMatchObject({ kind: 'plan', to: place('i-3') });
+  });
+
+  it('may be 10 s behind, and of an older release', () => {
+    const told = { 'i-2': { server: { lagSeconds: 10, version: '10.6.1-MariaDB' } } };
+    expect(decide({ target: 'i-2', told }).kind).toBe('plan');
+  });
+
+  it('may be one that a launch hook holds back, and none that only starts', () => {
+    const list = by.members();
+    const joining = (more: object) => ({
+      ...list,
+      members: list.members.map((m) =>
+        m.id === 'i-2' ? { ...m, lifecycle: 'joining' as const, ...more } : m,
+      ),
+    });
+    const facts = (more: object) => ({ members: known(joining(more), by.now) });
+    expect(decide({ target: 'i-2', facts: facts({ launching: true }) }).kind).toBe('plan');
+    expect(reasons({ target: 'i-2', facts: facts({}) })).toContain('it is joining by the cloud');
+  });
+
+  it('is no server of another product: the others could not follow it, nor it them', () => {
+    const told = { 'i-2': { server: { version: '8.4.0', dialect: 'mysql' } } };
+    expect(reasons({ told })).toBe(
+      'i-2 (10.0.0.2): it runs 8.4.0, and i-1 (10.0.0.1), which would follow it, 10.11.6-MariaDB; i-3 (10.0.0.3): it runs 10.11.6-MariaDB, and i-2 (10.0.0.2), which would follow it, 8.4.0',
+    );
+  });
+
+  it('that is none is told for each', () => {
+    const lag = { server: { lagSeconds: 60 } };
+    expect(reasons({ told: { 'i-2': lag, 'i-3': lag } })).toBe(
+      'i-2 (10.0.0.2): it is 60 s behind, 10 s are allowed; i-3 (10.0.0.3): it is 60 s behind, 10 s are allowed',
+    );
+  });
+});
+
+describe('transactions that the writer lacks', () => {
+  const executed = (writers: string, targets: string) => ({
+    'i-1': { server: { executed: writers } },
+    'i-2': { server: { executed: targets } },
+  });
+  const [one, two] = [by.serverOf('i-1'), by.serverOf('i-2')];
+
+  it.each([
+    [mariadb, executed('0-1-600', '0-1-600,0-2-602'), '0-2-601 to 0-2-602 (2 transactions)'],
+    [mysql, executed(`${one}:1-600`, `${one}:1-600,${two}:1-2`), `${two}:1-2`],
+  ])(
+    'refuse their server, by name, also one that streams and whose agent is well: $name',
+    (dialect, told, gtids) => {
+      const given = { errant: findErrant(dialect, by.record()), told };
+      expect(decide({ ...given, target: 'i-2' })).toMatchObject({
+        kind: 'refuse',
+        reasons: [
+          {
+            because: `i-2 (10.0.0.2): it has errant transactions, which the writer lacks: ${gtids}`,
+            remedy: expect.stringContaining('apply what matters on the writer'),
+          },
+        ],
+      });
+      const elsewhere = decide(given);
+      expect(elsewhere).toMatchObject({ kind: 'plan', to: place('i-3') });
+      expect(elsewhere.kind === 'plan' && elsewhere.sentences.at(-1)).toBe(
+        `i-2 (10.0.0.2): it has errant transactions, which the writer lacks: ${gtids}; it may be unable to follow i-3 (10.0.0.3)`,
+      );
+    },
+  );
+
+  it.each([
+    [mariadb, '0-2-5,0-1-600', '0-2-5,0-1-650'],
+    [mysql, `${two}:1-5,${one}:1-600`, `${two}:1-5,${one}:1-650`],
+  ])('are none of its own, whoever is ahead in what was told last: $name', (dialect, less, more) => {
+    const given = { errant: findErrant(dialect, by.record()), target: 'i-2' };
+    expect(decide({ ...given, told: executed(less, more) }).kind).toBe('plan');
+    expect(decide({ ...given, told: executed(more, less) }).kind).toBe('plan');
+  });
+
+  it('are not concluded from what its agent told before it was open in this epoch', () => {
+    const told = executed('0-1-9', '0-1-9,0-3-12');
+    const before = { ...told, 'i-1': { status: { acknowledged: 0 }, server: { executed: '0-1-9' } } };
+    expect(reasons({ errant: findErrant(mariadb, by.record()), target: 'i-2', told: before })).toBe(
+      'the agent of the writer i-1 (10.0.0.1) has not acknowledged epoch 1',
+    );
+  });
+
+  it('may be there where the sets cannot be read', () => {
+    expect(reasons({ errant: () => undefined, target: 'i-2' })).toBe(
+      'i-2 (10.0.0.2): what it executed cannot be compared with what the writer did',
+    );
+  });
+});
+
+describe('no switchover', () => {
+  const claimed = known(
+    by.record({ writers: [by.writerEntry(1, 'i-1'), by.writerEntry(2, 'i-2')], opened: [by.openedEntry(1)] }),
+    by.now,
+  );
+  const few = { status: { acknowledged: 0 } };
+  it.each<[string, SwitchoverCase]>([
+    ['epoch 2 is not open yet', { facts: { roles: claimed } }],
+    ['epoch 2 is not open yet', { told: { 'i-2': { status: { acknowledged: 2 } } } }],
+    ['recovery r1 of 10.0.0.1 is not settled', { recoveries: [recovery('r1', 'i-1')] }],
+    ['recovery r1 of 10.0.0.1 is not settled', { recoveries: [recovery('r1', 'i-1', 'i-2')] }],
+    ['recovery r1 of 10.0.0.2', { recoveries: [recovery('r1', 'i-2', undefined, { kind: 'intermediate' })] }],
+    [
+      'a switchover that i-2 asked for has just failed',
+      { told: { 'i-2': { status: { failedSwitchover: 1 } } }, target: 'i-3' },
+    ],
+    ['the agent of the writer i-1 (10.0.0.1) does not answer', { told: { 'i-1': undefined } }],
+    ['is not the one that holds epoch 1', { told: { 'i-1': { server: { server: 'x' } } } }],
+    ['the writer i-1 (10.0.0.1) is closed', { told: { 'i-1': { server: { readOnly: true } } } }],
+    ['does not see the writer i-1 (10.0.0.1) alive', { seen: { 'i-1': { alive: false } } }],
+    ['has not seen yet that the writer i-1 (10.0.0.1) is open', { seen: { 'i-1': { readOnly: true } } }],
+    [
+      "1 of 3 voters' agents have acknowledged epoch 1, 2 are needed; not i-1 (10.0.0.1), i-2 (10.0.0.2)",
+      { told: { 'i-1': few, 'i-2': few } },
+    ],
+    ['no voter is recorded as the writer', { facts: { roles: known(by.record(), by.now) } }],
+  ])('while %s', (because, given) => {
+    expect(reasons(given)).toContain(because);
+  });
+
+  it('begins for what is settled', () => {
+    const acknowledged = recovery('r1', 'i-1', undefined, { acknowledged: true });
+    const nobody = recovery('r2', 'i-1', undefined, { endedAt: 'then', successful: false });
+    const beside = recovery('r3', 'i-2', 'i-3', { kind: 'intermediate' });
+    const named = recovery('r4', 'i-1', 'i-2', { acknowledged: true });
+    const elsewhere = recovery('r5', 'i-9', undefined, { kind: 'other' });
+    expect(decide({ recoveries: [acknowledged, nobody, beside, named, elsewhere] }).kind).toBe('plan');
+  });
+
+  it('begins where it cannot be looked', () => {
+    expect(decide({ facts: { roles: unknown('throttled') } })).toMatchObject({
+      kind: 'unknown',
+      because: 'the role store: throttled',
+    });
+    expect(decide({ facts: { arbiter: unknown('no leader') } })).toMatchObject({
+      kind: 'unknown',
+      because: 'Orchestrator: no leader',
+    });
+    const foreign = known(by.record({ foreign: ['writer/2'] }), by.now);
+    expect(decide({ facts: { roles: foreign } }).kind).toBe('unknown');
+  });
+
+  it('begins on a host without server or Orchestrator', () => {
+    const { arbiter: _, ...facts } = switchoverInput().facts;
+    expect(decideSwitchover({ ...switchoverInput(), facts })).toMatchObject({
+      kind: 'refuse',
+      reasons: [{ because: 'this host does not run a server and an Orchestrator' }],
+    });
+  });
+});

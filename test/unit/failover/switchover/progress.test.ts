@@ -1,0 +1,63 @@
+/** How far a switchover has come: nothing is told before it is seen, and what was read before says nothing. */
+import { describe, expect, it } from 'vitest';
+import { progressOf } from '../../../../src/failover/switchover/progress.ts';
+import { known } from '../../../../src/model/reading.ts';
+import type { TakeoverAnswer } from '../../../../src/model/switchover.ts';
+import * as by from '../../../support/builders/mysql.ts';
+import { plan, type SwitchoverCase, switchoverInput } from '../../../support/builders/switchover.ts';
+
+const roles = (holder: string | undefined, opened: readonly number[]) =>
+  known(
+    by.record({
+      writers: [by.writerEntry(1, 'i-1'), ...(holder === undefined ? [] : [by.writerEntry(2, holder)])],
+      opened: opened.map(by.openedEntry),
+    }),
+    by.now,
+  );
+
+const progress = (given: SwitchoverCase, answer?: TakeoverAnswer, answeredMsAgo = 5_000) => {
+  const { facts, own } = switchoverInput(given);
+  const answered = answer && { answer, mono: by.now.mono - answeredMsAgo };
+  return progressOf(plan, answered, facts, own);
+};
+const failed: TakeoverAnswer = { kind: 'failed', because: 'a hook' };
+const open = { server: { readOnly: false } };
+const closed = { server: { readOnly: true } };
+
+describe('the progress of a switchover', () => {
+  it('is told step by step', () => {
+    expect(progress({})).toEqual({ steps: [] });
+    expect(progress({}, { kind: 'done' })).toEqual({ steps: ['answered'] });
+    const two = roles('i-2', [1]);
+    expect(progress({ facts: { roles: two } })).toEqual({ steps: ['claimed'] });
+    const both = { facts: { roles: roles('i-2', [1, 2]) } };
+    expect(progress(both)).toEqual({ steps: ['claimed'] });
+    expect(progress({ ...both, told: { 'i-2': open } })).toEqual({
+      steps: ['claimed', 'opened'],
+      result: 'done',
+    });
+    expect(progress({ ...both, told: { 'i-1': closed, 'i-2': open } }).steps).toEqual([
+      'claimed',
+      'opened',
+      'closed',
+    ]);
+    const back = { server: { readOnly: true, replicatesFrom: by.addressOf('i-2') } };
+    expect(progress({ ...both, told: { 'i-1': back, 'i-2': open } }).steps).toContain('follows');
+  });
+
+  it('ends when the writes go to somebody else', () => {
+    expect(progress({ facts: { roles: roles('i-3', [1]) } })).toEqual({ steps: [], result: 'overtaken' });
+  });
+
+  it('is a failure by what Orchestrator said, unless the epoch was claimed all the same', () => {
+    expect(progress({}, failed, 4_999)).toEqual({ steps: [], result: 'failed' });
+    expect(progress({ facts: { roles: roles('i-2', [1]) } }, failed)).toEqual({ steps: ['claimed'] });
+    expect(progress({}, { kind: 'doubt', because: 'no answer' })).toEqual({ steps: [] });
+  });
+
+  it('is undone when the old writer is seen open by its agent and by Orchestrator, a while later', () => {
+    expect(progress({}, failed)).toEqual({ steps: ['undone'], result: 'failed' });
+    expect(progress({ told: { 'i-1': closed } }, failed).steps).toEqual([]);
+    expect(progress({ seen: { 'i-1': { readOnly: true } } }, failed).steps).toEqual([]);
+  });
+});
