@@ -1,6 +1,6 @@
 /**
- * Whether something stands ready to close this host's server when its agent dies or hangs (docs/roles.md R6). Whoever succeeds
- * it counts on that: without it there is no lease.
+ * Whether something stands ready to close this host's server when its agent dies or hangs (the lease rule in
+ * docs/roles.md). Whoever succeeds it counts on that: without it there is no lease.
  */
 import type { Clock } from '../host/clock/port.ts';
 import type { Units } from '../host/units/port.ts';

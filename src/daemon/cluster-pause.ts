@@ -1,6 +1,6 @@
 /**
  * A pause of the whole cluster, and its end before its time: one more word in the role store, which any agent carries out
- * (docs/roles.md R11). Nothing is remembered here: an agent that dies in between leaves what it wrote, or nothing.
+ * (the pause rule in docs/roles.md). Nothing is remembered here: an agent that dies in between leaves what it wrote, or nothing.
  */
 import { createIfOurs } from '../failover/effects/create.ts';
 import { decodeRecord, encode } from '../failover/record/entries.ts';

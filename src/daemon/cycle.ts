@@ -204,8 +204,8 @@ export class Cycle {
   }
 
   /**
-   * A full disk ends the cycle, but keeps no server open and nobody from hearing of it (docs/roles.md R5). The collector is
-   * not told: an acknowledgement that is not on disk counts for no claim.
+   * A full disk ends the cycle, but keeps no server open and nobody from hearing of it (the closing rule in docs/roles.md).
+   * The collector is not told: an acknowledgement that is not on disk counts for no claim.
    */
   async #remember(facts: Facts, plan: Plan, signal: AbortSignal): Promise<void> {
     const { engine } = this.#deps;

@@ -1,6 +1,6 @@
 /**
  * Keeps the open server of this host on its lease: a proof each P that no epoch above its own exists, and the ladder when
- * the last one no longer holds or a higher epoch is known (docs/roles.md R5, R6).
+ * the last one no longer holds or a higher epoch is known (the closing and lease rules in docs/roles.md).
  * Invariants: a lease ends L after an instant before its proof was asked for; it stands in the runtime directory before
  * the server opens; a new agent takes over the end that it finds, never a new one.
  */

@@ -1,6 +1,6 @@
 /**
  * Asks each P whether this host's server is open: somebody else may open it between two passes, or while one hangs, and
- * its time without an epoch runs from then on (docs/roles.md R5).
+ * its time without an epoch runs from then on (the closing rule in docs/roles.md).
  */
 import type { Clock } from '../host/clock/port.ts';
 import type { Guarded } from '../model/lease.ts';

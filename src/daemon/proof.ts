@@ -1,4 +1,7 @@
-/** Asks for the proof that no epoch above the writer's exists: the other voters' agents, then a role store that proves it (R6). */
+/**
+ * Asks for the proof that no epoch above the writer's exists: the other voters' agents, then a role store that proves it
+ * (the lease rule).
+ */
 
 import { type Proof, proofFromStore, proofFromVoters } from '../failover/lease/decide.ts';
 import { kinOf } from '../failover/record/epochs.ts';

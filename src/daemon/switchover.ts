@@ -1,6 +1,7 @@
 /**
  * A switchover from the question to its end: planned from a cycle of its own, begun at most once at a time, and watched
- * by what the cycles see. In memory only: what an agent that dies in between leaves is settled by docs/roles.md R4 and R5.
+ * by what the cycles see. In memory only: what an agent that dies in between leaves is settled by the reopening and closing
+ * rules in docs/roles.md.
  */
 import { decideSwitchover } from '../failover/switchover/decide.ts';
 import { failureOf } from '../failover/switchover/lost.ts';
@@ -30,7 +31,7 @@ export interface SwitchoverDeps {
 
 /** A takeover waits until the successor has applied everything, ms. */
 const takeoverMs = 120_000;
-/** How long the others are told of a failure, ms: after a minute the old writer needs no word of it (R4). */
+/** How long the others are told of a failure, ms: after a minute the old writer needs no word of it (the reopening rule). */
 const failedMs = 60_000;
 /** While somebody watches, no reading is older than this, ms. */
 const freshMs = 1_000;

@@ -53,7 +53,10 @@ const epochCauses = (record: RoleRecord | undefined): readonly Cause[] => {
   return [{ kind: 'epoch', what: `epoch ${top.epoch} is not open` }];
 };
 
-/** A new list of voters counts only once it is acknowledged, and the next change waits for that (docs/roles.md R1). */
+/**
+ * A new list of voters counts only once it is acknowledged, and the next change waits for that (the record rule in
+ * docs/roles.md).
+ */
 const votersCauses = ({
   roles,
   peers,

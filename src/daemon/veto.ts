@@ -1,4 +1,4 @@
-/** Keeps the file that lets the hook stop takeovers and recoveries while the cluster is paused (docs/roles.md R10). */
+/** Keeps the file that lets the hook stop takeovers and recoveries while the cluster is paused (the veto rule in docs/roles.md). */
 import { clusterPause } from '../failover/recovery/pause.ts';
 import { vetoContent } from '../failover/recovery/veto.ts';
 import type { Clock } from '../host/clock/port.ts';

@@ -162,7 +162,10 @@ export class Collector {
     });
   }
 
-  /** After `base`, never beside it: what recovers the cluster is asked after the record was read (docs/roles.md R2). */
+  /**
+   * After `base`, never beside it: what recovers the cluster is asked after the record was read (the claim rule in
+   * docs/roles.md).
+   */
   async observe(base: BaseFacts, services: readonly BoundService[], ctx: CallContext): Promise<Facts> {
     const observed = await Promise.all(
       services.map(async (s) => [s.name, await s.observe(base, this.#ports.service, ctx)] as const),

@@ -1,7 +1,8 @@
 /**
- * Whether the newest list of voters counts (docs/roles.md R1): a majority of it has persisted the highest epoch under its
- * number. Until then no next one is made. That is what lets everybody who renews a lease or claims by a list that is out of
- * date meet somebody who knows better: each majority of a list shares a voter with each of the list before.
+ * Whether the newest list of voters counts (the record rule in docs/roles.md): a majority of it has persisted the highest
+ * epoch under its number. Until then no next one is made. That is what lets everybody who renews a lease or claims by a
+ * list that is out of date meet somebody who knows better: each majority of a list shares a voter with each of the list
+ * before.
  */
 import type { Voter, VotersEntry } from '../model/roles.ts';
 import { nameOfVoter, quorumOf } from './digest.ts';

@@ -185,7 +185,7 @@ const claim = (facts: VotersFacts, members: readonly Member[], because: string):
 
 /**
  * The voters this host may configure. `agreed`: the newest list, with this host on it. `claim`: create this entry;
- * the next reading tells whose came first. Level-triggered: asked anew on each pass (docs/roles.md R1).
+ * the next reading tells whose came first. Level-triggered: asked anew on each pass (the record rule in docs/roles.md).
  */
 export const decideVoters = (facts: VotersFacts, config: AgentConfig): VotersDecision => {
   if (facts.identity.kind === 'unknown') {

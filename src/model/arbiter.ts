@@ -1,4 +1,7 @@
-/** What the cluster's arbiter (Orchestrator's raft leader) says of recoveries: evidence for a claim (docs/roles.md R2). */
+/**
+ * What the cluster's arbiter (Orchestrator's raft leader) says of recoveries: evidence for a claim (the claim rule in
+ * docs/roles.md).
+ */
 import type { Instant } from './time.ts';
 
 /** A server by its address, as the arbiter names it. */

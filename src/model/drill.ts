@@ -49,7 +49,7 @@ export interface DrillHost extends Voter {
   readonly steps: readonly DrillStep[];
 }
 
-/** Which wait is between the majority behind the claim and the opening (docs/roles.md R6). */
+/** Which wait is between the majority behind the claim and the opening (the lease rule in docs/roles.md). */
 export interface DrillFence {
   readonly waitMs: number;
   readonly previousClosed: 'none' | 'ack' | 'gone' | 'lease';

@@ -54,16 +54,19 @@ export interface Facts {
   readonly arbiter?: Reading<ArbiterView>;
   /**
    * Since when a majority of the voters is known to have acknowledged the highest epoch, which this instance claimed:
-   * ms since boot, anew for each start of the agent (docs/roles.md R2). Absent while that is not so.
+   * ms since boot, anew for each start of the agent (the claim rule in docs/roles.md). Absent while that is not so.
    */
   readonly claimed?: { readonly epoch: number; readonly mono: number; readonly lastProof?: number };
   /** By service; one that could not be seen in this pass is not in it. */
   readonly openness?: { readonly [service: string]: Openness };
   /** Absent while the arbiter is not known. */
   readonly servers?: SeenServers;
-  /** Of this host's server; absent where no daemon keeps leases (docs/roles.md R6). */
+  /** Of this host's server; absent where no daemon keeps leases (the lease rule in docs/roles.md). */
   readonly lease?: LeaseView;
-  /** Epoch of the writer from whom a switchover that was asked for here failed a moment ago (docs/roles.md R4). */
+  /**
+   * Epoch of the writer from whom a switchover that was asked for here failed a moment ago (the reopening rule in
+   * docs/roles.md).
+   */
   readonly failedSwitchover?: number;
   /** A person wants this host's server promoted (docs/failover.md). */
   readonly promotion?: PromotionOrder;

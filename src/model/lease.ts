@@ -1,4 +1,7 @@
-/** The lease on which this host's server takes writes, and how that server is closed (docs/roles.md R5, R6). */
+/**
+ * The lease on which this host's server takes writes, and how that server is closed (the closing and lease rules in
+ * docs/roles.md).
+ */
 import type { JsonObject } from './json.ts';
 
 /** How to try whether an open server still commits. Statements without secrets. */
@@ -17,7 +20,7 @@ export interface Guarded {
   readonly service: string;
   /** The epoch that it holds; 0 when it is open and holds none. */
   readonly epoch: number;
-  /** Of one that holds none, ms since boot: closed then, and no proof gives it longer (docs/roles.md R5). */
+  /** Of one that holds none, ms since boot: closed then, and no proof gives it longer (the closing rule in docs/roles.md). */
   readonly until?: number;
   /** Which start of the server: the invocation of its unit. */
   readonly start: string;

@@ -48,9 +48,12 @@ export interface PeerStatus {
   /** Epochs whose opening it knows of on its own host: closed and will not be opened again. */
   readonly closedEpochs: readonly number[];
   readonly holder?: Holder;
-  /** A person paused it: its server may not be promoted (docs/roles.md R11). */
+  /** A person paused it: its server may not be promoted (the pause rule in docs/roles.md). */
   readonly paused?: true;
-  /** Epoch of the writer from whom a switchover that was asked for here failed a moment ago (docs/roles.md R4). */
+  /**
+   * Epoch of the writer from whom a switchover that was asked for here failed a moment ago (the reopening rule in
+   * docs/roles.md).
+   */
   readonly failedSwitchover?: number;
   /** What it did after the newest epochs, without what was said of it. Absent: nothing, or an older agent. */
   readonly effects?: EffectsRecord['epochs'];

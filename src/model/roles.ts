@@ -1,4 +1,4 @@
-/** Who may write: the record of epochs (docs/roles.md R1). */
+/** Who may write: the record of epochs (the record rule in docs/roles.md). */
 
 /** A holder is an instance and the server's own identity, never an address. */
 export interface Holder {
@@ -7,7 +7,7 @@ export interface Holder {
   readonly server: string;
 }
 
-/** By which a server is closed once nothing proves its epoch any more, ms: L, W, F and C of docs/roles.md R6. */
+/** By which a server is closed once nothing proves its epoch any more, ms: L, W, F and C of the lease rule in docs/roles.md. */
 export interface HolderTerms {
   /** L: how long a proof holds, from the instant before it was asked for. */
   readonly leaseMs: number;

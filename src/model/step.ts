@@ -102,7 +102,7 @@ export interface StepKinds {
   };
   /**
    * Statements in order, on one connection; the first error ends it. `notAfter`: ms since boot; from then on none is
-   * begun, and none is waited for (docs/roles.md R5).
+   * begun, and none is waited for (the closing rule in docs/roles.md).
    */
   'sql.run': {
     readonly target: SqlTarget;
@@ -120,8 +120,8 @@ export interface StepKinds {
     readonly accept: readonly { readonly status: number; readonly bodyIncludes: string }[];
   };
   /**
-   * Create-only entry in the role store; `exists` with the same claim is success (docs/roles.md R1). `contested`: with any
-   * value, because another host's entry is as good.
+   * Create-only entry in the role store; `exists` with the same claim is success (the record rule in docs/roles.md).
+   * `contested`: with any value, because another host's entry is as good.
    */
   'store.create': { readonly key: string; readonly value: string; readonly contested?: true };
   /** Writes to the agent's own state before the next step runs. */
@@ -139,12 +139,12 @@ interface StepBase {
   readonly because: string;
   /**
    * Also while the agent is paused or the stage rests after a failure: closing, acknowledging an epoch, saying whom not
-   * to promote, pausing the cluster (docs/roles.md R11).
+   * to promote, pausing the cluster (the pause rule in docs/roles.md).
    */
   readonly evenPaused?: true;
   /** Also while the agent cannot write its state: it makes room, and whoever forgets it does it again. */
   readonly evenFull?: true;
-  /** It follows from an opened epoch: what came of it is noted with its time (docs/roles.md R8). */
+  /** It follows from an opened epoch: what came of it is noted with its time (the follow-up rule in docs/roles.md). */
   readonly effect?: EffectRef;
 }
 

@@ -14,8 +14,8 @@ export interface Objection {
 }
 
 /**
- * What a server executed that the writer neither has nor made, by name (docs/roles.md R9). Undefined where one of the texts
- * cannot be read.
+ * What a server executed that the writer neither has nor made, by name (the rejoin rule in docs/roles.md). Undefined where
+ * one of the texts cannot be read.
  */
 export type FindErrant = (writer: Holder, own: string, writers: string) => readonly string[] | undefined;
 

@@ -59,7 +59,7 @@ export interface Settled<Options> {
   readonly held?: WaitWant;
 }
 
-/** What the guard of this host's server has to know of it (docs/roles.md R5, R6). */
+/** What the guard of this host's server has to know of it (the closing and lease rules in docs/roles.md). */
 export interface Guarding<Options, Observed> {
   /**
    * This host's server while it takes writes or is about to. `opened`: seen open since then, ms since boot, after `facts` had
@@ -180,7 +180,7 @@ export interface Profile<Options, Observed> {
   readonly isOpen?: (input: ProfileInput<Options>, ports: ServicePorts, ctx: CallContext) => Promise<boolean>;
   /**
    * For services that make up for a lost host by themselves and name no successor to anybody: whether they do now. A pause of
-   * the cluster holds them (docs/roles.md R11). Pure.
+   * the cluster holds them (the pause rule in docs/roles.md). Pure.
    */
   readonly recovers?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => Reading<boolean>;
   /**

@@ -9,7 +9,7 @@ export interface Moments {
   readonly detected?: number | undefined;
   readonly lastPost?: number | undefined;
   readonly claimed?: number | undefined;
-  /** t_claim of R6: a majority of the voters has acknowledged the claim. */
+  /** t_claim of the lease rule: a majority of the voters has acknowledged the claim. */
   readonly acknowledged?: number | undefined;
   readonly opened?: number | undefined;
   readonly primary: number;

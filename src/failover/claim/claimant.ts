@@ -1,4 +1,7 @@
-/** What a claimant must have, whatever it claims by, and what its entry says (docs/roles.md R2, R3). Pure. */
+/**
+ * What a claimant must have, whatever it claims by, and what its entry says (the claim and opening rules in docs/roles.md).
+ * Pure.
+ */
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { holderTerms } from '../lease/terms.ts';
 import { encode } from '../record/entries.ts';

@@ -1,4 +1,4 @@
-/** Claiming the next epoch from the arbiter's evidence: only the successor, for itself (docs/roles.md R2). Pure. */
+/** Claiming the next epoch from the arbiter's evidence: only the successor, for itself (the claim rule in docs/roles.md). Pure. */
 import type { ArbiterView, SeenRecovery } from '../../model/arbiter.ts';
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { decideOrdered } from '../promotion/decide.ts';
@@ -13,7 +13,7 @@ import { decideSuccession } from './succession.ts';
 
 /**
  * The recorded writer's own agent says that its server is open: it did not die, and what it wrote since would be lost.
- * A takeover counts as undone only when the arbiter sees it writable, too. In R12 the successor is open already.
+ * A takeover counts as undone only when the arbiter sees it writable, too. With fast fencing the successor is open already.
  */
 const stillServes = (
   input: RoleInput,

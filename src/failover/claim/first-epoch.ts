@@ -1,5 +1,5 @@
 /**
- * The first epoch (docs/roles.md R1–R3): nobody ever wrote, Orchestrator is not asked.
+ * The first epoch (the record, claim and opening rules in docs/roles.md): nobody ever wrote, Orchestrator is not asked.
  * Invariants: one epoch is claimed by one server (create-only); who opens has read that its epoch is the highest after a
  * majority persisted it, and after its own `opened` entry stood; a claim above another one is made only when that one's
  * holder is gone for good, and never when it has opened.

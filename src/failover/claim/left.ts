@@ -1,4 +1,4 @@
-/** Who counts in a cluster that never had a writer, and whether that is a majority (docs/roles.md R2). Pure. */
+/** Who counts in a cluster that never had a writer, and whether that is a majority (the claim rule in docs/roles.md). Pure. */
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { RefuseDecision, RoleInput } from '../role/types.ts';

@@ -1,7 +1,7 @@
 /**
  * A writer that was taken for dead, and writes: it was back before its successor claimed, which waits for as long as it lives
- * (R2). The recovery has moved every replica below that one. A new epoch of the writer settles it: the others follow whoever
- * holds the highest (docs/roles.md R4). Pure.
+ * (the claim rule). The recovery has moved every replica below that one. A new epoch of the writer settles it: the others
+ * follow whoever holds the highest (the reopening rule in docs/roles.md). Pure.
  */
 import type { ServerAddress } from '../../model/arbiter.ts';
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
@@ -18,8 +18,9 @@ const publishedAt = (input: RoleInput, entry: VotersEntry, { host }: ServerAddre
 };
 
 /**
- * For the open writer; undefined while nobody else was named. In R12 the successor is open, and the higher epoch counts. The new
- * epoch closes the writer until it is opened: so that this takes a second, all that its opening asks for must be there.
+ * For the open writer; undefined while nobody else was named. With fast fencing the successor is open, and the higher epoch
+ * counts. The new epoch closes the writer until it is opened: so that this takes a second, all that its opening asks for
+ * must be there.
  */
 export const decideReclaim = (
   input: RoleInput,

@@ -1,6 +1,6 @@
 /**
- * Without a recovery (docs/roles.md R2): the highest epoch was never opened and its holder will not open it. The voter
- * that has the most claims. Pure.
+ * Without a recovery (the claim rule in docs/roles.md): the highest epoch was never opened and its holder will not open it.
+ * The voter that has the most claims. Pure.
  */
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import type { RoleRecord, Voter, VotersEntry, WriterEntry } from '../../model/roles.ts';

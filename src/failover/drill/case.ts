@@ -53,7 +53,7 @@ export const worldOf = (look: SwitchoverLook, settings: DrillSettings): DrillWor
 const moved = (world: DrillWorld, failure: DrillFailure, heard: HeardHooks): DrillWorld => {
   const { failed, successor, graceful } = failure;
   const { named } = heard;
-  // By the rule of R12 the arbiter opens it, as it does in a takeover.
+  // With fast fencing the arbiter opens it, as it does in a takeover.
   const opens = graceful || world.settings.fencing === 'fast';
   if (named?.failed === undefined || named.successor === undefined) return world;
   const at = ({ address, port }: Place) => ({ host: address, port });
@@ -168,7 +168,7 @@ export const rehearse = (
   return caseOf(look, settings, { ...run, ends }, heard, successor);
 };
 
-/** Somebody else is lost: the writer stays, if it can renew its lease (R6). */
+/** Somebody else is lost: the writer stays, if it can renew its lease (the lease rule). */
 export const withoutReplica = (
   input: DrillInput,
   look: SwitchoverLook,

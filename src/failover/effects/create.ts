@@ -1,4 +1,4 @@
-/** A create that ends in doubt or in `exists` is ours if what is stored is ours (docs/roles.md R1). */
+/** A create that ends in doubt or in `exists` is ours if what is stored is ours (the record rule in docs/roles.md). */
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import type { RoleStore } from '../../providers/roles/port.ts';

@@ -1,6 +1,6 @@
 /**
- * The ladder of closing an open server (docs/roles.md R5): keep writes out, end the clients' connections, and at the
- * bound kill the server, which boots closed. The listeners say 503 before the first rung.
+ * The ladder of closing an open server (the closing rule in docs/roles.md): keep writes out, end the clients' connections,
+ * and at the bound kill the server, which boots closed. The listeners say 503 before the first rung.
  */
 
 import type { Clock } from '../../host/clock/port.ts';
@@ -20,7 +20,7 @@ export interface LadderPorts {
 export interface Climbed {
   /** `nothing`: neither worked, and it is to be tried again. */
   readonly by: 'read_only' | 'kill' | 'nothing';
-  /** Seen open before the first rung: else somebody else may have closed it, and R4 asks who stands behind that. */
+  /** Seen open before the first rung: else somebody else may have closed it, and the reopening rule asks who stands behind that. */
   readonly wasOpen: boolean;
   /** Why the rungs before did not do; empty when the first ones did. */
   readonly because: string;

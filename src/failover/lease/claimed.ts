@@ -1,5 +1,5 @@
 /**
- * t_claim (docs/roles.md R2): since when a majority of the voters is known to have acknowledged this host's claim.
+ * t_claim (the claim rule in docs/roles.md): since when a majority of the voters is known to have acknowledged this host's claim.
  * Invariants: never earlier than the majority's last acknowledgement; kept while the epoch is the highest that anybody
  * here knows, because an acknowledgement is on disk and is not taken back by silence. In memory only, and pure.
  */

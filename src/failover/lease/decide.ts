@@ -1,4 +1,4 @@
-/** Whether anything proves that no epoch above the writer's own exists (docs/roles.md R6). Pure. */
+/** Whether anything proves that no epoch above the writer's own exists (the lease rule in docs/roles.md). Pure. */
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import type { RoleRecord, VotersEntry } from '../../model/roles.ts';

@@ -1,4 +1,4 @@
-/** Whether every older writer is closed: proved, or waited for (docs/roles.md R6). Pure. */
+/** Whether every older writer is closed: proved, or waited for (the lease rule in docs/roles.md). Pure. */
 import { newestVoters } from '../../membership/listed.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { OpenedEntry, RoleRecord, WriterEntry } from '../../model/roles.ts';
@@ -63,9 +63,9 @@ const unread = (record: RoleRecord, below: number): readonly string[] => {
 };
 
 /**
- * A takeover opens its successor before that one claims (R5): whom a recovery named that had ended before this claim may
- * be open without an epoch, and no lease bounds that, but the grace. Its agent's word that it is closed, after it
- * acknowledged this epoch, is a proof.
+ * A takeover opens its successor before that one claims (the closing rule): whom a recovery named that had ended before
+ * this claim may be open without an epoch, and no lease bounds that, but the grace. Its agent's word that it is closed,
+ * after it acknowledged this epoch, is a proof.
  */
 const openWithoutEpoch = (input: RoleInput, top: WriterEntry, claimed: number): readonly string[] => {
   const recoveries = input.arbiter?.kind === 'known' ? input.arbiter.value.recoveries : [];
@@ -93,7 +93,7 @@ const openWithoutEpoch = (input: RoleInput, top: WriterEntry, claimed: number): 
     .map((address) => nameAt(input, address));
 };
 
-/** R12: the arbiter has opened it already. What no recovery chose is opened by its agent alone, and waits as ever. */
+/** Fast fencing: the arbiter has opened it already. What no recovery chose is opened by its agent alone, and waits as ever. */
 export const isOpenedByArbiter = ({ fencing }: RoleInput, { recoveryUid }: WriterEntry): boolean =>
   fencing === 'fast' && recoveryUid !== null;
 

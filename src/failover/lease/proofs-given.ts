@@ -1,7 +1,7 @@
 /**
  * When this agent last answered a writer who asked to prolong its lease. Once it has acknowledged a higher epoch it proves the
- * older ones no more, so its last answer for one of those bounds their leases better than t_claim (docs/roles.md R6).
- * Instants are ms since boot of this host.
+ * older ones no more, so its last answer for one of those bounds their leases better than t_claim (the lease rule in
+ * docs/roles.md). Instants are ms since boot of this host.
  */
 export class ProofsGiven {
   /** For the highest epoch that was asked for: whoever claims asks for its own, too. */

@@ -1,5 +1,5 @@
 /**
- * The arithmetic of lease and fence wait (docs/roles.md R6), in ms. Pure: instants are readings of one host's
+ * The arithmetic of lease and fence wait (the lease rule in docs/roles.md), in ms. Pure: instants are readings of one host's
  * monotonic clock; no instant of another host is ever compared.
  */
 import type { RolesConfig } from '../../model/config.ts';
@@ -63,7 +63,7 @@ export const leaseEnd = (t0: number, terms: LeaseTerms): number => t0 + terms.le
 export const unrenewed = (ago: number): string =>
   `no agent renewed its lease, which was over since ${(ago / 1_000).toFixed(1)} s`;
 
-/** After this instant no older writer acknowledges anything; `claimed` is t_claim (R2), on the successor's clock. */
+/** After this instant no older writer acknowledges anything; `claimed` is t_claim (the claim rule), on the successor's clock. */
 export const lastAcknowledgement = (claimed: number, terms: LeaseTerms): number => {
   const { staleMs, leaseMs, noticeMs, drift, closeMs } = terms;
   return claimed + staleMs + (leaseMs + noticeMs) * (1 + drift) + closeMs;

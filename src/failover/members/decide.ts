@@ -1,6 +1,6 @@
 /**
- * Whether the voters of a living cluster change now (docs/roles.md R1), from what the agent beside raft's leader sees: a
- * host that is proved gone makes room, one that follows the writer takes its place. Pure.
+ * Whether the voters of a living cluster change now (the record rule in docs/roles.md), from what the agent beside raft's
+ * leader sees: a host that is proved gone makes room, one that follows the writer takes its place. Pure.
  */
 import { isFields } from '../../lib/json.ts';
 import { planMembershipChange } from '../../membership/change.ts';

@@ -1,6 +1,6 @@
 /**
  * Whether this host may be promoted on a person's word that the writer is gone, and the claim that follows
- * (docs/roles.md R2). From there on it goes the ordinary way: majority, fence, opening. Pure.
+ * (the claim rule in docs/roles.md). From there on it goes the ordinary way: majority, fence, opening. Pure.
  */
 
 import { showDuration } from '../../lib/quantity.ts';

@@ -14,7 +14,7 @@ export interface PromotionLook {
   readonly top: WriterEntry;
 }
 
-/** A stopped machine counts by any reading: after the claim it is asked for again (R6). */
+/** A stopped machine counts by any reading: after the claim it is asked for again (the lease rule). */
 const ever = Number.NEGATIVE_INFINITY;
 
 export const nameOfHolder = (input: RoleInput, { holder }: WriterEntry): string =>

@@ -98,7 +98,7 @@ const ofRecovery = ({ input, entry }: PromotionLook, recovery: SeenRecovery): re
   ];
 };
 
-/** Without Orchestrator an opening needs the word of every other voter (docs/roles.md R3). */
+/** Without Orchestrator an opening needs the word of every other voter (the opening rule in docs/roles.md). */
 const withoutArbiter = ({ input, entry }: PromotionLook, why: string): readonly Objection[] => {
   const unsure = entry.members.filter(
     ({ instance }) =>

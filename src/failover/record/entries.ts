@@ -1,4 +1,4 @@
-/** Entries of the role store ↔ the role record (docs/roles.md R1). Pure. */
+/** Entries of the role store ↔ the role record (the record rule in docs/roles.md). Pure. */
 import { isFields, parseJson } from '../../lib/json.ts';
 import {
   type ClusterPause,

@@ -1,4 +1,4 @@
-/** What the record of epochs says, read by everyone alike (docs/roles.md R1). Pure. */
+/** What the record of epochs says, read by everyone alike (the record rule in docs/roles.md). Pure. */
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import type { Holder, OpenedEntry, RoleRecord, Voter, VotersEntry, WriterEntry } from '../../model/roles.ts';
 

@@ -1,4 +1,4 @@
-/** What the entries of the role store must hold, by kind (docs/roles.md R1). Pure. */
+/** What the entries of the role store must hold, by kind (the record rule in docs/roles.md). Pure. */
 import { isFields } from '../../lib/json.ts';
 import type {
   ClusterPause,

@@ -1,6 +1,6 @@
 /**
- * Whether the arbiter may recover anything (docs/roles.md R11): what a person said last of it, with its end, stands in the
- * role store, so every agent can carry it out and end it, whoever has died since. Pure.
+ * Whether the arbiter may recover anything (the pause rule in docs/roles.md): what a person said last of it, with its end,
+ * stands in the role store, so every agent can carry it out and end it, whoever has died since. Pure.
  */
 import { lastKnown, type Reading } from '../../model/reading.ts';
 import type { ClusterPause, RoleRecord } from '../../model/roles.ts';

@@ -7,7 +7,7 @@ export interface Phase {
   readonly about: string;
   /** What Orchestrator does with a non-zero exit (recordings of 3.2.6). */
   readonly nonZero: 'delays' | 'aborts' | 'logged';
-  /** What exit 4 may stop while a veto is declared (docs/roles.md R10). Everything else exits 0. */
+  /** What exit 4 may stop while a veto is declared (the veto rule in docs/roles.md). Everything else exits 0. */
   readonly veto: 'never' | 'takeover' | 'recovery';
   /** The ORC_ values without which it cannot be understood; no recording lacks one. */
   readonly needs: readonly string[];

@@ -1,6 +1,6 @@
 /**
- * What may stop a takeover or a recovery (docs/roles.md R10): a maintenance that the agent has declared in a small file,
- * because the hook asks nobody. The file runs out by itself: an agent that died stops nothing for long. Pure.
+ * What may stop a takeover or a recovery (the veto rule in docs/roles.md): a maintenance that the agent has declared in a
+ * small file, because the hook asks nobody. The file runs out by itself: an agent that died stops nothing for long. Pure.
  */
 import type { Instant } from '../../model/time.ts';
 import { type HookEvent, maxWords } from './event.ts';

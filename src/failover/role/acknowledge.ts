@@ -1,6 +1,6 @@
 /**
- * Everybody persists the highest epoch before anything else: that is what a claim and a lease count on (docs/roles.md
- * R1, R2). It takes the record and the voters' list; no server is asked. Pure.
+ * Everybody persists the highest epoch before anything else: that is what a claim and a lease count on (the record and
+ * claim rules in docs/roles.md). It takes the record and the voters' list; no server is asked. Pure.
  */
 import { newestVoters } from '../../membership/listed.ts';
 import type { RoleRecord } from '../../model/roles.ts';

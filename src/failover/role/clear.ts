@@ -1,4 +1,4 @@
-/** Whether the arbiter has nothing against an opening (docs/roles.md R3). Pure. */
+/** Whether the arbiter has nothing against an opening (the opening rule in docs/roles.md). Pure. */
 import type { ArbiterView, SeenRecovery } from '../../model/arbiter.ts';
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { isHere, nameAt } from './address.ts';
@@ -9,7 +9,7 @@ import { isGivenUp, isGivenUpAt, isTerminatedAt, peerOf, provedByVoters, publish
 /** A view asked for longer ago than this says nothing about now, ms. */
 export const freshMs = 5_000;
 
-/** Longer than the successor of a takeover stays open without a claim (R5), from the takeover's beginning; ms. */
+/** Longer than the successor of a takeover stays open without a claim (the closing rule), from the takeover's beginning; ms. */
 export const settledAfterMs = 60_000;
 
 /** The arbiter has to be asked after the record was read; undefined when it was, and a moment ago. */

@@ -1,4 +1,4 @@
-/** Why an open server must close (docs/roles.md R5). Pure; needs no store. The lease is the guard's. */
+/** Why an open server must close (the closing rule in docs/roles.md). Pure; needs no store. The lease is the guard's. */
 import { lastKnown } from '../../model/reading.ts';
 import type { RoleRecord, WriterEntry } from '../../model/roles.ts';
 import { highestKnown, kinOf, lastOpened, openedOf, sameHolder } from '../record/epochs.ts';
@@ -31,7 +31,7 @@ const isTakenOver = (input: RoleInput, record: RoleRecord, top: WriterEntry): bo
   return seen?.alive === true && seen.readOnly;
 };
 
-/** R12: the arbiter opens; only what took the writes away from here closes it. */
+/** Fast fencing: the arbiter opens; only what took the writes away from here closes it. */
 const isMovedHere = (input: RoleInput, record: RoleRecord, top: WriterEntry): boolean => {
   if (sameHolder(top.holder, input.self)) return true;
   if (input.arbiter?.kind === 'known') return takeoverOf(input, record, top) !== undefined;

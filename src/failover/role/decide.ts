@@ -1,5 +1,5 @@
 /**
- * What this host's server may do now: one decision from one reading (docs/roles.md R1–R7). Pure.
+ * What this host's server may do now: one decision from one reading (the rules from record to store-outage in docs/roles.md). Pure.
  * Closing comes first and needs no store; what opens needs a proof of this very pass.
  */
 import { newestVoters } from '../../membership/listed.ts';
@@ -17,7 +17,7 @@ import { type RoleDecision, type RoleInput, wait } from './types.ts';
 
 /**
  * Not a voter yet, or no more: it follows the open writer, so that it may become one, and never claims or opens. What asks
- * "every voter" would not ask it (R3).
+ * "every voter" would not ask it (the opening rule).
  */
 const withoutVote = (
   input: RoleInput,
@@ -59,7 +59,7 @@ const fromRecord = (input: RoleInput, record: RoleRecord): RoleDecision => {
   );
 };
 
-/** Nothing but the present writer's own re-opening (R7). */
+/** Nothing but the present writer's own re-opening (the store-outage rule). */
 const withoutStore = (input: RoleInput, because: string): RoleDecision => {
   const silent = wait('the role store is read', ['the role store'], because);
   const record = input.roles.kind === 'unknown' ? input.roles.lastGood?.value : undefined;

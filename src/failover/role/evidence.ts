@@ -1,5 +1,5 @@
 /**
- * What the arbiter's recoveries say about who writes next (docs/roles.md R2). Pure.
+ * What the arbiter's recoveries say about who writes next (the claim rule in docs/roles.md). Pure.
  * The newest recovery that moves the writer decides: an older one that names another host is history.
  */
 import type { ArbiterView, SeenRecovery } from '../../model/arbiter.ts';

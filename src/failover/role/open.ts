@@ -1,4 +1,7 @@
-/** The holder of the highest epoch: from its claim to the open server (docs/roles.md R3, R4, R7). Pure. */
+/**
+ * The holder of the highest epoch: from its claim to the open server (the opening, reopening and store-outage rules in
+ * docs/roles.md). Pure.
+ */
 import { showDuration } from '../../lib/quantity.ts';
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { unapplied } from '../claim/claimant.ts';
@@ -26,7 +29,7 @@ const waitForFence = (input: RoleInput, { until, unproved }: Fence): WaitDecisio
   due: until,
 });
 
-/** t_claim; in R12 it is not waited for. */
+/** t_claim; with fast fencing it is not waited for. */
 const claimedAt = (input: RoleInput, entry: VotersEntry, top: WriterEntry): number | WaitDecision => {
   const { epoch } = top;
   if (isOpenedByArbiter(input, top)) return Number.NEGATIVE_INFINITY;
@@ -129,7 +132,7 @@ export const decideWriter = (
   return { kind: 'open', epoch, notAfter: until, because: whyNow(input, top, phase) };
 };
 
-/** The store is silent (R7): no new writer; the present one may open again. `record` is what was read last. */
+/** The store is silent (the store-outage rule): no new writer; the present one may open again. `record` is what was read last. */
 export const decideWithoutStore = (
   input: RoleInput,
   record: RoleRecord,

@@ -1,6 +1,6 @@
 /**
- * Since when each server with a role is seen open, or closed (docs/roles.md R4, R5). A pass that could not see it is a
- * break: what it was meanwhile is not known. In memory only, and pure.
+ * Since when each server with a role is seen open, or closed (the reopening and closing rules in docs/roles.md). A pass
+ * that could not see it is a break: what it was meanwhile is not known. In memory only, and pure.
  */
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { Openness, SeenServers } from '../../model/facts.ts';

@@ -1,4 +1,4 @@
-/** A read-only that appeared on the recorded, open writer was somebody's decision (docs/roles.md R4). Pure. */
+/** A read-only that appeared on the recorded, open writer was somebody's decision (the reopening rule in docs/roles.md). Pure. */
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { kinOf } from '../record/epochs.ts';
 import { arbiterObjects, byVoters, settledAfterMs } from './clear.ts';

@@ -11,7 +11,7 @@ import type { Holder, RoleRecord } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
 import type { RecordEntry } from '../record/entries.ts';
 
-/** How long the successor of a takeover may be open before it claimed (docs/roles.md R5), ms. */
+/** How long the successor of a takeover may be open before it claimed (the closing rule in docs/roles.md), ms. */
 export const takeoverGraceMs = 30_000;
 
 /** This host's own server, as it answered in this pass. */
@@ -29,7 +29,7 @@ export interface LocalServer {
   readonly unpreceded?: true;
   /** It may listen to the network, and does. */
   readonly reachable: boolean;
-  /** Whether everything it received from its old master is applied (R3). */
+  /** Whether everything it received from its old master is applied (the opening rule). */
   readonly received: 'applied' | 'pending' | 'unknown';
   /** Its receiver is not stopped: more may come after the look, and a reset would lose it. */
   readonly receives?: boolean;
@@ -40,7 +40,7 @@ export interface LocalServer {
 
 /**
  * Noted on disk before an opening (`opening`), after it was seen (`open`), and when this host's own guard closed it
- * again (`closed`): docs/roles.md R3.
+ * again (`closed`): the opening rule in docs/roles.md.
  */
 export interface OpeningNote {
   readonly epoch: number;
@@ -74,20 +74,20 @@ export interface RoleInput {
   readonly opening?: OpeningNote;
   /** Undefined where no service of this host arbitrates. */
   readonly arbiter?: Reading<ArbiterView>;
-  /** Of the writer from whom a switchover that was asked for here failed a moment ago (R4). */
+  /** Of the writer from whom a switchover that was asked for here failed a moment ago (the reopening rule). */
   readonly failedSwitchover?: number;
   /** A person wants this server promoted. */
   readonly promotion?: PromotionOrder;
   /** The members stand in the configuration: no cloud says that one is gone. */
   readonly unproved?: boolean;
-  /** Since when a majority of the voters is known to have acknowledged this host's claim: t_claim (R2), monotonic. */
+  /** Since when a majority of the voters is known to have acknowledged this host's claim: t_claim (the claim rule), monotonic. */
   readonly claimed?: { readonly epoch: number; readonly mono: number; readonly lastProof?: number };
   /** ms from the claim of the voters until an absent one is a reason to refuse. */
   readonly bootstrapTimeoutMs: number;
   readonly gtid: Gtids;
-  /** How far its readings may be behind is a term of the fence wait (R6). */
+  /** How far its readings may be behind is a term of the fence wait (the lease rule). */
   readonly roleStore: RolesConfig['provider'];
-  /** docs/roles.md R12. */
+  /** See the fast-fencing rule in docs/roles.md. */
   readonly fencing: 'strict' | 'fast';
 }
 
@@ -122,7 +122,7 @@ export type RoleDecision =
   | AcknowledgeDecision
   /** The role is decided: the server may listen to the network. */
   | { readonly kind: 'admit'; readonly because: string }
-  /** What was received from the old master is applied before anything else (R3). */
+  /** What was received from the old master is applied before anything else (the opening rule). */
   | { readonly kind: 'apply'; readonly because: string }
   /** `notAfter`: monotonic ms; later, or once the lease is over, the server stays closed. */
   | { readonly kind: 'open'; readonly epoch: number; readonly notAfter: number; readonly because: string }

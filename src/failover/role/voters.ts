@@ -1,4 +1,7 @@
-/** What the voters' agents say: who acknowledged an epoch, and the proof that none knows a higher one (R2, R6). Pure. */
+/**
+ * What the voters' agents say: who acknowledged an epoch, and the proof that none knows a higher one (the claim and lease
+ * rules). Pure.
+ */
 import { showDuration } from '../../lib/quantity.ts';
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import type { Member } from '../../model/membership.ts';
@@ -42,7 +45,7 @@ export const publishedBy = (peer: PeerAnswer | undefined, service: string) => {
 /**
  * What the writer executed, as its agent told it of the server that is open in this epoch: from then on it gets nothing any
  * more that others made. So it does not matter whether a replica told before or after it, what that has of others and this
- * has not is errant (docs/roles.md R9). Undefined where the agent does not tell of such a server.
+ * has not is errant (the rejoin rule in docs/roles.md). Undefined where the agent does not tell of such a server.
  */
 export const executedOpen = (
   peer: PeerAnswer | undefined,
@@ -68,7 +71,7 @@ export const lagOf = (services: PeerStatus['services']): number => {
 export const successorLagSeconds = 10;
 
 /**
- * L + W + F + M, ms (R6): had its agent been dead for so long and not hung, its server would be closed by now. What a
+ * L + W + F + M, ms (the lease rule): had its agent been dead for so long and not hung, its server would be closed by now. What a
  * hung agent tells of its server is worth no more than that silence.
  */
 export const staleAfterMs =
@@ -136,7 +139,7 @@ export const provedByVoters = (input: RoleInput, entry: VotersEntry, epoch: numb
 
 /**
  * Since when it is proved that no epoch is above this one, which the record has as its highest: by the record where its
- * store answers with all that was created before, else by the voters. What SSM lacks may stand there for long (R1).
+ * store answers with all that was created before, else by the voters. What SSM lacks may stand there for long (the record rule).
  */
 export const provedSince = (input: RoleInput, entry: VotersEntry, epoch: number): number | undefined =>
   input.roles.kind === 'known' && input.roleStore !== 'ssm'

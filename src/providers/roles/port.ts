@@ -6,7 +6,7 @@ export interface StoreEntry {
   readonly value: string;
 }
 
-/** A store with create-only entries below one prefix (docs/roles.md R1). Never overwrites or deletes. */
+/** A store with create-only entries below one prefix (the record rule in docs/roles.md). Never overwrites or deletes. */
 export interface RoleStore {
   /**
    * Its answers may lack what was created before the question, for any time, and then have it again: what is absent proves
@@ -15,7 +15,7 @@ export interface RoleStore {
   readonly lags?: true;
   /** Atomic. `exists` whatever the present value is. A create that may have happened: ProviderError `doubt`. */
   create(key: string, value: string, ctx: CallContext): Promise<'created' | 'exists'>;
-  /** Undefined only when the store says that there is no such entry: a proof (R6), unless it lags. */
+  /** Undefined only when the store says that there is no such entry: a proof (the lease rule), unless it lags. */
   get(key: string, ctx: CallContext): Promise<string | undefined>;
   /** Every entry below the prefix, all pages (an empty page with a token is not the end), sorted by key. */
   list(ctx: CallContext): Promise<readonly StoreEntry[]>;

@@ -1,6 +1,6 @@
 /**
- * Carries out a pause of the cluster and ends it, whatever the service that recovers the cluster (docs/roles.md R11). Neither
- * a pause of this agent nor a stage that failed holds it back. Pure.
+ * Carries out a pause of the cluster and ends it, whatever the service that recovers the cluster (the pause rule in
+ * docs/roles.md). Neither a pause of this agent nor a stage that failed holds it back. Pure.
  */
 
 import { encode } from '../../failover/record/entries.ts';

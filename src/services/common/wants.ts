@@ -18,5 +18,5 @@ export const refuse = (because: string, remedy: string): RefuseWant => ({
 /** It makes room on a disk that is too full for the agent's state. */
 export const evenFull = (want: DoWant): DoWant => ({ ...want, step: { ...want.step, evenFull: true } });
 
-/** A pause does not hold it back (docs/roles.md R11). */
+/** A pause does not hold it back (the pause rule in docs/roles.md). */
 export const evenPaused = (want: DoWant): DoWant => ({ ...want, step: { ...want.step, evenPaused: true } });

@@ -1,4 +1,4 @@
-/** What this server has that the writer lacks (docs/roles.md R9). Pure. */
+/** What this server has that the writer lacks (the rejoin rule in docs/roles.md). Pure. */
 import type { Holder, RoleRecord } from '../../model/roles.ts';
 import type { FindErrant } from '../../model/switchover.ts';
 import type { Dialect } from './dialect/dialect.ts';

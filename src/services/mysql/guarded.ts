@@ -1,4 +1,7 @@
-/** Whether this host's server takes writes, or may from one moment to the next: then its agent keeps it on a lease (R6). */
+/**
+ * Whether this host's server takes writes, or may from one moment to the next: then its agent keeps it on a lease (the
+ * lease rule).
+ */
 
 import { highestWriter, sameHolder } from '../../failover/record/epochs.ts';
 import { type OpeningNote, takeoverGraceMs } from '../../failover/role/types.ts';
@@ -42,7 +45,7 @@ const openness = (
 const isSeenClosed = ({ server, unit }: Observed): boolean =>
   server.kind === 'known' ? server.value.readOnly : isStopped(unit);
 
-/** Until when it may be open without an epoch (R5), ms since boot: opened by a takeover, it claims by then. */
+/** Until when it may be open without an epoch (the closing rule), ms since boot: opened by a takeover, it claims by then. */
 const unclaimedUntil = (service: string, facts: Facts, opened: number | undefined): number => {
   const seen = facts.openness?.[service];
   const since = seen?.open === true ? seen.since : opened;
@@ -83,7 +86,7 @@ const view = (
   const recorded = recordedEpoch(facts, observed);
   const epoch = Math.max(opening?.epoch ?? 0, recorded ?? 0);
   const mayOpen = open === true || opening?.phase === 'opening' || (recorded ?? 0) > 0;
-  // By the rule of R12 the arbiter's opening has no end.
+  // With fast fencing the arbiter's opening has no end.
   const isUnclaimed = epoch === 0 && recorded === 0 && options.fencing === 'strict';
   if (open === undefined || !mayOpen || (epoch === 0 && !isUnclaimed)) return nobody;
   const { unit, closing } = dialects[observed.dialect];

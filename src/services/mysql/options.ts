@@ -62,7 +62,7 @@ export const optionsSchema = z.strictObject({
   fencing: z
     .enum(['strict', 'fast'])
     .default('strict')
-    .describe('the same as in the options of orchestrator (docs/roles.md R12)'),
+    .describe('the same as in the options of orchestrator (the fast-fencing rule in docs/roles.md)'),
   adopt: z
     .boolean()
     .default(false)

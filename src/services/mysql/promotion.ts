@@ -1,4 +1,4 @@
-/** Whether a person may promote this server, as its role is thought about (docs/roles.md R2). Pure. */
+/** Whether a person may promote this server, as its role is thought about (the claim rule in docs/roles.md). Pure. */
 import { decidePromotion } from '../../failover/promotion/decide.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PromotionDecision, PromotionWish } from '../../model/promotion.ts';

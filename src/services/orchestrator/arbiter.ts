@@ -1,6 +1,7 @@
 /**
- * What raft's leader says of this cluster's recoveries and servers, for the decision who may write (docs/roles.md R2,
- * R3). Pure. The leader itself is asked for audit-recovery and all-instances; raft-status is this host's own.
+ * What raft's leader says of this cluster's recoveries and servers, for the decision who may write (the claim and opening
+ * rules in docs/roles.md). Pure. The leader itself is asked for audit-recovery and all-instances; raft-status is this
+ * host's own.
  */
 import type {
   ArbiterView,

@@ -1,7 +1,8 @@
 /**
- * Whom Orchestrator may not promote (docs/roles.md R11): only a voter's agent opens a server, so one whose agent is paused,
- * silent or leaving, or that is no voter, would be a successor that never opens. Orchestrator forgets a rule after 60 minutes, so it is said
- * again. A person's pause does not hold this back: it is what tells Orchestrator of the pause.
+ * Whom Orchestrator may not promote (the pause rule in docs/roles.md): only a voter's agent opens a server, so one whose
+ * agent is paused, silent or leaving, or that is no voter, would be a successor that never opens. Orchestrator forgets a
+ * rule after 60 minutes, so it is said again. A person's pause does not hold this back: it is what tells Orchestrator of
+ * the pause.
  */
 import { isFields } from '../../lib/json.ts';
 import { quorumOf } from '../../membership/digest.ts';

@@ -1,7 +1,7 @@
 /**
  * What raft's leader is told once an epoch is open: its recovery needs no attention any more, and who came back is no
- * longer in downtime (docs/roles.md R2, R4, R8). An acknowledged recovery blocks no next one, so none is acknowledged
- * while the writer that it made may still have to open.
+ * longer in downtime (the claim, reopening and follow-up rules in docs/roles.md). An acknowledged recovery blocks no next
+ * one, so none is acknowledged while the writer that it made may still have to open.
  */
 import { highestWriter, openedOf } from '../../failover/record/epochs.ts';
 import type { ArbiterView, SeenRecovery, SeenServer } from '../../model/arbiter.ts';
@@ -105,8 +105,8 @@ const startOf = (recoveries: readonly Recovery[], uid: string): number =>
   stampMs(recoveries.find((r) => r.UID === uid)?.RecoveryStartTimestamp ?? '');
 
 /**
- * It returned an error, or a hook stopped it: it never ends, and everybody still follows the old master, who lives (R4).
- * Same host, so same clock.
+ * It returned an error, or a hook stopped it: it never ends, and everybody still follows the old master, who lives (the
+ * reopening rule). Same host, so same clock.
  */
 const cameToNothing = (
   { view, at, recoveries }: RecoveriesInput,
@@ -122,7 +122,7 @@ const cameToNothing = (
 
 /**
  * Whom it chose is dead and has not opened: while it is unacknowledged, nobody else is chosen. Not before a takeover's
- * successor has claimed or closed (R5): acknowledged, it keeps the old writer from nothing.
+ * successor has claimed or closed (the closing rule): acknowledged, it keeps the old writer from nothing.
  */
 const lostSuccessor = (
   { view, at, recoveries }: RecoveriesInput,

@@ -1,6 +1,7 @@
 /**
- * A writer that was closed and stays closed while its server lives: Orchestrator sees nothing to recover (docs/roles.md
- * R5). The agent beside raft's leader asks for one graceful takeover an epoch, and says what is left to a person then.
+ * A writer that was closed and stays closed while its server lives: Orchestrator sees nothing to recover (the closing rule
+ * in docs/roles.md). The agent beside raft's leader asks for one graceful takeover an epoch, and says what is left to a
+ * person then.
  */
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -26,7 +27,7 @@ export interface TakeoverInput {
 
 /** Its agent is silent: it cannot open again what was closed when it fell silent. Longer than an agent's restart, ms. */
 export const silentMs = 20_000;
-/** Its agent answers: it opens again within a minute where it may (R4), or has its reason not to; ms. */
+/** Its agent answers: it opens again within a minute where it may (the reopening rule), or has its reason not to; ms. */
 export const heardMs = 120_000;
 /** A takeover waits for the successor to catch up and lasts as long as the call, ms. */
 const callMs = 60_000;

@@ -1,7 +1,7 @@
 /**
  * Asks for a graceful takeover, on a person's order: raft's leader itself, because a follower that passes the call on cuts
  * it after 5 s (tried). The call lasts as long as the takeover. One that returned an error never ends in the audit: what it
- * left there is acknowledged, so that the old writer may open again (docs/roles.md R4).
+ * left there is acknowledged, so that the old writer may open again (the reopening rule in docs/roles.md).
  */
 import * as z from 'zod';
 import { messageOf } from '../../lib/message.ts';

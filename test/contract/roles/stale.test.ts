@@ -1,4 +1,4 @@
-/** An SSM that is behind for as long as it likes: no writer keeps its lease by it (docs/roles.md R6). */
+/** An SSM that is behind for as long as it likes: no writer keeps its lease by it (the lease rule in docs/roles.md). */
 import { expect, it } from 'vitest';
 import { askForProof } from '../../../src/daemon/proof.ts';
 import { defaultTerms, fenceEnd } from '../../../src/failover/lease/terms.ts';

@@ -1,4 +1,4 @@
-/** What every role store promises (docs/roles.md R1). */
+/** What every role store promises (the record rule in docs/roles.md). */
 import { describe, expect, it } from 'vitest';
 import { createIfOurs } from '../../../src/failover/effects/create.ts';
 import { encode } from '../../../src/failover/record/entries.ts';

@@ -1,4 +1,7 @@
-/** `fencing: fast`: Orchestrator opens the successor at once, and for up to a lease two servers may be open (R12). */
+/**
+ * `fencing: fast`: Orchestrator opens the successor at once, and for up to a lease two servers may be open (the
+ * fast-fencing rule).
+ */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import type { Host } from '../../support/bed/index.ts';

@@ -129,7 +129,10 @@ export const writerOf = async (hosts: readonly Host[]): Promise<Host> => {
 /** What a statement meets where the writes have just moved, or stand still for the second in which their writer opens anew. */
 const moving = /ERROR 1290\b|ECONNREFUSED|ENOENT|Connection lost|no server takes writes/;
 
-/** Statements that may run twice, for whoever writes: as any client they follow the writes (docs/roles.md R4, R6). */
+/**
+ * Statements that may run twice, for whoever writes: as any client they follow the writes (the reopening and lease rules in
+ * docs/roles.md).
+ */
 export const write = async (hosts: readonly Host[], ...statements: readonly string[]): Promise<void> => {
   for (const end = Date.now() + 60_000; ; await sleep(250)) {
     try {

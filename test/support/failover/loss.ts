@@ -48,7 +48,7 @@ export interface Ended extends Seen {
 }
 
 /**
- * R9: what the old master has and the new one lacks is named, never thrown away. What was told before this epoch says
+ * The rejoin rule: what the old master has and the new one lacks is named, never thrown away. What was told before this epoch says
  * nothing of it.
  */
 const isBack = async (host: Host, lost: Host, epoch: number): Promise<boolean> => {

@@ -1,4 +1,4 @@
-/** The real guard on a host where anything dies, hangs or comes late: no older writer outlives the arithmetic of R6. */
+/** The real guard on a host where anything dies, hangs or comes late: no older writer outlives the arithmetic of the lease rule. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { defaultTerms, fenceEnd } from '../../../src/failover/lease/terms.ts';

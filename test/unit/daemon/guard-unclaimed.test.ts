@@ -1,4 +1,7 @@
-/** A takeover's successor is open before it claims: its guard closes it when that takes too long (docs/roles.md R5). */
+/**
+ * A takeover's successor is open before it claims: its guard closes it when that takes too long (the closing rule in
+ * docs/roles.md).
+ */
 import { describe, expect, it } from 'vitest';
 import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import { takeoverGraceMs as graceMs } from '../../../src/failover/role/types.ts';

@@ -1,4 +1,4 @@
-/** Has all applied that came from the old writer, before this server may write (docs/roles.md R3). */
+/** Has all applied that came from the old writer, before this server may write (the opening rule in docs/roles.md). */
 import { highestWriter, openedOf, sameHolder } from '../../../failover/record/epochs.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RefuseWant, Want } from '../../../model/want.ts';

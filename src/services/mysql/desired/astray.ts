@@ -13,7 +13,7 @@ import { noteKeys } from './role-input.ts';
 
 /**
  * Longer than a failover takes from the move of a replica to the record of it: some seconds until its recovery is listed,
- * the claim, and a fence wait of at most 12 s (docs/roles.md R6). ms.
+ * the claim, and a fence wait of at most 12 s (the lease rule in docs/roles.md). ms.
  */
 const astrayMs = 30_000;
 

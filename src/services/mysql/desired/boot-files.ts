@@ -1,8 +1,8 @@
 /**
- * Every start of the server is closed, whatever other files say (docs/roles.md R5). Two things hold it, each without the other:
- * the server reads the agent's settings after all other files, and its command line closes it. What changes with the role
- * stays in the file, so that no start depends on what systemd has read. Where a drop-in of somebody else takes both away, there
- * is no start. Pure.
+ * Every start of the server is closed, whatever other files say (the closing rule in docs/roles.md). Two things hold it,
+ * each without the other: the server reads the agent's settings after all other files, and its command line closes it. What
+ * changes with the role stays in the file, so that no start depends on what systemd has read. Where a drop-in of somebody
+ * else takes both away, there is no start. Pure.
  */
 import { dirname } from 'node:path';
 import type { Want } from '../../../model/want.ts';

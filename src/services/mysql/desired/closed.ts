@@ -1,6 +1,6 @@
 /**
- * Epochs of this instance that are over: closed here, and never to be opened again (docs/roles.md R6). Whoever claimed a
- * higher one opens without waiting once it is told so. Pure.
+ * Epochs of this instance that are over: closed here, and never to be opened again (the lease rule in docs/roles.md).
+ * Whoever claimed a higher one opens without waiting once it is told so. Pure.
  */
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';

@@ -1,7 +1,8 @@
 /**
  * What follows from an epoch that is open and this server's: tags and actions, by the record and not by an event, so a
- * promotion whose hooks never ran has them too (docs/roles.md R8). Stages of their own: one that fails keeps no other
- * back, and none is needed to serve. An action may run twice (a crash between its end and the note), never not at all.
+ * promotion whose hooks never ran has them too (the follow-up rule in docs/roles.md). Stages of their own: one that fails
+ * keeps no other back, and none is needed to serve. An action may run twice (a crash between its end and the note), never
+ * not at all.
  */
 import { highestWriter } from '../../../failover/record/epochs.ts';
 import { showDuration } from '../../../lib/quantity.ts';

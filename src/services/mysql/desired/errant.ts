@@ -1,4 +1,7 @@
-/** Transactions that the writer lacks are never thrown away (docs/roles.md R9): they are named, and a person is asked. */
+/**
+ * Transactions that the writer lacks are never thrown away (the rejoin rule in docs/roles.md): they are named, and a person
+ * is asked.
+ */
 import { highestWriter } from '../../../failover/record/epochs.ts';
 import { decideRole } from '../../../failover/role/decide.ts';
 import { executedOpen, peerOf } from '../../../failover/role/voters.ts';

@@ -121,7 +121,7 @@ const waitToRun = ({ input, decision, present }: FollowInput, more?: string): Wa
 const lacksLogin = (r: ReplicationState | undefined, { username }: Credential): r is ReplicationState =>
   r?.io === 'stopped' && r.sql === 'running' && r.user !== username;
 
-/** What it has still to apply comes first: a start would delete it (docs/roles.md R3). */
+/** What it has still to apply comes first: a start would delete it (the opening rule in docs/roles.md). */
 const resume = (follow: FollowInput, credential: Credential, recovery: string): readonly Want[] => {
   const { stage, input, facts } = follow;
   const stopped = `recovery ${recovery} found no successor and stopped it`;

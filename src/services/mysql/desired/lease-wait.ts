@@ -1,4 +1,7 @@
-/** A server opens only on a lease that its agent holds: else nobody would close it when the agent dies (docs/roles.md R6). */
+/**
+ * A server opens only on a lease that its agent holds: else nobody would close it when the agent dies (the lease rule in
+ * docs/roles.md).
+ */
 import { newestVoters } from '../../../membership/listed.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { LeaseView } from '../../../model/lease.ts';

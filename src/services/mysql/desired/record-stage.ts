@@ -1,7 +1,7 @@
 /**
  * Stage `<service>/record`: what this agent says of the record's epochs. A word of the agent, not of its server: it waits
- * for no service and is given while the server is down, and a claim or a fence wait elsewhere counts on it (docs/roles.md
- * R2, R6). Pure.
+ * for no service and is given while the server is down, and a claim or a fence wait elsewhere counts on it (the claim and
+ * lease rules in docs/roles.md). Pure.
  */
 import { decideAcknowledgement } from '../../../failover/role/acknowledge.ts';
 import { decideVoters } from '../../../membership/voters.ts';

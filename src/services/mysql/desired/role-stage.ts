@@ -176,7 +176,7 @@ export const roleWants = (
 
 /**
  * There only while the server must close. It depends on nothing: a service or a package that failed, waits or is paused
- * must not keep a server open (docs/roles.md R5).
+ * must not keep a server open (the closing rule in docs/roles.md).
  */
 export const closeStage = (service: string): string => `${service}/close`;
 

@@ -1,8 +1,8 @@
 /**
  * A takeover by Orchestrator lets the old writer follow its successor without a word on how often to try again, and the server's
  * own is a minute, or ten times at most: so long it would be away after each loss of its connection. That changes only while
- * replication stands, and a start deletes what was not applied by then (docs/roles.md R3): so the receiver is stopped first, and
- * the rest applied.
+ * replication stands, and a start deletes what was not applied by then (the opening rule in docs/roles.md): so the receiver
+ * is stopped first, and the rest applied.
  */
 import { lastKnown } from '../../../model/reading.ts';
 import { takeover } from './astray.ts';

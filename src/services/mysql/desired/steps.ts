@@ -79,7 +79,7 @@ export const note = (
   step: { id: `${stage}/state.note/${subject}`, kind: 'state.note', patch: {}, ...content, because },
 });
 
-/** What came of it is noted for the timeline (docs/roles.md R8). */
+/** What came of it is noted for the timeline (the follow-up rule in docs/roles.md). */
 export const effected = (want: DoWant, effect: EffectRef): DoWant => ({
   ...want,
   step: { ...want.step, effect },

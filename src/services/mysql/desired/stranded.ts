@@ -1,6 +1,6 @@
 /**
  * A recovery that finds no successor leaves replication stopped on every replica [R], and nobody starts it when the writer is
- * back. Whom a person stopped stays as it is (docs/roles.md R9).
+ * back. Whom a person stopped stays as it is (the rejoin rule in docs/roles.md).
  */
 import { successorOf, unsettled } from '../../../failover/role/evidence.ts';
 import { peerOf, publishedBy } from '../../../failover/role/voters.ts';

@@ -1,6 +1,6 @@
 /**
- * How writes are kept out and clients sent away (docs/roles.md R5): statements by rungs, for whoever closes. The first
- * rung may fail where a statement holds its locks; then it is tried again after the second. Pure.
+ * How writes are kept out and clients sent away (the closing rule in docs/roles.md): statements by rungs, for whoever
+ * closes. The first rung may fail where a statement holds its locks; then it is tried again after the second. Pure.
  */
 
 /**

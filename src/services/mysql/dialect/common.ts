@@ -7,7 +7,7 @@ export const common = (input: SettingsInput): readonly (readonly [string, string
   ['socket', input.options.socket],
   ['port', String(input.options.port)],
   ['bind_address', input.options.bind],
-  // Every server boots closed; it is its own agent that opens it (docs/roles.md R5).
+  // Every server boots closed; it is its own agent that opens it (the closing rule in docs/roles.md).
   ['read_only', 'ON'],
   ...(input.networking ? [] : ([['skip_networking', 'ON']] as const)),
   ...(input.serverId === undefined ? [] : ([['server_id', String(input.serverId)]] as const)),

@@ -68,7 +68,7 @@ export interface Dialect {
   readonly close: readonly Text[];
   /** The same by rungs, for whoever closes step by step: keep writes out, then end the connections of clients. */
   readonly closing: readonly (readonly string[])[];
-  /** Switches the source side of semi-synchronous replication: on only where writes are let in (R9). */
+  /** Switches the source side of semi-synchronous replication: on only where writes are let in (the rejoin rule). */
   readonly semiSync: (on: boolean) => readonly Text[];
   readonly forget: (variables: readonly string[]) => readonly Text[];
   /** Replicates from a source by GTID; `demoted`: this server wrote before; `version`: its own, as it says it. */
@@ -86,7 +86,7 @@ export interface Dialect {
    */
   readonly applyReceived: (replication: ReplicationState) => readonly Text[];
   readonly grants: (purpose: AccountPurpose) => readonly { readonly on: string; readonly what: string }[];
-  /** What this server has that the writer has not; undefined when one of the texts cannot be read (R9). */
+  /** What this server has that the writer has not; undefined when one of the texts cannot be read (the rejoin rule). */
   readonly errant: (own: string, writers: string) => readonly string[] | undefined;
   /** One of these for people, with all of its kind as far as the two texts tell. */
   readonly nameErrant: (gtid: string, own: string, writers: string) => string;

@@ -1,4 +1,4 @@
-/** Whether all that a replica received is applied (docs/roles.md R3), from the status of replication. Pure. */
+/** Whether all that a replica received is applied (the opening rule in docs/roles.md), from the status of replication. Pure. */
 import type { Row } from '../../../host/sql/port.ts';
 import { parseGtidSet, subtractSets } from '../../../lib/gtid-set.ts';
 import { isApplied, parseBinlogState } from '../gtid/mariadb-state.ts';

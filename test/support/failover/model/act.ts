@@ -26,7 +26,7 @@ const open = (world: World, host: Host, { epoch, notAfter }: Of<'open'>, asked: 
   server.received = [];
 };
 
-/** Rows that the writer lacks are never thrown away: such a server stays as it is (R9). */
+/** Rows that the writer lacks are never thrown away: such a server stays as it is (the rejoin rule). */
 const follow = (world: World, host: Host, { writer }: Of<'follow'>): void => {
   const { server } = host;
   const source = world.hosts.find((h) => h.id === writer.instance);

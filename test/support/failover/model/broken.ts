@@ -44,27 +44,27 @@ const absentIsTerminated = (input: RoleInput): RoleInput => {
 export const forgetfulVoters: Rules = { ...houseRules, remembersProofs: false };
 
 export const broken: { readonly [rule: string]: Rules } = {
-  'R2: whoever sees a recovery claims': shown(namedInAll),
-  'R2: a claimant may lack what the highest epoch began with': shown((input) => ({
+  'claim rule: whoever sees a recovery claims': shown(namedInAll),
+  'claim rule: a claimant may lack what the highest epoch began with': shown((input) => ({
     ...input,
     gtid: { ...input.gtid, contains: () => true },
   })),
-  'R3: what was received counts as applied': shown((input) => ({
+  'opening rule: what was received counts as applied': shown((input) => ({
     ...input,
     local: { ...input.local, received: 'applied', receives: false },
   })),
-  'R3: the arbiter is not asked before an opening': shown(whileClosed(withoutArbiter)),
-  'R4: a read-only of somebody else is undone at once': shown(whileClosed(neverNoted)),
-  'R5: nothing closes': {
+  'opening rule: the arbiter is not asked before an opening': shown(whileClosed(withoutArbiter)),
+  'reopening rule: a read-only of somebody else is undone at once': shown(whileClosed(neverNoted)),
+  'closing rule: nothing closes': {
     ...done((decision) =>
       decision.kind === 'close' ? { kind: 'wait', until: '', for: [], because: '' } : decision,
     ),
     leaseCloses: false,
   },
-  'R6: the fence wait is skipped': shown((input) =>
+  'lease rule: the fence wait is skipped': shown((input) =>
     input.claimed === undefined
       ? input
       : { ...input, claimed: { ...input.claimed, mono: Number.NEGATIVE_INFINITY } },
   ),
-  'R6: absence from the list proves a writer closed': shown(absentIsTerminated),
+  'lease rule: absence from the list proves a writer closed': shown(absentIsTerminated),
 };

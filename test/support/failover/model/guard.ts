@@ -1,4 +1,7 @@
-/** The lease of an open server, and what closes it when its agent is alive, dead or hung (docs/roles.md R5, R6). */
+/**
+ * The lease of an open server, and what closes it when its agent is alive, dead or hung (the closing and lease rules in
+ * docs/roles.md).
+ */
 
 import { defaultTerms, leaseEnd } from '../../../../src/failover/lease/terms.ts';
 import { highestWriter } from '../../../../src/failover/record/epochs.ts';

@@ -1,6 +1,6 @@
 /**
  * Agents, servers, store and arbiter in one true time, by steps of 200 ms. Agents decide with the real `decideRole`; the
- * leases, the acknowledgements and the closing of a server whose agent is dead follow docs/roles.md R5 and R6.
+ * leases, the acknowledgements and the closing of a server whose agent is dead follow the closing and lease rules in docs/roles.md.
  */
 
 import { defaultTerms, holderTerms } from '../../../../src/failover/lease/terms.ts';
@@ -29,17 +29,17 @@ export interface Rules {
   readonly roleStore: RoleInput['roleStore'];
   /** What of the own acknowledgement counts for t_claim: what the others are told. */
   readonly countsOwn: (host: Host) => { readonly epoch: number; readonly voters: number } | undefined;
-  /** A voter remembers when it last proved somebody's lease (R6). */
+  /** A voter remembers when it last proved somebody's lease (the lease rule). */
   readonly remembersProofs: boolean;
-  /** The end of the lease closes (R5, R6). */
+  /** The end of the lease closes (the closing and lease rules). */
   readonly leaseCloses: boolean;
   /** An opening that comes too late does not happen. */
   readonly keepsNotAfter: boolean;
   /** What an upgraded host does otherwise. */
   readonly next: Change;
-  /** An entry of a newer version says that something is not known (R1). */
+  /** An entry of a newer version says that something is not known (the record rule). */
   readonly heedsNewer: boolean;
-  /** What becomes of the list of voters, and whether the one before counts (R1). */
+  /** What becomes of the list of voters, and whether the one before counts (the record rule). */
   readonly voters: VotersRules;
   /** What holds whatever surrounds the agents. */
   readonly held: Held;

@@ -1,4 +1,7 @@
-/** Who claims the first epoch, who claims it after one that never opened, and when it is opened (docs/roles.md R2). */
+/**
+ * Who claims the first epoch, who claims it after one that never opened, and when it is opened (the claim rule in
+ * docs/roles.md).
+ */
 import { describe, expect, it } from 'vitest';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
 import { known } from '../../../../src/model/reading.ts';

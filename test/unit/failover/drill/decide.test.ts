@@ -87,7 +87,7 @@ describe('the loss of the writer', () => {
     expect([waitOf('ssm'), waitOf('dynamodb')]).toEqual([12_007, 10_007]);
   });
 
-  it('is waited for by nobody where Orchestrator opens (R12)', () => {
+  it('is waited for by nobody where Orchestrator opens (the fast-fencing rule)', () => {
     const found = drill({}, { settings: { fencing: 'fast' } });
     expect(outcome(found)).toBe('one-writer');
     expect(found.cases[0]).toMatchObject({ epoch: 2, fence: { waitMs: 0, previousClosed: 'none' } });

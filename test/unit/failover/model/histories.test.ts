@@ -86,7 +86,7 @@ describe('the model', () => {
 
   it.each([
     ...Object.entries(broken).map(([rule, rules]) => [rule, { ...rules, roleStore: 'dynamodb' }] as const),
-    ['R6: a voter forgets that it proved a lease', forgetfulVoters] as const,
+    ['lease rule: a voter forgets that it proved a lease', forgetfulVoters] as const,
   ])(
     'catches it when broken: %s',
     (_, rules) => {

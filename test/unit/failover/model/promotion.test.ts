@@ -39,7 +39,7 @@ describe('promotions in the model', () => {
       ),
   };
   it.each<[string, Rules | undefined, ReturnType<typeof promotions>]>([
-    ['the fence wait is skipped', broken['R6: the fence wait is skipped'], promotions()],
+    ['the fence wait is skipped', broken['lease rule: the fence wait is skipped'], promotions()],
     ['EC2’s word that a machine is stopped counts from before the claim', anyAge, restarts()],
   ])(
     'are caught when %s',

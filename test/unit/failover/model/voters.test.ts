@@ -89,7 +89,7 @@ describe('voters that change', () => {
             return;
           expect(voters.filter((h) => h.terminated)).toEqual([]);
           expect([...arbiter.peers].toSorted()).toEqual(voters.map(({ index }) => index));
-          // One with rows that the writer lacks is refused (R9).
+          // One with rows that the writer lacks is refused (the rejoin rule).
           const fit = hosts
             .filter((h) => !h.terminated && !voters.includes(h))
             .filter((h) => [...h.server.executed].every((row) => writer.server.executed.has(row)));

@@ -1,6 +1,6 @@
 /**
  * Agents one format version apart, in each order of upgrade and in the middle of failovers: whoever meets what it cannot
- * read takes it for unknown, claims nothing and opens nothing, and loses its lease rather than prolong it (R1).
+ * read takes it for unknown, claims nothing and opens nothing, and loses its lease rather than prolong it (the record rule).
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,7 @@
-/** Recoveries stay off as long as somebody said, and not a moment longer, by whichever agent looks (docs/roles.md R11). */
+/**
+ * Recoveries stay off as long as somebody said, and not a moment longer, by whichever agent looks (the pause rule in
+ * docs/roles.md).
+ */
 import { describe, expect, it } from 'vitest';
 import {
   clusterPause,

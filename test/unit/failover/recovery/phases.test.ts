@@ -1,4 +1,7 @@
-/** One table says what a hook's exit code may do (docs/roles.md R10): code, help, manual and configuration agree with it. */
+/**
+ * One table says what a hook's exit code may do (the veto rule in docs/roles.md): code, help, manual and configuration
+ * agree with it.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,7 @@
-/** A veto is the one thing by which a hook stops anything, so everything that is not quite right is none (docs/roles.md R10). */
+/**
+ * A veto is the one thing by which a hook stops anything, so everything that is not quite right is none (the veto rule in
+ * docs/roles.md).
+ */
 import { describe, expect, it } from 'vitest';
 import { phases } from '../../../../src/failover/recovery/phases.ts';
 import {

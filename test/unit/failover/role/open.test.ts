@@ -1,4 +1,4 @@
-/** When the holder of the highest epoch opens (docs/roles.md R3, R6, R7, R12). */
+/** When the holder of the highest epoch opens (the opening, lease, store-outage and fast-fencing rules in docs/roles.md). */
 import { describe, expect, it } from 'vitest';
 import {
   defaultTerms,

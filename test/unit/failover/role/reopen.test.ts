@@ -1,4 +1,7 @@
-/** A read_only that appeared on the open writer stays, and for how long; a failed switchover's is undone (docs/roles.md R4). */
+/**
+ * A read_only that appeared on the open writer stays, and for how long; a failed switchover's is undone (the reopening rule
+ * in docs/roles.md).
+ */
 import { describe, expect, it } from 'vitest';
 import { keepsClosed } from '../../../../src/failover/role/reopen.ts';
 import type { SeenRecovery } from '../../../../src/model/arbiter.ts';

@@ -1,4 +1,4 @@
-/** What keeps the rest of a host from happening keeps no server open (docs/roles.md R5). */
+/** What keeps the rest of a host from happening keeps no server open (the closing rule in docs/roles.md). */
 import { describe, expect, it } from 'vitest';
 import type { Want } from '../../../../src/model/want.ts';
 import { heldByPause } from '../../../../src/plan/pause.ts';

@@ -1,4 +1,7 @@
-/** A writer that stays closed while its server lives is taken over from, once; then a person is told (docs/roles.md R5). */
+/**
+ * A writer that stays closed while its server lives is taken over from, once; then a person is told (the closing rule in
+ * docs/roles.md).
+ */
 import { describe, expect, it } from 'vitest';
 import { staleAfterMs } from '../../../../src/failover/role/voters.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
