@@ -57,7 +57,7 @@ export const command: Command = {
     'Hook events are journaled and health is reported while paused. Without --for it lasts until agent resume.\n' +
     'With --cluster no dead writer of the cluster is replaced meanwhile, and no bookie makes up for lost copies, on any host;\n' +
     'every agent can end that when its time is over, also when this host is gone. A server that must not write is closed all the same. Exits 69 when that\n' +
-    'cannot be said (no quorum, the role store is silent), 75 when it is said and not carried out yet.',
+    'cannot be said (no quorum, the role store is silent), 75 when it is said and not carried out within 20 s.',
   options: [
     { name: 'cluster', type: 'boolean', summary: 'switch recoveries of the whole cluster off' },
     { name: 'reason', type: 'string', value: 'TEXT', summary: 'why, for whoever looks' },

@@ -4,7 +4,7 @@
  */
 import { createIfOurs } from '../failover/effects/create.ts';
 import { decodeRecord, encode } from '../failover/record/entries.ts';
-import { clusterPause } from '../failover/recovery/pause.ts';
+import { clusterPause, decidePause } from '../failover/recovery/pause.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { CallContext } from '../model/call.ts';
 import { OperatorError } from '../model/errors.ts';
@@ -44,6 +44,8 @@ type Word = Pick<ClusterPause, 'by' | 'reason' | 'until'>;
 const storeMs = 15_000;
 /** Several people may speak at once: each but the first takes the next number. */
 const attempts = 5;
+/** For how long a word is waited for to be carried out, and between two looks, ms. */
+const carryOutMs = { all: 20_000, between: 500 };
 
 const iso = (ms: number): string => new Date(ms).toISOString();
 
@@ -77,6 +79,14 @@ const refuseWithout = (recoveries: ReturnType<typeof recoveriesOf>): void => {
     );
 };
 
+/** What kept this cycle from switching recoveries, where it can tell. */
+const hindranceOf = ({ facts, plan, outcome }: Snapshot, enabled: boolean): string | undefined => {
+  if (facts.roles.kind === 'unknown') return `the role store cannot be read: ${facts.roles.because}`;
+  const because = decidePause(facts.roles, enabled, facts.at)?.because;
+  const stage = plan.stages.find(({ steps }) => steps.some((step) => step.because === because));
+  return outcome.stages.find(({ name, result }) => name === stage?.name && result === 'failed')?.reason;
+};
+
 export class ClusterPauses implements ClusterPauseControl {
   readonly #deps: ClusterPausesDeps;
 
@@ -90,7 +100,7 @@ export class ClusterPauses implements ClusterPauseControl {
     const { by, reason, until } = record;
     const word = await this.#say(facts, () => ({ by, reason, until: iso(until) }));
     await this.#deps.control.pause({ ...record, word });
-    return this.#carriedOut();
+    return this.#carriedOut('disabled');
   }
 
   /** Where nothing is paused, nothing is said; the pause of this agent ends in any case. */
@@ -98,19 +108,33 @@ export class ClusterPauses implements ClusterPauseControl {
     const { clock, control, cycle } = this.#deps;
     const { facts } = await cycle();
     const now = iso(clock.now().wall);
-    await this.#say(facts, (newest) =>
+    const word = await this.#say(facts, (newest) =>
       newest !== undefined && newest.until > now ? { by, reason: 'agent resume', until: now } : undefined,
     );
     await control.resume();
-    return this.#carriedOut();
+    return this.#carriedOut(word === 0 ? undefined : 'enabled');
   }
 
-  /** The cycle that follows switches recoveries off or on, and looks again. */
-  async #carriedOut(): Promise<ClusterPauseReport> {
-    this.#deps.roles()?.expire();
-    const { facts } = await this.#deps.cycle();
-    const recoveries = recoveriesOf(facts, this.#deps.services());
-    return clusterPauseReport(recoveries, clusterPause(facts.roles, facts.at));
+  /**
+   * One cycle is not always enough. Its reading may fail. Or its call does: all agents carry out a word, and a bookie refuses
+   * the second of two at the same moment. Such a cycle ends with what it read before the call. `wanted` undefined: one look.
+   */
+  async #carriedOut(wanted: 'enabled' | 'disabled' | undefined): Promise<ClusterPauseReport> {
+    const { clock, roles, cycle, services } = this.#deps;
+    const end = clock.now().mono + carryOutMs.all;
+    for (;;) {
+      roles()?.expire();
+      const snapshot = await cycle();
+      const { facts } = snapshot;
+      const recoveries = recoveriesOf(facts, services());
+      const report = clusterPauseReport(recoveries, clusterPause(facts.roles, facts.at));
+      if (wanted === undefined || recoveries === undefined || report.recoveries === wanted) return report;
+      if (clock.now().mono >= end) {
+        const because = report.because ?? hindranceOf(snapshot, report.recoveries === 'enabled');
+        return because === undefined ? report : { ...report, because };
+      }
+      await clock.sleep(carryOutMs.between);
+    }
   }
 
   /** Answers the number of what was said; 0 where nothing had to be. */

@@ -19,7 +19,7 @@ export interface ClusterPauseReport {
   /** Absent when none is in force. */
   readonly pause?: ClusterPauseView;
   readonly recoveries: 'enabled' | 'disabled' | 'unknown';
-  /** Why that is not known. */
+  /** Why that is not known, or not yet as it was asked for. */
   readonly because?: string;
 }
 

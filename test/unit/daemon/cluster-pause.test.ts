@@ -1,15 +1,17 @@
 /** What is said of the whole cluster stands in the role store before anything else happens, and once. */
 import { describe, expect, it } from 'vitest';
 import { ClusterPauses } from '../../../src/daemon/cluster-pause.ts';
+import type { Snapshot } from '../../../src/daemon/snapshot.ts';
 import { decodeRecord } from '../../../src/failover/record/entries.ts';
+import { decidePause } from '../../../src/failover/recovery/pause.ts';
 import type { ArbiterView } from '../../../src/model/arbiter.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import { known, type Reading, unknown } from '../../../src/model/reading.ts';
 import type { BoundService } from '../../../src/services/bind.ts';
-import { snapshotOf } from '../../support/builders/daemon.ts';
+import { plannedStage, planOf, snapshotOf } from '../../support/builders/daemon.ts';
 import { FakeClock } from '../../support/fakes/clock.ts';
 import { FakeRoles } from '../../support/fakes/roles.ts';
-import { at, facts } from '../report/sample.ts';
+import { at, facts, outcomeOf, result } from '../report/sample.ts';
 
 const view = (enabled: boolean): Reading<ArbiterView> =>
   known({ asked: at, leader: '10.77.0.12', recoveries: [], servers: [], enabled }, at);
@@ -21,9 +23,10 @@ const setUp = (
   const roles = new FakeRoles();
   const clock = new FakeClock();
   const done: string[] = [];
+  /** What goes wrong in the next cycles, one each. */
+  const mishaps: ((well: Snapshot) => Snapshot)[] = [];
   // What every agent does in its cycle: the newest word is carried out.
-  const cycle = async () => {
-    done.push('cycle');
+  const well = () => {
     const record = decodeRecord([...roles.entries].map(([key, value]) => ({ key, value })));
     const until = record.pauses?.at(-1)?.until ?? '';
     const now = clock.now();
@@ -35,6 +38,10 @@ const setUp = (
         ...(over === 'no arbiter' ? {} : { arbiter: view(enabled), ...over }),
       }),
     });
+  };
+  const cycle = async () => {
+    done.push('cycle');
+    return mishaps.shift()?.(well()) ?? well();
   };
   const pauses = new ClusterPauses({
     clock,
@@ -50,7 +57,7 @@ const setUp = (
   const since = clock.now().wall;
   const record = { reason: 'new disks', by: 'ada', since, until: since + 600_000 };
   const stored = (number: number): unknown => JSON.parse(roles.entries.get(`pause/${number}`) ?? 'null');
-  return { clock, done, pauses, record, roles, stored };
+  return { clock, done, mishaps, pauses, record, roles, stored };
 };
 
 describe('a pause of the cluster', () => {
@@ -141,5 +148,61 @@ describe('a pause of the cluster', () => {
     await expect(pauses.pause(record)).rejects.toMatchObject({ exit: 'unavailable' });
     await expect(pauses.resume('bob')).rejects.toMatchObject({ exit: 'unavailable' });
     expect(done).toEqual(['cycle', 'cycle']);
+  });
+});
+
+describe('a cycle that does not carry out what was said', () => {
+  const same = (well: Snapshot): Snapshot => well;
+  const seeing =
+    (over: Partial<Facts>) =>
+    (well: Snapshot): Snapshot => ({ ...well, facts: { ...well.facts, ...over } });
+  const reason = 'PUT autorecovery/status answered 500';
+  /** A bookie answers so to the second of two agents that switch at the same moment. */
+  const refused = (well: Snapshot): Snapshot => {
+    const { facts: before } = seeing({ arbiter: view(true) })(well);
+    const because = decidePause(before.roles, true, before.at)?.because ?? '';
+    const call = { method: 'PUT', url: 'http://bookie', timeoutMs: 1, accept: [] } as const;
+    const steps = [{ id: 'disable', kind: 'api.call', ...call, because }] as const;
+    const outcome = outcomeOf(
+      result('broker', { result: 'failed', reason: 'something else' }),
+      result('bookkeeper/recovery', { result: 'failed', reason }),
+    );
+    const plan = planOf(plannedStage('broker'), plannedStage('bookkeeper/recovery', { steps }));
+    return { ...well, facts: before, plan, outcome };
+  };
+  const unread = seeing({ arbiter: view(true), roles: unknown('SSM is throttled') });
+
+  it.each([
+    ['its call was refused', refused],
+    ['it could not read the role store', unread],
+    ['what recovers did not answer', seeing({ arbiter: unknown('no answer within 600 ms') })],
+  ])('is followed by another one where %s', async (_name, mishap) => {
+    const { pauses, record, mishaps, roles } = setUp();
+    mishaps.push(same, mishap, mishap);
+    expect(await pauses.pause(record)).toMatchObject({ recoveries: 'disabled' });
+    expect(roles.entries.size).toBe(1);
+  });
+
+  it('is followed by another one at the end of a pause, too', async () => {
+    const { pauses, record, mishaps } = setUp();
+    await pauses.pause(record);
+    mishaps.push(same, seeing({ arbiter: view(false) }));
+    expect(await pauses.resume('bob')).toMatchObject({ recoveries: 'enabled' });
+  });
+
+  it.each([
+    [reason, refused],
+    ['the role store cannot be read: SSM is throttled', unread],
+  ])('is the answer after 20 s, with its cause: %s', async (because, mishap) => {
+    const { pauses, record, mishaps, clock } = setUp();
+    mishaps.push(same, ...Array.from({ length: 1_000 }, () => mishap));
+    expect(await pauses.pause(record)).toMatchObject({ recoveries: 'enabled', because });
+    expect(clock.now().wall - record.since).toBe(20_000);
+  });
+
+  it('is not waited for where nothing was said: a person has switched recoveries off', async () => {
+    const { pauses, clock } = setUp({ arbiter: view(false) });
+    expect(await pauses.resume('bob')).toMatchObject({ recoveries: 'disabled' });
+    expect(clock.sleeps).toEqual([]);
   });
 });
