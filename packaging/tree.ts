@@ -1,4 +1,5 @@
 /** The files of the package, laid out below a root: the same for every format but for two places. */
+
 import {
   chmodSync,
   copyFileSync,
@@ -14,6 +15,7 @@ import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { bashCompletion, fishCompletion, zshCompletion } from '../src/cli/completion.ts';
 import { allCommands } from '../src/commands/completion.ts';
+import { table } from '../src/commands/table.ts';
 import { configJsonSchema } from '../src/config/json-schema.ts';
 import { profiles } from '../src/services/index.ts';
 import { licences } from './licences.ts';
@@ -61,7 +63,7 @@ export const settle = (path: string, epoch: number): void => {
 };
 
 const generated = async (root: string, places: Places, bill: Bill): Promise<void> => {
-  const commands = await allCommands();
+  const commands = await allCommands(table);
   const date = new Date(bill.epoch * 1000).toISOString().slice(0, 10);
   put(root, 'usr/share/bash-completion/completions/agent', bashCompletion(commands));
   put(root, `${places.zsh}/_agent`, zshCompletion(commands));

@@ -1,6 +1,6 @@
 /** The layers of the house. A failing rule says why it exists; change the design before the rule. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type Import, reach, readGraph, sources, textOf } from './support/architecture/graph.ts';
+import { circles, type Import, reach, readGraph, sources, textOf } from './support/architecture/graph.ts';
 
 let graph: readonly Import[] = [];
 beforeAll(async () => {
@@ -27,6 +27,12 @@ describe('architecture', () => {
       return from !== undefined && to !== undefined && from !== to;
     });
     expect(show(crossing)).toEqual([]);
+  });
+
+  it('imports make no circle, not even of types: a file is understood from those below it', () => {
+    expect(circles(graph)).toEqual([]);
+    const back = { from: 'src/commands/help.ts', to: 'src/commands/table.ts', typeOnly: true };
+    expect(circles([...graph, back])).toEqual([expect.stringContaining('src/commands/help.ts')]);
   });
 
   it('pure code imports no I/O, because a decision that asks the world cannot be tested over every history', () => {

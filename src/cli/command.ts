@@ -32,6 +32,8 @@ export interface CommandContext {
   readonly format: 'text' | 'json';
   readonly logLevel: LogLevel;
   readonly paths: Paths;
+  /** Every verb of the program: help and completion speak of the others. */
+  readonly table: readonly CommandEntry[];
   /** Results. */
   readonly stdout: Sink;
   /** Errors, progress and logs. */

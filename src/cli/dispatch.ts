@@ -31,6 +31,7 @@ export const findEntry = (table: readonly CommandEntry[], verb: string): Command
 
 const runCommand = async (
   rest: readonly string[],
+  table: readonly CommandEntry[],
   entry: CommandEntry,
   command: Command,
   world: World,
@@ -50,6 +51,7 @@ const runCommand = async (
     args,
     options,
     paths,
+    table,
     format: optionText(options, 'format') === 'json' ? 'json' : 'text',
     // Checked against the levels when it was parsed.
     logLevel: (optionText(options, 'log-level') ?? 'info') as LogLevel,
@@ -68,7 +70,7 @@ const run = async (argv: readonly string[], table: readonly CommandEntry[], worl
   }
   const entry = findEntry(table, verb);
   const { command } = await entry.load();
-  return runCommand(rest, entry, command, world);
+  return runCommand(rest, table, entry, command, world);
 };
 
 /** The exit code. Never throws. */

@@ -1,5 +1,5 @@
 /** `agent completion bash | zsh | fish`. */
-import type { Command } from '../cli/command.ts';
+import type { Command, CommandEntry } from '../cli/command.ts';
 import { bashCompletion, type Completed, fishCompletion, zshCompletion } from '../cli/completion.ts';
 
 const shells: { readonly [shell: string]: (commands: readonly Completed[]) => string } = {
@@ -9,12 +9,10 @@ const shells: { readonly [shell: string]: (commands: readonly Completed[]) => st
 };
 
 /** Every verb with its command: what completion and the manual page are made from. */
-export const allCommands = async (): Promise<readonly Completed[]> => {
-  const { table } = await import('./table.ts');
-  return Promise.all(
+export const allCommands = (table: readonly CommandEntry[]): Promise<readonly Completed[]> =>
+  Promise.all(
     table.map(async ({ name, summary, load }) => ({ name, summary, command: (await load()).command })),
   );
-};
 
 export const command: Command = {
   usage: ['bash|zsh|fish'],
@@ -22,7 +20,7 @@ export const command: Command = {
   actions: { bash: 'for bash', zsh: 'for zsh', fish: 'for fish' },
   options: [],
   run: async (ctx) => {
-    ctx.stdout.write(shells[ctx.args[0] ?? '']?.(await allCommands()) ?? '');
+    ctx.stdout.write(shells[ctx.args[0] ?? '']?.(await allCommands(ctx.table)) ?? '');
     return 'ok';
   },
 };

@@ -8,7 +8,7 @@ export const command: Command = {
   options: [],
   maxArgs: 1,
   run: async (ctx) => {
-    const { table } = await import('./table.ts');
+    const { table } = ctx;
     const [verb] = ctx.args;
     if (verb === undefined) {
       ctx.stdout.write(overview(table));

@@ -4,7 +4,7 @@ import type { Identity } from '../model/membership.ts';
 import { lastKnown, type Reading } from '../model/reading.ts';
 import { type RoleRecord, roleKeys, type VotersEntry } from '../model/roles.ts';
 import { nameOfVoter } from './digest.ts';
-import type { VotersDecision } from './voters.ts';
+import type { VotersDecision } from './voters-decision.ts';
 
 /** The list with the highest number. */
 export const newestVoters = (record: RoleRecord): VotersEntry | undefined =>

@@ -3,8 +3,8 @@
  * Invariants: no list is shorter than what is expected; only a list that a majority sees is claimed; whoever is
  * not on the newest list waits to be admitted, because a joiner with a full list of its own forms a second group.
  */
+
 import type { AgentConfig } from '../model/config.ts';
-import type { Exit } from '../model/errors.ts';
 import type { Facts } from '../model/facts.ts';
 import type { Identity, Member, MemberList } from '../model/membership.ts';
 import type { PeerAnswer } from '../model/peer.ts';
@@ -12,19 +12,7 @@ import { roleKeys, type VotersEntry } from '../model/roles.ts';
 import { countedMembers, digest, nameOf, quorumOf } from './digest.ts';
 import { expectedMembers } from './expected.ts';
 import { lookUpVoters } from './listed.ts';
-
-export type VotersDecision =
-  | { readonly kind: 'agreed'; readonly entry: VotersEntry }
-  | { readonly kind: 'claim'; readonly key: string; readonly value: string; readonly because: string }
-  | {
-      readonly kind: 'wait';
-      readonly until: string;
-      readonly for: readonly string[];
-      readonly because: string;
-      /** The list that the cluster lives with: this host is not on it, and may follow its writer meanwhile. */
-      readonly joins?: VotersEntry;
-    }
-  | { readonly kind: 'refuse'; readonly because: string; readonly remedy: string; readonly exit: Exit };
+import type { VotersDecision } from './voters-decision.ts';
 
 /** What the decision looks at, and nothing else. */
 export type VotersFacts = Pick<Facts, 'at' | 'identity' | 'members' | 'stability' | 'peers' | 'roles'>;

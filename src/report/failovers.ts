@@ -1,17 +1,8 @@
 /** Failovers as people read them: one recovery or epoch a block, with everything that this host knows of it in order. */
+
 import { factsOf, showEndpoint } from '../failover/recovery/decode.ts';
 import type { EpochReport, EpochsReport } from './epochs.ts';
-import { type TimelineEntry, timelineOf, timelineText } from './timeline.ts';
-
-/** What is shown of an event; the journal has more. */
-export interface ShownEvent {
-  readonly id: string;
-  readonly phase: string;
-  readonly at: number;
-  readonly values: { readonly [name: string]: string };
-  readonly invalid: readonly string[];
-  readonly veto?: string;
-}
+import { type ShownEvent, type TimelineEntry, timelineOf, timelineText } from './timeline.ts';
 
 export interface Failover {
   /** Empty for events without one (a graceful takeover's first hook, take-master), and for an epoch without recovery. */

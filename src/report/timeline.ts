@@ -3,7 +3,16 @@ import { isFromTakeover } from '../failover/record/epochs.ts';
 import { factsOf, showEndpoint } from '../failover/recovery/decode.ts';
 import { showDuration } from '../lib/quantity.ts';
 import type { EpochReport, EpochsReport } from './epochs.ts';
-import type { Failover, ShownEvent } from './failovers.ts';
+
+/** What is shown of an event; the journal has more. */
+export interface ShownEvent {
+  readonly id: string;
+  readonly phase: string;
+  readonly at: number;
+  readonly values: { readonly [name: string]: string };
+  readonly invalid: readonly string[];
+  readonly veto?: string;
+}
 
 export interface TimelineEntry {
   /** ms since the epoch. */
@@ -118,7 +127,10 @@ const hooksElsewhere = (events: readonly ShownEvent[], epoch: EpochReport | unde
 };
 
 export const timelineText = (
-  { timeline, events }: Pick<Failover, 'timeline' | 'events'>,
+  {
+    timeline,
+    events,
+  }: { readonly timeline: readonly TimelineEntry[]; readonly events: readonly ShownEvent[] },
   epoch: EpochReport | undefined,
   known: EpochsReport | undefined,
 ): readonly string[] => [...timeline.map(line), ...hooksElsewhere(events, epoch), ...missing(epoch, known)];

@@ -5,15 +5,7 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { type CopyLogin, copyKeyPath, copyNonceHeader, copyProof, copyProtocol } from '../../model/copy.ts';
-import { json, type Route } from './server.ts';
-
-export interface CopyKey {
-  /** For copies of data between hosts. */
-  copyKey(): string;
-  /** For those that a server gives by itself. */
-  copyLogin(): CopyLogin | undefined;
-}
+import { copyNonceHeader, copyProof, copyProtocol } from '../../model/copy.ts';
 
 export interface Copies {
   /** Undefined while the secret was not read. */
@@ -76,13 +68,3 @@ export const copyHandler = (
     }
   };
 };
-
-/** For the units that copy: a POST, so that nobody meets it who only looks around. */
-export const copyKeyRoute = (keyOf: () => CopyKey | undefined): { readonly [path: string]: Route } => ({
-  [copyKeyPath]: () => {
-    const own = keyOf();
-    if (own === undefined) return json(503, { error: 'this agent has no key yet' });
-    const login = own.copyLogin();
-    return json(200, { key: own.copyKey(), ...(login === undefined ? {} : { login }) });
-  },
-});

@@ -17,7 +17,7 @@ import type { PromotionReport } from '../../report/promotion.ts';
 import { statusReport } from '../../report/status.ts';
 import type { SwitchoverReport } from '../../report/switchover.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { type CopyKey, copyKeyRoute } from './copies.ts';
+import { type CopyKey, copyKeyRoute } from './copy-key.ts';
 import { done } from './done.ts';
 import { lagLimit, pauseOf, wishOf } from './orders.ts';
 import { type RebuildControl, rebuildRoutes } from './rebuild.ts';

@@ -3,7 +3,7 @@
  * Closing comes first and needs no store; what opens needs a proof of this very pass.
  */
 import { newestVoters } from '../../membership/listed.ts';
-import type { VotersDecision } from '../../membership/voters.ts';
+import type { VotersDecision } from '../../membership/voters-decision.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import { decideClaim } from '../claim/decide.ts';
 import { decideFirstEpoch } from '../claim/first-epoch.ts';

@@ -1,5 +1,5 @@
 /** What a decision about roles looks at, and what it may answer. */
-import type { VotersDecision } from '../../membership/voters.ts';
+import type { VotersDecision } from '../../membership/voters-decision.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { RolesConfig } from '../../model/config.ts';
 import type { Exit } from '../../model/errors.ts';

@@ -1,12 +1,11 @@
 /** The brokers that clients are told of: those that an option names, or this cluster's own. Pure. */
+
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { optionsSchema as brokerSchema } from '../broker/options.ts';
 import type { ClientOptions } from './options.ts';
-
-export const brokerServices = ({ services }: AgentConfig) =>
-  Object.entries(services).filter(([, { profile }]) => profile === 'broker');
+import { brokerServices } from './options.ts';
 
 /** Of a service and of the web. */
 export interface Urls {

@@ -1,8 +1,9 @@
 /** What may be said about Pulsar's clients on a host in the configuration. */
+
 import * as z from 'zod';
+import type { AgentConfig } from '../../model/config.ts';
 import { absolute, settingProblems, settings, user } from '../common/options.ts';
 import type { ProfileInput } from '../profile.ts';
-import { brokerServices } from './brokers.ts';
 
 const listened = z.int().min(1).max(65_535).optional();
 
@@ -30,6 +31,9 @@ const reservedBecause = (key: string): string | undefined => {
   if (/^(broker|web)serviceurl$/i.test(key)) return 'it comes from the option brokers';
   return /^auth(plugin|params)$/i.test(key) ? 'it comes from the key pulsar-client of the secret' : undefined;
 };
+
+export const brokerServices = ({ services }: AgentConfig) =>
+  Object.entries(services).filter(([, { profile }]) => profile === 'broker');
 
 export const problemsOf = ({ options, config }: ProfileInput<ClientOptions>): readonly string[] => {
   const own = brokerServices(config).length;

@@ -1,4 +1,5 @@
 /** The server's settings, its memory and its unit, as text. */
+
 import type { FileWant } from '../../model/want.ts';
 import {
   commandOf,
@@ -12,10 +13,8 @@ import {
 } from '../common/desired-files.ts';
 import { mib } from '../common/options.ts';
 import type { ZookeeperOptions } from './options.ts';
+import { timing } from './options.ts';
 import { type Places, placesOf, unit } from './places.ts';
-
-/** Ticks of 2 s: ten to load and follow, five to fall behind. Sessions live from 4 to 40 s with them. */
-export const timing = { tickMs: 2_000, initTicks: 10, syncTicks: 5 } as const;
 
 /** One server of the ensemble. */
 export interface Peer {

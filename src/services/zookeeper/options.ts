@@ -11,8 +11,10 @@ import {
   settings,
 } from '../common/options.ts';
 import type { ProfileInput } from '../profile.ts';
-import { timing } from './desired-files.ts';
 import { reservedBecause } from './reserved.ts';
+
+/** Ticks of 2 s: ten to load and follow, five to fall behind. Sessions live from 4 to 40 s with them. */
+export const timing = { tickMs: 2_000, initTicks: 10, syncTicks: 5 } as const;
 
 export const optionsSchema = z.strictObject({
   ...distribution('ZooKeeper', 11),

@@ -66,3 +66,16 @@ export const reach = (graph: readonly Import[], start: string): ReadonlySet<stri
   }
   return seen;
 };
+
+/** Each way by which imports, those of types too, lead back to where they began: `a → b → a`. */
+export const circles = (graph: readonly Import[]): readonly string[] => {
+  const importsOf = Map.groupBy(graph, (i) => i.from);
+  const done = new Set<string>();
+  const visit = (file: string, way: readonly string[]): readonly string[] => {
+    if (way.includes(file)) return [[...way.slice(way.indexOf(file)), file].join(' → ')];
+    if (done.has(file)) return [];
+    done.add(file);
+    return (importsOf.get(file) ?? []).flatMap((i) => visit(i.to, [...way, file]));
+  };
+  return [...importsOf.keys()].flatMap((file) => visit(file, []));
+};

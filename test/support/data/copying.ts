@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { copyKeyRoute } from '../../../src/daemon/http/copies.ts';
+import { copyKeyRoute } from '../../../src/daemon/http/copy-key.ts';
 import { close, listen, listenerFor } from '../../../src/daemon/http/server.ts';
 import { type CopyProgress, progressFile } from '../../../src/model/copy.ts';
 

@@ -18,7 +18,7 @@ describe('text in the manual page', () => {
 
 describe('agent(1)', () => {
   it('has every command with its options, and every exit code', async () => {
-    const commands = await allCommands();
+    const commands = await allCommands(table);
     const page = manPage(commands, '1.2.3', '2026-01-02');
     expect(page).toMatch(/^\.TH AGENT 1 "2026-01-02" "hostkeel 1\.2\.3" "hostkeel"\n/);
     for (const { name } of table) expect(page).toContain(`.SS "agent ${name}"\n`);

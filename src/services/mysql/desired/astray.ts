@@ -8,8 +8,8 @@ import type { ArbiterView, SeenRecovery } from '../../../model/arbiter.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
 import type { ReplicationState } from '../observed.ts';
-import type { FollowInput } from './follow.ts';
 import { noteKeys } from './role-input.ts';
+import type { FollowInput } from './turn.ts';
 
 /**
  * Longer than a failover takes from the move of a replica to the record of it: some seconds until its recovery is listed,

@@ -7,7 +7,8 @@
 import { leftOf, majorityLost, whyOff } from '../../../failover/claim/left.ts';
 import { lastOpened } from '../../../failover/record/epochs.ts';
 import { nameOfVoter } from '../../../membership/digest.ts';
-import { decideVoters, type VotersDecision } from '../../../membership/voters.ts';
+import { decideVoters } from '../../../membership/voters.ts';
+import type { VotersDecision } from '../../../membership/voters-decision.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -19,14 +20,10 @@ import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { describeCopy, failuresOf } from './copy.ts';
 import { foreignEntries } from './foreign.ts';
+import type { Beginning } from './scratch.ts';
 import { create, refuse, waitFor } from './steps.ts';
 
 type Input = ProfileInput<MysqlOptions>;
-
-/** `wants`: what is to be done, or waited for, before this host's data directory is filled. */
-export type Beginning =
-  | { readonly kind: 'restore'; readonly which: string; readonly because: string }
-  | { readonly kind: 'wait'; readonly wants: readonly Want[] };
 
 const waiting = (...wants: readonly Want[]): Beginning => ({ kind: 'wait', wants });
 

@@ -2,7 +2,7 @@
 import { maxLagSeconds } from '../../../model/verdict.ts';
 import type { ReplicationState } from '../observed.ts';
 import { maxBehind } from '../verdicts.ts';
-import type { FollowInput } from './follow.ts';
+import type { FollowInput } from './turn.ts';
 
 /** Its threads run as soon as they are started, however much there is to fetch. */
 export const isCaughtUp = ({ dialect, decision, present }: FollowInput): boolean => {

@@ -10,7 +10,7 @@ import { isGivenUp, isTerminated } from '../../../failover/role/voters.ts';
 import { newestVoters } from '../../../membership/listed.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { MysqlOptions } from '../options.ts';
-import type { Beginning } from './beginning.ts';
+import type { Beginning } from './scratch.ts';
 import { refuse } from './steps.ts';
 
 /** Undefined while anybody may have data, as far as a complete answer of the cloud and the record tell. */

@@ -11,9 +11,9 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { type Errant, errantBeside, remedyOf } from '../errant.ts';
 import type { Observed } from '../observed.ts';
-import type { FollowInput } from './follow.ts';
 import { noteKeys } from './role-input.ts';
 import { note, refuse, waitFor } from './steps.ts';
+import type { FollowInput } from './turn.ts';
 import { turnOf } from './turn.ts';
 
 /** What was missing at the writer when it was first seen, and when that was, ms since the epoch. */

@@ -1,5 +1,5 @@
 /** Replicating from the recorded writer: set up when its epoch begins, and again when it was led astray within it. */
-import type { RoleDecision } from '../../../failover/role/types.ts';
+
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { type Credential, secretTag } from '../../../model/secret.ts';
@@ -13,13 +13,7 @@ import { noteKeys } from './role-input.ts';
 import { slowToReturn } from './slow.ts';
 import { note, sql, waitFor } from './steps.ts';
 import { fruitlessRecovery, isStranded } from './stranded.ts';
-import type { Turn } from './turn.ts';
-
-type Follow = Extract<RoleDecision, { kind: 'follow' }>;
-
-export interface FollowInput extends Turn {
-  readonly decision: Follow;
-}
+import type { FollowInput } from './turn.ts';
 
 const tagNow = ({ username, password }: Credential): string => `${username} ${secretTag(password)}`;
 

@@ -8,7 +8,6 @@ import type { CopyPlace } from '../copies.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { encodeMarker, type InitRecord, names } from '../marker.ts';
 import type { CopyState, DatadirState, LogReach } from '../observed.ts';
-import type { Beginning } from './beginning.ts';
 import type { Seed } from './seed.ts';
 import { command, waitFor, write } from './steps.ts';
 
@@ -78,3 +77,8 @@ export const makeScratch = ({ stage, datadir }: DatadirInput, because: string): 
 /** The same for whatever fills the directory: an interrupted attempt does not change it. */
 export const identityOf = ({ state, facts }: DatadirInput): string =>
   state.init.kind === 'ok' ? state.init.value.server : newUuid(facts);
+
+/** `wants`: what is to be done, or waited for, before this host's data directory is filled. */
+export type Beginning =
+  | { readonly kind: 'restore'; readonly which: string; readonly because: string }
+  | { readonly kind: 'wait'; readonly wants: readonly Want[] };

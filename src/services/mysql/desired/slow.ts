@@ -7,9 +7,9 @@
 import { lastKnown } from '../../../model/reading.ts';
 import { takeover } from './astray.ts';
 import { errantNow } from './errant.ts';
-import type { FollowInput } from './follow.ts';
 import { noteKeys } from './role-input.ts';
 import { isWriterOpen } from './stranded.ts';
+import type { FollowInput } from './turn.ts';
 
 const isSlow = ({ present, facts }: FollowInput): boolean => {
   const { replication } = present.server;

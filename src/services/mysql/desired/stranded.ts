@@ -7,8 +7,8 @@ import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { ReplicationState } from '../observed.ts';
 import { takeover } from './astray.ts';
-import type { FollowInput } from './follow.ts';
 import { noteKeys } from './role-input.ts';
+import type { FollowInput } from './turn.ts';
 
 /** UID of the newest recovery of the recorded writer, when nobody came of it and the writes are not being moved. */
 export const fruitlessRecovery = (follow: FollowInput): string | undefined => {

@@ -1,4 +1,5 @@
 /** One look at a server whose role is thought about, and the two wants that every answer to it may need. */
+import type { RoleDecision } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Want } from '../../../model/want.ts';
 import type { ProfileInput } from '../../profile.ts';
@@ -41,3 +42,9 @@ export const turnOf = (
   if (typeof present === 'string') return present;
   return { stage: `${input.service}/role`, input, facts, dialect: dialects[observed.dialect], present };
 };
+
+type Follow = Extract<RoleDecision, { kind: 'follow' }>;
+
+export interface FollowInput extends Turn {
+  readonly decision: Follow;
+}
