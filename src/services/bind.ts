@@ -100,7 +100,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
   summary: profile.summary,
   options: profile.options,
   votes: profile.votes === true,
-  elects: profile.coordination !== undefined,
+  elects: profile.leader !== undefined,
   // The caller parsed them with this profile's own schema.
   validate: ({ service, options, config }) =>
     profile.validate({ service, options: options as Options, config }),
@@ -108,13 +108,13 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
     profile.advise?.({ service, options: options as Options, config }) ?? [],
   render: ({ service, options, config, specimen }) =>
     profile.render({ service, options: options as Options, config }, specimen),
-  unspoken: async (ports, ctx) => profile.guarded?.unspoken(ports, ctx),
+  unspoken: async (ports, ctx) => profile.writer?.guarded.unspoken(ports, ctx),
   bind(service, config) {
     const options = profile.options.parse(config.services[service]?.options ?? {});
     const whole: Settled<Options> = { input: { service, options, config } };
     let latest: Settled<Options> | undefined;
     const settle = async (base: BaseFacts, ports: ServicePorts, ctx: CallContext) => {
-      const now = await profile.guarded?.settle(whole.input, base, ports, ctx).catch(() => latest);
+      const now = await profile.writer?.guarded.settle(whole.input, base, ports, ctx).catch(() => latest);
       latest = now ?? whole;
       return latest.input;
     };
@@ -128,12 +128,12 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
     return {
       name: service,
       profile: profile.name,
-      tags: profile.tags?.(whole.input) ?? [],
-      package: profile.package?.(whole.input),
-      backup: profile.backup?.(whole.input),
+      tags: profile.needs?.tags?.(whole.input) ?? [],
+      package: profile.needs?.package?.(whole.input),
+      backup: profile.data?.backup?.(whole.input),
       observe: async (base, ports, ctx) => {
         const seen = await profile.observe(await settle(base, ports, ctx), base, ports, ctx);
-        if (profile.guarded !== undefined) settledBy.set(seen as object, latest ?? whole);
+        if (profile.writer !== undefined) settledBy.set(seen as object, latest ?? whole);
         return seen;
       },
       desired: (facts) => {
@@ -144,22 +144,25 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
       publish: (facts) => profile.publish(at(facts), own(facts), facts),
       check: async (base, ports, ctx) => profile.check(await settled(base, ports, ctx), base, ports, ctx),
       cluster: async (base, ports, ctx) => profile.cluster?.(whole.input, base, ports, ctx) ?? [],
-      coordination: (facts) => profile.coordination?.(at(facts), facts, own(facts)),
-      arbiter: (facts) => profile.arbiter?.(at(facts), facts, own(facts)),
-      drains: profile.drained !== undefined,
-      drained: (facts) => profile.drained?.(at(facts), facts, own(facts)) ?? true,
-      recovers: (facts) => profile.recovers?.(at(facts), facts, own(facts)),
-      takeover: (facts, plan, ports, ctx) => profile.takeover?.(at(facts), facts, plan, ports, ctx),
-      promotion: (facts, wish) => profile.promotion?.(at(facts), facts, own(facts), wish),
-      rebuild: (facts) => profile.rebuild?.(at(facts), facts, own(facts)),
-      copies: (facts) => profile.copies?.(at(facts), facts, own(facts)),
-      errant: (facts) => profile.errant?.(at(facts), facts, own(facts)),
-      ...(profile.guarded === undefined ? {} : { guards: true as const }),
-      guarded: (facts, opened) => profile.guarded?.view(at(facts), facts, own(facts), opened),
-      isOpen: async (ports, ctx) => profile.isOpen?.((latest ?? whole).input, ports, ctx),
-      drill: (facts) => profile.drill?.(at(facts), facts, own(facts)) ?? {},
+      coordination: (facts) => profile.leader?.coordination(at(facts), facts, own(facts)),
+      arbiter: (facts) => profile.arbiter?.view(at(facts), facts, own(facts)),
+      drains: profile.data?.drained !== undefined,
+      drained: (facts) => profile.data?.drained?.(at(facts), facts, own(facts)) ?? true,
+      recovers: (facts) => profile.data?.recovers?.(at(facts), facts, own(facts)),
+      takeover: (facts, plan, ports, ctx) => profile.arbiter?.takeover(at(facts), facts, plan, ports, ctx),
+      promotion: (facts, wish) => profile.writer?.promotion(at(facts), facts, own(facts), wish),
+      rebuild: (facts) => profile.writer?.rebuild(at(facts), facts, own(facts)),
+      copies: (facts) => profile.data?.copies?.(at(facts), facts, own(facts)),
+      errant: (facts) => profile.writer?.errant(at(facts), facts, own(facts)),
+      ...(profile.writer === undefined ? {} : { guards: true as const }),
+      guarded: (facts, opened) => profile.writer?.guarded.view(at(facts), facts, own(facts), opened),
+      isOpen: async (ports, ctx) => profile.writer?.isOpen((latest ?? whole).input, ports, ctx),
+      drill: (facts) => ({
+        ...profile.writer?.drill(at(facts), facts, own(facts)),
+        ...profile.arbiter?.drill(at(facts), facts, own(facts)),
+      }),
       serving: async (base, ports, ctx) =>
-        profile.serving?.(await settled(base, ports, ctx), base, ports, ctx),
+        profile.writer?.serving(await settled(base, ports, ctx), base, ports, ctx),
     };
   },
 });

@@ -85,6 +85,91 @@ export interface Guarding<Options, Observed> {
   readonly unspoken: (ports: ServicePorts, ctx: CallContext) => Promise<Guarded | undefined>;
 }
 
+/** A pure answer from one reading. */
+type Says<Options, Observed, Answer> = (
+  input: ProfileInput<Options>,
+  facts: Facts,
+  observed: Observed,
+) => Answer;
+
+/** All of it follows from the configuration alone. Pure. */
+export interface Needs<Options> {
+  /** The package that it needs on every host and that no distribution has: `agent doctor` looks for it. */
+  readonly package?: (input: ProfileInput<Options>) => PackageWant;
+  /** The names of the tags that it sets on members: the host needs the permission. */
+  readonly tags?: (input: ProfileInput<Options>) => readonly string[];
+}
+
+export interface Writer<Options, Observed> {
+  /**
+   * Asked at each probe of a load balancer, so it must answer in 0.5 s from what it reads itself, never from an older
+   * reading. What it cannot see serves nothing.
+   */
+  readonly serving: (
+    input: ProfileInput<Options>,
+    base: BaseFacts,
+    ports: ServicePorts,
+    ctx: CallContext,
+  ) => Promise<Serving>;
+  /** Whether this host's server lets writes in. Rejects when it does not answer. */
+  readonly isOpen: (input: ProfileInput<Options>, ports: ServicePorts, ctx: CallContext) => Promise<boolean>;
+  readonly guarded: Guarding<Options, Observed>;
+  /** Whether a person may promote this host's server now. Pure. */
+  readonly promotion: (
+    input: ProfileInput<Options>,
+    facts: Facts,
+    observed: Observed,
+    wish: PromotionWish,
+  ) => PromotionDecision;
+  /** Whether this host's server may begin anew with the data of the others. */
+  readonly rebuild: Says<Options, Observed, RebuildView>;
+  /** Compares what two of its servers executed. */
+  readonly errant: Says<Options, Observed, FindErrant>;
+  /** What `agent drill` has to know of its settings. */
+  readonly drill: Says<Options, Observed, DrillSettings>;
+}
+
+export interface Leader<Options, Observed> {
+  /** Whose agent coordinates the cluster's restarts, and whether nothing speaks against one now. */
+  readonly coordination: Says<Options, Observed, Coordination>;
+}
+
+export interface Arbiter<Options, Observed> {
+  /** What it says of the cluster, as evidence for who may write. Of an asking that began after `facts.roles` was read. */
+  readonly view: Says<Options, Observed, Reading<ArbiterView>>;
+  /**
+   * Moves the writes on a person's order, and nothing else may call it. I/O, the only one here that changes anything; lasts as
+   * long as the move. Never throws.
+   */
+  readonly takeover: (
+    input: ProfileInput<Options>,
+    facts: Facts,
+    plan: SwitchoverPlan,
+    ports: ServicePorts,
+    ctx: CallContext,
+  ) => Promise<TakeoverAnswer>;
+  /** What `agent drill` has to know of its settings. */
+  readonly drill: Says<Options, Observed, DrillSettings>;
+}
+
+export interface Data<Options, Observed> {
+  /** The program that gives a copy to a new host, on its standard input; undefined while there is nothing to give. */
+  readonly copies?: Says<Options, Observed, readonly string[] | undefined>;
+  /** Where it is backed up to; undefined when the options do not say. Pure. */
+  readonly backup?: (input: ProfileInput<Options>) => BackupSettings | undefined;
+  /**
+   * Whether the service now makes up for lost hosts by itself. A pause of the cluster holds that (the pause rule in
+   * docs/roles.md).
+   */
+  readonly recovers?: Says<Options, Observed, Reading<boolean>>;
+  /**
+   * Whether the others can do without this host when it leaves (`drain` in the state, or the cloud's word). What cannot be
+   * seen is needed.
+   */
+  readonly drained?: Says<Options, Observed, boolean>;
+}
+
+/** Every service has the members without `?`. The groups at the end are for special kinds of services. */
 export interface Profile<Options, Observed> {
   readonly name: string;
   /** One line for `config schema` and help. */
@@ -123,77 +208,14 @@ export interface Profile<Options, Observed> {
    * one that does not run it. Who could not be asked is unknown, and never down.
    */
   readonly cluster?: Check<Options>;
-  /**
-   * For services with a primary: asked at each probe of a load balancer, so it must answer in 0.5 s from
-   * what it reads itself, never from an older reading. What it cannot see serves nothing.
-   */
-  readonly serving?: (
-    input: ProfileInput<Options>,
-    base: BaseFacts,
-    ports: ServicePorts,
-    ctx: CallContext,
-  ) => Promise<Serving>;
-  /**
-   * For services that elect a leader: whose agent coordinates the cluster's restarts, and whether nothing speaks
-   * against one now. Pure.
-   */
-  readonly coordination?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => Coordination;
-  /**
-   * For services that recover the cluster: what they say of it, as evidence for who may write. Of an asking that began
-   * after `facts.roles` was read. Pure.
-   */
-  readonly arbiter?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => Reading<ArbiterView>;
-  /**
-   * For services that recover the cluster: moves the writes on a person's order, and nothing else may call it. I/O, the
-   * only one here that changes anything; lasts as long as the move. Never throws.
-   */
-  readonly takeover?: (
-    input: ProfileInput<Options>,
-    facts: Facts,
-    plan: SwitchoverPlan,
-    ports: ServicePorts,
-    ctx: CallContext,
-  ) => Promise<TakeoverAnswer>;
-  /** For services with one writer: whether a person may promote this host's server now. Pure. */
-  readonly promotion?: (
-    input: ProfileInput<Options>,
-    facts: Facts,
-    observed: Observed,
-    wish: PromotionWish,
-  ) => PromotionDecision;
-  /** For services with one writer: whether this host's server may begin anew with the data of the others. Pure. */
-  readonly rebuild?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => RebuildView;
-  /** For services with one writer: compares what two of its servers executed. Pure. */
-  readonly errant?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => FindErrant;
-  /**
-   * For services whose data a new host may have to copy: the program that gives it to the connection on its standard input;
-   * undefined while there is nothing to give. Pure.
-   */
-  readonly copies?: (
-    input: ProfileInput<Options>,
-    facts: Facts,
-    observed: Observed,
-  ) => readonly string[] | undefined;
-  /** For services with one writer. */
-  readonly guarded?: Guarding<Options, Observed>;
-  /** For services with one writer: whether this host's server lets writes in. Rejects when it does not answer. */
-  readonly isOpen?: (input: ProfileInput<Options>, ports: ServicePorts, ctx: CallContext) => Promise<boolean>;
-  /**
-   * For services that make up for a lost host by themselves and name no successor to anybody: whether they do now. A pause of
-   * the cluster holds them (the pause rule in docs/roles.md). Pure.
-   */
-  readonly recovers?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => Reading<boolean>;
-  /**
-   * For services that hold what others need, and see to it that these can do without when their host leaves (`drain` in the
-   * state, or the cloud's word): whether they can. What cannot be seen is needed. Pure.
-   */
-  readonly drained?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => boolean;
-  /** The package that it needs on every host and that no distribution has: `agent doctor` looks for it. Pure. */
-  readonly package?: (input: ProfileInput<Options>) => PackageWant;
-  /** The names of the tags that it sets on members: the host needs the permission. Pure. */
-  readonly tags?: (input: ProfileInput<Options>) => readonly string[];
-  /** For services whose data can be backed up: where to, undefined when the options do not say. Pure. */
-  readonly backup?: (input: ProfileInput<Options>) => BackupSettings | undefined;
-  /** For services that take part in a failover: what a rehearsal has to know of their settings. Pure. */
-  readonly drill?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => DrillSettings;
+  /** What it needs of the world outside the host. */
+  readonly needs?: Needs<Options>;
+  /** For a service of which one server takes the writes. */
+  readonly writer?: Writer<Options, Observed>;
+  /** For a service that elects a leader. */
+  readonly leader?: Leader<Options, Observed>;
+  /** For a service that watches the writer and names its successor. */
+  readonly arbiter?: Arbiter<Options, Observed>;
+  /** For a service that holds data which others need. */
+  readonly data?: Data<Options, Observed>;
 }

@@ -25,13 +25,15 @@ export const bookkeeperProfile: Profile<BookkeeperOptions, Observed> = {
   }),
   check,
   cluster,
-  drained: (_input, _facts, { volumes, zookeeper: { nodes } }) => {
-    const all = lastKnown(volumes)?.value ?? [];
-    const id = bookieOn(all);
-    return id !== undefined && nodes !== undefined && isOutOfService(all, registryOf(nodes, id));
+  data: {
+    drained: (_input, _facts, { volumes, zookeeper: { nodes } }) => {
+      const all = lastKnown(volumes)?.value ?? [];
+      const id = bookieOn(all);
+      return id !== undefined && nodes !== undefined && isOutOfService(all, registryOf(nodes, id));
+    },
+    recovers: (_input, { at }, { zookeeper: { nodes, troubles } }) =>
+      nodes === undefined
+        ? unknown(`ZooKeeper does not serve: ${troubles.join('; ')}`)
+        : known(registryOf(nodes).recovers, at),
   },
-  recovers: (_input, { at }, { zookeeper: { nodes, troubles } }) =>
-    nodes === undefined
-      ? unknown(`ZooKeeper does not serve: ${troubles.join('; ')}`)
-      : known(registryOf(nodes).recovers, at),
 };

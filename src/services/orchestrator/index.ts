@@ -41,7 +41,6 @@ export const orchestratorProfile: Profile<OrchestratorOptions, Observed> = {
   name: 'orchestrator',
   summary: 'Orchestrator under raft: detects dead MySQL masters, picks successors, calls the failover hook',
   options: optionsSchema,
-  package: ({ options }) => packageWant(options),
   votes: true,
   validate: (input) => [
     ...contradictions(input),
@@ -56,8 +55,7 @@ export const orchestratorProfile: Profile<OrchestratorOptions, Observed> = {
   desired,
   publish: (_input, observed) => publish(observed),
   check,
-  coordination,
-  arbiter,
-  takeover,
-  drill,
+  needs: { package: ({ options }) => packageWant(options) },
+  leader: { coordination },
+  arbiter: { view: arbiter, takeover, drill },
 };

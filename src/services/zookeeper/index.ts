@@ -20,5 +20,7 @@ export const zookeeperProfile: Profile<ZookeeperOptions, Observed> = {
   publish: (_input, observed) => ({ ...tellOf(observed) }),
   check,
   cluster,
-  drained: ({ service }, facts, observed) => mayLeave(service, facts, observed),
+  data: {
+    drained: ({ service }, facts, observed) => mayLeave(service, facts, observed),
+  },
 };

@@ -41,7 +41,7 @@ describe('autorecovery', () => {
 
   it('is told to whoever asks for a pause', () => {
     const told = (seen: Partial<Observed>) =>
-      bookkeeperProfile.recovers?.(by.input(), facts(), by.observed(seen));
+      bookkeeperProfile.data?.recovers?.(by.input(), facts(), by.observed(seen));
     expect(told({ zookeeper: tree(true) })).toMatchObject({ value: true });
     expect(told({ zookeeper: tree(false) })).toMatchObject({ value: false });
     expect(told({ zookeeper: { troubles: ['nothing listens'] } })).toMatchObject({ kind: 'unknown' });

@@ -6,7 +6,7 @@ import { optionsSchema, problemsOf } from '../../../../src/services/mysql/option
 import { config } from '../../../support/builders/mysql.ts';
 
 const settings = (backup: unknown, more: object = {}) =>
-  mysqlProfile.backup?.({
+  mysqlProfile.data?.backup?.({
     service: 'mysql',
     options: optionsSchema.parse({ backup, ...more }),
     config: config(),
