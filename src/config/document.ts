@@ -1,5 +1,6 @@
 /** One YAML file as a value that knows where each of its parts stands. */
 import {
+  type Document,
   isAlias,
   isMap,
   isScalar,
@@ -9,14 +10,15 @@ import {
   type Pair,
   parseDocument,
   type Scalar,
+  visit,
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
 import type { Origin } from '../model/config.ts';
 import type { Json } from '../model/json.ts';
-import { noBreakAround, noBreakSpacesIn } from './no-break.ts';
 import { type Path, showPath } from './path.ts';
 import type { Problem } from './problem.ts';
+import { colonAdvice, lacksSpace, slipOf, slipsIn } from './slips.ts';
 import type { SourceFile } from './source.ts';
 
 /** Where a key stands, and where its value begins. */
@@ -31,7 +33,7 @@ export interface ConfigDocument {
   /** By shown path; containers too. */
   readonly places: ReadonlyMap<string, Place>;
   readonly problems: readonly Problem[];
-  /** Not valid YAML: what was read of it is guesswork, so nothing else is said about this file. */
+  /** Not valid YAML, or not what it looks like: what was read of it is guesswork, so nothing else is said about this file. */
   readonly broken: boolean;
 }
 
@@ -39,13 +41,29 @@ export interface ConfigDocument {
 const exactly = ({ value, source }: Scalar): unknown =>
   Number.isInteger(value) && !Number.isSafeInteger(value) && /^\d+$/.test(source ?? '') ? source : value;
 
+/** A block scalar: a script or a file of somebody else, in which every character is meant. */
+const isVerbatim = ({ type }: Scalar): boolean => type === 'BLOCK_LITERAL' || type === 'BLOCK_FOLDED';
+
+const verbatimIn = (document: Document): readonly (readonly [number, number])[] => {
+  const spans: (readonly [number, number])[] = [];
+  visit(document, {
+    Scalar: (_key, node) => {
+      if (isVerbatim(node) && node.range) spans.push([node.range[0], node.range[1]]);
+    },
+  });
+  return spans;
+};
+
 class Reader {
   readonly places = new Map<string, Place>();
   readonly problems: Problem[] = [];
+  hasSlips = false;
   readonly #file: string;
+  readonly #text: string;
   readonly #lines: LineCounter;
 
-  constructor(file: string, lines: LineCounter) {
+  constructor(file: string, text: string, lines: LineCounter) {
+    this.#text = text;
     this.#file = file;
     this.#lines = lines;
   }
@@ -69,14 +87,19 @@ class Reader {
     if (isMap(node)) return this.#mapping(node, path);
     if (isSeq(node)) return this.#list(node, path);
     if (!isScalar(node)) return null;
-    this.#spaces(node, path);
+    this.#slips(node, path);
     return this.#scalar(exactly(node), offset, path);
   }
 
-  /** In quotes they are meant. */
-  #spaces({ type, source = '', range }: Scalar, path: Path): void {
-    const message = type === 'PLAIN' ? noBreakAround(source) : undefined;
-    if (message !== undefined) this.problem(range?.[0] ?? 0, path, message);
+  #slip(offset: number, path: Path, message: string): void {
+    this.hasSlips = true;
+    this.problem(offset, path, message);
+  }
+
+  #slips(node: Scalar, path: Path): void {
+    const [from = 0, to = 0] = node.range ?? [];
+    const slip = isVerbatim(node) ? undefined : slipOf(this.#text.slice(from, to), node.type === 'PLAIN');
+    if (slip !== undefined) this.#slip(from + slip.offset, path, slip.message);
   }
 
   #scalar(value: unknown, offset: number, path: Path): Json {
@@ -107,7 +130,10 @@ class Reader {
       this.problem(offset, path, `this key is refused: ${written ?? 'a key must be plain text'}`);
       return [];
     }
-    if (isScalar(pair.key)) this.#spaces(pair.key, path);
+    if (isScalar(pair.key)) this.#slips(pair.key, path);
+    // In braces `{ cycle:5s }` is one key without a value.
+    if (pair.value === null && lacksSpace(written))
+      this.#slip(offset + written.indexOf(':'), path, colonAdvice);
     const inner = [...path, written];
     const key = this.at(offset);
     const start = pair.value?.range?.[0];
@@ -119,8 +145,8 @@ class Reader {
 /** Never throws: whatever is wrong with the text is a problem with its place. */
 export const parseConfigDocument = (source: SourceFile): ConfigDocument => {
   const lines = new LineCounter();
-  // Where lines end with a carriage return alone, as on old Macs, the parser sees one line.
-  const text = source.text.includes('\n') ? source.text : source.text.replaceAll('\r', '\n');
+  // The parser knows neither a carriage return alone, as old Macs end lines, nor CRLF that was converted twice.
+  const text = source.text.replace(/^\ufeff/, '').replaceAll(/\r\r?\n|\r/g, '\n');
   const document = parseDocument(text, {
     lineCounter: lines,
     prettyErrors: false,
@@ -130,22 +156,26 @@ export const parseConfigDocument = (source: SourceFile): ConfigDocument => {
     version: '1.2',
     stringKeys: false,
   });
-  const reader = new Reader(source.path, lines);
-  const broken = document.errors.some((e) => !known.has(e.code));
-  const spaces = broken ? noBreakSpacesIn(text) : [];
-  for (const { offset, message } of spaces) reader.problem(offset, [], message);
+  const reader = new Reader(source.path, text, lines);
+  const errors = document.errors.filter((e) => !known.has(e.code)).map((e) => e.pos);
+  const isText = isScalar(document.contents) && document.contents.value !== null;
+  const stumbles = isText ? [...errors, [0, text.length] as const] : errors;
+  const { slips = [], areCause } = stumbles.length === 0 ? {} : slipsIn(text, stumbles, verbatimIn(document));
+  for (const { offset, message } of slips) reader.problem(offset, [], message);
   const { places, problems } = reader;
+  const file = source.path;
   // What the parser makes of them is no help.
-  if (problems.length > 0) return { file: source.path, value: undefined, places, problems, broken };
+  if (areCause) return { file, value: undefined, places, problems, broken: true };
   for (const error of [...document.errors, ...document.warnings]) {
     reader.problem(error.pos[0], [], yamlMessage(error.code, error.message));
   }
   const value = document.contents === null ? {} : reader.read(document.contents as Node, []);
+  const broken = errors.length > 0 || reader.hasSlips;
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     reader.problem(0, [], 'expected a mapping with keys such as "cluster:" at the top');
-    return { file: source.path, value: undefined, places: reader.places, problems: reader.problems, broken };
+    return { file, value: undefined, places, problems, broken };
   }
-  return { file: source.path, value, places: reader.places, problems: reader.problems, broken };
+  return { file, value, places, problems, broken };
 };
 
 /** Errors that leave the rest of the file readable. */

@@ -1,6 +1,7 @@
 /** Says what a schema found wrong the way a person would: expected, found, and what was probably meant. */
 import type { z } from 'zod';
 import { didYouMean } from '../lib/suggest.ts';
+import { colonAdvice, dashAdvice, lacksDash, lacksSpace } from './slips.ts';
 
 type RawIssue = z.core.$ZodRawIssue;
 
@@ -41,7 +42,9 @@ const hint = (expected: string, value: unknown): string => {
   if (expected === 'string' && (typeof value === 'number' || typeof value === 'boolean')) {
     return ': put it in quotes';
   }
-  return '';
+  if (typeof value !== 'string') return '';
+  if (names[expected] === 'a mapping' && lacksSpace(value)) return `: ${colonAdvice}`;
+  return names[expected] === 'a list' && lacksDash(value) ? `: ${dashAdvice}` : '';
 };
 
 const wrongType = (issue: Found & { readonly expected?: unknown }): string => {

@@ -44,12 +44,13 @@ export class ConfigProblems extends OperatorError {
     path: string,
     problems: readonly Problem[],
     remedy = 'correct the lines named above; "agent config schema" describes every key',
+    kind = 'configuration',
   ) {
     const sorted = sortProblems(problems);
     const count = sorted.length === 1 ? '1 problem' : `${sorted.length} problems`;
     super(
       'config',
-      [`configuration ${path}: ${count}`, ...sorted.map((p) => `  ${showProblem(p)}`)].join('\n'),
+      [`${kind} ${path}: ${count}`, ...sorted.map((p) => `  ${showProblem(p)}`)].join('\n'),
       remedy,
     );
     this.name = 'ConfigProblems';

@@ -1,8 +1,10 @@
 /** Finds and reads the configuration's files. */
+import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { isUtf16, lineAndColumn } from '../lib/characters.ts';
 import { OperatorError } from '../model/errors.ts';
 
 /** Errors are those of node:fs, with their `code`. */
@@ -14,7 +16,7 @@ export interface ConfigSource {
 /** Far more than anybody writes by hand. */
 const maxBytes = 4 * 1024 * 1024;
 
-const refused = (code: string): Error => Object.assign(new Error(code), { code });
+const refused = (code: string, line?: number): Error => Object.assign(new Error(code), { code, line });
 
 /** Looked at on the open file: a device would fill the memory, and a text with a wrong byte would be another text. */
 const readText = async (file: FileHandle): Promise<string> => {
@@ -22,11 +24,11 @@ const readText = async (file: FileHandle): Promise<string> => {
   if (stat.isDirectory()) throw refused('EISDIR');
   if (!stat.isFile()) throw refused('irregular');
   if (stat.size > maxBytes) throw refused('EFBIG');
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(await file.readFile());
-  } catch (error) {
-    throw error instanceof TypeError ? refused('encoding') : error;
-  }
+  const bytes = await file.readFile();
+  const text = bytes.toString('utf8');
+  if (isUtf16(text)) throw refused('utf16');
+  if (!isUtf8(bytes)) throw refused('encoding', lineAndColumn(text, text.indexOf('\ufffd')).line);
+  return text;
 };
 
 export const diskSource: ConfigSource = {
@@ -51,28 +53,43 @@ const codeOf = (error: unknown): string =>
   error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : 'unknown error';
 
 const reasons: { readonly [code: string]: readonly [string, string] } = {
-  ENOENT: ['there is no such file', 'write it, or name another with --config or HOSTKEEL_CONFIG'],
   EACCES: ['no permission to read it', 'run as root, or let this user read it'],
   EISDIR: ['it is a directory', 'name the file itself'],
   ENOTDIR: ['a part of its path is not a directory', 'correct the path'],
   ELOOP: ['its symbolic links lead in a circle', 'replace the link with the file'],
   EFBIG: [`it is longer than ${maxBytes} bytes`, 'name the file that is meant'],
   irregular: ['it is no regular file', 'name a file; a pipe or a device is not read'],
-  encoding: ['it is not UTF-8 text', 'save it as UTF-8 (iconv -t UTF-8)'],
+  encoding: ['it is not UTF-8 text', 'save it as UTF-8 (iconv -f WINDOWS-1252 -t UTF-8)'],
+  utf16: ['it is UTF-16 text, as PowerShell saves it', 'save it as UTF-8 (iconv -f UTF-16 -t UTF-8)'],
 };
 
-const unreadable = (path: string, error: unknown): OperatorError => {
+/** What a file is to whoever named it. */
+export interface FileKind {
+  readonly name: string;
+  /** The remedy where there is none. */
+  readonly absent: string;
+}
+
+const configuration: FileKind = {
+  name: 'configuration',
+  absent: 'write it, or name another with --config or HOSTKEEL_CONFIG',
+};
+
+const unreadable = (path: string, error: unknown, kind = configuration): OperatorError => {
   const code = codeOf(error);
-  const [why, remedy] = reasons[code] ?? [`it cannot be read (${code})`, 'make the file readable'];
-  return new OperatorError('config', `configuration ${path}: ${why}`, remedy, { cause: error });
+  const known = code === 'ENOENT' ? ['there is no such file', kind.absent] : reasons[code];
+  const [why, remedy = 'make the file readable'] = known ?? [`it cannot be read (${code})`];
+  const { line } = error as { readonly line?: number };
+  const message = `${kind.name} ${path}${line === undefined ? '' : `:${line}`}: ${why}`;
+  return new OperatorError(code === 'EACCES' ? 'noperm' : 'config', message, remedy, { cause: error });
 };
 
-/** Throws OperatorError `config` when it cannot be read. */
-export const readOne = async (source: ConfigSource, path: string): Promise<SourceFile> => {
+/** Throws OperatorError `config` when it cannot be read, `noperm` when this user may not. */
+export const readOne = async (source: ConfigSource, path: string, kind?: FileKind): Promise<SourceFile> => {
   try {
     return { path, text: await source.read(path) };
   } catch (error) {
-    throw unreadable(path, error);
+    throw unreadable(path, error, kind);
   }
 };
 

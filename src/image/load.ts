@@ -10,13 +10,15 @@ import { imageSchema } from './schema.ts';
 
 const remedy = 'correct the lines named above; docs/images.md describes every key';
 
+const kind = { name: 'image specification', absent: 'name the YAML file that describes the image' };
+
 /** Two that contradict each other would be brought about in turns for ever. */
 const contradictions = ({ units }: ImageSpec): readonly string[] =>
   units.disabled.filter((unit) => units.enabled.includes(unit));
 
 /** Throws OperatorError `config` for a file that cannot be read, ConfigProblems for what is wrong in it. */
 export const loadImage = async (path: string, source: ConfigSource = diskSource): Promise<ImageSpec> => {
-  const document = parseConfigDocument(await readOne(source, path));
+  const document = parseConfigDocument(await readOne(source, path, kind));
   const { raw, places } = mergeDocuments([document]);
   const where = { base: [], whole: new Set<string>(), offline: false };
   const { output, problems } = validateTyped<ImageSpec>(imageSchema, raw, where);
@@ -38,6 +40,6 @@ export const loadImage = async (path: string, source: ConfigSource = diskSource)
       return { ...(at && { at }), subject: 'units', message: `${unit} is both enabled and disabled` };
     }),
   ];
-  if (output === undefined || all.length > 0) throw new ConfigProblems(path, all, remedy);
+  if (output === undefined || all.length > 0) throw new ConfigProblems(path, all, remedy, kind.name);
   return output;
 };

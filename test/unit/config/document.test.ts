@@ -73,7 +73,7 @@ describe('a YAML file', () => {
 
   it('with wrong syntax says where', () => {
     expect(problems('a:\n  - b\n c: [1\n')[0]).toMatch(/^f\.yaml:3:1: not valid YAML: /);
-    expect(problems('a: b\n\tc: d\n')[0]).toMatch(/^f\.yaml:2:1: not valid YAML: /);
+    expect(problems('a: b\n\tc: d\n')[0]).toMatch(/^f\.yaml:2:1: this line is indented with a tab/);
   });
 
   it('with no-break spaces names them, and not what they make of the rest', () => {

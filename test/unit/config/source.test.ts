@@ -57,7 +57,7 @@ describe('the files of a configuration', () => {
     const failing = load({ [main]: code });
     await expect(failing).rejects.toBeInstanceOf(OperatorError);
     await expect(failing).rejects.toMatchObject({
-      exit: 'config',
+      exit: code === 'EACCES' ? 'noperm' : 'config',
       message: `configuration ${main}: ${why}`,
       remedy,
     });
@@ -97,11 +97,18 @@ describe('the files of a configuration', () => {
       },
       'it is longer than 4194304 bytes',
     ],
-    [
-      'text in Latin-1',
-      (path) => writeFileSync(path, Buffer.from('a: Z\u00fcrich\n', 'latin1')),
-      'it is not UTF-8 text',
-    ],
+    ...[
+      Buffer.from('\ufeffa: 1\n', 'utf16le'),
+      Buffer.from('\ufeffa: 1\n', 'utf16le').swap16(),
+      Buffer.from('a: 1\n', 'utf16le'),
+    ].map(
+      (bytes, i) =>
+        [
+          `UTF-16 (${i})`,
+          (path: string) => writeFileSync(path, bytes),
+          'it is UTF-16 text, as PowerShell saves it',
+        ] as const,
+    ),
   ])('are refused when one is %s', async (what, make, why) => {
     const path = join(room, `${what}.yaml`);
     make(path);
@@ -109,5 +116,13 @@ describe('the files of a configuration', () => {
       exit: 'config',
       message: `configuration ${path}: ${why}`,
     });
+  });
+
+  it('are refused with the line where one is not UTF-8', async () => {
+    const path = join(room, 'latin.yaml');
+    writeFileSync(path, Buffer.from('a: 1\r\nb: Z\u00fcrich\r\n', 'latin1'));
+    await expect(readSources(path, diskSource)).rejects.toThrow(
+      `configuration ${path}:2: it is not UTF-8 text`,
+    );
   });
 });

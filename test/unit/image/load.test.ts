@@ -47,7 +47,7 @@ kernel: { open_files: 65536, noatime: [/data] }
   it('shows every problem with file, line, column and what was probably meant', async () => {
     expect(await refused('image: x\npakages: []\nunits:\n  enabld: []\n  disabled: [mariadb]\n')).toBe(
       [
-        'configuration image.yaml: 3 problems',
+        'image specification image.yaml: 3 problems',
         '  image.yaml:2:1: pakages: unknown key, did you mean "packages"?',
         '  image.yaml:4:3: units.enabld: unknown key, did you mean "enabled"?',
         '  image.yaml:5:14: units.disabled[0]: expected a unit with its suffix, such as a.service, found the text "mariadb"',

@@ -1,0 +1,38 @@
+/** Characters that web pages, word processors and terminals leave in a text, and that nobody sees or tells from plain ones. Pure. */
+
+/** The insides of character classes, for expressions with the flag `u`. */
+export const oddSpaces = String.raw`\u00a0\u1680\u2000-\u200a\u202f\u205f\u3000`;
+export const curlyQuotes = String.raw`\u2018-\u201f\u00ab\u00bb`;
+
+/** What has no width. Joiners and marks of direction are meant beside the letters of other scripts, and in emoji. */
+export const invisible =
+  /(?![\t\n\r])[\p{Cc}\u00ad\u200b\u2028\u2029\u2060\ufeff]|(?<!\P{ASCII})\p{Cf}+(?!\P{ASCII})/u;
+
+const names: readonly (readonly [RegExp, string])[] = [
+  [/[\u00a0\u2007\u202f]/u, 'a no-break space'],
+  [new RegExp(`[${oddSpaces}]`, 'u'), 'a typographic space'],
+  [new RegExp(`[${curlyQuotes}]`, 'u'), 'a typographic quote'],
+  [/[\u200b\u2060]/u, 'a zero-width space'],
+  [/\ufeff/u, 'a byte order mark'],
+  [/\u00ad/u, 'a soft hyphen'],
+  [/[\u0085\u2028\u2029]/u, "a word processor's line end"],
+  [/\p{Cc}/u, 'a control character'],
+  [/\p{Cf}/u, 'an invisible character'],
+];
+
+/** Of the first character of a text: `a no-break space (U+00A0)`. Undefined for one that speaks for itself. */
+export const oddCharacter = (text: string): string | undefined => {
+  const [first = ''] = text;
+  const code = (first.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
+  const name = names.find(([shape]) => shape.test(first))?.[1];
+  return name === undefined ? undefined : `${name} (U+${code})`;
+};
+
+/** Of bytes that were read as UTF-8: each plain letter of UTF-16 has a zero byte beside it. */
+export const isUtf16 = (text: string): boolean => /^\ufffd{0,2}\0?(?:[^\0]\0){2}/u.test(text);
+
+/** Both count from 1. A line ends with LF, CRLF or CR. */
+export const lineAndColumn = (text: string, offset: number): { line: number; column: number } => {
+  const lines = text.slice(0, offset).split(/\r\n?|\n/);
+  return { line: lines.length, column: (lines.at(-1) ?? '').length + 1 };
+};
