@@ -2,6 +2,7 @@
 import { type Command, emit } from '../cli/command.ts';
 import { openAgent } from '../compose/open.ts';
 import { examine, exitOf, type Finding, type Probe } from '../doctor/doctor.ts';
+import { keysProbe } from '../doctor/keys.ts';
 import { packageProbes } from '../doctor/packages.ts';
 import { insideProbes, probesFor } from '../doctor/probes.ts';
 import { columns } from '../lib/columns.ts';
@@ -39,12 +40,13 @@ const probesOf = async (
   opened: Awaited<ReturnType<typeof openAgent>>,
   ctx: Parameters<Command['run']>[0],
 ): Promise<readonly Probe[]> => {
-  const { adapters, agent } = opened;
+  const { adapters, agent, state } = opened;
   try {
-    const { ports, services } = await agent.assembly(ctx.signal);
+    const { ports, services, collector } = await agent.assembly(ctx.signal);
     const tags = services.flatMap((service) => service.tags);
     const probes = [
       ...probesFor({ ...adapters, ...ports, tags }, agent.config, ctx.paths),
+      keysProbe(collector, services, state.now()),
       ...packageProbes(adapters.packages, services),
     ];
     return services.some(({ backup }) => backup !== undefined) ? [...probes, backupProbe(ctx)] : probes;

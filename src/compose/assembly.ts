@@ -23,6 +23,7 @@ import { createSecrets } from '../providers/secrets/index.ts';
 import { type BoundService, bindServices, hasLeader } from '../services/bind.ts';
 import { profiles } from '../services/index.ts';
 import type { Adapters } from './adapters.ts';
+import { refusingAmbiguity } from './ambiguous-secret.ts';
 import { awaitedStages } from './awaited.ts';
 
 export interface Assembly {
@@ -114,7 +115,7 @@ export const assemble = async (options: AssembleOptions, signal: AbortSignal): P
   const cycle = new Cycle({
     clock: adapters.clock,
     config,
-    services,
+    services: services.map(refusingAmbiguity),
     collector,
     engine,
     governor,

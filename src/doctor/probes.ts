@@ -8,6 +8,7 @@ import type { CallContext } from '../model/call.ts';
 import type { AgentConfig, Paths } from '../model/config.ts';
 import { ProviderError } from '../model/errors.ts';
 import type { Identity, MemberList } from '../model/membership.ts';
+import { keepOne, withDoubts } from '../model/secret.ts';
 import type { UnitState } from '../model/units.ts';
 import { hooksOf } from '../providers/aws/actions.ts';
 import type { Cloud } from '../providers/cloud/port.ts';
@@ -132,7 +133,13 @@ const outside = (ports: DoctorPorts, seen: Seen): readonly Probe[] => [
     ask: async (signal) => {
       const bundle = await ports.secrets.bundle(ctx(signal));
       const found = `${bundle.name} version ${bundle.version}: ${Object.keys(bundle.credentials).sort().join(', ')}`;
-      const { doubts = [] } = bundle;
+      const { doubts = [], duplicates } = bundle;
+      if (duplicates !== undefined)
+        return {
+          outcome: 'bad',
+          found: `${found}; ${duplicates.join('; ')}`,
+          remedy: withDoubts(keepOne, bundle),
+        };
       return doubts.length === 0
         ? ok(found)
         : { outcome: 'warn', found, remedy: `look at the secret ${bundle.name}: ${doubts.join('; ')}` };

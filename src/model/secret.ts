@@ -89,7 +89,11 @@ export interface SecretBundle {
   readonly credentials: { readonly [purpose: string]: Credential };
   /** What is probably a mistake in it, by names of keys alone. */
   readonly doubts?: readonly string[];
+  /** Each key that stands twice in it, with both places. The last one counts. Absent when there is none. */
+  readonly duplicates?: readonly string[];
 }
+
+export const keepOne = 'delete one of the two; a cluster that runs uses the last one';
 
 /** What to do for want of a key, with what is probably a mistake in the others. */
 export const withDoubts = (remedy: string, { doubts = [] }: Pick<SecretBundle, 'doubts'>): string =>

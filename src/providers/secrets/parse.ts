@@ -2,10 +2,12 @@
  * A credentials secret's text → logins. Only keys that the agents use are looked at: what makes and rotates secrets adds others,
  * of any shape. No error says a byte of it but such a key: names may be pasted, too.
  */
+import { invisible } from '../../lib/characters.ts';
 import { isFields } from '../../lib/json.ts';
 import { distance } from '../../lib/suggest.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { type Credential, Secret, type SecretBundle } from '../../model/secret.ts';
+import { type Duplicate, jsonFaults } from './json-faults.ts';
 
 export const maxSecretBytes = 65_536;
 
@@ -51,11 +53,10 @@ const unfit = (value: unknown): string => {
 const parseObject = (text: string, name: string): { readonly [key: string]: unknown } => {
   let parsed: unknown;
   try {
-    // Editors on Windows save a byte order mark.
-    parsed = JSON.parse(text.replace(/^\uFEFF/, ''));
+    parsed = JSON.parse(text);
   } catch {
     // The parser's own message quotes what it read.
-    throw wrong(name, 'is not JSON');
+    throw wrong(name, `is not JSON: ${jsonFaults(text).error}`);
   }
   if (!isFields(parsed)) throw wrong(name, 'is not a JSON object');
   return parsed;
@@ -75,6 +76,16 @@ const misspelt = (keys: readonly string[]): readonly string[] =>
     return found === undefined ? [] : [`key "${found}" is not read: rename it if "${purpose}" is meant`];
   });
 
+/** It is used as it is, since a cluster may run with it. A client that is given the password as it looks is refused. */
+const damaged = (key: string, value: unknown): readonly string[] => {
+  const { username = '', password = '' } = loginOf(key, value) ?? {};
+  const has = (shape: RegExp): boolean => shape.test(username) || shape.test(password);
+  if (has(/\ufffd/)) return [`key "${key}" has bytes that are not UTF-8: save the secret as UTF-8`];
+  return has(invisible) || has(/^\s|\s$/)
+    ? [`key "${key}" has an invisible character, or a space at one end: it counts as a part of the login`]
+    : [];
+};
+
 const doubtsOf = (keys: readonly string[], credentials: SecretBundle['credentials']): readonly string[] => {
   const shared = accounts.flatMap((one, at) =>
     accounts
@@ -85,7 +96,16 @@ const doubtsOf = (keys: readonly string[], credentials: SecretBundle['credential
   return [...misspelt(keys), ...shared];
 };
 
-export const parseBundle = (text: string, name: string, version: string): SecretBundle => {
+/** A key that is not ours may be a password in the wrong place. */
+const twice = ({ path, first, again }: Duplicate): string => {
+  const [top = '', inner, ...deeper] = path;
+  const isOurs = isPurpose(top) && deeper.length === 0 && /^(username|password|)$/.test(inner ?? '');
+  return `${isOurs ? `key "${path.join('.')}"` : 'a key'} stands twice: ${first} and ${again}`;
+};
+
+export const parseBundle = (saved: string, name: string, version: string): SecretBundle => {
+  // Editors on Windows save a byte order mark.
+  const text = saved.replace(/^\uFEFF/, '');
   const parsed = parseObject(text, name);
   const used = purposes.filter((purpose) => Object.hasOwn(parsed, purpose));
   if (used.length === 0) throw wrong(name, `has none of the keys ${purposes.join(', ')}`);
@@ -96,6 +116,16 @@ export const parseBundle = (text: string, name: string, version: string): Secret
     return [purpose, { username: login.username, password }];
   });
   const credentials = Object.fromEntries(logins);
-  const doubts = doubtsOf(Object.keys(parsed), credentials);
-  return { name, version, credentials, ...(doubts.length === 0 ? {} : { doubts }) };
+  const doubts = [
+    ...doubtsOf(Object.keys(parsed), credentials),
+    ...used.flatMap((key) => damaged(key, parsed[key])),
+  ];
+  const duplicates = jsonFaults(text).duplicates.map(twice);
+  return {
+    name,
+    version,
+    credentials,
+    ...(doubts.length === 0 ? {} : { doubts }),
+    ...(duplicates.length === 0 ? {} : { duplicates }),
+  };
 };

@@ -19,8 +19,12 @@ export interface SecretsOutageHarness extends SecretsHarness {
 const soon = () => within(10_000);
 
 const malformed: readonly (readonly [string, string, string])[] = [
-  ['no JSON', 'planted-leak-1', 'is not JSON'],
-  ['half of JSON', '{"orchestrator":"planted-leak-2', 'is not JSON'],
+  ['no JSON', 'planted-leak-1', 'is not JSON: line 1, column 1: it has to begin with "{"'],
+  [
+    'half of JSON',
+    '{"orchestrator":"planted-leak-2',
+    'is not JSON: line 1, column 17: this text has no closing straight quote (") in its line',
+  ],
   ['a list', '["planted-leak-3"]', 'is not a JSON object'],
   ['a word', '"planted-leak-4"', 'is not a JSON object'],
   [

@@ -1,0 +1,37 @@
+/** Whether the secret has all that this host's services need of it. The services say so themselves, as they do in each cycle. */
+import type { Collector } from '../facts/collect.ts';
+import { lastKnown } from '../model/reading.ts';
+import type { AgentState } from '../model/state.ts';
+import type { BoundService } from '../services/bind.ts';
+import type { Probe } from './doctor.ts';
+
+const fresh = { membersMs: 0, secretsMs: 0, rolesMs: 0 };
+/** For each of the readings in turn, ms. What is silent has a probe of its own. */
+const readingMs = 4_000;
+
+export const keysProbe = (
+  collector: Pick<Collector, 'base' | 'observe'>,
+  services: readonly BoundService[],
+  state: AgentState,
+): Probe => ({
+  subject: 'keys of the secret',
+  needs: ['identity'],
+  ask: async (signal) => {
+    const ctx = { signal, deadlineMs: readingMs };
+    const base = await collector.base(state, fresh, false, ctx);
+    if (lastKnown(base.secrets) === undefined)
+      return { outcome: 'unknown', found: 'not looked: needs credentials first' };
+    const facts = await collector.observe(base, services, ctx);
+    const unmet = services
+      .flatMap((service) => service.desired(facts))
+      .flatMap(({ prerequisites }) => prerequisites)
+      .filter(({ exit }) => exit === 'config');
+    const once = [...new Map(unmet.map((one) => [one.missing, one])).values()];
+    if (once.length === 0) return { outcome: 'ok', found: 'it has all that the services of this host need' };
+    return {
+      outcome: 'bad',
+      found: `missing: ${once.map(({ missing }) => missing).join('; ')}`,
+      remedy: [...new Set(once.flatMap(({ remedy }) => remedy.split('; ')))].join('; '),
+    };
+  },
+});
