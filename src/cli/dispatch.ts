@@ -1,5 +1,4 @@
 /** One call of the program, with everything it touches handed in: tests run it without a process. */
-import { statSync } from 'node:fs';
 import { makePaths } from '../config/paths.ts';
 import { didYouMean } from '../lib/suggest.ts';
 import { type Exit, exitCodes } from '../model/errors.ts';
@@ -14,6 +13,7 @@ import {
 import { describeFailure } from './failure.ts';
 import { commandHelp, overview } from './help.ts';
 import { checkArguments, findVerb, parseOptions } from './parse.ts';
+import { isDirectory } from './paths.ts';
 import { UsageError } from './usage-error.ts';
 
 export type World = Pick<CommandContext, 'stdout' | 'stderr' | 'env' | 'signal' | 'colour' | 'live'>;
@@ -43,7 +43,7 @@ const runCommand = async (
   }
   checkArguments(args, entry.name, command);
   const root = optionText(options, 'root');
-  if (root !== undefined && !statSync(root, { throwIfNoEntry: false })?.isDirectory())
+  if (root !== undefined && !isDirectory(root))
     throw new UsageError(`--root ${root}: there is no such directory`);
   const paths = makePaths({ config: optionText(options, 'config'), root }, world.env);
   return command.run({

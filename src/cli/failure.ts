@@ -9,7 +9,13 @@ export interface Failure {
 
 const indented = (text: string): string => text.replaceAll('\n', '\n  ');
 
-/** Pure. An abort is what the person asked for; whatever else is unforeseen is a bug of ours. */
+/** The kernel refused a path to somebody who is not root: whichever code asked, that is no bug. */
+const deniedPath = (error: unknown): string | undefined => {
+  const { code, path } = (error ?? {}) as NodeJS.ErrnoException;
+  return code === 'EACCES' && process.geteuid?.() !== 0 ? path : undefined;
+};
+
+/** An abort is what the person asked for; whatever else is unforeseen is a bug of ours. */
 export const describeFailure = (error: unknown, signal: AbortSignal): Failure => {
   if (error instanceof OperatorError) {
     return { exit: error.exit, text: `agent: ${error.message}\n  remedy: ${indented(error.remedy)}\n` };
@@ -23,6 +29,9 @@ export const describeFailure = (error: unknown, signal: AbortSignal): Failure =>
       text: 'agent: interrupted\n  remedy: run it again; what was done stays done\n',
     };
   }
+  const denied = deniedPath(error);
+  if (denied !== undefined)
+    return { exit: 'noperm', text: `agent: no permission for ${denied}\n  remedy: run this as root\n` };
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return {
     exit: 'bug',

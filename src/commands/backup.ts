@@ -1,8 +1,9 @@
 /** `agent backup now | logs | list | verify [ID]`: all data of the cluster's server, stored elsewhere, and proved to be whole. */
 import { type Command, type CommandContext, emit, optionFlag, optionText } from '../cli/command.ts';
+import { isDirectory } from '../cli/paths.ts';
 import { UsageError } from '../cli/usage-error.ts';
 import { showSize } from '../lib/quantity.ts';
-import type { Exit } from '../model/errors.ts';
+import { type Exit, OperatorError } from '../model/errors.ts';
 import { backupsText, provedText, takenText } from '../report/backup.ts';
 import { logsText } from '../report/backup-logs.ts';
 import { styled } from '../report/style.ts';
@@ -78,6 +79,12 @@ const verify = async (ctx: CommandContext): Promise<Exit> => {
     if (proved !== undefined) emit(ctx, proved, () => provedText(proved, styled(ctx.colour)));
     return 'ok';
   }
+  if (scratch !== undefined && !isDirectory(scratch))
+    throw new OperatorError(
+      'unavailable',
+      `--scratch ${scratch}: there is no such directory`,
+      'name a directory with room for all data',
+    );
   const remedy = 'name a directory with more room: --scratch DIR';
   const to = optionFlag(ctx.options, 'logs') ? 'latest' : undefined;
   const how = { id, to, scratch: scratch ?? '/var/tmp', remedy, by: 'person', doing } as const;

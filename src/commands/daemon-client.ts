@@ -1,4 +1,5 @@
 /** Talks to the daemon of this host over its root-only socket. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createHttp } from '../host/http/node.ts';
 import type { Paths } from '../model/config.ts';
@@ -57,6 +58,17 @@ export const askDaemon = async (
   }
 };
 
+/** For verbs that can do without its answer. Who may not ask is told so: half an answer would look like the whole. */
+export const tryDaemon = (...question: Parameters<typeof askDaemon>): ReturnType<typeof askDaemon> =>
+  askDaemon(...question).catch((error: unknown) => {
+    if (error instanceof OperatorError && error.exit === 'noperm') throw error;
+    return undefined;
+  });
+
+/** The unit starts nothing without a configuration, and a start blocks until the cluster has formed. */
+const howToStart = ({ config }: Paths): string =>
+  `${existsSync(config) ? '' : `write ${config}, then `}start it: systemctl start --no-block hostkeel`;
+
 /** For verbs that only the daemon can answer. */
 export const needDaemon = async (
   paths: Paths,
@@ -66,11 +78,7 @@ export const needDaemon = async (
 ): Promise<unknown> => {
   const answer = await askDaemon(paths, method, path, { deadlineMs: 5_000, ...options });
   if (answer === undefined) {
-    throw new OperatorError(
-      'unavailable',
-      `no agent listens on ${socketOf(paths)}`,
-      'start it: systemctl start hostkeel',
-    );
+    throw new OperatorError('unavailable', `no agent listens on ${socketOf(paths)}`, howToStart(paths));
   }
   if (answer.status !== 200) throw refusalOf(answer);
   return answer.body;

@@ -4,7 +4,7 @@ import { readJournal } from '../failover/inbox/journal.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { EpochsReport } from '../report/epochs.ts';
 import { failoversJson, failoversText, groupFailovers } from '../report/failovers.ts';
-import { askDaemon } from './daemon-client.ts';
+import { tryDaemon } from './daemon-client.ts';
 
 /** The journal is worth showing without it. */
 const askMs = 3_000;
@@ -14,7 +14,7 @@ const isEpochs = (body: unknown): body is EpochsReport =>
 
 const epochsOf = async (ctx: CommandContext): Promise<EpochsReport | undefined> => {
   const options = { signal: ctx.signal, deadlineMs: askMs };
-  const answer = await askDaemon(ctx.paths, 'GET', '/epochs', options).catch(() => undefined);
+  const answer = await tryDaemon(ctx.paths, 'GET', '/epochs', options);
   return answer !== undefined && isEpochs(answer.body) ? answer.body : undefined;
 };
 

@@ -3,7 +3,7 @@ import { type Command, type CommandContext, emit, optionFlag } from '../cli/comm
 import { digestOf, diskSource, readSources } from '../config/source.ts';
 import { type PlanReport, planReport, planText } from '../report/plan.ts';
 import { styled } from '../report/style.ts';
-import { askDaemon } from './daemon-client.ts';
+import { tryDaemon } from './daemon-client.ts';
 import { programVersion } from './version.ts';
 
 /** Longer than its readings may take, ms. */
@@ -16,8 +16,7 @@ const deadlineMs = 15_000;
 const byDaemon = async (ctx: CommandContext): Promise<PlanReport | undefined> => {
   const digest = digestOf(await readSources(ctx.paths.config, diskSource));
   const query = new URLSearchParams({ version: programVersion, digest });
-  const asked = askDaemon(ctx.paths, 'POST', `/plan?${query}`, { signal: ctx.signal, deadlineMs });
-  const answer = await asked.catch(() => undefined);
+  const answer = await tryDaemon(ctx.paths, 'POST', `/plan?${query}`, { signal: ctx.signal, deadlineMs });
   return answer?.status === 200 ? (answer.body as PlanReport) : undefined;
 };
 

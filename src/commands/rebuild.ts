@@ -1,7 +1,13 @@
 /** `agent rebuild [--yes] [--discard] …`: this host's server gives its data up for that of the others. */
 import { type Command, type CommandContext, emit, optionFlag } from '../cli/command.ts';
 import { type Exit, OperatorError } from '../model/errors.ts';
-import { goingText, type RebuildReport, rebuildStepText, rebuildText } from '../report/rebuild.ts';
+import {
+  goingText,
+  type RebuildReport,
+  rebuildStepText,
+  rebuildText,
+  waitingText,
+} from '../report/rebuild.ts';
 import { objectionText } from '../report/switchover.ts';
 import { needDaemon } from './daemon-client.ts';
 import { timeoutOf, watch } from './watch.ts';
@@ -26,7 +32,7 @@ const spoken = (): ((report: RebuildReport) => readonly string[]) => {
     const { steps = [], waiting } = report.begun ?? {};
     if (waiting !== undefined && Date.now() - at >= wordsMs) {
       at = Date.now();
-      words.push(`it waits: ${waiting}`);
+      words.push(waitingText(waiting));
     }
     return [...steps.map((step) => rebuildStepText(step, report)), ...words];
   };

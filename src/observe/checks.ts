@@ -1,6 +1,7 @@
 /** Runs the health checks of all services side by side. A check that throws is unknown, never a fail. */
 import { messageOf } from '../lib/message.ts';
 import type { CallContext } from '../model/call.ts';
+import type { AgentState } from '../model/state.ts';
 import type { Verdict } from '../model/verdict.ts';
 import type { BoundService } from '../services/bind.ts';
 import type { BaseFacts, ServicePorts } from '../services/profile.ts';
@@ -17,6 +18,26 @@ const couldNotLook = (service: string, error: unknown): Verdict => ({
   durationMs: 0,
 });
 
+/** What the agent waited for in its last cycle. A stage that waits for another one is followed to that one. */
+const waitOf = (
+  stages: AgentState['stages'],
+  stage: string,
+  passed: readonly string[] = [],
+): string | undefined => {
+  const record = stages[stage];
+  if (record?.result !== 'waiting' || passed.includes(stage)) return undefined;
+  const before = /^waits for stage (\S+)$/.exec(record.reason)?.[1];
+  const first = before === undefined ? undefined : waitOf(stages, before, [...passed, stage]);
+  return first ?? `the agent's stage ${stage} ${record.reason}`;
+};
+
+/** Of a process that nobody has started yet, systemd knows no cause. */
+const withWait = (verdict: Verdict, state: AgentState): Verdict => {
+  const isDown = verdict.level === 'process' && verdict.outcome === 'fail';
+  const wait = isDown ? waitOf(state.stages, verdict.service) : undefined;
+  return wait === undefined ? verdict : { ...verdict, because: `${verdict.because}; ${wait}` };
+};
+
 export const runChecks = async (
   services: readonly Pick<BoundService, 'name' | 'check'>[],
   base: BaseFacts,
@@ -31,5 +52,5 @@ export const runChecks = async (
       return [couldNotLook(service.name, error)];
     }
   });
-  return (await Promise.all(asked)).flat();
+  return (await Promise.all(asked)).flat().map((verdict) => withWait(verdict, base.state));
 };

@@ -146,7 +146,7 @@ const forgetText = ({ kept, forgets }: RebuildReport): string => {
 export const goingText = (report: RebuildReport): string => {
   const { steps = [], waiting } = report.begun ?? {};
   const words = steps.map((step) => `  ${rebuildStepText(step, report)}`);
-  const waits = waiting === undefined ? [] : [`  it waits: ${waiting}`];
+  const waits = waiting === undefined ? [] : [`  ${waitingText(waiting)}`];
   return [titles.going, ...words, ...waits].join('\n');
 };
 
@@ -171,3 +171,7 @@ export const rebuildText = (report: RebuildReport): string => {
     report.begun === undefined || decision !== 'plan' ? titles[decision] : 'this server begins anew:';
   return [first, ...reasons.map(objectionText), ...lines, ...keptText(kept)].join('\n');
 };
+
+/** The reason of a stage that waits is a sentence without its subject; that of one that failed is not. */
+export const waitingText = (reason: string): string =>
+  reason.startsWith('waits ') ? `it ${reason}` : `it waits: ${reason}`;

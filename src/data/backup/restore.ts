@@ -65,7 +65,8 @@ const refuse = (because: string): never => {
 
 /** Before hours are spent on it. */
 const checkPlace = async (directory: string): Promise<void> => {
-  const above = await stat(dirname(directory)).catch(() =>
+  // With a slash at its end, a file in that place is no directory either.
+  const above = await stat(`${dirname(directory)}/`).catch(() =>
     refuse(`there is no directory ${dirname(directory)}`),
   );
   const there = await stat(directory).catch(() => undefined);

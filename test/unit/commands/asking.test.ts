@@ -34,10 +34,12 @@ const two = viewSample({ snapshot: () => snapshotOf(outcomeOf(result('mysql'), r
 
 describe('a verb that only the daemon can answer', () => {
   it.each(asking)('%s says how to start one where none listens', async (verb) => {
+    expect((await host.agent([verb])).stderr).toContain(`remedy: write ${host.config}, then start it: `);
+    await host.configure();
     expect(await host.agent([verb])).toEqual({
       code: 69,
       stdout: '',
-      stderr: `agent: no agent listens on ${host.root}/run/hostkeel/agent.sock\n  remedy: start it: systemctl start hostkeel\n`,
+      stderr: `agent: no agent listens on ${host.root}/run/hostkeel/agent.sock\n  remedy: start it: systemctl start --no-block hostkeel\n`,
     });
   });
 

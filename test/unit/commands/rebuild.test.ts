@@ -134,10 +134,11 @@ kept from earlier: ${kept[0]}; agent rebuild --forget removes it
   });
 
   it('that is under way is told to who only asks', async () => {
-    await daemon(begun({ steps: ['aside'], waiting: 'a copy comes' }));
+    await daemon(begun({ steps: ['aside'], waiting: 'waits until a copy comes' }));
     expect(await host.agent(['rebuild'])).toEqual({
       code: 75,
-      stdout: 'this server is being rebuilt\n  the old data is out of the way\n  it waits: a copy comes\n',
+      stdout:
+        'this server is being rebuilt\n  the old data is out of the way\n  it waits until a copy comes\n',
       stderr: '',
     });
   });

@@ -1,5 +1,6 @@
 /** Checks tell what they saw; what could not look is unknown, and hides nobody else's answer. */
 import { describe, expect, it } from 'vitest';
+import { emptyState } from '../../../src/model/state.ts';
 import type { Verdict } from '../../../src/model/verdict.ts';
 import { runChecks } from '../../../src/observe/checks.ts';
 import type { BoundService } from '../../../src/services/bind.ts';
@@ -32,6 +33,23 @@ describe('running checks', () => {
     const ctx = { signal: new AbortController().signal, deadlineMs: 100 };
     const verdicts = await runChecks([slow, quick], nothing, nothing, ctx);
     expect(verdicts.map((v) => v.service)).toEqual(['a', 'b', 'b']);
+  });
+
+  it('says of a process that is down what the agent waits for, through the stages before it', async () => {
+    const down: Verdict = { ...verdict('b'), level: 'process', outcome: 'fail', because: 'it is inactive' };
+    const waiting = (reason: string) =>
+      ({ result: 'waiting', reason, at: 0, failures: 0, changed: [] }) as const;
+    const stages = {
+      a: waiting('waits until this host is a voter: i-1 has the vote'),
+      b: waiting('waits for stage a'),
+    };
+    const base = { ...nothing, state: { ...emptyState, stages } };
+    const ctx = { signal: new AbortController().signal, deadlineMs: 100 };
+    const verdicts = await runChecks([service('b', async () => [down, verdict('b')])], base, nothing, ctx);
+    expect(verdicts.map((v) => v.because)).toEqual([
+      "it is inactive; the agent's stage a waits until this host is a voter: i-1 has the vote",
+      'it does',
+    ]);
   });
 
   it('makes an unknown of a check that throws, and keeps the others', async () => {
