@@ -1,5 +1,9 @@
 /** The bookie's settings, its memory and its unit, as text. */
 import type { FileWant } from '../../model/want.ts';
+import { shareOf, unitFile } from '../common/desired-files.ts';
+import { markerName } from '../common/marker.ts';
+import { mib, type Settings } from '../common/options.ts';
+import type { UnitPlaces } from '../common/places.ts';
 import {
   clientProperties,
   commandOf,
@@ -7,13 +11,8 @@ import {
   onceLogging,
   propertiesFile,
   pulsarLogging,
-  shareOf,
   shortLived,
-  unitFile,
-} from '../common/desired-files.ts';
-import { markerName } from '../common/marker.ts';
-import { mib, type Settings } from '../common/options.ts';
-import type { UnitPlaces } from '../common/places.ts';
+} from '../java/desired-files.ts';
 import type { Server } from '../zookeeper/servers.ts';
 import { fittingWarning } from './bounds.ts';
 import type { BookkeeperOptions } from './options.ts';

@@ -11,10 +11,10 @@ import {
   missingOf,
   type Started,
   unitOf,
-  versionOf,
 } from '../common/look.ts';
 import { markerName, parseMarker } from '../common/marker.ts';
 import type { UnitPlaces } from '../common/places.ts';
+import { versionOf } from '../java/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';

@@ -1,14 +1,7 @@
 /** What may be said about a bookie in the configuration. */
 import * as z from 'zod';
-import {
-  absolute,
-  commonProblems,
-  distribution,
-  memory,
-  port,
-  restartHung,
-  settings,
-} from '../common/options.ts';
+import { absolute, memory, port, restartHung, settings } from '../common/options.ts';
+import { commonProblems, distribution } from '../java/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { serversOption, serversProblems } from '../zookeeper/servers.ts';
 import { boundProblems } from './bounds.ts';

@@ -1,6 +1,7 @@
 /** Where a bookie's files are, by the layout of its distribution. */
 import type { Names } from '../common/desired-listens.ts';
-import { type Distribution, distributionOf, type UnitPlaces, unitPlaces } from '../common/places.ts';
+import { type UnitPlaces, unitPlaces } from '../common/places.ts';
+import { type Distribution, distributionOf } from '../java/places.ts';
 import type { BookkeeperOptions } from './options.ts';
 
 export const unit = unitPlaces('bookkeeper');

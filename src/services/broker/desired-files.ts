@@ -1,6 +1,8 @@
 /** The broker's settings, its memory and its unit, as text. */
 import type { FileWant } from '../../model/want.ts';
 import { metadataUri } from '../bookkeeper/registry.ts';
+import { shareOf, unitFile } from '../common/desired-files.ts';
+import { mib } from '../common/options.ts';
 import {
   clientProperties,
   commandOf,
@@ -8,11 +10,8 @@ import {
   onceLogging,
   propertiesFile,
   pulsarLogging,
-  shareOf,
   shortLived,
-  unitFile,
-} from '../common/desired-files.ts';
-import { mib } from '../common/options.ts';
+} from '../java/desired-files.ts';
 import { nameOfServer, type Server } from '../zookeeper/servers.ts';
 import type { BrokerOptions } from './options.ts';
 import { placesOf, unit } from './places.ts';

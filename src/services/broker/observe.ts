@@ -1,12 +1,7 @@
 /** Looks at this host's broker, its ZooKeeper and the bookies that are registered there. */
 import type { CallContext } from '../../model/call.ts';
-import {
-  askItself,
-  versionOf as installedVersion,
-  lookAtProcess,
-  missingOf,
-  type Started,
-} from '../common/look.ts';
+import { askItself, lookAtProcess, missingOf, type Started } from '../common/look.ts';
+import { versionOf as installedVersion } from '../java/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';

@@ -1,16 +1,8 @@
 /** What may be said about a broker in the configuration. */
 import * as z from 'zod';
 import { needProblems } from '../common/bounds.ts';
-import {
-  absolute,
-  commonProblems,
-  java,
-  memory,
-  port,
-  restartHung,
-  settings,
-  user,
-} from '../common/options.ts';
+import { absolute, memory, port, restartHung, settings, user } from '../common/options.ts';
+import { commonProblems, java } from '../java/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { serversOption, serversProblems } from '../zookeeper/servers.ts';
 import { reservedBecause } from './reserved.ts';

@@ -1,6 +1,7 @@
 /** Where a broker's files are. */
 import type { Names } from '../common/desired-listens.ts';
-import { type Distribution, distributionOf, unitPlaces } from '../common/places.ts';
+import { unitPlaces } from '../common/places.ts';
+import { type Distribution, distributionOf } from '../java/places.ts';
 import type { BrokerOptions } from './options.ts';
 
 export const unit = unitPlaces('broker');

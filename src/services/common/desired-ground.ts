@@ -1,8 +1,4 @@
-/** What a Java service stands on: its user and directories, and what the image has to bring. Pure. */
-import type { Facts } from '../../model/facts.ts';
-import { lastKnown } from '../../model/reading.ts';
-import { withDoubts } from '../../model/secret.ts';
-import type { DesiredStage, Want } from '../../model/want.ts';
+import type { Want } from '../../model/want.ts';
 
 /** Before anything is put into them. */
 export const groundwork = (
@@ -21,27 +17,3 @@ export const groundwork = (
     }),
   ),
 ];
-
-/** `missing`: paths of the distribution and of Java that are not there. */
-export const prerequisitesOf = (
-  missing: readonly string[],
-  { secrets }: Pick<Facts, 'secrets'>,
-): DesiredStage['prerequisites'] => {
-  const bundle = lastKnown(secrets)?.value;
-  const key: DesiredStage['prerequisites'] =
-    bundle === undefined || bundle.credentials['peer'] !== undefined
-      ? []
-      : [
-          {
-            missing: `key "peer" in secret ${bundle.name}`,
-            remedy: withDoubts('add it: agents sign what they tell each other with this key', bundle),
-            exit: 'config',
-          },
-        ];
-  const files = missing.map((path) => ({
-    missing: path,
-    remedy: 'put the distribution and Java into the image, or set the options home and java',
-    exit: 'unavailable' as const,
-  }));
-  return [...key, ...files];
-};

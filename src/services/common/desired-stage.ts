@@ -1,17 +1,13 @@
-/** The stage of a Java service, and its unit. Pure. */
-import type { Facts } from '../../model/facts.ts';
 import type { AgentState } from '../../model/state.ts';
 import type { DesiredStage, FileWant, UnitWant, Want } from '../../model/want.ts';
 import type { ProfileInput } from '../profile.ts';
-import { prerequisitesOf } from './desired-ground.ts';
 import { note } from './desired-steps.ts';
 import { fingerprintOf } from './fingerprint.ts';
 
-/** One stage with the service's own name. `missing`: what of the distribution is not there. */
-export const stageOf = (
+/** The stage with the service's own name, as the configuration has it. */
+export const ownStage = (
   { service, config }: ProfileInput<unknown>,
-  facts: Facts,
-  missing: readonly string[],
+  prerequisites: DesiredStage['prerequisites'],
   wants: readonly Want[],
 ): DesiredStage => {
   const configured = config.services[service];
@@ -22,12 +18,36 @@ export const stageOf = (
     required: configured?.stage.required ?? true,
     timeoutMs: configured?.stage.timeoutMs ?? 300_000,
     shouldRun: { run: true, because: 'the configuration has it' },
-    prerequisites: prerequisitesOf(missing, facts),
+    prerequisites,
     wants,
   };
 };
 
-/** Apart from the service's own stage, which rests after it has waited in vain. A host is whole without it. */
+interface Side {
+  readonly service: string;
+  /** `<service>/<part>`. */
+  readonly name: string;
+  readonly timeoutMs: number;
+  /** Why it runs. */
+  readonly because?: string;
+}
+
+/** A stage beside the service's own. It depends on nothing, and a host is whole without it. */
+export const sideStage = (
+  { service, name, timeoutMs, because = 'the configuration has it' }: Side,
+  wants: readonly Want[],
+): DesiredStage => ({
+  name,
+  service,
+  dependsOn: [],
+  required: false,
+  timeoutMs,
+  shouldRun: { run: true, because },
+  prerequisites: [],
+  wants,
+});
+
+/** Apart from the service's own stage, which rests after it has waited in vain. */
 export const noteStage = (
   service: string,
   part: string,
@@ -35,16 +55,9 @@ export const noteStage = (
   because: string,
 ): DesiredStage => {
   const name = `${service}/${part}`;
-  return {
-    name,
-    service,
-    dependsOn: [],
-    required: false,
-    timeoutMs: 10_000,
-    shouldRun: { run: true, because },
-    prerequisites: [],
-    wants: [{ kind: 'do', step: note(name, notes, because) }],
-  };
+  return sideStage({ service, name, timeoutMs: 10_000, because }, [
+    { kind: 'do', step: note(name, notes, because) },
+  ]);
 };
 
 /**

@@ -1,4 +1,4 @@
-/** Looks at a Java service from outside: its unit, its directories, and whether its distribution is there. */
+/** Looks at a service from outside: its unit, its directories, and whether its programs are there. */
 import type { Files } from '../../host/files/port.ts';
 import type { Units } from '../../host/units/port.ts';
 import { messageOf } from '../../lib/message.ts';
@@ -10,7 +10,12 @@ import type { UnitState } from '../../model/units.ts';
 import type { BaseFacts, ServicePorts } from '../profile.ts';
 import { heading } from './desired-files.ts';
 import { listensAt, type Names, type Places, placesIn } from './desired-listens.ts';
-import type { Distribution } from './places.ts';
+
+/** For one call of several: a server that hangs must not hide the rest. */
+export const within = (ctx: CallContext, ms: number): CallContext => {
+  const deadlineMs = Math.min(ms, ctx.deadlineMs);
+  return { signal: AbortSignal.any([ctx.signal, AbortSignal.timeout(deadlineMs)]), deadlineMs };
+};
 
 export const attempt = async <T>(at: Instant, look: () => Promise<T>): Promise<Reading<T>> => {
   try {
@@ -80,17 +85,6 @@ export const listIf = async (files: Files, path: string): Promise<readonly strin
   if (type === 'absent') return [];
   if (type !== 'directory' && type !== 'link') throw new Error(`${path} is no directory`);
   return (await files.list(path)).toSorted();
-};
-
-/** By the name of a jar, for services that do not tell it: `bookkeeper-server` of org.apache.bookkeeper-bookkeeper-server-4.17.2.jar. */
-export const versionOf = async (
-  files: Files,
-  { libraries }: Pick<Distribution, 'libraries'>,
-  jar: string,
-): Promise<string | undefined> => {
-  const named = new RegExp(`(?:^|-)${jar}-(\\d[\\w.-]*)\\.jar$`);
-  const found = (await listIf(files, libraries)).map((name) => named.exec(name)?.[1]);
-  return found.find((version) => version !== undefined);
 };
 
 /** What of these is not there, or cannot be looked at. */

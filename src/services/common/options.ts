@@ -1,8 +1,6 @@
-/** What may be said about every Java service, and what speaks against it. */
+/** Options that many services have, and what speaks against them. */
 import * as z from 'zod';
 import { duration, size } from '../../config/values.ts';
-import type { AgentConfig } from '../../model/config.ts';
-import type { ProfileInput } from '../profile.ts';
 
 export const mib: number = 1024 ** 2;
 
@@ -10,7 +8,6 @@ export const absolute = z
   .string()
   .regex(/^\/(?:[\w.@-]+\/)*[\w.@-]+$/, 'an absolute path of letters, digits, and . _ @ -');
 export const port = (preset: number) => z.int().min(1).max(65_535).default(preset);
-export const java = (least: number) => absolute.default('/usr/bin/java').describe(`Java ${least} or later`);
 export const user = z
   .string()
   .regex(/^[a-z_][\w-]*$/, 'the name of a user')
@@ -31,20 +28,6 @@ export const memory = (least: number, preset: string) =>
   size(least * mib)
     .optional()
     .describe(`${preset} when absent`);
-
-/** Of a service that is in Pulsar's distribution and has one of its own. */
-export const distribution = (name: 'ZooKeeper' | 'BookKeeper', leastJava: number) => {
-  const own = name.toLowerCase();
-  return {
-    layout: z
-      .enum(['pulsar', 'apache'])
-      .default('pulsar')
-      .describe(`whose distribution it is: Pulsar's, or ${name}'s own`),
-    home: absolute.optional().describe(`where it is unpacked; /opt/pulsar or /opt/${own} when absent`),
-    java: java(leastJava),
-    user: user.describe(`whom it runs as; pulsar or ${own} when absent`),
-  };
-};
 
 export type Settings = z.output<typeof settings>;
 
@@ -68,31 +51,7 @@ export const settingProblems = (given: Settings, reserved: Reserved): readonly s
   });
 
 /** Two of a service's own ports that are the same. */
-const portProblems = (ports: { readonly [name: string]: number }): readonly string[] =>
+export const portProblems = (ports: { readonly [name: string]: number }): readonly string[] =>
   [...Map.groupBy(Object.entries(ports), ([, number]) => number)].flatMap(([number, same]) =>
     same.length === 1 ? [] : [`${same.map(([name]) => name).join(' and ')}: both are ${number}`],
   );
-
-interface MemoryOptions {
-  readonly heap?: number | undefined;
-  readonly direct_memory?: number | undefined;
-}
-
-const memoryProblems = (
-  { heap = 0, direct_memory = 0 }: MemoryOptions,
-  { host }: Pick<AgentConfig, 'host'>,
-): readonly string[] =>
-  host.memoryBytes === undefined || heap + direct_memory <= host.memoryBytes
-    ? []
-    : ['heap: heap and direct memory do not fit into host.memory'];
-
-/** What speaks against a service's options, whichever it is. `ports`: those that it listens on. */
-export const commonProblems = (
-  { options, config }: ProfileInput<MemoryOptions & { readonly settings: Settings }>,
-  ports: { readonly [name: string]: number },
-  reserved: Reserved,
-): readonly string[] => [
-  ...portProblems(ports),
-  ...memoryProblems(options, config),
-  ...settingProblems(options.settings, reserved),
-];

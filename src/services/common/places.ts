@@ -1,7 +1,4 @@
-/** Where the parts of a Java service are, by the service's name and the layout of its distribution. */
-
-/** `pulsar`: Pulsar's distribution, which has all of them; `apache`: the service's own. */
-export type Layout = 'pulsar' | 'apache';
+/** Where a service's unit and what belongs to it are, by the service's name. */
 
 export interface UnitPlaces {
   readonly unitName: string;
@@ -17,23 +14,3 @@ export const unitPlaces = (name: string): UnitPlaces => ({
   environmentPath: `/etc/default/hostkeel-${name}`,
   logDirectory: `hostkeel-${name}`,
 });
-
-export interface Distribution {
-  readonly home: string;
-  readonly user: string;
-  /** Its directory makes the distribution: without it there is none. */
-  readonly libraries: string;
-}
-
-interface Given {
-  readonly layout: Layout;
-  readonly home?: string | undefined;
-  readonly user?: string | undefined;
-}
-
-/** `own`: what its own distribution calls itself. */
-export const distributionOf = ({ layout, home, user }: Given, own: string): Distribution => {
-  const name = layout === 'pulsar' ? 'pulsar' : own;
-  const top = home ?? `/opt/${name}`;
-  return { home: top, user: user ?? name, libraries: `${top}/lib` };
-};

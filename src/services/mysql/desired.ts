@@ -1,8 +1,8 @@
 /** The stages of a database server: its agent's word on the record, the server itself, its role, and what follows from an epoch. Level-triggered, pure. */
 import type { Facts } from '../../model/facts.ts';
-import { lastKnown } from '../../model/reading.ts';
-import { withDoubts } from '../../model/secret.ts';
 import type { DesiredStage } from '../../model/want.ts';
+import { missingKeys, peerKeyUse } from '../common/desired-secret.ts';
+import { ownStage } from '../common/desired-stage.ts';
 import type { ProfileInput } from '../profile.ts';
 import { copyPackageWant } from './copies.ts';
 import { neededPurposes } from './desired/accounts.ts';
@@ -20,21 +20,12 @@ type Input = ProfileInput<MysqlOptions>;
 const uses: { readonly [purpose: string]: string } = {
   replication: 'replicas log in to the writer with this password',
   monitor: 'the checks log in with this password',
-  peer: 'agents sign what they tell each other with this key',
+  peer: peerKeyUse,
   orchestrator: 'Orchestrator logs in to the servers with this password',
 };
 
-const missingKeys = ({ config }: Input, facts: Facts): DesiredStage['prerequisites'] => {
-  const bundle = lastKnown(facts.secrets)?.value;
-  if (bundle === undefined) return [];
-  return neededPurposes(config)
-    .filter((purpose) => bundle.credentials[purpose] === undefined)
-    .map((purpose) => ({
-      missing: `key "${purpose}" in secret ${bundle.name}`,
-      remedy: withDoubts(`add it: ${uses[purpose] ?? 'it is needed'}`, bundle),
-      exit: 'config',
-    }));
-};
+const neededKeys = ({ config }: Input) =>
+  Object.fromEntries(neededPurposes(config).map((key) => [key, uses[key] ?? 'it is needed']));
 
 /** Of a member; a new server goes no further until this is so. */
 const packageStages = (
@@ -51,13 +42,9 @@ const packageStages = (
 /** `<service>` is ready when its server answers on the socket: it waits for no other host and no other service. */
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const { service } = input;
-  const configured = input.config.services[service];
-  const shared = {
-    service,
-    required: configured?.stage.required ?? true,
-    timeoutMs: configured?.stage.timeoutMs ?? 300_000,
-    shouldRun: { run: true, because: 'the configuration has it' },
-  };
+  const own = ownStage(input, [], serviceWants(input, facts, observed));
+  const { required, timeoutMs, shouldRun } = own;
+  const shared = { service, required, timeoutMs, shouldRun };
   const closing = closeWants(input, facts, observed);
   return [
     ...(closing.length === 0
@@ -70,18 +57,12 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
       prerequisites: [],
       wants: recordWants(input, facts, observed),
     },
-    {
-      ...shared,
-      name: service,
-      dependsOn: configured?.dependsOn ?? [],
-      prerequisites: [],
-      wants: serviceWants(input, facts, observed),
-    },
+    own,
     {
       ...shared,
       name: `${service}/role`,
       dependsOn: [service],
-      prerequisites: missingKeys(input, facts),
+      prerequisites: missingKeys(facts, neededKeys(input)),
       wants: roleWants(input, facts, observed),
     },
     // Beside the rest: the server does without, and hosts whose repositories lack it go on.

@@ -1,11 +1,9 @@
 /** Looks at this host's server: its program, unit, data directory, and what it says over the local socket. */
 import type { Row } from '../../host/sql/port.ts';
-import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import type { Text } from '../../model/secret.ts';
-import type { Instant } from '../../model/time.ts';
-import type { UnitState } from '../../model/units.ts';
+import { attempt, unitOf, within } from '../common/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { observeLeftOut } from './clones.ts';
 import { copyTool, observeCopy, observeSource } from './copies.ts';
@@ -32,18 +30,7 @@ import { watchedSince } from './watched.ts';
 /** Shorter than what a profile is given: a server that hangs must not hide the rest, ms. */
 const callMs = 1_500;
 
-export const bounded = (ctx: CallContext, ms = callMs): CallContext => {
-  const deadlineMs = Math.min(ms, ctx.deadlineMs);
-  return { signal: AbortSignal.any([ctx.signal, AbortSignal.timeout(deadlineMs)]), deadlineMs };
-};
-
-const attempt = async <T>(at: Instant, look: () => Promise<T>): Promise<Reading<T>> => {
-  try {
-    return known(await look(), at);
-  } catch (error) {
-    return unknown(messageOf(error));
-  }
-};
+export const bounded = (ctx: CallContext, ms = callMs): CallContext => within(ctx, ms);
 
 /** Which of the agent's own tables are there: asking one that is not is an error. */
 const tablesQuestion: Text = [
@@ -106,15 +93,9 @@ const askServer = async (
   };
 };
 
-const observeUnit = async (ports: ServicePorts, unit: string, ctx: CallContext): Promise<UnitState> => {
-  const [state] = await ports.units.states([unit], ctx);
-  if (state === undefined) throw new Error(`${unit}: systemd said nothing`);
-  return state;
-};
-
 /** Of data that was given up. Who cannot say begins it again, which does no harm. */
 const isRemoving = async (ports: ServicePorts, service: string, ctx: CallContext): Promise<boolean> => {
-  const state = await observeUnit(ports, removingUnit(service), ctx).catch(() => undefined);
+  const state = await unitOf(ports.units, removingUnit(service), ctx).catch(() => undefined);
   return state !== undefined && !['inactive', 'failed'].includes(state.active);
 };
 
@@ -198,7 +179,7 @@ export const observe = async (
   const ctx = bounded(outer);
   const { dialect, installed } = await observedDialect(ports, options);
   const [unit, datadir] = await Promise.all([
-    attempt(base.at, () => observeUnit(ports, dialect.unit, ctx)),
+    attempt(base.at, () => unitOf(ports.units, dialect.unit, ctx)),
     attempt(base.at, () => observeDatadir(ports.files, options.datadir)),
   ]);
   const stopped = unit.kind === 'known' && !['active', 'reloading'].includes(unit.value.active);

@@ -1,26 +1,19 @@
 /** What may be said about a server in the configuration. */
 import * as z from 'zod';
 import { parseSize } from '../../lib/quantity.ts';
+import { absolute, port, user } from '../common/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { backupProblems, backupSchema } from './backup.ts';
 import { misreadProblem } from './misread.ts';
 import { reservedBecause, variableName } from './reserved.ts';
 import { sizeProblem } from './sizes.ts';
 
-const absolute = z
-  .string()
-  .regex(/^\/(?:[\w.@-]+\/)*[\w.@-]+$/, 'an absolute path of letters, digits, and . _ @ -');
-
 const action = z.strictObject({
   name: z
     .string()
     .regex(/^[a-z][a-z0-9-]{0,31}$/, 'lower case letters, digits and "-", a letter first, at most 32'),
   argv: z.tuple([absolute], z.string()).describe('the program and its arguments; no shell looks at them'),
-  user: z
-    .string()
-    .regex(/^[a-z_][\w-]*$/, 'the name of a user')
-    .optional()
-    .describe('root when there is none'),
+  user: user.describe('root when there is none'),
   timeout_seconds: z.int().min(1).max(120).default(30).describe('the agent waits for it'),
   retry_seconds: z.int().min(0).max(604_800).default(3600).describe('it is tried again for so long'),
 });
@@ -50,7 +43,7 @@ export const optionsSchema = z.strictObject({
   datadir: absolute
     .default('/var/lib/mysql')
     .describe('may be a mount point; only an empty one is initialised'),
-  port: z.int().min(1).max(65_535).default(3306),
+  port: port(3306),
   bind: z
     .string()
     .regex(/^[\w.:*-]+$/, 'an address')

@@ -13,6 +13,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import { pauseInForce } from '../../model/state.ts';
 import type { Want } from '../../model/want.ts';
+import { waitFor } from '../common/wants.ts';
 import { type Caller, call } from './desired-call.ts';
 import { isHeard, isNext } from './heard.ts';
 
@@ -133,13 +134,12 @@ const move = (
   const name = `${to.instance} (${to.address})`;
   if (recent.length >= yieldsAnHour) {
     return [
-      {
-        kind: 'wait',
-        scope: 'barrier',
-        until: 'leadership may be yielded again',
-        for: [name],
-        because: `${because}, and ${recent.length} times within an hour it was asked to go`,
-      },
+      waitFor(
+        'barrier',
+        'leadership may be yielded again',
+        [name],
+        `${because}, and ${recent.length} times within an hour it was asked to go`,
+      ),
     ];
   }
   // Nobody passes this call on: only the leader itself can yield (recorded).

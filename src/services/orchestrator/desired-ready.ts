@@ -1,5 +1,4 @@
 /** What follows the start: waiting for the API, then for the quorum, then what only the API can do. */
-
 import { nameOfVoter } from '../../membership/digest.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
@@ -7,6 +6,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { VotersEntry } from '../../model/roles.ts';
 import type { Step } from '../../model/step.ts';
 import type { Want } from '../../model/want.ts';
+import { waitFor } from '../common/wants.ts';
 import type { ProfileInput } from '../profile.ts';
 import { type RaftStatus, urlOf } from './api.ts';
 import { authOf, type OrchestratorSecrets } from './desired-files.ts';
@@ -91,13 +91,12 @@ const peersWait = ({ input, entry }: Started, status: RaftStatus): readonly Want
   const difference = comparePeers(wanted, status.Peers ?? [], input.options.raft_port);
   if (difference.missing.length === 0 && difference.extra.length === 0) return [];
   return [
-    {
-      kind: 'wait',
-      scope: 'barrier',
-      until: `the peers of raft are the voters of voters/${entry.number}`,
-      for: [...difference.missing, ...difference.extra],
-      because: describePeers(difference),
-    },
+    waitFor(
+      'barrier',
+      `the peers of raft are the voters of voters/${entry.number}`,
+      [...difference.missing, ...difference.extra],
+      describePeers(difference),
+    ),
   ];
 };
 
@@ -106,15 +105,7 @@ export const afterStart = (started: Started): readonly Want[] => {
   const { observed, raft } = started;
   const answer = raft ? observed.raft : observed.instances;
   if (answer.kind === 'unknown') {
-    return [
-      {
-        kind: 'wait',
-        scope: 'local',
-        until: 'Orchestrator answers on its API',
-        for: [paths.unit],
-        because: answer.because,
-      },
-    ];
+    return [waitFor('local', 'Orchestrator answers on its API', [paths.unit], answer.because)];
   }
   if (!raft || observed.raft.kind === 'unknown') return discoverSelf(started);
   const status = observed.raft.value;

@@ -7,6 +7,7 @@ import { type Expected, expectedMembers } from '../../membership/expected.ts';
 import { newestVoters } from '../../membership/listed.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { DoWant, Want } from '../../model/want.ts';
+import { waitFor } from '../common/wants.ts';
 import { type Caller, call } from './desired-call.ts';
 
 export interface VotersInput extends Omit<MembersInput, 'expected'> {
@@ -42,13 +43,12 @@ const inRecord = ({ caller, record, at }: VotersInput, change: Change): readonly
   } as const;
   return [
     { kind: 'do', step },
-    {
-      kind: 'wait',
-      scope: 'local',
-      until: `${key} is read back`,
-      for: ['the role store'],
-      because: 'what counts is what it holds, not what was sent',
-    },
+    waitFor(
+      'local',
+      `${key} is read back`,
+      ['the role store'],
+      'what counts is what it holds, not what was sent',
+    ),
   ];
 };
 

@@ -3,8 +3,11 @@ import { decideVoters } from '../../membership/voters.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { VotersEntry } from '../../model/roles.ts';
-import { type SecretBundle, secretMatches, withDoubts } from '../../model/secret.ts';
+import { secretMatches } from '../../model/secret.ts';
 import type { DesiredStage, PackageWant, Want } from '../../model/want.ts';
+import { missingKeys } from '../common/desired-secret.ts';
+import { ownStage } from '../common/desired-stage.ts';
+import { waitFor } from '../common/wants.ts';
 import type { ProfileInput } from '../profile.ts';
 import { yieldFirst } from './coordination.ts';
 import { directories, type OrchestratorSecrets, pickSecrets, userWant } from './desired-files.ts';
@@ -131,13 +134,12 @@ const fromVoters = (
       kind: 'do',
       step: { id: `${input.service}/store.create/${key}`, kind: 'store.create', key, value, because },
     },
-    {
-      kind: 'wait',
-      scope: 'local',
-      until: `${key} is read back`,
-      for: ['the role store'],
-      because: 'another host may have been first: what the store holds is valid, not what was sent',
-    },
+    waitFor(
+      'local',
+      `${key} is read back`,
+      ['the role store'],
+      'another host may have been first: what the store holds is valid, not what was sent',
+    ),
   ];
 };
 
@@ -154,7 +156,7 @@ const keepLogin = (
   const until = `this host's server lets ${topology.username} in with the present secret`;
   return [
     ...asItStands(input, facts, observed, because),
-    { kind: 'wait', scope: 'barrier', until, for: ["the writer's agent"], because },
+    waitFor('barrier', until, ["the writer's agent"], because),
   ];
 };
 
@@ -169,13 +171,7 @@ const wantsOf = (
     return [...wants, ...keepLogin(input, facts, observed, secrets, observed.refused)];
   if (secrets !== undefined) return [...wants, ...fromVoters(input, facts, observed, secrets)];
   const because = facts.secrets.kind === 'unknown' ? facts.secrets.because : 'it has no key orchestrator';
-  const wait: Want = {
-    kind: 'wait',
-    scope: 'barrier',
-    until: 'the secret is read',
-    for: ['the secret'],
-    because,
-  };
+  const wait: Want = waitFor('barrier', 'the secret is read', ['the secret'], because);
   return [...wants, ...asItStands(input, facts, observed, because), wait];
 };
 
@@ -183,40 +179,25 @@ const wantsOf = (
 const expanded = /\$\{.*\}/;
 
 /** What of the secret is missing or cannot be used; nothing while it could not be read. */
-const prerequisitesOf = (bundle: SecretBundle | undefined, secrets: OrchestratorSecrets | undefined) => {
-  const exit = 'config' as const;
-  if (bundle === undefined) return [];
-  if (secrets === undefined) {
-    const remedy = 'add it: Orchestrator logs in to the servers with this password';
-    return [
-      { missing: `key "orchestrator" in secret ${bundle.name}`, remedy: withDoubts(remedy, bundle), exit },
-    ];
-  }
+const prerequisitesOf = (facts: Facts, secrets: OrchestratorSecrets | undefined) => {
+  const bundle = lastKnown(facts.secrets)?.value;
+  if (bundle === undefined || secrets === undefined)
+    return missingKeys(facts, { orchestrator: 'Orchestrator logs in to the servers with this password' });
   const unusable =
     expanded.test(secrets.topology.username) || secretMatches(secrets.topology.password, expanded);
   if (!unusable && !secretMatches(secrets.topology.password, /^$/)) return [];
   const missing = `a login in key "orchestrator" of secret ${bundle.name} that Orchestrator can read`;
   const remedy =
     'choose a password that is not empty and has no ${…}: Orchestrator takes that for an environment variable';
-  return [{ missing, remedy, exit }];
+  return [{ missing, remedy, exit: 'config' as const }];
 };
 
 /** Pure. The service's own stage, and those of the agent beside raft's leader. */
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const bundle = lastKnown(facts.secrets)?.value;
   const secrets = bundle === undefined ? undefined : pickSecrets(bundle);
-  const config = input.config.services[input.service];
   return [
-    {
-      name: input.service,
-      service: input.service,
-      dependsOn: config?.dependsOn ?? [],
-      required: config?.stage.required ?? true,
-      timeoutMs: config?.stage.timeoutMs ?? 300_000,
-      shouldRun: { run: true, because: 'the configuration has it' },
-      prerequisites: prerequisitesOf(bundle, secrets),
-      wants: wantsOf(input, facts, observed, secrets),
-    },
+    ownStage(input, prerequisitesOf(facts, secrets), wantsOf(input, facts, observed, secrets)),
     ...leaderStages(input, facts, observed, secrets),
   ];
 };

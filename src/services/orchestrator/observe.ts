@@ -1,9 +1,9 @@
 /** Looks at this host's Orchestrator: its unit, its API, and whether it may log in to this host's server. */
-import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import type { Text } from '../../model/secret.ts';
 import type { UnitState } from '../../model/units.ts';
+import { attempt, unitOf, within } from '../common/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import {
   type Api,
@@ -53,23 +53,7 @@ export interface Observed {
 /** Shorter than what a profile is given: one slow endpoint must not hide the others, ms. */
 const callMs = 900;
 
-const bounded = (ctx: CallContext): CallContext => {
-  const deadlineMs = Math.min(callMs, ctx.deadlineMs);
-  return { signal: AbortSignal.any([ctx.signal, AbortSignal.timeout(deadlineMs)]), deadlineMs };
-};
-
-const observeUnit = async (
-  ports: ServicePorts,
-  base: BaseFacts,
-  ctx: CallContext,
-): Promise<Reading<UnitState>> => {
-  try {
-    const [state] = await ports.units.states([paths.unit], ctx);
-    return state === undefined ? unknown(`${paths.unit}: systemd said nothing`) : known(state, base.at);
-  } catch (error) {
-    return unknown(messageOf(error));
-  }
-};
+const bounded = (ctx: CallContext): CallContext => within(ctx, callMs);
 
 /** Everything unknown for one reason. */
 const blind = (local: Pick<Observed, 'unit' | 'listed' | 'refused'>, because: string): Observed => {
@@ -125,7 +109,7 @@ export const observe = async (
 ): Promise<Observed> => {
   const ctx = bounded(outer);
   const [unit, listed] = await Promise.all([
-    observeUnit(ports, base, ctx),
+    attempt(base.at, () => unitOf(ports.units, paths.unit, ctx)),
     observeListed(ports.files, base.at),
   ]);
   const seen = { unit, listed };

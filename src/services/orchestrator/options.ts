@@ -1,7 +1,6 @@
 /** What may be said about Orchestrator in the configuration. */
 import * as z from 'zod';
-
-const port = (preset: number) => z.int().min(1).max(65_535).default(preset);
+import { port } from '../common/options.ts';
 
 const veto = z
   .strictObject({

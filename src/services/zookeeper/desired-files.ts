@@ -1,6 +1,7 @@
 /** The server's settings, its memory and its unit, as text. */
-
 import type { FileWant } from '../../model/want.ts';
+import { shareOf, unitFile } from '../common/desired-files.ts';
+import { mib } from '../common/options.ts';
 import {
   commandOf,
   environmentFile,
@@ -8,10 +9,7 @@ import {
   type Memory,
   propertiesFile,
   pulsarLogging,
-  shareOf,
-  unitFile,
-} from '../common/desired-files.ts';
-import { mib } from '../common/options.ts';
+} from '../java/desired-files.ts';
 import type { ZookeeperOptions } from './options.ts';
 import { timing } from './options.ts';
 import { type Places, placesOf, unit } from './places.ts';

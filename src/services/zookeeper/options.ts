@@ -1,15 +1,8 @@
 /** What may be said about a ZooKeeper server in the configuration. */
 import * as z from 'zod';
 import { needProblems, type Pair, pairProblems } from '../common/bounds.ts';
-import {
-  absolute,
-  commonProblems,
-  distribution,
-  memory,
-  port,
-  restartHung,
-  settings,
-} from '../common/options.ts';
+import { absolute, memory, port, restartHung, settings } from '../common/options.ts';
+import { commonProblems, distribution } from '../java/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { reservedBecause } from './reserved.ts';
 

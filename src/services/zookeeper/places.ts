@@ -1,5 +1,6 @@
 /** Where a server's files are, by the layout of its distribution. */
-import { type Distribution, distributionOf, unitPlaces } from '../common/places.ts';
+import { unitPlaces } from '../common/places.ts';
+import { type Distribution, distributionOf } from '../java/places.ts';
 import type { ZookeeperOptions } from './options.ts';
 
 export const unit = unitPlaces('zookeeper');

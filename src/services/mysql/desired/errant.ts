@@ -9,6 +9,7 @@ import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { sideStage } from '../../common/desired-stage.ts';
 import { type Errant, errantBeside, remedyOf } from '../errant.ts';
 import type { Observed } from '../observed.ts';
 import { noteKeys } from './role-input.ts';
@@ -70,16 +71,10 @@ export const errantStages = (
   const because = `this server has transactions that the writer ${decision.writer.instance} lacks: ${names}; ${consequence}`;
   const name = `${input.service}/errant`;
   return [
-    {
-      name,
-      service: input.service,
-      dependsOn: [],
-      required: false,
-      timeoutMs: 10_000,
-      shouldRun: { run: true, because: 'this server follows the writer' },
-      prerequisites: [],
-      wants: [refuse(because, remedyOf(dialect.name, input.options.datadir, first.gtid))],
-    },
+    sideStage(
+      { service: input.service, name, timeoutMs: 10_000, because: 'this server follows the writer' },
+      [refuse(because, remedyOf(dialect.name, input.options.datadir, first.gtid))],
+    ),
   ];
 };
 

@@ -2,6 +2,7 @@
 import { copyNoteFile } from '../../../model/backup-copy.ts';
 import { runtimeDirectory, stateDirectory } from '../../../model/places.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { sideStage } from '../../common/desired-stage.ts';
 import type { ProfileInput } from '../../profile.ts';
 import type { LeftCopy, Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
@@ -30,16 +31,5 @@ export const leftCopyStages = (
 ): readonly DesiredStage[] => {
   if (leftCopy === undefined) return [];
   const name = `${service}/left-copy`;
-  return [
-    {
-      name,
-      service,
-      dependsOn: [],
-      required: false,
-      timeoutMs: 300_000,
-      shouldRun: { run: true, because: 'the configuration has it' },
-      prerequisites: [],
-      wants: wantsFor(name, options.socket, leftCopy),
-    },
-  ];
+  return [sideStage({ service, name, timeoutMs: 300_000 }, wantsFor(name, options.socket, leftCopy))];
 };

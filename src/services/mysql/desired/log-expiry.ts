@@ -7,6 +7,7 @@ import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, DoWant, Want } from '../../../model/want.ts';
+import { sideStage } from '../../common/desired-stage.ts';
 import type { ProfileInput } from '../../profile.ts';
 import { neverExpire, purgeTo } from '../expiry.ts';
 import { notedLacking } from '../lacking.ts';
@@ -107,16 +108,5 @@ export const logExpiryStages = (input: Input, facts: Facts, observed: Observed):
   if (markerOf(observed) === undefined) return [];
   const wants = [...expiryWants(name, input, observed), ...holdWants(name, input, facts, observed)];
   if (wants.length === 0) return [];
-  return [
-    {
-      name,
-      service,
-      dependsOn: [],
-      required: false,
-      timeoutMs: 60_000,
-      shouldRun: { run: true, because: 'the configuration has it' },
-      prerequisites: [],
-      wants,
-    },
-  ];
+  return [sideStage({ service, name, timeoutMs: 60_000 }, wants)];
 };

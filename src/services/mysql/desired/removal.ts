@@ -1,6 +1,7 @@
 /** Removes data that was given up. In a unit of its own: of a big server that takes minutes, in which an agent has to answer. Pure. */
 import type { Facts } from '../../../model/facts.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { sideStage } from '../../common/desired-stage.ts';
 import type { ProfileInput } from '../../profile.ts';
 import { keptPath } from '../marker.ts';
 import type { Observed } from '../observed.ts';
@@ -45,15 +46,14 @@ export const forgetStages = (input: Input, facts: Facts, observed: Observed): re
   const kept = all.filter((name) => given.includes(keptPath(input.options.datadir, name)));
   if (kept.length === 0) return [];
   return [
-    {
-      name: `${input.service}/kept`,
-      service: input.service,
-      dependsOn: [],
-      required: false,
-      timeoutMs: 60_000,
-      shouldRun: { run: true, because: 'a person asked for it' },
-      prerequisites: [],
-      wants: removalWants(input, observed, kept),
-    },
+    sideStage(
+      {
+        service: input.service,
+        name: `${input.service}/kept`,
+        timeoutMs: 60_000,
+        because: 'a person asked for it',
+      },
+      removalWants(input, observed, kept),
+    ),
   ];
 };

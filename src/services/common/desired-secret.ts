@@ -1,0 +1,23 @@
+/** What a stage needs of the cluster's secret. Pure. */
+import type { Facts } from '../../model/facts.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { withDoubts } from '../../model/secret.ts';
+import type { DesiredStage } from '../../model/want.ts';
+
+export const peerKeyUse = 'agents sign what they tell each other with this key';
+
+/** `uses`: each key with what it is for. Nothing is missing while the secret could not be read. */
+export const missingKeys = (
+  { secrets }: Pick<Facts, 'secrets'>,
+  uses: { readonly [key: string]: string },
+): DesiredStage['prerequisites'] => {
+  const bundle = lastKnown(secrets)?.value;
+  if (bundle === undefined) return [];
+  return Object.entries(uses)
+    .filter(([key]) => !Object.hasOwn(bundle.credentials, key))
+    .map(([key, use]) => ({
+      missing: `key "${key}" in secret ${bundle.name}`,
+      remedy: withDoubts(`add it: ${use}`, bundle),
+      exit: 'config',
+    }));
+};

@@ -1,0 +1,15 @@
+/** The version of a Java service that does not tell it. */
+import type { Files } from '../../host/files/port.ts';
+import { listIf } from '../common/look.ts';
+import type { Distribution } from './places.ts';
+
+/** By the name of a jar, for services that do not tell it: `bookkeeper-server` of org.apache.bookkeeper-bookkeeper-server-4.17.2.jar. */
+export const versionOf = async (
+  files: Files,
+  { libraries }: Pick<Distribution, 'libraries'>,
+  jar: string,
+): Promise<string | undefined> => {
+  const named = new RegExp(`(?:^|-)${jar}-(\\d[\\w.-]*)\\.jar$`);
+  const found = (await listIf(files, libraries)).map((name) => named.exec(name)?.[1]);
+  return found.find((version) => version !== undefined);
+};

@@ -1,0 +1,52 @@
+/** What may be said about every Java service, and what speaks against it. */
+import * as z from 'zod';
+import type { AgentConfig } from '../../model/config.ts';
+import {
+  absolute,
+  portProblems,
+  type Reserved,
+  type Settings,
+  settingProblems,
+  user,
+} from '../common/options.ts';
+import type { ProfileInput } from '../profile.ts';
+
+export const java = (least: number) => absolute.default('/usr/bin/java').describe(`Java ${least} or later`);
+
+/** Of a service that is in Pulsar's distribution and has one of its own. */
+export const distribution = (name: 'ZooKeeper' | 'BookKeeper', leastJava: number) => {
+  const own = name.toLowerCase();
+  return {
+    layout: z
+      .enum(['pulsar', 'apache'])
+      .default('pulsar')
+      .describe(`whose distribution it is: Pulsar's, or ${name}'s own`),
+    home: absolute.optional().describe(`where it is unpacked; /opt/pulsar or /opt/${own} when absent`),
+    java: java(leastJava),
+    user: user.describe(`whom it runs as; pulsar or ${own} when absent`),
+  };
+};
+
+interface MemoryOptions {
+  readonly heap?: number | undefined;
+  readonly direct_memory?: number | undefined;
+}
+
+const memoryProblems = (
+  { heap = 0, direct_memory = 0 }: MemoryOptions,
+  { host }: Pick<AgentConfig, 'host'>,
+): readonly string[] =>
+  host.memoryBytes === undefined || heap + direct_memory <= host.memoryBytes
+    ? []
+    : ['heap: heap and direct memory do not fit into host.memory'];
+
+/** What speaks against a service's options, whichever it is. `ports`: those that it listens on. */
+export const commonProblems = (
+  { options, config }: ProfileInput<MemoryOptions & { readonly settings: Settings }>,
+  ports: { readonly [name: string]: number },
+  reserved: Reserved,
+): readonly string[] => [
+  ...portProblems(ports),
+  ...memoryProblems(options, config),
+  ...settingProblems(options.settings, reserved),
+];
