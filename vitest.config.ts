@@ -1,14 +1,21 @@
 import { defineConfig } from 'vitest/config';
 import { LongFirst } from './test/support/runner/long-first.ts';
+import { withVariations } from './test/support/runner/suites.ts';
+
+const exclude = withVariations ? [] : ['**/*.variation.test.ts'];
 
 /** One project per suite, so that the runner can time them apart and `npm run check` stays quick. */
 const suite = (name: string, extra: object = {}) => ({
-  test: { name, include: [`test/${name}/**/*.test.ts`], ...extra },
+  test: { name, include: [`test/${name}/**/*.test.ts`], exclude, ...extra },
 });
 
 /** Whole clusters on real hosts. */
 const onHosts = (name: string, extra: object) =>
-  suite(name, { include: [`test/e2e/${name}/**/*.test.ts`], ...extra });
+  suite(name, {
+    include: [`test/e2e/${name}/**/*.test.ts`],
+    setupFiles: ['test/support/runner/last-words.ts'],
+    ...extra,
+  });
 
 /** Real hosts and servers wait half of the time: more than two files at once take each other's. */
 const pairs = { fileParallelism: true, maxWorkers: 2, testTimeout: 300_000, hookTimeout: 600_000 };

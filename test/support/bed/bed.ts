@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { spawnWith } from './enter.ts';
 import { discardHost, findHosts, layOutHost, type Roster } from './hosts.ts';
+import { bedBegan, bedEnds } from './last-lines.ts';
 import { launchArgv } from './launch.ts';
 import {
   bridgeAddress,
@@ -90,6 +91,7 @@ const toBed = (roster: Roster): Bed => {
     save: (key, blob = '') => saveHosts(roster, key, blob),
     restore: (key) => restoreHosts(roster, key),
     down: async () => {
+      await bedEnds(roster);
       await keepJournals(roster);
       await alone(() => sweepBed(name));
     },
@@ -123,7 +125,9 @@ export const createBed = async (options: BedOptions): Promise<Bed> => {
     mkdirSync(record.directory, { recursive: true });
     await createNamespace(name);
   });
-  return toBed({ record, hosts: new Map() });
+  const roster: Roster = { record, hosts: new Map() };
+  bedBegan(roster);
+  return toBed(roster);
 };
 
 /** Finds a bed that another process made. */

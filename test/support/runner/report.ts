@@ -5,6 +5,8 @@ interface Assertion {
   readonly fullName: string;
   readonly status: string;
   readonly failureMessages?: readonly string[];
+  /** What each host said last (last-words.ts). */
+  readonly meta?: { readonly hosts?: Readonly<Record<string, readonly string[]>> };
 }
 
 /** The part of the report that is read here. */
@@ -28,7 +30,7 @@ export interface Report {
 export interface Count {
   readonly passed: number;
   readonly failed: number;
-  /** A line for each test, or file, that failed. */
+  /** An entry for each test, or file, that failed. */
   readonly failures: readonly string[];
 }
 
@@ -48,13 +50,21 @@ const longest = 400;
 const firstLine = (text = ''): string =>
   (stripVTControlCharacters(text).trim().split('\n')[0] ?? '').slice(0, longest);
 
+/** Of each host; the output above has more. */
+const lastOfHost = 3;
+
+const hostsIn = ({ meta }: Assertion): string =>
+  Object.entries(meta?.hosts ?? {})
+    .flatMap(([host, lines]) => lines.slice(-lastOfHost).map((line) => `\n    ${host}: ${line}`))
+    .join('');
+
 const failuresOf = ({ testResults = [] }: Report): readonly string[] =>
   testResults.flatMap(({ name, status, message, assertionResults }) => {
     const file = nameOf(name);
     const tests = assertionResults.filter((test) => test.status === 'failed');
     if (tests.length === 0 && status === 'failed') return [`${file}: ${firstLine(message)}`];
     return tests.map(
-      ({ fullName, failureMessages }) => `${file}: ${fullName}: ${firstLine(failureMessages?.[0])}`,
+      (test) => `${file}: ${test.fullName}: ${firstLine(test.failureMessages?.[0])}${hostsIn(test)}`,
     );
   });
 

@@ -1,34 +1,65 @@
 /** The suites in the order in which they run, each with the minutes it may take on two cores. */
 
+/** Whether the tests of this process include the variations (variation.ts). */
+export const withVariations: boolean = process.env['HOSTKEEL_VARIATIONS'] === '1';
+
+/** What is fetched or built once for a machine (prepare.ts). */
+export type Need = 'aws' | 'mariadb' | 'mysql' | 'orchestrator' | 'pulsar';
+
 export interface Suite {
   readonly name: string;
   readonly minutes: number;
   readonly about: string;
   /** It takes too long for each change: it runs when it is named. */
   readonly onlyNamed?: true;
+  /** Part of `npm test -- quick`. */
+  readonly quick?: true;
+  /** It has variations. */
+  readonly varies?: true;
+  readonly needs?: readonly Need[];
   /** argv of a tool whose exit code is the result, instead of a vitest project. */
   readonly tool?: readonly (readonly string[])[];
 }
+
+const clusters = ['aws', 'mariadb', 'mysql', 'orchestrator'] as const;
 
 export const suites: readonly Suite[] = [
   {
     name: 'check',
     minutes: 1,
+    quick: true,
     about: 'types, lint, format',
     tool: [
       ['tsc', '--noEmit'],
       ['biome', 'check', '.'],
     ],
   },
-  { name: 'unit', minutes: 2, about: 'pure code, architecture, golden files' },
-  { name: 'contract', minutes: 3, about: 'one suite per port, on the fake and on the real adapter' },
-  { name: 'conformance', minutes: 10, about: 'the Orchestrator in use against recordings of the real one' },
-  { name: 'integration', minutes: 8, about: 'real MariaDB, AWS emulator, bed of systemd hosts' },
-  { name: 'image', minutes: 4, about: 'images baked by the real Packer, and hosts that boot from them' },
+  { name: 'unit', minutes: 3, quick: true, about: 'pure code, architecture, golden files' },
+  {
+    name: 'contract',
+    minutes: 2,
+    needs: ['aws'],
+    about: 'one suite per port, on the fake and on the real adapter',
+  },
+  {
+    name: 'conformance',
+    minutes: 3,
+    needs: ['orchestrator'],
+    about: 'the Orchestrator in use against recordings of the real one',
+  },
+  {
+    name: 'integration',
+    minutes: 13,
+    varies: true,
+    needs: [...clusters, 'pulsar'],
+    about: 'real MariaDB, AWS emulator, bed of systemd hosts',
+  },
+  { name: 'image', minutes: 2, about: 'images baked by the real Packer, and hosts that boot from them' },
   {
     name: 'pulsar',
-    minutes: 6,
-    about: 'Pulsar clusters on hosts: they form, grow, and come back from a power cut',
+    minutes: 3,
+    varies: true,
+    about: 'Pulsar clusters on hosts: they form, and come back from a power cut',
   },
   {
     name: 'pulsar-life',
@@ -36,7 +67,19 @@ export const suites: readonly Suite[] = [
     about: 'a Pulsar cluster that loses a host under traffic, is changed, and lets one go',
     onlyNamed: true,
   },
-  { name: 'forming', minutes: 4, about: 'clusters that form from blank hosts, and are left alone then' },
-  { name: 'failover', minutes: 14, about: 'clusters that lose their writer' },
-  { name: 'trouble', minutes: 12, about: 'what goes wrong around a host or a cluster, and crashes' },
+  {
+    name: 'forming',
+    minutes: 3,
+    varies: true,
+    needs: clusters,
+    about: 'clusters that form from blank hosts, and are left alone then',
+  },
+  { name: 'failover', minutes: 9, varies: true, needs: clusters, about: 'clusters that lose their writer' },
+  {
+    name: 'trouble',
+    minutes: 13,
+    varies: true,
+    needs: clusters,
+    about: 'what goes wrong around a host or a cluster, and crashes',
+  },
 ];

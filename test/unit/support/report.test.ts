@@ -36,6 +36,17 @@ describe("a suite's report", () => {
     });
   });
 
+  it('adds the last lines of each host to a scenario that failed', () => {
+    const meta = { hosts: { 'loss/orders-1': ['a', 'b', 'c', 'd'], 'loss/orders-2': ['e'] } };
+    const assertionResults = [{ fullName: 'it opens', status: 'failed', failureMessages: ['late'], meta }];
+    const { failures } = countReport(report({ testResults: [result({ assertionResults })] }), true);
+    expect(failures.join().split('\n    ')).toEqual([
+      'test/e2e/a.test.ts: it opens: late',
+      ...['b', 'c', 'd'].map((line) => `loss/orders-1: ${line}`),
+      'loss/orders-2: e',
+    ]);
+  });
+
   it('counts a file that broke before its tests', () => {
     const broken = report({ success: false, testResults: [result({ message: 'no host\nat x.ts:2' })] });
     expect(countReport(broken, false)).toEqual({
