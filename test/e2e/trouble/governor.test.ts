@@ -1,7 +1,8 @@
 /** A setting that only a restart takes up reaches every host of a living cluster, one host at a time. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { agentYaml, type Cluster, formedCluster } from '../../support/cluster/cluster.ts';
-import { agent, sentenceOf, statusOf, until, untilConverged, writersOf } from '../../support/cluster/look.ts';
+import { agentYaml, type Cluster } from '../../support/cluster/cluster.ts';
+import { agent, sentenceOf, statusOf, until, writersOf } from '../../support/cluster/look.ts';
+import { settledCluster } from '../../support/cluster/standing.ts';
 
 const intervalMs = 5_000;
 const unit = 'orchestrator.service';
@@ -11,9 +12,8 @@ const setting =
 let cluster: Cluster;
 
 beforeAll(async () => {
-  const yaml = `${agentYaml}timing:\n  cycle: 2s\n  forming_cycle: 1s\n  restart_interval: 5s\n`;
-  cluster = await formedCluster({ name: 'governor', yaml });
-  await untilConverged(cluster.hosts);
+  const yamlAtBoot = `${agentYaml}timing:\n  cycle: 2s\n  forming_cycle: 1s\n  restart_interval: 5s\n`;
+  cluster = await settledCluster({ name: 'governor', yamlAtBoot });
 }, 600_000);
 
 afterAll(async () => {

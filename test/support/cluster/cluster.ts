@@ -116,12 +116,15 @@ const layHosts = async (
   return hosts;
 };
 
+const imageOf = async ({ image, dist, server }: ClusterOptions): Promise<Image> =>
+  image ?? clusterImage(dist, server);
+
 /** Bed and AWS that end together, also when `fill` fails. */
 const started = async (
   options: ClusterOptions,
   fill: (bed: Bed, aws: Aws) => Promise<{ readonly group: Group; readonly hosts: readonly Host[] }>,
 ): Promise<Cluster> => {
-  const image = options.image ?? (await clusterImage(options.dist, options.server));
+  const image = await imageOf(options);
   const bed = await createBed({ name: options.name, image, detached: options.detached ?? false });
   try {
     const aws = await startAwsIn(bed, options.detached);
@@ -172,9 +175,10 @@ export const formedCluster = async (options: ClusterOptions): Promise<Cluster> =
   const key = `formed-${shortHash([options.yaml ?? agentYaml, options.size ?? 3])}`;
   const restored = await restoreCluster(options, key);
   if (restored !== undefined) return restored;
-  // Who comes while it forms waits for it, and has it then.
+  // Who comes while it forms waits for it, and has it then. One of another image does not wait.
+  const { layers } = await imageOf(options);
   return withLock(
-    join(cacheRoot(), '.locks', key),
+    join(cacheRoot(), '.locks', `${key}-${shortHash(layers)}`),
     async () => (await restoreCluster(options, key)) ?? (await formAndSave(options, key)),
   );
 };

@@ -37,9 +37,9 @@ export const sentenceOf = async (host: Host): Promise<string> => {
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** What has taken long is not looked at as often, ms. */
-const pauseAfter = (waitedMs: number, everyMs: number): number =>
-  Math.max(everyMs, Math.min(waitedMs / 20, 1_000));
+/** What has taken long is not looked at as often, and a slow look leaves the hosts as much time as it took, ms. */
+const pauseAfter = (waitedMs: number, lookMs: number, everyMs: number): number =>
+  Math.max(everyMs, Math.min(Math.max(waitedMs / 20, lookMs), 1_000));
 
 /** Polls until true; says what was seen last when it does not come. `everyMs`: longer where a look starts processes. */
 export const until = async (
@@ -52,12 +52,13 @@ export const until = async (
   const started = Date.now();
   const end = started + timeoutMs;
   for (;;) {
+    const looked = Date.now();
     if (await isSo().catch(() => false)) return;
     if (Date.now() >= end) {
       const last = await seen().catch(String);
       throw new Error(`not within ${timeoutMs / 1000} s: ${what}; last seen: ${last}`);
     }
-    await sleep(pauseAfter(Date.now() - started, everyMs));
+    await sleep(pauseAfter(Date.now() - started, Date.now() - looked, everyMs));
   }
 };
 

@@ -76,9 +76,14 @@ export const nextBuild = async (version: NextVersion): Promise<string> => {
   });
 };
 
-/** As a package does it: the files are replaced, and the agent starts anew. */
-export const upgradeHost = async (host: Host, folder: string): Promise<void> => {
+/** The programs of a build, in the place of the package's. */
+export const copyPrograms = (host: Host, folder: string): void => {
   for (const name of readdirSync(folder))
     copyFileSync(join(folder, name), join(host.root, 'usr/lib/hostkeel', name));
+};
+
+/** As a package does it: the files are replaced, and the agent starts anew. */
+export const upgradeHost = async (host: Host, folder: string): Promise<void> => {
+  copyPrograms(host, folder);
   await host.run(['systemctl', 'restart', '--no-block', 'hostkeel.service']);
 };

@@ -8,6 +8,7 @@ import type { Host } from '../bed/index.ts';
 import { type Load, type Seen, startLoad } from '../client/load.ts';
 import { agentYaml, type Cluster, type ClusterOptions, formedCluster } from '../cluster/cluster.ts';
 import { isRefused, refusalIn, sentenceOf, statusOf, until, untilConverged } from '../cluster/look.ts';
+import { copyPrograms } from '../cluster/next.ts';
 import { topEpoch } from '../cluster/record.ts';
 import { untilTopologyIs, writerOf } from '../cluster/standing.ts';
 import { timelineOf } from '../cluster/timeline.ts';
@@ -139,7 +140,11 @@ export class Losses {
 
   async #lay(): Promise<Cluster> {
     const { name, dist, prepare } = this.#options;
-    const cluster = await formedCluster({ name, yamlAtBoot, ...(dist === undefined ? {} : { dist }) });
+    // Other programs come after the formation, so that all share one saved cluster.
+    const install = async (host: Host): Promise<void> => {
+      if (dist !== undefined) copyPrograms(host, dist);
+    };
+    const cluster = await formedCluster({ name, yamlAtBoot, prepare: install });
     this.#cluster = cluster;
     await untilConverged(cluster.hosts);
     if (prepare !== undefined) await Promise.all(cluster.hosts.map(prepare));
