@@ -9,17 +9,16 @@ import { agent, sentenceOf, sql, until, untilConverged } from '../../support/clu
 import { type NextVersion, nextBuild, upgradeHost } from '../../support/cluster/next.ts';
 import { topEpoch } from '../../support/cluster/record.ts';
 import { untilStreamed, untilTopologyIs, writerOf } from '../../support/cluster/standing.ts';
+import { withVariations } from '../../support/runner/suites.ts';
+import { variation } from '../../support/runner/variation.ts';
 import { describeGaps } from '../../support/watch/watch.ts';
 
 let cluster: Cluster;
-/** Folders of builds: of the sources as they were at the beginning. */
-let next: { readonly [version in NextVersion]: string };
 
 beforeAll(async () => {
-  next = {
-    'adds a field': await nextBuild('adds a field'),
-    'raises the formats': await nextBuild('raises the formats'),
-  };
+  // Built before any load runs.
+  await nextBuild('adds a field');
+  if (withVariations) await nextBuild('raises the formats');
   cluster = await formedCluster({ name: 'mixed' });
   await untilConverged(cluster.hosts);
   await untilTopologyIs(cluster, await writerOf(cluster.hosts));
@@ -32,8 +31,9 @@ afterAll(async () => {
 const rest = (lost: Host): readonly Host[] => cluster.hosts.filter((h) => h !== lost);
 
 const upgrade = async (hosts: readonly Host[], version: NextVersion): Promise<void> => {
+  const build = await nextBuild(version);
   for (const host of hosts) {
-    await upgradeHost(host, next[version]);
+    await upgradeHost(host, build);
     await until(
       `the next agent of ${host.name} is ready`,
       async () => (await host.run(['systemctl', 'is-active', 'hostkeel.service'])).trim() === 'active',
@@ -97,28 +97,33 @@ describe('agents of two versions', () => {
     expect([v, added]).toEqual([1, (await writerOf(cluster.hosts)) === one ? 'next' : undefined]);
   }, 300_000);
 
-  it('leave the writes to those who can read them where it raises the formats', async () => {
-    const load = await startLoad(cluster);
-    const { writer: old, untilAcknowledged } = load;
-    const { epoch } = await topEpoch(cluster.aws);
-    await upgrade(rest(old), 'raises the formats');
-    // Nobody whom it understands answers, and SSM proves no lease.
-    const closed = (): Promise<string> => sql(old, 'SELECT @@read_only');
-    await until(`${old.name} is closed`, async () => (await closed()) === '1', closed);
-    const at = Date.now();
-    await old.pullPlug();
-    await untilAcknowledged(at, rest(old));
-    expect((await topEpoch(cluster.aws)).epoch).toBeGreaterThan(epoch);
-    expect((await topEntry()).v).toBe(2);
-    await old.boot();
-    await until(
-      `${old.name} says that it cannot read the record`,
-      async () => (await sentenceOf(old)).includes('newer version'),
-      () => sentenceOf(old),
-    );
-    expect(await sql(old, 'SELECT @@read_only').catch(() => 'stopped')).not.toBe('0');
-    await upgrade([old], 'raises the formats');
-    await end('two hosts with raised formats', load);
-    expect((await writerOf(cluster.hosts)).name).not.toBe(old.name);
-  }, 300_000);
+  // By default: the test above, and unit/failover/record/mixed-versions.
+  variation(
+    'leave the writes to those who can read them where it raises the formats',
+    async () => {
+      const load = await startLoad(cluster);
+      const { writer: old, untilAcknowledged } = load;
+      const { epoch } = await topEpoch(cluster.aws);
+      await upgrade(rest(old), 'raises the formats');
+      // Nobody whom it understands answers, and SSM proves no lease.
+      const closed = (): Promise<string> => sql(old, 'SELECT @@read_only');
+      await until(`${old.name} is closed`, async () => (await closed()) === '1', closed);
+      const at = Date.now();
+      await old.pullPlug();
+      await untilAcknowledged(at, rest(old));
+      expect((await topEpoch(cluster.aws)).epoch).toBeGreaterThan(epoch);
+      expect((await topEntry()).v).toBe(2);
+      await old.boot();
+      await until(
+        `${old.name} says that it cannot read the record`,
+        async () => (await sentenceOf(old)).includes('newer version'),
+        () => sentenceOf(old),
+      );
+      expect(await sql(old, 'SELECT @@read_only').catch(() => 'stopped')).not.toBe('0');
+      await upgrade([old], 'raises the formats');
+      await end('two hosts with raised formats', load);
+      expect((await writerOf(cluster.hosts)).name).not.toBe(old.name);
+    },
+    300_000,
+  );
 });

@@ -7,6 +7,7 @@ import { armLater, crossings, strikeAt } from '../../support/cluster/crashes.ts'
 import { topEpoch, untilEpoch } from '../../support/cluster/record.ts';
 import { signalServer } from '../../support/cluster/server.ts';
 import { type Loss, Losses } from '../../support/failover/loss.ts';
+import { rowsOf, variation } from '../../support/runner/variation.ts';
 
 let losses: Losses;
 
@@ -72,12 +73,15 @@ describe('the leader of raft', () => {
 });
 
 describe("the successor's agent", () => {
-  it.each([
+  const points = [
     ['has claimed', 'after:mysql/role/store.create/writer/*'],
     ['has heard a majority', 'after:mysql/effects/state.note/majority'],
     ['has written that it opens', 'after:mysql/role/store.create/opened/*'],
     ['has opened', 'after:mysql/role/sql.run/open'],
-  ])(
+  ] as const;
+
+  // By default: a death after each entry of the record, and those at any moment of the model in unit/failover.
+  it.each(rowsOf(points, ([, point]) => !point.includes('/store.create/')))(
     'is killed as soon as it %s, and goes on',
     async (_, point) => {
       const loss = await losses.begin();
@@ -103,22 +107,27 @@ describe("the successor's agent", () => {
     expect((await Promise.all(others.map(struckOn))).flat()).toContain(point);
   }, 300_000);
 
-  it('stands still from its claim until after the fence, and opens when it runs again', async () => {
-    const loss = await losses.begin();
-    const { before, others, load, cluster } = loss;
-    for (const host of others) await strikeAt(host, ['stop@after:mysql/role/store.create/writer/*']);
-    const at = Date.now();
-    await before.pullPlug();
-    await untilEpoch(cluster.aws, loss.epoch + 1);
-    const successor = await holderOf(loss);
-    await sleep(13_000);
-    expect((await topEpoch(cluster.aws)).opened).toBe(false);
-    await successor.run(['systemctl', 'kill', '-s', 'CONT', 'hostkeel']);
-    await load.untilAcknowledged(at, [successor]);
-    await before.boot();
-    const { writer } = await losses.end('stopped from the claim on', loss);
-    expect(writer).toBe(successor);
-  }, 300_000);
+  // By default: the test above, and the model in unit/failover.
+  variation(
+    'stands still from its claim until after the fence, and opens when it runs again',
+    async () => {
+      const loss = await losses.begin();
+      const { before, others, load, cluster } = loss;
+      for (const host of others) await strikeAt(host, ['stop@after:mysql/role/store.create/writer/*']);
+      const at = Date.now();
+      await before.pullPlug();
+      await untilEpoch(cluster.aws, loss.epoch + 1);
+      const successor = await holderOf(loss);
+      await sleep(13_000);
+      expect((await topEpoch(cluster.aws)).opened).toBe(false);
+      await successor.run(['systemctl', 'kill', '-s', 'CONT', 'hostkeel']);
+      await load.untilAcknowledged(at, [successor]);
+      await before.boot();
+      const { writer } = await losses.end('stopped from the claim on', loss);
+      expect(writer).toBe(successor);
+    },
+    300_000,
+  );
 });
 
 describe('the successor', () => {

@@ -6,6 +6,7 @@ import { type Cluster, formedCluster } from '../../support/cluster/cluster.ts';
 import { agent, sentenceOf, statusOf, until, untilConverged } from '../../support/cluster/look.ts';
 import { raftStanding, writerOf } from '../../support/cluster/standing.ts';
 import { tracesOf } from '../../support/cluster/traces.ts';
+import { rowsOf } from '../../support/runner/variation.ts';
 
 let cluster: Cluster;
 
@@ -99,7 +100,8 @@ describe('a group that is read often and answers badly', () => {
     await until('all know their members', () => known(true), seen);
   }, 120_000);
 
-  it.each(bad)(
+  // Silence takes half a minute of deadlines. By default: the other answers, and contract/cloud.
+  it.each(rowsOf(bad, ([, { kind }]) => kind === 'silence'))(
     '%s: nothing changes, and the age of the last good list is shown',
     (_, effect, why) =>
       expectUnchangedBy(async () => {

@@ -7,6 +7,7 @@ import { agent, sentenceOf, sql, until, untilConverged } from '../../support/clu
 import { wordsOf } from '../../support/cluster/server.ts';
 import { untilStreamed, untilTopologyIs, writerOf } from '../../support/cluster/standing.ts';
 import { forClusters } from '../../support/image/baked.ts';
+import { rowsOf } from '../../support/runner/variation.ts';
 
 const yaml = agentYaml.replace('expected: 3\n', 'expected: 3\n  settle: 2s\n');
 
@@ -47,7 +48,8 @@ const untilSays = (host: Host, words: string): Promise<void> =>
     180_000,
   );
 
-it.each(['mariadb', 'mysql'] as const)(
+// The steps are the same for both. By default MariaDB's own part is held by copied.test.ts and unit/services/mysql.
+it.each(rowsOf(['mariadb', 'mysql'] as const, (server) => server === 'mariadb'))(
   'takes over a running %s, and gives the others what no binary log holds',
   async (server) => {
     // The baked image has the agent's settings for the server already.

@@ -15,6 +15,7 @@ import { agentYaml, type Cluster, environmentOf, prepareHost } from '../../suppo
 import { agent, sql, until, untilConverged } from '../../support/cluster/look.ts';
 import { allowOwn } from '../../support/cluster/policy.ts';
 import { settledCluster, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
+import { variation } from '../../support/runner/variation.ts';
 
 const target = '/srv/backups';
 const options = `{ backup: { target: ${target}, every: 24h, logs: 1m, begin: latest } }`;
@@ -153,50 +154,55 @@ it('brings back every row up to the last stored binary log, on all hosts of the 
   await cluster.aws.assertNoUnknownActions();
 }, 900_000);
 
-it('replaces a host by one that begins with the newest backup, and asks no other server for a copy', async () => {
-  const writer = await writerOf(present);
-  const [lost, replica] = present.filter((host) => host !== writer);
-  if (lost === undefined || replica === undefined) throw new Error('three hosts are needed');
-  const made = async (): Promise<string | undefined> => {
-    const { backups, incarnation } = await stored(writer);
-    return backups.findLast((one) => one.incarnation === incarnation && one.problem === undefined)?.id;
-  };
-  await until(
-    'a host has made a backup of the new cluster',
-    async () => {
-      await look(present, 'hostkeel-backup');
-      return (await made()) !== undefined;
-    },
-    async () => JSON.stringify(await stored(writer)),
-    240_000,
-  );
-  await until(
-    'its agent has watched it for longer than two clocks may differ',
-    async () => Number(await sql(writer, uptime)) > 90,
-    () => sql(writer, uptime),
-    120_000,
-  );
-  // Only one that is begun after that counts. A timer may have made the first one before, and may be looking just now.
-  await until(
-    'a replica has made another',
-    async () => (await agent(replica, 'backup', 'now')).code === 0,
-    async () => (await agent(replica, 'backup', 'now')).stderr,
-  );
-  await sql(writer, 'USE shop; INSERT INTO orders SELECT seq FROM seq_2001_to_3000');
-  await lost.pullPlug();
-  await cluster.aws.world.terminate(lost.instanceId ?? '');
-  const address = '10.77.0.24';
-  const { id } = await cluster.aws.world.addInstance(anew, { address });
-  const joiner = await prepare(cluster, 'anew-4', { id, address });
-  await joiner.boot('started');
-  const now = [...present.filter((host) => host !== lost), joiner];
-  await untilConverged(now, 300_000);
-  expect(await sql(joiner, 'SELECT COUNT(*), MAX(id) FROM shop.orders')).toBe('3000\t3000');
-  await untilStreamed(now, 'after a host was replaced');
-  expect(await joiner.journal('hostkeel.service')).toContain(
-    `the copy from backup ${await made()} is complete`,
-  );
-  for (const host of now)
-    expect(await host.journal('hostkeel.service')).not.toContain(`data is given to ${address}`);
-  await cluster.aws.assertNoUnknownActions();
-}, 900_000);
+// It waits 90 s for a clock. By default: unit/services/mysql/joining, integration/mysql/backup, and copied.test.ts.
+variation(
+  'replaces a host by one that begins with the newest backup, and asks no other server for a copy',
+  async () => {
+    const writer = await writerOf(present);
+    const [lost, replica] = present.filter((host) => host !== writer);
+    if (lost === undefined || replica === undefined) throw new Error('three hosts are needed');
+    const made = async (): Promise<string | undefined> => {
+      const { backups, incarnation } = await stored(writer);
+      return backups.findLast((one) => one.incarnation === incarnation && one.problem === undefined)?.id;
+    };
+    await until(
+      'a host has made a backup of the new cluster',
+      async () => {
+        await look(present, 'hostkeel-backup');
+        return (await made()) !== undefined;
+      },
+      async () => JSON.stringify(await stored(writer)),
+      240_000,
+    );
+    await until(
+      'its agent has watched it for longer than two clocks may differ',
+      async () => Number(await sql(writer, uptime)) > 90,
+      () => sql(writer, uptime),
+      120_000,
+    );
+    // Only one that is begun after that counts. A timer may have made the first one before, and may be looking just now.
+    await until(
+      'a replica has made another',
+      async () => (await agent(replica, 'backup', 'now')).code === 0,
+      async () => (await agent(replica, 'backup', 'now')).stderr,
+    );
+    await sql(writer, 'USE shop; INSERT INTO orders SELECT seq FROM seq_2001_to_3000');
+    await lost.pullPlug();
+    await cluster.aws.world.terminate(lost.instanceId ?? '');
+    const address = '10.77.0.24';
+    const { id } = await cluster.aws.world.addInstance(anew, { address });
+    const joiner = await prepare(cluster, 'anew-4', { id, address });
+    await joiner.boot('started');
+    const now = [...present.filter((host) => host !== lost), joiner];
+    await untilConverged(now, 300_000);
+    expect(await sql(joiner, 'SELECT COUNT(*), MAX(id) FROM shop.orders')).toBe('3000\t3000');
+    await untilStreamed(now, 'after a host was replaced');
+    expect(await joiner.journal('hostkeel.service')).toContain(
+      `the copy from backup ${await made()} is complete`,
+    );
+    for (const host of now)
+      expect(await host.journal('hostkeel.service')).not.toContain(`data is given to ${address}`);
+    await cluster.aws.assertNoUnknownActions();
+  },
+  900_000,
+);

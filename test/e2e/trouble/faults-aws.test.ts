@@ -15,6 +15,7 @@ import { agent, sentenceOf, sql, until, untilConverged, writersOf } from '../../
 import { allowOwn } from '../../support/cluster/policy.ts';
 import { streamsFrom, writerOf } from '../../support/cluster/standing.ts';
 import { type Traces, tracesOf } from '../../support/cluster/traces.ts';
+import { rowsOf, variation } from '../../support/runner/variation.ts';
 
 let cluster: Cluster;
 let writer: Host;
@@ -59,8 +60,11 @@ afterAll(async () => {
   await cluster?.down();
 }, 120_000);
 
+// Silence takes a minute of deadlines. By default: contract/roles, and the store that is down.
+const tried = rowsOf(awsTroubles, ({ faults }) => faults.some(({ kind }) => kind === 'silence'));
+
 describe('a formed cluster with', () => {
-  it.each(awsTroubles)(
+  it.each(tried)(
     '$what: says so with a remedy, does nothing, and heals',
     async ({ faults, once, subject, found, remedy }) => {
       const before = await allTouched();
@@ -208,34 +212,39 @@ describe('a host that boots', () => {
     return Date.now();
   };
 
-  it('with a metadata service that answers half a minute later says for what it waits, and goes on by itself', async () => {
-    const { faults } = cluster.aws;
-    const late = await faults.add({
-      service: 'metadata',
-      host: replica.address,
-      kind: 'silence',
-      count: 'always',
-    });
-    const booted = await reboot();
-    const why = /metadata service http:\/\/169\.254\.169\.254: GET \S+ failed for \d+ ms; last: /;
-    const enable = /enable the instance metadata service of this instance/;
-    await until(
-      'the daemon says so',
-      async () => why.test(await sentenceOf(replica)),
-      () => sentenceOf(replica),
-    );
-    const said = await agent(replica, 'once');
-    expect(said).toMatchObject({ code: 69 });
-    expect(said.stderr).toMatch(why);
-    expect(said.stderr).toMatch(enable);
-    expect(await doctor(replica, 'identity')).toMatchObject({ code: 1, ...bad(why, enable) });
-    await new Promise((resolve) => setTimeout(resolve, Math.max(0, booted + lateMs - Date.now())));
-    await faults.assertDelivered();
-    expect((await replica.exec(['systemctl', 'is-active', '-q', 'mariadb'])).code).not.toBe(0);
-    await late.clear();
-    await untilConverged(cluster.hosts);
-    expect(await replica.run(['systemctl', 'show', 'hostkeel', '-P', 'NRestarts'])).toBe('0\n');
-  }, 240_000);
+  // By default: the next test, and "the metadata service" in contract/cloud/aws.
+  variation(
+    'with a metadata service that answers half a minute later says for what it waits, and goes on by itself',
+    async () => {
+      const { faults } = cluster.aws;
+      const late = await faults.add({
+        service: 'metadata',
+        host: replica.address,
+        kind: 'silence',
+        count: 'always',
+      });
+      const booted = await reboot();
+      const why = /metadata service http:\/\/169\.254\.169\.254: GET \S+ failed for \d+ ms; last: /;
+      const enable = /enable the instance metadata service of this instance/;
+      await until(
+        'the daemon says so',
+        async () => why.test(await sentenceOf(replica)),
+        () => sentenceOf(replica),
+      );
+      const said = await agent(replica, 'once');
+      expect(said).toMatchObject({ code: 69 });
+      expect(said.stderr).toMatch(why);
+      expect(said.stderr).toMatch(enable);
+      expect(await doctor(replica, 'identity')).toMatchObject({ code: 1, ...bad(why, enable) });
+      await new Promise((resolve) => setTimeout(resolve, Math.max(0, booted + lateMs - Date.now())));
+      await faults.assertDelivered();
+      expect((await replica.exec(['systemctl', 'is-active', '-q', 'mariadb'])).code).not.toBe(0);
+      await late.clear();
+      await untilConverged(cluster.hosts);
+      expect(await replica.run(['systemctl', 'show', 'hostkeel', '-P', 'NRestarts'])).toBe('0\n');
+    },
+    240_000,
+  );
 
   it('while the metadata service still starts asks again until it answers', async () => {
     const { faults } = cluster.aws;

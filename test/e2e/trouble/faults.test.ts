@@ -4,6 +4,7 @@ import type { Bed, Host } from '../../support/bed/index.ts';
 import { addAlone, layAlone } from '../../support/cluster/alone.ts';
 import { agent, sentenceOf, until, untilConverged } from '../../support/cluster/look.ts';
 import { type Trouble, troubles } from '../../support/cluster/troubles.ts';
+import { rowsOf } from '../../support/runner/variation.ts';
 
 let bed: Bed;
 
@@ -47,9 +48,12 @@ const sufferAndHeal = async (trouble: Trouble): Promise<void> => {
   await bed.removeHost(host.name);
 };
 
+// By default: the full disk and the data without a marker, and unit/services/mysql/datadir.
+const tried = rowsOf(troubles, ({ name }) => ['nearly-full', 'foreign'].includes(name));
+
 // Some at once, so that many waits cost little time.
 vi.setConfig({ maxConcurrency: 3 });
 
 describe('a host with', () => {
-  it.concurrent.each(troubles)('$what says so, and heals without a human', sufferAndHeal, 480_000);
+  it.concurrent.each(tried)('$what says so, and heals without a human', sufferAndHeal, 480_000);
 });

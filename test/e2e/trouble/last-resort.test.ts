@@ -14,6 +14,7 @@ import {
 } from '../../support/cluster/standing.ts';
 import { timelineOf } from '../../support/cluster/timeline.ts';
 import { type Loss, Losses } from '../../support/failover/loss.ts';
+import { variation } from '../../support/runner/variation.ts';
 import { describeGaps } from '../../support/watch/watch.ts';
 
 const losses = new Losses({ name: 'last-resort' });
@@ -160,19 +161,24 @@ describe('a cluster that is paused', () => {
     expect(others).toContain(writer);
   }, 300_000);
 
-  it('is so until the time is over, also when the host that asked for it is off', async () => {
-    const loss = await losses.begin();
-    const { before, load } = loss;
-    const [on, other] = twoOf(loss);
-    const end = await pause(on, '80s');
-    await on.pullPlug();
-    await signalServer(before, 'STOP');
-    await untilSeenDead(other);
-    expect(Date.now()).toBeLessThan(end);
-    await load.untilAcknowledged(0, [other], 120_000);
-    const first = load.rows().find((r) => r.acknowledged && r.host === other.address);
-    expect(first?.at).toBeGreaterThan(end);
-    await on.boot();
-    await losses.end('paused by a host that is off', loss);
-  }, 300_000);
+  // It waits 80 s for the end. By default: the test above, and unit/failover/recovery/pause.
+  variation(
+    'is so until the time is over, also when the host that asked for it is off',
+    async () => {
+      const loss = await losses.begin();
+      const { before, load } = loss;
+      const [on, other] = twoOf(loss);
+      const end = await pause(on, '80s');
+      await on.pullPlug();
+      await signalServer(before, 'STOP');
+      await untilSeenDead(other);
+      expect(Date.now()).toBeLessThan(end);
+      await load.untilAcknowledged(0, [other], 120_000);
+      const first = load.rows().find((r) => r.acknowledged && r.host === other.address);
+      expect(first?.at).toBeGreaterThan(end);
+      await on.boot();
+      await losses.end('paused by a host that is off', loss);
+    },
+    300_000,
+  );
 });

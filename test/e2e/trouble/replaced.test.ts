@@ -1,8 +1,9 @@
 /**
- * All three instances with MySQL are taken away at once, the writer included, while those in their place only start: lifecycle
- * hooks hold both until no vote is missed and the writes have moved, once, to a new one.
+ * Instances are taken away, the writer included, while those in their place only start: lifecycle hooks hold both until no
+ * vote is missed and the writes have moved, once.
  */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
+import type { Host } from '../../support/bed/index.ts';
 import { lossesOf, numbersOn, outageOf, startClient } from '../../support/client/client.ts';
 import type { Cluster } from '../../support/cluster/cluster.ts';
 import { agent, untilConverged } from '../../support/cluster/look.ts';
@@ -16,42 +17,52 @@ import {
   votersOf,
 } from '../../support/cluster/replace.ts';
 import { settledCluster, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
+import { variation } from '../../support/runner/variation.ts';
 
-let cluster: Cluster;
+let cluster: Cluster | undefined;
 
-beforeAll(async () => {
-  cluster = await settledCluster({ name: 'mysql-replaced', server: 'mysql', yamlAtBoot: replacingYaml });
-}, 600_000);
-
-afterAll(async () => {
+afterEach(async () => {
   await cluster?.down();
+  cluster = undefined;
 }, 120_000);
 
-it('replaces all hosts at once, the writer included, and loses no row that was acknowledged', async () => {
+/** The group takes these away and launches as many, at the same moment. Answers the size of each list of voters. */
+const replace = async (all: Cluster, old: readonly Host[]): Promise<readonly number[]> => {
   const started = Date.now();
-  const took: string[] = [];
-  const done = (what: string): void =>
-    void took.push(`${what} ${((Date.now() - started) / 1_000).toFixed(1)} s`);
-  const old = cluster.hosts;
-  const launched = await Promise.all([4, 5, 6].map((number) => layNewcomer(cluster, number)));
-  await Promise.all(launched.map((host) => launch(cluster, host)));
-  const client = await startClient({ bed: cluster.bed, hosts: [...old, ...launched] });
+  const launched = await Promise.all(old.map((_, i) => layNewcomer(all, 4 + i)));
+  const present = [...all.hosts.filter((host) => !old.includes(host)), ...launched];
+  await Promise.all(launched.map((host) => launch(all, host)));
+  const client = await startClient({ bed: all.bed, hosts: [...all.hosts, ...launched] });
   await Promise.all([
-    ...old.map((host) => terminate(cluster, host)),
-    ...launched.map((host) => enter(cluster, host)),
+    ...old.map((host) => terminate(all, host)),
+    ...launched.map((host) => enter(all, host)),
   ]);
-  done('old ones gone and new ones in service after');
-  await untilAllVote(cluster, launched);
-  await untilConverged(launched);
-  done('converged after');
+  await untilAllVote(all, present);
+  await untilConverged(present);
   const rows = await client.stop();
-  const writer = await writerOf(launched);
-  await untilStreamed(launched, 'after all were replaced');
-  console.log(`${took.join(', ')}; ${outageOf(rows)} ms without an acknowledged row`);
+  const writer = await writerOf(present);
+  await untilStreamed(present, 'after they were replaced');
+  const seconds = Math.round((Date.now() - started) / 1_000);
+  console.log(`${old.length} replaced after ${seconds} s; ${outageOf(rows)} ms without an acknowledged row`);
   expect(lossesOf(rows, writer, await numbersOn(writer))).toEqual({ ofNew: [], ofOld: [] });
-  expect((await votersOf(cluster)).map((list) => list.length)).toEqual([3, 2, 3, 2, 3, 2, 3]);
   const { stdout } = await agent(writer, 'failovers');
   expect(stdout).toContain('epoch 2');
   expect(stdout).not.toContain('epoch 3');
-  await cluster.aws.assertNoUnknownActions();
+  await all.aws.assertNoUnknownActions();
+  return (await votersOf(all)).map((list) => list.length);
+};
+
+it("replaces the writer's host, and loses no row that was acknowledged", async () => {
+  cluster = await settledCluster({ name: 'replaced', yamlAtBoot: replacingYaml });
+  expect(await replace(cluster, [await writerOf(cluster.hosts)])).toEqual([3, 2, 3]);
 }, 900_000);
+
+// By default: the test above, and the random histories of unit/membership/change-property.
+variation(
+  'replaces all hosts of MySQL at once, and loses no row that was acknowledged',
+  async () => {
+    cluster = await settledCluster({ name: 'mysql-replaced', server: 'mysql', yamlAtBoot: replacingYaml });
+    expect(await replace(cluster, cluster.hosts)).toEqual([3, 2, 3, 2, 3, 2, 3]);
+  },
+  1_200_000,
+);

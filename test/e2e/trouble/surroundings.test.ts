@@ -6,6 +6,7 @@ import { agent, until } from '../../support/cluster/look.ts';
 import { isClosedAtStart, openEverywhere } from '../../support/cluster/opening.ts';
 import { signalServer } from '../../support/cluster/server.ts';
 import { type Loss, Losses } from '../../support/failover/loss.ts';
+import { variation } from '../../support/runner/variation.ts';
 
 const losses = new Losses({ name: 'surroundings' });
 
@@ -67,17 +68,22 @@ describe('a writer', () => {
     expect((await losses.end('two agents started anew', loss)).epoch).toBe(loss.epoch);
   }, 300_000);
 
-  it('boots closed where all other files say that it is open', async () => {
-    const loss = await losses.begin();
-    const { before, others, load } = loss;
-    await openEverywhere(before);
-    await before.pullPlug();
-    await load.untilAcknowledged(Date.now(), others);
-    await before.boot();
-    await losses.end('opened by files', loss);
-    expect(await isClosedAtStart(before)).toBe(true);
-    await untilSaid(before, /zzz-orders\.conf changes how the server is started/, 'check', 'mysql');
-  }, 300_000);
+  // By default: the lost writer of failover/returns.test.ts, and integration/mysql/boot.
+  variation(
+    'boots closed where all other files say that it is open',
+    async () => {
+      const loss = await losses.begin();
+      const { before, others, load } = loss;
+      await openEverywhere(before);
+      await before.pullPlug();
+      await load.untilAcknowledged(Date.now(), others);
+      await before.boot();
+      await losses.end('opened by files', loss);
+      expect(await isClosedAtStart(before)).toBe(true);
+      await untilSaid(before, /zzz-orders\.conf changes how the server is started/, 'check', 'mysql');
+    },
+    300_000,
+  );
 
   it('that an upgrade of its package restarts writes on, and is closed when it is cut off then', async () => {
     const loss = await losses.begin();

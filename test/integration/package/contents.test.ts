@@ -9,6 +9,7 @@ import { ensurePackages } from '../../support/apt.ts';
 import { top } from '../../support/bed/paths.ts';
 import { must, run } from '../../support/bed/run.ts';
 import { makePackages, packageOf, rpmTools } from '../../support/package/packages.ts';
+import { variation } from '../../support/runner/variation.ts';
 
 /** 150 MB are unpacked. */
 const slow = { timeoutMs: 300_000 } as const;
@@ -131,8 +132,10 @@ describe('a second build', () => {
   }, 600_000);
 });
 
-describe('the packages for ARM', () => {
-  it('hold the same files, and a Node for that processor', async () => {
+// By default: the packages for x64 above, which the same code makes.
+variation(
+  'the packages for ARM hold the same files, and a Node for that processor',
+  async () => {
     const arm = await packageOf({ format: 'deb', processor: 'arm64' });
     const rpm = await packageOf({ format: 'rpm', processor: 'arm64' });
     expectGolden('package/deb', 0, 'txt', await inDeb(arm));
@@ -145,5 +148,6 @@ describe('the packages for ARM', () => {
     const header = readFileSync(join(folder, 'arm/usr/lib/hostkeel/node')).subarray(0, 20);
     expect(header.readUInt16LE(18)).toBe(183);
     expect(await must(['dpkg-deb', '--field', arm, 'Architecture'])).toBe('arm64\n');
-  }, 600_000);
-});
+  },
+  600_000,
+);

@@ -1,4 +1,7 @@
-/** The next writer is lost within seconds, open or not yet: somebody else opens within a bound, and never two. */
+/**
+ * The next writer is lost within seconds, open or not yet: somebody else opens within a bound, and never two.
+ * By default: the lost successor of failover/successor.test.ts, failover/semi-sync.test.ts, and the model in unit/failover.
+ */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../support/bed/index.ts';
 import { type Load, startLoad } from '../../support/client/load.ts';

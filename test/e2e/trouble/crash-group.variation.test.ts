@@ -1,4 +1,7 @@
-/** Agents of a group of three die by SIGKILL around every step that touches what the three share: the role record. */
+/**
+ * Agents of a group of three die by SIGKILL around every step that touches what the three share: the role record.
+ * By default: crash.test.ts, integration/mysql/mariadb, and unit/failover/claim/first-epoch-histories.
+ */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { ensureBuild } from '../../support/build.ts';
 import type { Cluster } from '../../support/cluster/cluster.ts';

@@ -1,4 +1,7 @@
-/** An ensemble of ZooKeeper over several Auto Scaling groups, found by their tag; it grows from three servers to five. */
+/**
+ * An ensemble of ZooKeeper over several Auto Scaling groups, found by their tag; it grows from three servers to five.
+ * By default: unit/services/zookeeper/ensemble and growth, integration/zookeeper/replace, and the tags in contract/cloud/aws.
+ */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startAwsIn } from '../../support/aws/in-bed.ts';
 import type { Aws } from '../../support/aws/index.ts';
