@@ -85,11 +85,14 @@ const storesOf = (
 const portsOf = (config: AgentConfig, identity: Identity, options: AssembleOptions): CollectPorts => {
   const { adapters } = options;
   const { clock, aws, machine, http } = adapters;
+  // Also of those that run elsewhere: `agent check` asks them from any host.
+  const all = bindServices(config, profiles, Object.keys(config.services));
+  const keys = all.flatMap(({ secretKeys = [] }) => secretKeys);
   return {
     clock,
     machine,
     cloud: cloudOf(config, options),
-    secrets: createSecrets(config, { clock, aws, region: identity.region }),
+    secrets: createSecrets(config, { clock, aws, region: identity.region, keys }),
     store: storesOf(config, options, identity.region),
     decode: decodeRecord,
     peers: createPeers(config, { http }),

@@ -112,7 +112,8 @@ const judgeService = (
     check: (whole) => placed(profile.validate({ service, options, config: whole })),
     advise: (whole) => placed(profile.advise?.({ service, options, config: whole }) ?? []),
     render: (whole) => {
-      const input = { service, options, config: whole, specimen: specimenOf(whole) };
+      const given = { service, options, config: whole };
+      const input = { ...given, specimen: specimenOf(whole, profile.secretKeys?.(given)) };
       return rehearse(() => profile.render(input), raw, [...base, 'options']);
     },
   };

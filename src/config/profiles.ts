@@ -25,6 +25,12 @@ export interface ProfileSchema {
     readonly options: unknown;
     readonly config: AgentConfig;
   }): readonly string[];
+  /** The keys of the secret that such a service reads: the made-up host has a login for each. */
+  secretKeys?(input: {
+    readonly service: string;
+    readonly options: unknown;
+    readonly config: AgentConfig;
+  }): readonly string[];
   /** Every file that such a service writes with its settings, for a made-up host. Pure; asked only when all is valid. */
   render(input: {
     readonly service: string;

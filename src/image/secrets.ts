@@ -1,5 +1,4 @@
 /** Tells what kind of secret stands in the text of a file. Pure. */
-import { purposes } from '../model/specimen.ts';
 import { parseBundle } from '../providers/secrets/parse.ts';
 
 type Rule = readonly [shape: RegExp, what: string];
@@ -60,6 +59,9 @@ const hasPassword = (path: string, text: string): boolean => {
   if (program.test(path)) return quoted.test(said);
   return written.some((shape) => shape.test(said)) || (path.endsWith('/.pgpass') && pgpass.test(said));
 };
+
+/** Keys by which a file is known for the secret of a cluster. */
+const purposes = ['orchestrator', 'orchestrator-api', 'replication', 'monitor', 'peer', 'pulsar-client'];
 
 /** What the agent itself would take: its passwords are named by their purpose alone. */
 const isBundle = (text: string): boolean => {

@@ -10,24 +10,15 @@ export interface Specimen {
   readonly identity: Identity;
   readonly incarnation: string;
   readonly voters: VotersEntry;
-  /** A login for each purpose that there is; nothing in it is secret. */
+  /** A login for each key that the service reads; nothing in it is secret. */
   readonly secrets: SecretBundle;
 }
 
 /** A common size; less where the configuration says so. */
 const typicalBytes = 16 * 1024 ** 3;
 
-export const purposes = [
-  'orchestrator',
-  'orchestrator-api',
-  'replication',
-  'monitor',
-  'peer',
-  'pulsar-client',
-];
-
-/** Addresses are those reserved for documentation. */
-export const specimenOf = ({ cluster, host }: AgentConfig): Specimen => {
+/** `keys`: those of its secret. Addresses are those reserved for documentation. */
+export const specimenOf = ({ cluster, host }: AgentConfig, keys: readonly string[] = []): Specimen => {
   const count = cluster.expected === 'auto' ? 3 : cluster.expected;
   const members = Array.from({ length: count }, (_, i) => ({
     instance: `i-${i + 1}`,
@@ -49,7 +40,7 @@ export const specimenOf = ({ cluster, host }: AgentConfig): Specimen => {
       name: 'placeholder',
       version: '1',
       credentials: Object.fromEntries(
-        purposes.map((name) => [
+        keys.map((name) => [
           name,
           { username: name, password: new Secret(name, '1', `placeholder-${name}`) },
         ]),

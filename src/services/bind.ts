@@ -58,6 +58,8 @@ export interface BoundService {
   readonly drains: boolean;
   /** Whether nobody needs what it holds any more. */
   drained(facts: Facts): boolean;
+  /** The keys of the secret that it reads. */
+  readonly secretKeys?: readonly string[];
   /** Names of the tags that it sets on members. */
   readonly tags: readonly string[];
   /** Undefined when it needs none from elsewhere. */
@@ -106,6 +108,8 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
     profile.validate({ service, options: options as Options, config }),
   advise: ({ service, options, config }) =>
     profile.advise?.({ service, options: options as Options, config }) ?? [],
+  secretKeys: ({ service, options, config }) =>
+    profile.needs?.secretKeys?.({ service, options: options as Options, config }) ?? [],
   render: ({ service, options, config, specimen }) =>
     profile.render({ service, options: options as Options, config }, specimen),
   unspoken: async (ports, ctx) => profile.writer?.guarded.unspoken(ports, ctx),
@@ -128,6 +132,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
     return {
       name: service,
       profile: profile.name,
+      secretKeys: profile.needs?.secretKeys?.(whole.input) ?? [],
       tags: profile.needs?.tags?.(whole.input) ?? [],
       package: profile.needs?.package?.(whole.input),
       backup: profile.data?.backup?.(whole.input),

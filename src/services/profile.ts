@@ -96,6 +96,11 @@ type Says<Options, Observed, Answer> = (
 export interface Needs<Options> {
   /** The package that it needs on every host and that no distribution has: `agent doctor` looks for it. */
   readonly package?: (input: ProfileInput<Options>) => PackageWant;
+  /**
+   * The keys of the cluster's secret that it reads, under any names; an option may name them. They are then in
+   * `facts.secrets` and in the specimen. `missingKeys` says which of them it cannot do without.
+   */
+  readonly secretKeys?: (input: ProfileInput<Options>) => readonly string[];
   /** The names of the tags that it sets on members: the host needs the permission. */
   readonly tags?: (input: ProfileInput<Options>) => readonly string[];
 }

@@ -27,7 +27,10 @@ const render = {
 const clientFiles = (options: JsonObject): readonly FileWant[] => {
   const input = client.input(options);
   expect(pulsarClientProfile.validate(input)).toEqual([]);
-  return pulsarClientProfile.render(input, specimenOf(input.config));
+  return pulsarClientProfile.render(
+    input,
+    specimenOf(input.config, pulsarClientProfile.needs?.secretKeys?.(input)),
+  );
 };
 
 const textOf = (files: readonly FileWant[]): string =>

@@ -1,8 +1,14 @@
 import type { CallContext } from '../../model/call.ts';
+import type { Text } from '../../model/secret.ts';
 
 export interface LineQuestion {
   readonly host: string;
   readonly port: number;
+  /**
+   * Sent before `line` on the same connection, without waiting: `['AUTH ', password, '\r\n']`. Its secrets go as UTF-8. The
+   * answer begins with what the service says to it. A refusal may quote the login, so show no such answer to anybody.
+   */
+  readonly login?: Text;
   /** Sent as it is, with no end of line added. */
   readonly line: string;
   /** Bytes of the longest answer; 64 KiB when absent. */

@@ -1,6 +1,8 @@
 /** One line to a TCP service and its answer until it closes: one connection, one deadline, a bounded answer. */
+
 import { connect, type Socket } from 'node:net';
 import type { CallContext } from '../../model/call.ts';
+import { reveal } from '../reveal.ts';
 import { defaultMaxBytes, type LineAnswer, type LineQuestion, type Lines } from './port.ts';
 
 const words: { readonly [code: string]: string } = {
@@ -52,19 +54,27 @@ const late = (afterMs: number, connected: boolean, received: Received): LineAnsw
     : { kind: 'unfinished', afterMs, text: received.text() };
 };
 
+const bytesOf = ({ login = [], line, encoding = 'utf8' }: LineQuestion): Buffer =>
+  Buffer.concat(
+    [...login, line].map((part) =>
+      typeof part === 'string' ? Buffer.from(part, encoding) : Buffer.from(reveal([part])),
+    ),
+  );
+
 const converse = (
   socket: Socket,
-  { line, maxBytes = defaultMaxBytes, encoding = 'utf8', packet }: LineQuestion,
+  question: LineQuestion,
   deadlineMs: number,
   answer: (answer: LineAnswer) => void,
 ): (() => void) => {
+  const { maxBytes = defaultMaxBytes, encoding = 'utf8', packet } = question;
   const received = new Received(encoding);
   let connected = false;
   const timer = setTimeout(() => answer(late(deadlineMs, connected, received)), Math.max(0, deadlineMs));
   socket.once('connect', () => {
     connected = true;
     // Our side stays open: some services drop a question whose asker has closed.
-    socket.write(line, encoding);
+    socket.write(bytesOf(question));
   });
   socket.on('data', (chunk: Buffer) => {
     received.add(chunk);

@@ -11,6 +11,8 @@ import type { Secrets } from './port.ts';
 export interface AwsSecretsOptions {
   /** Name or ARN of the secret. */
   readonly secret: string;
+  /** The keys that the configured services read. */
+  readonly keys?: readonly string[] | undefined;
   readonly region: string | undefined;
   readonly aws: Aws;
   readonly clock: Clock;
@@ -35,7 +37,7 @@ const read = async (options: AwsSecretsOptions, ctx: CallContext): Promise<Secre
       `${source.where(action)}: the secret ${options.secret} came without a value or a version`,
       'give the secret a value with the stage AWSCURRENT',
     );
-  return parseBundle(text, options.secret, answer.VersionId);
+  return parseBundle(text, options.secret, answer.VersionId, options.keys);
 };
 
 export const createAwsSecrets = (options: AwsSecretsOptions): Secrets => ({

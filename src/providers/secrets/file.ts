@@ -31,7 +31,11 @@ const openFile = async (path: string): Promise<FileHandle> => {
 };
 
 /** Looked at on the open file, so that it cannot be exchanged in between. */
-const readChecked = async (file: FileHandle, path: string): Promise<SecretBundle> => {
+const readChecked = async (
+  file: FileHandle,
+  path: string,
+  keys: readonly string[],
+): Promise<SecretBundle> => {
   const info = await file.stat({ bigint: true });
   const mode = Number(info.mode);
   const uid = Number(info.uid);
@@ -57,15 +61,15 @@ const readChecked = async (file: FileHandle, path: string): Promise<SecretBundle
     );
   // Not a hash of the content: a version is shown, and a short password could be guessed from its hash.
   const version = `${info.ino.toString(36)}-${info.ctimeNs.toString(36)}`;
-  return parseBundle(await file.readFile('utf8'), path, version);
+  return parseBundle(await file.readFile('utf8'), path, version, keys);
 };
 
-export const createFileSecrets = (path: string): Secrets => ({
+export const createFileSecrets = (path: string, keys: readonly string[] = []): Secrets => ({
   bundle: (ctx) =>
     bounded(ctx, path, async () => {
       const file = await openFile(path);
       try {
-        return await readChecked(file, path);
+        return await readChecked(file, path, keys);
       } finally {
         await file.close();
       }

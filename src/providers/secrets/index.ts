@@ -9,15 +9,18 @@ import type { Secrets } from './port.ts';
 export interface SecretsDeps {
   readonly clock: Clock;
   readonly aws: Aws;
+  /** The keys that the configured services read. */
+  readonly keys?: readonly string[] | undefined;
   /** From the identity; without one AWS_REGION decides. */
   readonly region?: string | undefined;
 }
 
 export const createSecrets = (config: AgentConfig, deps: SecretsDeps): Secrets =>
   config.secrets.provider === 'file'
-    ? createFileSecrets(config.secrets.credentials)
+    ? createFileSecrets(config.secrets.credentials, deps.keys)
     : createAwsSecrets({
         secret: config.secrets.credentials,
+        keys: deps.keys,
         region: deps.region,
         aws: deps.aws,
         clock: deps.clock,

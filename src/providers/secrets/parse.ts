@@ -11,7 +11,7 @@ import { type Duplicate, jsonFaults } from './json-faults.ts';
 
 export const maxSecretBytes = 65_536;
 
-/** What a login of the secret is for. */
+/** The keys that are read on every host, whichever services it has. A service names further ones in its profile. */
 export const purposes = [
   'orchestrator',
   'orchestrator-api',
@@ -23,8 +23,6 @@ export const purposes = [
   'pulsar-client',
   'pulsar-admin',
 ] as const;
-
-const isPurpose = (key: string): boolean => (purposes as readonly string[]).includes(key);
 
 const remedy = (name: string): string =>
   `make ${name} a JSON object: {"orchestrator": "…", "replication": {"username": "…", "password": "…"}}`;
@@ -66,13 +64,13 @@ const parseObject = (text: string, name: string): { readonly [key: string]: unkn
 const accounts = ['orchestrator', 'replication', 'monitor'] as const;
 
 /** A key that is not ours may be a password in the wrong place: it is named only where it hardly differs from one of ours. */
-const misspelt = (keys: readonly string[]): readonly string[] =>
-  purposes.flatMap((purpose) => {
+const misspelt = (ours: readonly string[], keys: readonly string[]): readonly string[] =>
+  ours.flatMap((purpose) => {
     const letters = purpose.length < 8 ? 1 : 2;
     const plain = (key: string): string => key.toLowerCase().replaceAll(/[_ ]/g, '-');
     const isNear = (key: string): boolean =>
       Math.abs(key.length - purpose.length) <= letters && distance(plain(key), purpose) <= letters;
-    const found = keys.includes(purpose) ? undefined : keys.find((key) => !isPurpose(key) && isNear(key));
+    const found = keys.includes(purpose) ? undefined : keys.find((key) => !ours.includes(key) && isNear(key));
     return found === undefined ? [] : [`key "${found}" is not read: rename it if "${purpose}" is meant`];
   });
 
@@ -86,29 +84,40 @@ const damaged = (key: string, value: unknown): readonly string[] => {
     : [];
 };
 
-const doubtsOf = (keys: readonly string[], credentials: SecretBundle['credentials']): readonly string[] => {
+const doubtsOf = (
+  ours: readonly string[],
+  keys: readonly string[],
+  credentials: SecretBundle['credentials'],
+): readonly string[] => {
   const shared = accounts.flatMap((one, at) =>
     accounts
       .slice(at + 1)
       .filter((other) => credentials[one] && credentials[one].username === credentials[other]?.username)
       .map((other) => `"${one}" and "${other}" have the same username: give each its own`),
   );
-  return [...misspelt(keys), ...shared];
+  return [...misspelt(ours, keys), ...shared];
 };
 
 /** A key that is not ours may be a password in the wrong place. */
-const twice = ({ path, first, again }: Duplicate): string => {
+const twice = (ours: readonly string[], { path, first, again }: Duplicate): string => {
   const [top = '', inner, ...deeper] = path;
-  const isOurs = isPurpose(top) && deeper.length === 0 && /^(username|password|)$/.test(inner ?? '');
+  const isOurs = ours.includes(top) && deeper.length === 0 && /^(username|password|)$/.test(inner ?? '');
   return `${isOurs ? `key "${path.join('.')}"` : 'a key'} stands twice: ${first} and ${again}`;
 };
 
-export const parseBundle = (saved: string, name: string, version: string): SecretBundle => {
+/** `keys`: those that the configured services read. */
+export const parseBundle = (
+  saved: string,
+  name: string,
+  version: string,
+  keys: readonly string[] = [],
+): SecretBundle => {
+  const ours = [...new Set([...purposes, ...keys])];
   // Editors on Windows save a byte order mark.
   const text = saved.replace(/^\uFEFF/, '');
   const parsed = parseObject(text, name);
-  const used = purposes.filter((purpose) => Object.hasOwn(parsed, purpose));
-  if (used.length === 0) throw wrong(name, `has none of the keys ${purposes.join(', ')}`);
+  const used = ours.filter((purpose) => Object.hasOwn(parsed, purpose));
+  if (used.length === 0) throw wrong(name, `has none of the keys ${ours.join(', ')}`);
   const logins = used.map((purpose): readonly [string, Credential] => {
     const login = loginOf(purpose, parsed[purpose]);
     if (login === undefined) throw wrong(name, `has a key "${purpose}" that is ${unfit(parsed[purpose])}`);
@@ -117,10 +126,10 @@ export const parseBundle = (saved: string, name: string, version: string): Secre
   });
   const credentials = Object.fromEntries(logins);
   const doubts = [
-    ...doubtsOf(Object.keys(parsed), credentials),
+    ...doubtsOf(ours, Object.keys(parsed), credentials),
     ...used.flatMap((key) => damaged(key, parsed[key])),
   ];
-  const duplicates = jsonFaults(text).duplicates.map(twice);
+  const duplicates = jsonFaults(text).duplicates.map((found) => twice(ours, found));
   return {
     name,
     version,

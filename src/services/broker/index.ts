@@ -17,4 +17,5 @@ export const brokerProfile: Profile<BrokerOptions, Observed> = {
   publish: (_input, { version }) => ({ version: version.kind === 'known' ? version.value : null }),
   check,
   cluster,
+  needs: { secretKeys: () => ['pulsar-client', 'pulsar-admin'] },
 };

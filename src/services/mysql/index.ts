@@ -84,7 +84,7 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
   ],
   publish: (input, observed, facts) => ({ ...publish(observed), ...tellBeginning(input, observed, facts) }),
   check,
-  needs: { tags: tagsOf },
+  needs: { secretKeys: () => ['orchestrator', 'replication', 'monitor'], tags: tagsOf },
   writer: {
     serving,
     isOpen,

@@ -55,7 +55,10 @@ export const orchestratorProfile: Profile<OrchestratorOptions, Observed> = {
   desired,
   publish: (_input, observed) => publish(observed),
   check,
-  needs: { package: ({ options }) => packageWant(options) },
+  needs: {
+    secretKeys: () => ['orchestrator', 'orchestrator-api', 'replication'],
+    package: ({ options }) => packageWant(options),
+  },
   leader: { coordination },
   arbiter: { view: arbiter, takeover, drill },
 };

@@ -15,4 +15,5 @@ export const pulsarClientProfile: Profile<ClientOptions, Observed> = {
   desired,
   publish: () => ({}),
   check,
+  needs: { secretKeys: () => ['pulsar-client'] },
 };

@@ -1,6 +1,8 @@
 /** What whoever asks a service a line promises. The harness has the same services for each. */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Lines } from '../../../src/host/line/port.ts';
+import { Secret } from '../../../src/model/secret.ts';
 import { abortDuring, timed, within } from '../../support/contract/limits.ts';
 
 /** Where each service listens. */
@@ -45,6 +47,14 @@ export const linesSuite = (name: string, make: () => Promise<LinesHarness>): voi
 
     it('hands over all that came until the service closed', async () => {
       expect(await ask('echo', 'grüß')).toEqual({ kind: 'answer', text: 'you said grüß' });
+    });
+
+    it('logs in before it asks', async () => {
+      const login = ['AUTH ', new Secret('orders/cache', 'v1', 'pä55'), '\n'];
+      expect(await h.lines.ask({ ...h.at.echo, login, line: 'PING' }, within(5_000))).toEqual({
+        kind: 'answer',
+        text: 'you said AUTH pä55\nPING',
+      });
     });
 
     it('keeps each byte where the service speaks no text', async () => {

@@ -1,10 +1,12 @@
 /** Services that answer a line, in memory, with the real one's limits. Records the questions. */
+
 import {
   defaultMaxBytes,
   type LineAnswer,
   type LineQuestion,
   type Lines,
 } from '../../../src/host/line/port.ts';
+import { reveal } from '../../../src/host/reveal.ts';
 import { DeadlineExceeded, withDeadline } from '../../../src/lib/deadline.ts';
 import type { CallContext } from '../../../src/model/call.ts';
 
@@ -42,7 +44,7 @@ export class FakeLines implements Lines {
     const service = this.#services.get(`${question.host}:${question.port}`);
     if (service === undefined) return { kind: 'refused' };
     if (typeof service === 'object') {
-      const text = service.says(question.line);
+      const text = service.says(reveal([...(question.login ?? []), question.line]));
       return service.stays === true && question.packet !== true
         ? this.#wait('drip', ctx, text)
         : this.#say(text, question);

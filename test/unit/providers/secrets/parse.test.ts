@@ -1,21 +1,21 @@
-/** Each key of the secret that some code reads is one that the parser looks at. */
+/** Each key of the secret that the agent or a service reads is one that the parser looks at, and no other. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { peerPurpose } from '../../../../src/providers/peers/sign.ts';
 import { parseBundle, purposes } from '../../../../src/providers/secrets/parse.ts';
 
-it('knows every key that is read', () => {
+it('knows every key that the agent reads for itself', () => {
   const src = join(import.meta.dirname, '../../../../src');
-  const files = readdirSync(src, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    name.endsWith('.ts'),
+  const files = readdirSync(src, { recursive: true, encoding: 'utf8' }).filter(
+    (name) => name.endsWith('.ts') && !name.startsWith('services/'),
   );
   const read = files.flatMap((name) =>
     [...readFileSync(join(src, name), 'utf8').matchAll(/credentials(?:\[|\.\[)'([\w-]+)'\]/g)].map(
       ([, key]) => key,
     ),
   );
-  expect(read.length).toBeGreaterThan(5);
+  expect(read.length).toBeGreaterThan(2);
   expect(purposes).toEqual(expect.arrayContaining([...new Set([...read, peerPurpose])]));
 });
 
@@ -45,4 +45,15 @@ it.each([
 it('leaves an account for backups of another program alone', () => {
   const text = JSON.stringify({ peer: 'a long one', backup: { user: 'xtrabackup', pass: 'theirs' } });
   expect(Object.keys(parseBundle(text, 'orders/mysql', 'v1').credentials)).toEqual(['peer']);
+});
+
+it('reads the keys that services name, and treats them like its own', () => {
+  const parse = (secret: object) => parseBundle(JSON.stringify(secret), 'orders', 'v1', ['session-cache']);
+  const { credentials } = parse({ 'session-cache': { username: 'app', password: 'a' }, other: 'b' });
+  expect(Object.keys(credentials)).toEqual(['session-cache']);
+  expect(credentials['session-cache']?.username).toBe('app');
+  expect(() => parse({ 'session-cache': 5 })).toThrow('key "session-cache" that is neither a password');
+  expect(parse({ peer: 'a', session_cache: 'b' }).doubts).toEqual([
+    'key "session_cache" is not read: rename it if "session-cache" is meant',
+  ]);
 });
