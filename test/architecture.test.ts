@@ -146,6 +146,14 @@ describe('architecture', () => {
     expect(show(knowing)).toEqual([]);
   });
 
+  it('what services have in common knows none of them, so that a new one can use all of it', () => {
+    const knowing = graph.filter(
+      (i) =>
+        i.from.startsWith('src/services/common/') && /^src\/services\/(?!common\/|profile\.ts)/.test(i.to),
+    );
+    expect(show(knowing)).toEqual([]);
+  });
+
   it('real adapters are built only in the composition root', () => {
     const adapters = graph.filter(
       (i) =>
