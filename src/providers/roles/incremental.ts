@@ -1,7 +1,8 @@
 /**
- * Reads a record of any length by one call: all of it once, then only what can come next. SSM gives ten entries a call, and 40 calls a second
+ * Reads a record of any length by a call or two: all of it once, then only what can come next. SSM gives ten entries a call, and 40 calls a second
  * to a whole account. Only for a store that lags anyway: nothing rests on what its answers lack (docs/roles.md, what a store proves).
  */
+import { batches } from '../../lib/batches.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { allPages, type Page } from '../aws/pages.ts';
@@ -33,9 +34,16 @@ const longRecord = 100;
 const hasFault = (error: unknown, fault: ProviderError['fault']): boolean =>
   error instanceof ProviderError && error.fault === fault;
 
-const newestEpoch = (entries: readonly StoreEntry[]): StoreEntry | undefined =>
+/** Names in each reading that are left for what is less likely. */
+const spareNames = 2;
+
+/** The newest epoch of a writer, else an epoch of another kind. Each has its time in it, so no other record has the same. */
+const witnessIn = (entries: readonly StoreEntry[]): StoreEntry | undefined =>
+  newestOf('writer/', entries) ?? newestOf('slots/', entries) ?? newestOf('once/', entries);
+
+const newestOf = (kind: string, entries: readonly StoreEntry[]): StoreEntry | undefined =>
   entries
-    .filter(({ key }) => key.startsWith('writer/'))
+    .filter(({ key }) => key.startsWith(kind))
     .toSorted((a, b) => a.key.length - b.key.length || byKey(a, b))
     .at(-1);
 
@@ -80,10 +88,10 @@ export class IncrementalReader {
     return entries;
   }
 
-  /** It counts where the store has the same newest epoch: somebody may have deleted the record, and a new one begun in its place. */
+  /** It counts where the store has the same witness: somebody may have deleted the record, and a new one begun in its place. */
   async #takeCopy(questions: Questions, ctx: CallContext): Promise<void> {
     const entries = (await this.#copy?.load(ctx)) ?? [];
-    const witness = newestEpoch(entries);
+    const witness = witnessIn(entries);
     if (witness === undefined) return;
     const [found] = await questions.named([witness.key]).catch((error: unknown) => {
       if (hasFault(error, 'denied')) return [];
@@ -136,16 +144,18 @@ export class IncrementalReader {
     if (result === 'denied') this.#deniedMono = this.#mono();
   }
 
-  /** Undefined where a whole reading is as short, or the only way. What is less likely fills the call, in turns. */
+  /** Undefined where a whole reading is as short, or the only way. What is less likely fills the calls, in turns. */
   #names(): readonly string[] | undefined {
     const isDenied = this.#mono() - this.#deniedMono < deniedMs;
-    const next = isDenied || this.#known.size < pageSize ? undefined : nextKeys(this.#known);
+    const next = isDenied ? undefined : nextKeys(this.#known);
     if (next === undefined) return undefined;
-    const first = [...new Set([...next.likely, ...this.#expected])].slice(0, pageSize);
+    const room = Math.ceil((next.likely.length + spareNames) / pageSize) * pageSize;
+    if (this.#known.size < room) return undefined;
+    const first = [...new Set([...next.likely, ...this.#expected])].slice(0, room);
     const from = this.#turn % Math.max(1, next.possible.length);
     const inTurn = [...next.possible.slice(from), ...next.possible.slice(0, from)];
-    this.#turn = from + pageSize - first.length;
-    return [...new Set([...first, ...inTurn])].slice(0, pageSize);
+    this.#turn = from + room - first.length;
+    return [...new Set([...first, ...inTurn])].slice(0, room);
   }
 
   /** Unless it is `read`, the record has to be read whole instead. */
@@ -154,7 +164,8 @@ export class IncrementalReader {
       const names = this.#names();
       if (names === undefined) return 'unforeseeable';
       try {
-        isNews = this.#keep(await questions.named(names));
+        const found = await Promise.all(batches(names, pageSize).map((some) => questions.named(some)));
+        isNews = this.#keep(found.flat());
       } catch (error) {
         if (!hasFault(error, 'denied')) throw error;
         return 'denied';

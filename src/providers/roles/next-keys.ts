@@ -10,8 +10,13 @@ const recentEpochs = 3;
 const numbered =
   /^(writer|opened|voters|server-id|ticket|ticket-done|pause|pause-lifted|doctor)\/([1-9]\d{0,5})$/;
 
+/** A series of epochs: of one slot of a service, or of what a service does once. */
+const inSeries = /^(slots\/[^/]+\/[1-9]\d?|once\/[^/]+)\/([1-9]\d{0,5})$/;
+/** Slots that an ensemble may begin with, which are taken in any order. */
+const firstSlots = 7;
+
 export interface NextKeys {
-  /** What a failover, a change of voters, a turn or a pause adds: eight at most. */
+  /** What a failover, a change of voters, a turn or a pause adds, eight at most; and the next epoch of each series. */
   readonly likely: readonly string[];
   /** What was skipped, or comes out of its order. */
   readonly possible: readonly string[];
@@ -20,11 +25,27 @@ export interface NextKeys {
 const range = (from: number, to: number): readonly number[] =>
   Array.from({ length: Math.max(0, to - Math.max(1, from) + 1) }, (_, n) => to - n);
 
+/** The series that the record has, and those of the slots that may be taken next (`near`) or out of their order (`far`). */
+const seriesOf = (kinds: readonly string[]) => {
+  const slots = Map.groupBy(
+    kinds.filter((kind) => kind.startsWith('slots/')),
+    (kind) => kind.slice(0, kind.lastIndexOf('/')),
+  );
+  const near = kinds.filter((kind) => kind.startsWith('once/'));
+  const far: string[] = [];
+  for (const [service, taken] of slots) {
+    const last = Math.max(...taken.map((kind) => Number(kind.slice(service.length + 1))));
+    near.push(...range(1, last + 1).map((slot) => `${service}/${slot}`));
+    far.push(...range(last + 2, firstSlots).map((slot) => `${service}/${slot}`));
+  }
+  return { near, far };
+};
+
 /** Undefined for a record with other kinds of keys: what follows those, only a whole reading shows. */
 export const nextKeys = (known: ReadonlyMap<string, unknown>): NextKeys | undefined => {
   const highest = new Map<string, number>();
   for (const key of known.keys()) {
-    const [, kind, number] = numbered.exec(key) ?? [];
+    const [, kind, number] = numbered.exec(key) ?? inSeries.exec(key) ?? [];
     if (kind === undefined) return undefined;
     highest.set(kind, Math.max(highest.get(kind) ?? 0, Number(number)));
   }
@@ -34,15 +55,18 @@ export const nextKeys = (known: ReadonlyMap<string, unknown>): NextKeys | undefi
       .map((number) => `${kind}/${number}`)
       .filter((key) => !known.has(key));
   const end = (kind: string, of: string): readonly string[] => lacking(kind, top(of), top(of));
+  const next = (kind: string): string => `${kind}/${top(kind) + 1}`;
+  const { near, far } = seriesOf([...highest.keys()]);
   return {
     likely: [
-      ...[...counted, 'server-id'].map((kind) => `${kind}/${top(kind) + 1}`),
+      ...[...counted, 'server-id', ...near].map(next),
       ...end('opened', 'writer'),
       ...end('ticket-done', 'ticket'),
       ...end('pause-lifted', 'pause'),
     ],
     possible: [
-      ...counted.flatMap((kind) => lacking(kind, 1, top(kind))),
+      ...[...counted, ...near].flatMap((kind) => lacking(kind, 1, top(kind))),
+      ...far.map(next),
       ...lacking('opened', top('writer') - recentEpochs, top('writer') - 1),
       ...lacking('ticket-done', 1, top('ticket') - 1),
       ...lacking('server-id', top('server-id') - serverGap, top('server-id')),

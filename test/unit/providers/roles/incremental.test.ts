@@ -76,13 +76,13 @@ it('finds what no number foretells by a page a minute, and reads such a record w
   const keys = epochs(10);
   const { seen, list } = storeOf(keys);
   await list();
-  keys.push('slots/zookeeper/1/1');
+  keys.push('of-a-later-release/1');
   for (let minute = 0; minute < 3; minute += 1) {
     expect(await list()).toHaveLength(20);
     seen.mono += 60_000;
   }
   expect(await list()).toHaveLength(21);
-  keys.push('once/broker/1');
+  keys.push('of-a-later-release/2');
   expect(await list()).toHaveLength(22);
 });
 
@@ -125,6 +125,54 @@ it('has each entry of any history at the next reading, and one that comes out of
   );
 });
 
+const pulsar = (tickets: number): string[] => [
+  'voters/1',
+  'once/bookkeeper/1',
+  ...[1, 2, 3].map((slot) => `slots/zookeeper/${slot}/1`),
+  ...Array.from({ length: tickets }, (_, n) => [`ticket/${n + 1}`, `ticket-done/${n + 1}`]).flat(),
+];
+
+describe('the record of a Pulsar cluster', () => {
+  it.each([10, 2_500])('is read by two calls after %i restarts', async (tickets) => {
+    const { seen, list } = storeOf(pulsar(tickets));
+    await list();
+    seen.calls = 0;
+    await list();
+    expect(seen.calls).toBe(2);
+  });
+
+  it('has each new holder, further server and ticket at the next reading', async () => {
+    const series = fc.oneof(
+      fc.integer({ min: 1, max: 7 }).map((slot) => `slots/zookeeper/${slot}`),
+      fc.constantFrom('once/bookkeeper', 'ticket'),
+    );
+    await fc.assert(
+      fc.asyncProperty(fc.array(fc.array(series, { maxLength: 4 }), { maxLength: 12 }), async (passes) => {
+        const keys = pulsar(10);
+        const count = (kind: string) => keys.filter((key) => key.startsWith(`${kind}/`)).length;
+        const { list } = storeOf(keys);
+        await list();
+        for (const added of passes) {
+          for (const kind of added) {
+            // An ensemble grows by one server at a time.
+            const before = kind.replace(/[2-7]$/, (slot) => String(Number(slot) - 1));
+            if (count(before) > 0) keys.push(`${kind}/${count(kind) + 1}`);
+          }
+          expect(await list()).toEqual(keys.toSorted());
+        }
+      }),
+    );
+  });
+
+  it('has a slot that was taken out of its order at the next reading', async () => {
+    const keys = pulsar(10);
+    const { list } = storeOf(keys);
+    await list();
+    keys.push('slots/zookeeper/7/1');
+    expect(await list()).toEqual(keys.toSorted());
+  });
+});
+
 describe('an agent that starts anew', () => {
   let folder: string;
   const saved: Promise<void>[] = [];
@@ -146,6 +194,11 @@ describe('an agent that starts anew', () => {
   it('reads only what came since its copy', async () => {
     expect(await callsFor(epochs(500), copyOf('/a'))).toBe(100);
     expect(await callsFor(epochs(501), copyOf('/a'))).toBe(4);
+  });
+
+  it('does so in a cluster without a writer, too', async () => {
+    expect(await callsFor(pulsar(500), copyOf('/a'))).toBe(101);
+    expect(await callsFor(pulsar(500), copyOf('/a'))).toBe(3);
   });
 
   it('takes no copy that is damaged, of another record, or of one that was deleted', async () => {
