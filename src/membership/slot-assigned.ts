@@ -12,7 +12,10 @@ export const assignedBy = (tag: string, instance: string, members: Reading<Membe
   const counted = list === undefined ? [] : countedMembers(list);
   const own = counted.find((m) => m.id === instance);
   const word = own === undefined ? undefined : slotIn(own, tag);
-  if (word === undefined) return { tag, rivals: [] };
+  if (word === undefined) {
+    const untold = members.kind === 'unknown' ? members.because : own?.undescribed && own.because;
+    return { tag, rivals: [], ...(untold === undefined ? {} : { untold }) };
+  }
   const rivals = counted.filter((m) => m.id !== instance && slotIn(m, tag) === word).map(nameOf);
   return { tag, word, rivals };
 };

@@ -20,6 +20,8 @@ export interface Assigned {
   readonly tag: string;
   /** As it stands there; absent where the instance has no such tag. */
   readonly word?: string;
+  /** Why the cloud has not told this instance's tags: it may well have that one. */
+  readonly untold?: string;
   /** Other members with the same word. */
   readonly rivals: readonly string[];
 }

@@ -323,6 +323,16 @@ describe('a slot that a tag gives', () => {
     expect(as(1, [], tagged(given))).toMatchObject({ kind: 'refuse', superseded: false, because });
   });
 
+  it('is waited for while the cloud has not told the tags of this instance', () => {
+    const because = 'Pending, not known to EC2 yet';
+    const listWith = (tags: { slot?: string }) =>
+      known(list([member(1, { tags, because, undescribed: true }), member(2), member(3)]), instant(0));
+    const until = 'the tag slot of this instance is read';
+    expect(as(1, [], listWith({}))).toMatchObject({ kind: 'wait', until, because });
+    expect(as(1, [], unknown('throttled'))).toMatchObject({ kind: 'wait', until, because: 'throttled' });
+    expect(as(1, [entry(3, 1)], listWith({ slot: '3' })).kind).toBe('held');
+  });
+
   it('beyond the last is taken when so many servers are wanted, after the one before it', () => {
     const next = tagged({ ...words, 4: '4' });
     const held = [entry(3, 1), entry(2, 2), entry(1, 3)];
