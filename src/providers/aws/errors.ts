@@ -110,9 +110,14 @@ const otherCauses: readonly (readonly [RegExp, (call: AwsCall) => string])[] = [
     (c) => `have ${c.action} allowed in the service control policies of the organization`,
   ],
   [
+    /^(Endpoint)?Error: (?=.*custom endpoint).*(FIPS|dual-?stack)/i,
+    () =>
+      'unset AWS_USE_FIPS_ENDPOINT and AWS_USE_DUALSTACK_ENDPOINT: the SDK takes neither together with an endpoint that a variable or the configuration names',
+  ],
+  [
     /^ParameterLimitExceeded:/,
     () =>
-      'delete parameters that nobody needs in this account and region, such as the records of clusters that are gone',
+      'delete parameters that nobody needs in this account and region: agent compact removes the records of clusters that are gone',
   ],
 ];
 

@@ -269,6 +269,7 @@ describe('Cloud: aws-asg, the metadata service', () => {
   it.each([
     ['a burst of 401', { kind: 'denied' as const }],
     ['server errors', { kind: 'error' as const, status: 503 }],
+    ['its rate limit', { kind: 'error' as const, status: 429 }],
   ])('survives %s', async (_, effect) => {
     await emulator().faults.add({ service: 'metadata', count: 2, ...effect });
     expect(await world.h.agent().identify(soon())).toMatchObject({ instance: world.h.ids()[0] });

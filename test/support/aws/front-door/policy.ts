@@ -51,10 +51,7 @@ const contextOf = async (door: Door, request: AwsRequest): Promise<Context> => {
   const { service, action, params } = request;
   if (service === 'ssm') {
     const overwrite = { 'ssm:Overwrite': [String(params['Overwrite'] ?? false)] };
-    const resource = arn(
-      'ssm',
-      `parameter${text(params['Name'] ?? params['Path'] ?? [params['Names']].flat()[0])}`,
-    );
+    const resource = arn('ssm', `parameter${text(params['Name'] ?? params['Path'])}`);
     return { resource, keys: action === 'PutParameter' ? overwrite : {} };
   }
   if (service === 'secretsmanager') return { resource: secretOf(request), keys: {} };
@@ -93,7 +90,7 @@ const holds = (condition: IamPolicy['Statement'][number]['Condition'] = {}, { ke
     }),
   );
 
-const allows = (policy: IamPolicy, action: string, context: Context): boolean =>
+export const allows = (policy: IamPolicy, action: string, context: Context): boolean =>
   policy.Statement.some(
     (s) =>
       s.Action.includes(action) &&
@@ -105,7 +102,11 @@ const allows = (policy: IamPolicy, action: string, context: Context): boolean =>
 export const isAllowed = async (door: Door, request: AwsRequest): Promise<boolean> => {
   const { policy } = door.state;
   if (policy === undefined) return true;
-  return allows(policy, `${request.service}:${request.action}`, await contextOf(door, request));
+  const { Names } = request.params;
+  // A call that names several parameters needs the right for each.
+  const parts = Array.isArray(Names) ? Names.map((Name) => ({ ...request, params: { Name } })) : [request];
+  const contexts = await Promise.all(parts.map((part) => contextOf(door, part)));
+  return contexts.every((context) => allows(policy, `${request.service}:${request.action}`, context));
 };
 
 /** Secrets Manager asks KMS in the caller's name. */
