@@ -1,8 +1,8 @@
 /** `agent iam-policy [--profile P] [--region R]`: the least policy that the hosts of a configuration need. */
-import { type Command, emit, optionText } from '../cli/command.ts';
+import { type Command, emit, optionFlag, optionText } from '../cli/command.ts';
 
 export const command: Command = {
-  usage: ['[--profile PROFILE] [--region REGION]'],
+  usage: ['[--profile PROFILE] [--region REGION]', '--compact [--region REGION]'],
   about:
     'Works offline, from the configuration and the calls that the agent makes. Its text is the policy itself:\n' +
     'aws iam put-role-policy … --policy-document "$(agent iam-policy)". Outside of AWS\'s main partition (China,\n' +
@@ -10,11 +10,14 @@ export const command: Command = {
   options: [
     { name: 'profile', type: 'string', value: 'PROFILE', summary: 'for hosts that run only its services' },
     { name: 'region', type: 'string', value: 'REGION', summary: 'for this region alone; default any' },
+    { name: 'compact', type: 'boolean', summary: 'for the operator who runs agent compact, not for hosts' },
   ],
   run: async (ctx) => {
-    const { policyOf } = await import('../compose/iam-policy.ts');
+    const { compactionPolicyOf, policyOf } = await import('../compose/iam-policy.ts');
     const wanted = { profile: optionText(ctx.options, 'profile'), region: optionText(ctx.options, 'region') };
-    const policy = await policyOf(ctx.paths.config, wanted);
+    const policy = optionFlag(ctx.options, 'compact')
+      ? await compactionPolicyOf(ctx.paths.config, wanted.region)
+      : await policyOf(ctx.paths.config, wanted);
     const isEmpty = policy.Statement.length === 0;
     if (isEmpty) ctx.stderr.write('nothing of AWS is asked: no policy is needed\n');
     emit(ctx, { schema: 'hostkeel/iam-policy/1', ...{ policy } }, () =>

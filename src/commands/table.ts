@@ -35,6 +35,7 @@ export const table: readonly CommandEntry[] = [
     summary: "the least policy for the hosts' instance profile",
     load: () => import('./iam-policy.ts'),
   },
+  { name: 'compact', summary: 'remove old records from SSM', load: () => import('./compact.ts') },
   {
     name: 'config',
     summary: 'validate, show or describe the configuration',

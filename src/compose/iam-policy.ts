@@ -6,7 +6,13 @@ import { didYouMean } from '../lib/suggest.ts';
 import { folderOf, logFolderOf, splitBucket } from '../model/backup.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Json } from '../model/json.ts';
-import { type Bucket, type Policy, type PolicyNames, policyFor } from '../providers/aws/policy.ts';
+import {
+  type Bucket,
+  compactionPolicyFor,
+  type Policy,
+  type PolicyNames,
+  policyFor,
+} from '../providers/aws/policy.ts';
 import { tableOf } from '../providers/roles/index.ts';
 import { type BoundService, bindServices } from '../services/bind.ts';
 import { profiles } from '../services/index.ts';
@@ -71,3 +77,7 @@ export const policyOf = async (
   const loaded = await loadConfig(config, profiles);
   return policyFor(namesOf(loaded, servicesOf(loaded, profile), region));
 };
+
+/** Of the operator who compacts that cluster's records. */
+export const compactionPolicyOf = async (config: string, region: string | undefined): Promise<Policy> =>
+  compactionPolicyFor(namesOf(await loadConfig(config, profiles), [], region));

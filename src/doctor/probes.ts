@@ -38,7 +38,7 @@ const triedEntry = { key: 'doctor/1', value: '{"v":1}' };
 /** A tenth of the standard parameters that an account has in a region. */
 const manyParameters = 1_000;
 const fewerParameters =
-  'beyond 10,000 parameters in this account and region each new entry is a paid, advanced one: delete the records of clusters that are gone';
+  'beyond 10,000 parameters in this account and region each new entry is a paid, advanced one: agent compact shows what can be removed, such as the records of clusters that are gone';
 
 /**
  * Each call that the store has. An entry is created once more, which AWS refuses as existing only to those who may create; an

@@ -35,6 +35,11 @@ export const iamActions = {
     ],
     directory: [],
   },
+  // An operator's, for `agent compact`: no host has them all.
+  compaction: {
+    'aws-asg': ['autoscaling:DescribeAutoScalingGroups', 'ec2:DescribeInstances'],
+    ssm: ['ssm:DeleteParameters', 'ssm:GetParametersByPath', 'ssm:PutParameter'],
+  },
 } as const;
 
 type Table = typeof iamActions;

@@ -1,5 +1,6 @@
 /** The least policy for a host's instance profile: the table's actions, each with what its calls name. Pure. */
-import { actionsFor, backupActions, type IamAction, type Providers } from './actions.ts';
+import { removableKinds } from '../roles/removable.ts';
+import { actionsFor, backupActions, type IamAction, iamActions, type Providers } from './actions.ts';
 import { partitionOf } from './partition.ts';
 
 /** What the calls of a configuration name; `*` stands for what only the host itself knows. */
@@ -107,6 +108,10 @@ const scopes: { readonly [A in IamAction]: (names: PolicyNames) => Scope } = {
     Resource: parameters(names),
     Condition: { StringNotEquals: { 'ssm:Overwrite': 'true' } },
   }),
+  'ssm:DeleteParameters': (names) => ({
+    Sid: 'RemoveFromRecords',
+    Resource: removableKinds.map((kind) => `${parameters(names)}/${kind}/*`),
+  }),
   'dynamodb:GetItem': table('ReadRecord'),
   'dynamodb:Query': table('ReadRecord'),
   'dynamodb:PutItem': table('AddToRecord'),
@@ -182,5 +187,22 @@ export const policyFor = (names: PolicyNames): Policy => {
   return {
     Version: '2012-10-17',
     Statement: [...statementsOf(actionsFor(names), names), ...forSecret, ...forBuckets],
+  };
+};
+
+/** For the operator who runs `agent compact`. Empty where the record is not in SSM. */
+export const compactionPolicyFor = (names: PolicyNames): Policy => {
+  const { 'aws-asg': cloud, ssm } = iamActions.compaction;
+  const actions = [...(names.cluster.provider === 'aws-asg' ? cloud : []), ...ssm];
+  const all = parameters(names);
+  const resources: { readonly [Sid: string]: Scope['Resource'] } = {
+    // A reading is authorized on its path, which here is the cluster's own.
+    ReadRecord: [all.slice(0, -'/*'.length), all],
+    AddToRecord: `${all}/voters/*`,
+  };
+  const statements = statementsOf(names.roles.provider === 'ssm' ? actions : [], names);
+  return {
+    Version: '2012-10-17',
+    Statement: statements.map((one) => ({ ...one, Resource: resources[one.Sid] ?? one.Resource })),
   };
 };

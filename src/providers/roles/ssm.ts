@@ -38,9 +38,9 @@ const tierFor = (key: string, value: string): 'Standard' | 'Advanced' => {
   );
 };
 
-const put = async (
+export const put = async (
   source: AwsSource,
-  options: AwsStoreOptions,
+  options: Pick<AwsStoreOptions, 'prefix' | 'clock'>,
   key: string,
   value: string,
 ): Promise<'created' | 'exists'> => {
@@ -78,7 +78,7 @@ const get = async (source: AwsSource, name: string): Promise<string | undefined>
   });
 };
 
-const questionsOf = (source: AwsSource, prefix: string): Questions => {
+export const questionsOf = (source: AwsSource, prefix: string): Questions => {
   const entriesOf = (found: readonly { Name?: string | undefined; Value?: string | undefined }[] = []) =>
     found.map(
       ({ Name = '', Value = '' }): StoreEntry => ({ key: Name.slice(prefix.length + 1), value: Value }),

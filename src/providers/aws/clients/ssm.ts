@@ -1,5 +1,6 @@
 /** What is used of this client, by name, so that the bundle carries no more. Reached only by `import()`. */
 export {
+  DeleteParametersCommand,
   GetParameterCommand,
   GetParametersByPathCommand,
   GetParametersCommand,

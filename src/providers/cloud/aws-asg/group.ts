@@ -48,7 +48,7 @@ const questionOf = (selection: Selection): Asked =>
         })),
       };
 
-const describe = async (source: AwsSource, asked: Asked) => {
+const describe = async (source: AwsSource, asked?: Asked) => {
   const { sdk, client } = await source.clients.autoScaling();
   return allPages(source.where(action), async (token) => {
     const command = new sdk.DescribeAutoScalingGroupsCommand({
@@ -127,6 +127,15 @@ export const ownGroups = async (
   const own = found.filter((group) => isSelected(selection, group));
   return new Set([...names, ...own.map((group) => group.AutoScalingGroupName ?? '')]);
 };
+
+/** Every group of the account and region: the unique part of its ARN → its name. */
+export const readAllGroups = async (source: AwsSource): Promise<ReadonlyMap<string, string>> =>
+  new Map(
+    (await describe(source)).map((group) => [
+      uniquePart(group.AutoScalingGroupARN ?? '') ?? '',
+      group.AutoScalingGroupName ?? '',
+    ]),
+  );
 
 /** That Auto Scaling takes in one question. */
 const mostIds = 50;

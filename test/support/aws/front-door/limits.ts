@@ -36,6 +36,11 @@ const describeInstances: Limit = (request, state) => {
   return invalid('InvalidInstanceID.NotFound', `The instance ${which} not exist`);
 };
 
+const tenNames: Limit = ({ params: { Names: names } }) =>
+  Array.isArray(names) && names.length > 10
+    ? invalid('ValidationException', "Member at 'names' must have length less than or equal to 10")
+    : undefined;
+
 const limits: Readonly<Record<string, Limit>> = {
   'ec2:DescribeInstances': describeInstances,
   'autoscaling:DescribeAutoScalingInstances': (request) =>
@@ -68,10 +73,8 @@ const limits: Readonly<Record<string, Limit>> = {
           `1 validation error detected: Value '${param(request, 'MaxResults')}' at 'maxResults' failed to satisfy constraint: Member must have value less than or equal to 10`,
         )
       : undefined,
-  'ssm:GetParameters': ({ params: { Names: names } }) =>
-    Array.isArray(names) && names.length > 10
-      ? invalid('ValidationException', "Member at 'names' must have length less than or equal to 10")
-      : undefined,
+  'ssm:GetParameters': tenNames,
+  'ssm:DeleteParameters': tenNames,
   'secretsmanager:PutSecretValue': ({ params }) =>
     bytes(params['SecretString']) > 65_536
       ? invalid('InvalidParameterException', 'The secret value is longer than 65536 bytes')

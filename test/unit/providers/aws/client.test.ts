@@ -78,7 +78,7 @@ describe('iamActions', () => {
       .filter((f) => f !== 'aws/actions.ts' && f !== 'aws/policy.ts')
       .flatMap((f) => [...text(f).matchAll(pattern)].map((m) => m[1]));
     const listed = Object.values(iamActions).flatMap((port) => Object.values(port).flat());
-    expect([...new Set(called)].sort()).toEqual([...listed].sort());
+    expect([...new Set(called)].sort()).toEqual([...new Set(listed)].sort());
   });
 
   it('gives the actions of a configuration', () => {

@@ -1,0 +1,100 @@
+/** Compaction of a cluster's records: a plan from one reading, which may be old, and the steps that carry it out. */
+import { batches } from '../../lib/batches.ts';
+import type { RoleRecord } from '../../model/roles.ts';
+import type { StoreEntry } from './port.ts';
+import { type Contents, contentsOf, sealAt } from './removable.ts';
+
+/** The records of all incarnations of one cluster. Only an operator has this; agents remove nothing. */
+export interface Records {
+  /** By incarnation. Any entry may be missing from it. */
+  read(): Promise<ReadonlyMap<string, readonly StoreEntry[]>>;
+  /** Atomic. */
+  create(incarnation: string, entry: StoreEntry): Promise<'created' | 'exists'>;
+  /** At most `removedAtOnce` keys. One that is not there is no error. */
+  remove(incarnation: string, keys: readonly string[]): Promise<void>;
+}
+
+export const removedAtOnce = 10;
+
+/** What is known of who may still use a record. */
+export interface Users {
+  /** Who uses that incarnation by name, in words; undefined for nobody. */
+  userOf(incarnation: string): Promise<string | undefined>;
+  /** `unknown`: the cloud says that there is no such instance. `unproved`: no cloud can be asked about it. */
+  fateOf(instance: string): Promise<'exists' | 'terminated' | 'unknown' | 'unproved'>;
+}
+
+export interface RecordPlan {
+  readonly incarnation: string;
+  readonly entries: number;
+  /** `retired`: nobody can use it again. */
+  readonly state: 'kept' | 'retired';
+  readonly because: string;
+  /** To be created before anything is removed. */
+  readonly seal?: StoreEntry;
+  readonly remove: readonly string[];
+}
+
+/** EC2 knows neither an instance that ended over an hour ago nor, for a while, a new one. One that voted this long ago is not new; ms. */
+const notNewMs = 24 * 3_600_000;
+
+/** The newest voters come first: in a cluster that lives, one question is enough. */
+const whoMayVote = async ({ voters }: RoleRecord, users: Users, now: number): Promise<string | undefined> => {
+  const isOld = now - Date.parse(voters.at(-1)?.at ?? '') >= notNewMs;
+  const all = new Set(voters.toReversed().flatMap(({ members }) => members.map(({ instance }) => instance)));
+  for (const instance of all) {
+    const fate = await users.fateOf(instance);
+    if (fate === 'exists') return `its voter ${instance} is not terminated`;
+    if (fate === 'unproved') return `nothing proves that its voter ${instance} is gone for good`;
+    if (fate === 'unknown' && !isOld)
+      return `EC2 does not know its voter ${instance}, which may be new: the last list of voters is not a day old`;
+  }
+  return undefined;
+};
+
+const whyKept = async (incarnation: string, contents: Contents, users: Users, now: number) => {
+  const { record, isSealed, unsealable } = contents;
+  const user = await users.userOf(incarnation);
+  if (user !== undefined) return `${user} uses it`;
+  if (unsealable !== undefined || isSealed) return unsealable;
+  if (record.writers.length === 0 || record.voters.length === 0)
+    return 'it shows no primary that voters chose';
+  if (record.voters.some(({ number }, n) => number !== n + 1)) return 'this reading lacks a list of voters';
+  return whoMayVote(record, users, now);
+};
+
+/** Changes nothing. `now`: ms of the wall clock. */
+export const planCompaction = async (
+  records: Pick<Records, 'read'>,
+  users: Users,
+  now: number,
+): Promise<readonly RecordPlan[]> => {
+  const plans: RecordPlan[] = [];
+  for (const [incarnation, entries] of await records.read()) {
+    const contents = contentsOf(entries);
+    const about = { incarnation, entries: entries.length };
+    const because = await whyKept(incarnation, contents, users, now);
+    const retired = { ...about, state: 'retired', remove: contents.afterSeal } as const;
+    if (because !== undefined) plans.push({ ...about, state: 'kept', because, remove: contents.spare });
+    else if (contents.isSealed) plans.push({ ...retired, because: 'it is sealed' });
+    else {
+      const seal = sealAt(contents.record.voters.length + 1, new Date(now).toISOString());
+      plans.push({ ...retired, because: 'every host that ever had a vote in it is terminated', seal });
+    }
+  }
+  return plans;
+};
+
+/**
+ * Answers what was done. Only the create of the seal proves that the reading had the newest list of voters. It may be stopped at any
+ * step: the next plan finds the seal and goes on.
+ */
+export const compact = async (records: Records, plan: RecordPlan): Promise<RecordPlan> => {
+  const { seal, ...rest } = plan;
+  if (seal !== undefined && (await records.create(plan.incarnation, seal)) === 'exists') {
+    const because = `the reading was old, and lacked ${seal.key}: run this again`;
+    return { ...rest, state: 'kept', because, remove: [] };
+  }
+  for (const keys of batches(plan.remove, removedAtOnce)) await records.remove(plan.incarnation, keys);
+  return plan;
+};

@@ -1,0 +1,77 @@
+/**
+ * Which entries of a record may be removed. A number that is free again could be claimed twice by a host with an old reading, so no
+ * such number is freed while anybody could win a majority with it. The argument is in docs/aws.md, "Why compaction is safe". Pure.
+ */
+import { decodeRecord } from '../../failover/record/entries.ts';
+import { isFields, parseJson } from '../../lib/json.ts';
+import { type RoleRecord, roleKeys } from '../../model/roles.ts';
+import type { StoreEntry } from './port.ts';
+
+/** What is removed from a sealed record. The policy of `agent iam-policy --compact` allows no other kind. */
+export const removableKinds: readonly string[] = [
+  'doctor',
+  'opened',
+  'pause',
+  'pause-lifted',
+  'server-id',
+  'voters',
+  'writer',
+];
+
+/** Any host takes a turn to restart, voter or not: a seal does not protect these. */
+const ticketKinds = ['ticket', 'ticket-done'];
+
+const kindOf = (key: string): string => /^([a-z-]+)\/\d+$/.exec(key)?.[1] ?? '';
+
+/** It takes the place of the next list of voters. It has no members, so every release refuses to act on a record that shows it. */
+export const sealAt = (number: number, at: string): StoreEntry => ({
+  key: roleKeys.voters(number),
+  value: JSON.stringify({ v: 1, number, sealed: true, at }),
+});
+
+const isSeal = ({ key, value }: StoreEntry): boolean => {
+  const fields = parseJson(value);
+  return kindOf(key) === 'voters' && isFields(fields) && fields['v'] === 1 && fields['sealed'] === true;
+};
+
+export interface Contents {
+  readonly record: RoleRecord;
+  readonly isSealed: boolean;
+  /** Why no seal would make it safe to clear; undefined where one would. */
+  readonly unsealable: string | undefined;
+  /** What may go from any record, in use or not. */
+  readonly spare: readonly string[];
+  /** What may go once it is sealed. */
+  readonly afterSeal: readonly string[];
+}
+
+/** Only the newest pause is asked whether it was lifted, and `doctor/1` is there to try a create. A second create of either changes nothing. */
+const spareIn = (keys: readonly string[], { pauses = [] }: RoleRecord): readonly string[] => [
+  ...keys.filter((key) => key === 'doctor/1' && keys.length > 1),
+  ...pauses.slice(0, -1).flatMap(({ number, lifted }) => (lifted ? [roleKeys.pauseLifted(number)] : [])),
+];
+
+const whyUnsealable = (keys: readonly string[], record: RoleRecord): string | undefined => {
+  if (record.slots !== undefined || record.once !== undefined)
+    return 'a new host with an old data volume can bring a Pulsar cluster back';
+  const strange = keys.find((key) => ![...removableKinds, ...ticketKinds].includes(kindOf(key)));
+  return strange && `this release does not know entries such as ${strange}`;
+};
+
+export const contentsOf = (entries: readonly StoreEntry[]): Contents => {
+  const others = entries.filter((entry) => !isSeal(entry));
+  const keys = others.map(({ key }) => key);
+  const record = decodeRecord(others);
+  const isSealed = others.length < entries.length;
+  const [foreign] = record.foreign;
+  if (foreign !== undefined)
+    return { record, isSealed, unsealable: `this release cannot read ${foreign}`, spare: [], afterSeal: [] };
+  return {
+    record,
+    isSealed,
+    unsealable: whyUnsealable(keys, record),
+    spare: spareIn(keys, record),
+    // Without the first list, blank hosts could form a cluster here anew.
+    afterSeal: keys.filter((key) => removableKinds.includes(kindOf(key)) && key !== roleKeys.voters(1)),
+  };
+};
