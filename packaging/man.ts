@@ -4,6 +4,7 @@ import type { Completed } from '../src/cli/completion.ts';
 import { shownOption } from '../src/cli/help.ts';
 import { globalOptions } from '../src/cli/parse.ts';
 import { exitCodes } from '../src/model/errors.ts';
+import { docsFolder } from '../src/model/remedies.ts';
 
 /** Text as roff prints it: a dash that can be copied, and no line that begins a request. */
 export const roff = (text: string): string =>
@@ -45,6 +46,7 @@ export const manPage = (commands: readonly Completed[], version: string, date: s
     '.SH FILES',
     entry('/etc/hostkeel/agent.yaml', 'the configuration, with conf.d/*.yaml beside it'),
     entry('/usr/share/hostkeel/agent.schema.json', 'its JSON Schema'),
+    entry(docsFolder, 'the documentation; start.md leads to a first cluster'),
     entry('/var/lib/hostkeel', "the agent's state, and the journal of failovers"),
     '',
   ].join('\n');

@@ -17,6 +17,7 @@ import { bashCompletion, fishCompletion, zshCompletion } from '../src/cli/comple
 import { allCommands } from '../src/commands/completion.ts';
 import { table } from '../src/commands/table.ts';
 import { configJsonSchema } from '../src/config/json-schema.ts';
+import { docsFolder } from '../src/model/remedies.ts';
 import { profiles } from '../src/services/index.ts';
 import { licences } from './licences.ts';
 import { manPage } from './man.ts';
@@ -51,7 +52,8 @@ const copy = (root: string, path: string, from: string, mode = 0o644): void => {
 };
 
 const copyAll = (root: string, folder: string, from: string): void => {
-  for (const name of readdirSync(from).sort()) copy(root, join(folder, name), join(from, name));
+  for (const entry of readdirSync(from, { withFileTypes: true }))
+    (entry.isDirectory() ? copyAll : copy)(root, join(folder, entry.name), join(from, entry.name));
 };
 
 /** Neither the clock nor the umask of whoever builds may be seen in the package. */
@@ -88,6 +90,7 @@ export const layOut = async (root: string, places: Places, contents: Contents): 
   copy(root, 'usr/lib/tmpfiles.d/hostkeel.conf', join(own, 'tmpfiles.conf'));
   copy(root, 'etc/hostkeel/agent.yaml.example', join(own, 'agent.yaml.example'));
   mkdirSync(join(root, 'etc/hostkeel/conf.d'), { recursive: true });
+  copyAll(root, docsFolder, join(top, 'docs'));
   put(root, 'usr/share/doc/hostkeel/CHANGELOG.md.gz', packed(readFileSync(join(top, 'CHANGELOG.md'))));
   await generated(root, places, contents.bill);
 };

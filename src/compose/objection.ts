@@ -2,6 +2,7 @@
 import type { AgentConfig } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Facts } from '../model/facts.ts';
+import { reloadAgent } from '../model/remedies.ts';
 import type { BoundService } from '../services/bind.ts';
 
 interface Assembled {
@@ -22,7 +23,7 @@ const lossOf = ({ name, profile }: BoundService, next: Assembled, before: Assemb
     : `the instance tag hostkeel:services leaves out ${name}`;
 };
 
-const remedy = 'move the writes first (agent switchover --yes), then systemctl reload hostkeel';
+const remedy = `move the writes first (agent switchover --yes), then ${reloadAgent}`;
 
 export const objectionTo = (
   next: Assembled,

@@ -6,6 +6,7 @@ import type { Clock } from '../host/clock/port.ts';
 import type { Units } from '../host/units/port.ts';
 import { messageOf } from '../lib/message.ts';
 import type { Guarded } from '../model/lease.ts';
+import { startAgent } from '../model/remedies.ts';
 import type { UnitCommands } from '../model/units.ts';
 
 type Asked = Pick<Units, 'commands'>;
@@ -86,7 +87,7 @@ const lookAt = (units: Asked, now: number): Look => {
 /** systemd tells whom it starts with Type=notify whether it watches it. */
 const unwatched = ({ NOTIFY_SOCKET, WATCHDOG_USEC }: Environment): string | undefined => {
   if (NOTIFY_SOCKET === undefined)
-    return `this agent runs outside of ${own}, and nobody would close the server after its end or while it hangs: end it, then systemctl start ${own}`;
+    return `this agent runs outside of ${own}, and nobody would close the server after its end or while it hangs: end it, then ${startAgent}`;
   return WATCHDOG_USEC === undefined
     ? `systemd does not watch the agent, and nobody would close the server while it hangs: remove WatchdogSec= from the drop-ins of ${own}`
     : undefined;

@@ -5,6 +5,7 @@ import type { StateHolder } from '../host/state/holder.ts';
 import { didYouMean } from '../lib/suggest.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
+import { reloadAgent } from '../model/remedies.ts';
 import type { PauseRecord } from '../model/state.ts';
 import type { Assembled, PresentAgent } from './agent.ts';
 import type { Control } from './http/routes.ts';
@@ -45,7 +46,7 @@ const stranded = (): OperatorError =>
   new OperatorError(
     'tempfail',
     'the running agent is of another version, or has not read the configuration as it stands',
-    'systemctl reload-or-restart hostkeel',
+    `${reloadAgent}; after an upgrade: systemctl restart --no-block hostkeel`,
   );
 
 /** Somebody paused this agent alone, and for longer than the cluster. */

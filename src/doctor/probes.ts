@@ -167,7 +167,7 @@ const systemdProbe = (units: Units): Probe => ({
     return {
       outcome: 'warn',
       found: `hostkeel.service is ${unit?.load === 'not-found' ? 'not installed' : (unit?.active ?? 'unknown')}`,
-      remedy: 'systemctl enable --now hostkeel.service',
+      remedy: 'systemctl enable --now --no-block hostkeel.service',
     };
   },
 });

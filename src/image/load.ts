@@ -6,9 +6,10 @@ import { ConfigProblems, type Problem } from '../config/problem.ts';
 import { type ConfigSource, diskSource, readOne } from '../config/source.ts';
 import { validateTyped } from '../config/typed.ts';
 import type { ImageSpec } from '../model/image.ts';
+import { docPage } from '../model/remedies.ts';
 import { imageSchema } from './schema.ts';
 
-const remedy = 'correct the lines named above; docs/images.md describes every key';
+const remedy = `correct the lines named above; ${docPage('images')} describes every key`;
 
 const kind = { name: 'image specification', absent: 'name the YAML file that describes the image' };
 

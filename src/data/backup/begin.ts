@@ -3,6 +3,7 @@ import { showMoment } from '../../lib/moment.ts';
 import type { Begin } from '../../model/backup.ts';
 import type { JoiningBackup } from '../../model/copy.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { reloadAgent } from '../../model/remedies.ts';
 import { nameOf } from './logs/kind.ts';
 import { type Way, wayFrom } from './logs/plan.ts';
 import { lastOfEach, type Point, parsePoint, showPoint } from './logs/point.ts';
@@ -130,7 +131,7 @@ export const orBefore = async <T>(start: Start, run: () => Promise<T>): Promise<
     throw new OperatorError(
       'failed',
       `${error.message}; to begin with what was written before, set backup.begin to "${instead}"`,
-      'do so on all hosts, and reload their agents: systemctl reload hostkeel',
+      `do so on all hosts, and reload their agents: ${reloadAgent}`,
     );
   }
 };

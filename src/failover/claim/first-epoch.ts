@@ -7,6 +7,7 @@
 import { showDuration } from '../../lib/quantity.ts';
 import { nameOfVoter } from '../../membership/digest.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { docPage } from '../../model/remedies.ts';
 import type { Voter, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { holderTerms } from '../lease/terms.ts';
 import { encode } from '../record/entries.ts';
@@ -77,8 +78,7 @@ const claimant = (input: RoleInput, rest: readonly Voter[]): Voter | RoleDecisio
     kind: 'refuse',
     exit: 'refused',
     because: `no server has written by the role record, yet there are transactions on ${filled.map(nameOfVoter).join(', ')}`,
-    remedy:
-      'bring the role record of that data back (roles.path, cluster.incarnation); or let one host alone keep its data, adopted (docs/adopting.md), and move that of the others away',
+    remedy: `bring the role record of that data back (roles.path, cluster.incarnation); or let one host alone keep its data, adopted (${docPage('adopting')}), and move that of the others away`,
   };
 };
 
@@ -97,8 +97,7 @@ const overlooksBackup = (input: RoleInput, others: readonly Voter[]): RoleDecisi
     kind: 'refuse',
     exit: 'refused',
     because: `${waiting.map(nameOfVoter).join(', ')} would begin with a backup (backup.begin), and this host began with an empty server`,
-    remedy:
-      'set backup.begin on this host, too, and empty its data directory (docs/backups.md); or leave it out on all hosts for a cluster without data',
+    remedy: `set backup.begin on this host, too, and empty its data directory (${docPage('backups')}); or leave it out on all hosts for a cluster without data`,
   };
 };
 

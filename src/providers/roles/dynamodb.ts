@@ -2,6 +2,7 @@
 import { budget } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
+import { docPage } from '../../model/remedies.ts';
 import type { AwsSource } from '../aws/client.ts';
 import { allPages } from '../aws/pages.ts';
 import { createOnly } from './create-only.ts';
@@ -71,7 +72,7 @@ const withTable = async <T>(table: string, answer: Promise<T>): Promise<T> => {
     throw new ProviderError(
       'not-found',
       `${error.message}; the table ${table} has to be created, with partition key pk and sort key sk`,
-      'docs/configuration.md has the command; the table belongs into the region and the account of the hosts',
+      `${docPage('configuration')} has the command; the table belongs into the region and the account of the hosts`,
     );
   }
 };

@@ -1,6 +1,7 @@
 /** What may be said about a server in the configuration. */
 import * as z from 'zod';
 import { parseSize } from '../../lib/quantity.ts';
+import { docPage } from '../../model/remedies.ts';
 import { absolute, port, user } from '../common/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { backupProblems, backupSchema } from './backup.ts';
@@ -55,11 +56,11 @@ export const optionsSchema = z.strictObject({
   fencing: z
     .enum(['strict', 'fast'])
     .default('strict')
-    .describe('the same as in the options of orchestrator (the fast-fencing rule in docs/roles.md)'),
+    .describe(`the same as in the options of orchestrator (the fast-fencing rule in ${docPage('roles')})`),
   adopt: z
     .boolean()
     .default(false)
-    .describe('take over a data directory that has no marker of this agent (docs/adopting.md)'),
+    .describe(`take over a data directory that has no marker of this agent (${docPage('adopting')})`),
   tags: z
     .boolean()
     .default(false)
@@ -80,7 +81,7 @@ export const optionsSchema = z.strictObject({
     })
     .optional()
     .describe('of copies that new members get of this service; absent: as fast as it goes'),
-  backup: backupSchema.optional().describe('where agent backup stores all data (docs/backups.md)'),
+  backup: backupSchema.optional().describe(`where agent backup stores all data (${docPage('backups')})`),
   restart_replicas: z
     .boolean()
     .default(true)
@@ -89,7 +90,7 @@ export const optionsSchema = z.strictObject({
     .enum(['manual', 'automatic'])
     .default('manual')
     .describe(
-      'automatic: a replica begins anew by itself where the writer has purged what it needs (docs/failover.md)',
+      `automatic: a replica begins anew by itself where the writer has purged what it needs (${docPage('failover')})`,
     ),
   buffer_pool_share: z
     .number()

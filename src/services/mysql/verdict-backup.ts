@@ -38,7 +38,11 @@ const isNew = (since: number, now: number): boolean => now >= since && now - sin
 export const judgeUnseen = (since: number, every: number, now: number): Judgement =>
   isNew(since, now)
     ? asked(every)('pass', 'not seen yet', 'this host looks within 15 minutes for the first time')
-    : asked(every)('unknown', 'not seen', 'no run has looked yet: systemctl start hostkeel-backup');
+    : asked(every)(
+        'unknown',
+        'not seen',
+        'no run has looked yet: systemctl start --no-block hostkeel-backup',
+      );
 
 /** `every`: from one backup to the next, ms. `now`: by the clock of the host. */
 export const judgeBackup = (look: BackupLook, every: number, now: number): Judgement => {

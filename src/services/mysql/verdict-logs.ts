@@ -40,7 +40,7 @@ export const judgeLogs = ({ look, every, began, backup, now }: LogsInput): Judge
   if (look === undefined)
     return age < late
       ? say('pass', 'not seen yet', 'this host looks soon for the first time')
-      : say('unknown', 'not seen', 'no run has looked yet: systemctl start hostkeel-logs');
+      : say('unknown', 'not seen', 'no run has looked yet: systemctl start --no-block hostkeel-logs');
   if (age >= late)
     return say(
       age >= 4 * late ? 'fail' : 'degraded',

@@ -38,7 +38,7 @@ export const judgeProof = ({ look, verify, began, now }: ProofInput): Judgement 
   if (look === undefined)
     return now - began < silentMs
       ? say('pass', 'not seen yet', 'this host looks within the hour for the first time')
-      : say('unknown', 'not seen', 'no run has looked yet: systemctl start hostkeel-proof');
+      : say('unknown', 'not seen', 'no run has looked yet: systemctl start --no-block hostkeel-proof');
   const { proved, failed, since } = look;
   const age = Math.max(0, now - (proved?.at ?? since));
   const isLate = age >= verify * late.degraded;

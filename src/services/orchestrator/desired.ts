@@ -2,6 +2,7 @@
 import { decideVoters } from '../../membership/voters.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { docPage } from '../../model/remedies.ts';
 import type { VotersEntry } from '../../model/roles.ts';
 import { secretMatches } from '../../model/secret.ts';
 import type { DesiredStage, PackageWant, Want } from '../../model/want.ts';
@@ -46,7 +47,7 @@ const unfit = (entry: VotersEntry, expected: 'auto' | number): Want | undefined 
     because: `voters/${entry.number} lists ${count}, and cluster.expected is ${expected}: raft would not be safe with it`,
     remedy: alone
       ? 'set cluster.expected to the size that the cluster was formed with'
-      : 'bring the members of the list back; see docs/roles.md for the manual way when they are lost for good',
+      : `bring the members of the list back; see ${docPage('roles')} for the manual way when they are lost for good`,
   };
 };
 

@@ -3,6 +3,7 @@
  * writes is an action of the servers' service. Pure.
  */
 import type { Json } from '../../model/json.ts';
+import { docPage } from '../../model/remedies.ts';
 import type { OrchestratorOptions } from './options.ts';
 
 const afterwards: ReadonlySet<string> = new Set([
@@ -76,7 +77,7 @@ export const portedHook = (
   const commands = texts.length === 0 ? ['/usr/local/bin/move'] : texts;
   const lines = ['services:', `  ${servers}:`, '    options:', '      actions:'];
   return [
-    `${subject}; what is to run once the writes have moved are the actions of ${servers}, on the new writer (docs/failover.md):`,
+    `${subject}; what is to run once the writes have moved are the actions of ${servers}, on the new writer (${docPage('failover')}):`,
     ...[...lines, ...commands.map((command) => `        ${actionOf(command, port)}`)].map(
       (line) => `      ${line}`,
     ),

@@ -1,9 +1,10 @@
 /** What the packages hold, that Debian's own judge finds no error in them, and that the same sources give the same bytes. */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { docPage } from '../../../src/model/remedies.ts';
 import { expectGolden } from '../../golden/golden.ts';
 import { ensurePackages } from '../../support/apt.ts';
 import { top } from '../../support/bed/paths.ts';
@@ -24,9 +25,12 @@ beforeAll(async () => {
 }, 900_000);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** The names of chunks change with each edit, so they are one line. */
+/** The names of chunks change with each edit, so they are one line. So are the docs, which have a test of their own. */
 const steady = (lines: readonly string[]): string => {
-  const shown = lines.map((line) => line.trimEnd().replace(/[\w-]+-[A-Z0-9]{8}\.mjs$/, '*-*.mjs'));
+  const shown = lines
+    .filter((line) => !/^d.*\/hostkeel\/docs\/\w/.test(line))
+    .map((line) => line.trimEnd().replace(/[\w-]+-[A-Z0-9]{8}\.mjs$/, '*-*.mjs'))
+    .map((line) => line.replace(/(?<=\/hostkeel\/docs\/).+$/, '*'));
   return `${[...new Set(shown)].join('\n')}\n`;
 };
 
@@ -82,6 +86,13 @@ describe('the Debian package', () => {
     expect(page).toContain('.SS "agent switchover"');
   });
 
+  it('has every page of the documentation where messages say that it is', () => {
+    const pages = readdirSync(join(top, 'docs')).filter((name) => name.endsWith('.md'));
+    expect(pages).toContain('images.md');
+    for (const page of pages)
+      expect(installed(docPage(basename(page, '.md')))).toBe(readFileSync(join(top, 'docs', page), 'utf8'));
+  });
+
   it('names everything that is in it, with its terms, and beside it, too', () => {
     const text = installed('usr/share/hostkeel/sbom.cdx.json');
     expect(readFileSync(`${deb}.cdx.json`, 'utf8')).toBe(text);
@@ -107,9 +118,7 @@ describe('the package for Amazon Linux', () => {
 /** The checkout at another path; linked where it can be, because npm's packages are large. */
 const elsewhere = async (): Promise<string> => {
   const checkout = join(folder, 'elsewhere');
-  const names = (await must(['git', 'ls-files', '--', '.', ':!test', ':!docs'], { cwd: top }))
-    .trim()
-    .split('\n');
+  const names = (await must(['git', 'ls-files', '--', '.', ':!test'], { cwd: top })).trim().split('\n');
   const script =
     'mkdir "$0" && cp -a --parents "$@" "$0" && { cp -al .git node_modules "$0" || cp -a .git node_modules "$0"; }';
   await must(['sh', '-c', script, checkout, ...names], { cwd: top, timeoutMs: 300_000 });

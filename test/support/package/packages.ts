@@ -49,7 +49,7 @@ export const packageOf = async (wanted: Wanted): Promise<string> => {
   const folder = await ofSteadySources(packageDigest, (sources, assertSame) =>
     cached({
       name: `package-${wanted.format}-${wanted.processor}`,
-      inputs: [sources, digestOf(top, ['CHANGELOG.md']), commit()],
+      inputs: [sources, digestOf(top, ['CHANGELOG.md', 'docs']), commit()],
       build: async (directory) => {
         await makePackages(top, [wanted.format], wanted.processor, directory);
         assertSame();

@@ -49,7 +49,8 @@ describe('a new configuration', () => {
   const whole = { mysql: { profile: 'mysql' } } as unknown as AgentConfig['services'];
   const running = (view?: GuardedView | 'closed') =>
     assembled([arbiter, database(view)], { services: whole });
-  const remedy = 'move the writes first (agent switchover --yes), then systemctl reload hostkeel';
+  const remedy =
+    'move the writes first (agent switchover --yes), then systemctl kill --kill-who=main --signal=HUP hostkeel';
 
   it('is refused when it has no service for the server that writes, and says what to do', () => {
     expect(objectionTo(assembled([arbiter]), running(), facts)).toMatchObject({

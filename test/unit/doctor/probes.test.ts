@@ -166,7 +166,7 @@ describe('the probes', () => {
     expect((await found(world.ports))['systemd']).toEqual({
       outcome: 'warn',
       found: words,
-      remedy: 'systemctl enable --now hostkeel.service',
+      remedy: 'systemctl enable --now --no-block hostkeel.service',
     });
   });
 

@@ -59,7 +59,7 @@ const changes: readonly Change[] = [
       host.environment = {};
       return host.startAgent();
     },
-    /because this agent runs outside of hostkeel\.service, .*: end it, then systemctl start/,
+    /because this agent runs outside of hostkeel\.service, .*: end it, then .*systemctl start/,
   ],
   [
     'the state of its agent is lost',

@@ -8,6 +8,7 @@
  */
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { docPage } from '../../../model/remedies.ts';
 import { describeText } from '../../../model/secret.ts';
 import type { Want } from '../../../model/want.ts';
 import type { ProfileInput } from '../../profile.ts';
@@ -55,7 +56,7 @@ const whileRunning = (
         'barrier',
         'one host alone brings data',
         ['a person'],
-        `${rival.instance} (${rival.address}) has adopted data, too: empty one of the two (docs/adopting.md)`,
+        `${rival.instance} (${rival.address}) has adopted data, too: empty one of the two (${docPage('adopting')})`,
       );
     const how = isDown ? `stop the server at ${socket}` : `systemctl stop ${dialect.unit}`;
     const because = `the data in ${datadir} is adopted with a restart. When its clients can wait for that: ${how}`;
@@ -65,7 +66,7 @@ const whileRunning = (
     );
   }
   if (isDown) return undefined;
-  const until = `the server to adopt is stopped, or lets root in at ${socket} without a password (docs/adopting.md)`;
+  const until = `the server to adopt is stopped, or lets root in at ${socket} without a password (${docPage('adopting')})`;
   return waitFor('barrier', until, [dialect.unit], server.because);
 };
 

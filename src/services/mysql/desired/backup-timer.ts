@@ -1,5 +1,6 @@
 /** The timers that make backups, prove them and store binary logs when that is due, on every host (docs/backups.md). Pure. */
 import type { Facts } from '../../../model/facts.ts';
+import { docPage } from '../../../model/remedies.ts';
 import type { DesiredStage, FileWant, UnitWant, Want } from '../../../model/want.ts';
 import { fingerprintOf } from '../../common/fingerprint.ts';
 import type { ProfileInput } from '../../profile.ts';
@@ -79,7 +80,7 @@ export const timerPath = pathOf(backups.unit, 'timer');
 export const proofTimerPath = pathOf(proofs.unit, 'timer');
 export const logTimerPath = pathOf(binaryLogs(0).unit, 'timer');
 
-const serviceText = ({ what, verb, limit }: Work): string => `# Written by hostkeel: docs/backups.md.
+const serviceText = ({ what, verb, limit }: Work): string => `# Written by hostkeel: ${docPage('backups')}.
 [Unit]
 Description=${what} when it is this host's turn
 # Without the package nobody removes this.
@@ -99,7 +100,7 @@ UMask=0077
 NoNewPrivileges=yes
 `;
 
-const timerText = ({ due, timer }: Work): string => `# Written by hostkeel: docs/backups.md.
+const timerText = ({ due, timer }: Work): string => `# Written by hostkeel: ${docPage('backups')}.
 [Unit]
 Description=look whether ${due}
 

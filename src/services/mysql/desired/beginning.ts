@@ -12,6 +12,7 @@ import type { VotersDecision } from '../../../membership/voters-decision.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { docPage } from '../../../model/remedies.ts';
 import type { Voter } from '../../../model/roles.ts';
 import type { Want } from '../../../model/want.ts';
 import type { ProfileInput } from '../../profile.ts';
@@ -90,7 +91,7 @@ const restoresHere = (which: string, others: readonly Voter[], toldBy: (voter: V
   return waiting(
     refuse(
       `backup.begin is ${which}, and ${names.join(', ')} began with an empty server`,
-      'set backup.begin on all hosts and empty the data directories of those servers (docs/backups.md); or leave it out for a cluster without data',
+      `set backup.begin on all hosts and empty the data directories of those servers (${docPage('backups')}); or leave it out for a cluster without data`,
     ),
   );
 };

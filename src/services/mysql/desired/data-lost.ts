@@ -9,6 +9,7 @@ import { lastOpened } from '../../../failover/record/epochs.ts';
 import { isGivenUp, isTerminated } from '../../../failover/role/voters.ts';
 import { newestVoters } from '../../../membership/listed.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { docPage } from '../../../model/remedies.ts';
 import type { MysqlOptions } from '../options.ts';
 import type { Beginning } from './scratch.ts';
 import { refuse } from './steps.ts';
@@ -40,7 +41,7 @@ export const dataLost = (facts: Facts, { backup }: Pick<MysqlOptions, 'backup'>)
     wants: [
       refuse(
         `all data of this group is gone: its writer ${writer} and all its voters are terminated, ${lost.join(', ')}${unproved}`,
-        `${beginAnew}; ${then} (docs/backups.md)`,
+        `${beginAnew}; ${then} (${docPage('backups')})`,
       ),
     ],
   };

@@ -11,6 +11,7 @@
  * Inside and not beside, because the directory may be a mount point. Nothing but the scratch directory is ever removed.
  */
 import { showSize } from '../../../lib/quantity.ts';
+import { docPage } from '../../../model/remedies.ts';
 import type { Want } from '../../../model/want.ts';
 import { encodeMarker, type InitRecord, keptFolder, type Marker, names } from '../marker.ts';
 import { hadWriter } from './adoption.ts';
@@ -151,7 +152,7 @@ const withoutMarker = (input: DatadirInput): readonly Want[] => {
   return [
     refuse(
       `${datadir} holds data without a marker of this agent (${some}${foreign.length > 5 ? ', …' : ''})`,
-      `move it out of ${datadir}; or let a new cluster begin with it: adopt: true in the options of the service (docs/adopting.md)`,
+      `move it out of ${datadir}; or let a new cluster begin with it: adopt: true in the options of the service (${docPage('adopting')})`,
     ),
   ];
 };

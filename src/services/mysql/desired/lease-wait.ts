@@ -6,6 +6,7 @@ import { newestVoters } from '../../../membership/listed.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { LeaseView } from '../../../model/lease.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { startAgent } from '../../../model/remedies.ts';
 import type { WaitWant } from '../../../model/want.ts';
 import { waitFor } from './steps.ts';
 import type { Turn } from './turn.ts';
@@ -31,7 +32,7 @@ const withoutDaemon = (epoch: number): WaitWant =>
     'barrier',
     `a lease for epoch ${epoch} is held`,
     ['hostkeel.service'],
-    'only the daemon keeps the lease on which a writer opens: systemctl start hostkeel',
+    `only the daemon keeps the lease on which a writer opens: ${startAgent}`,
   );
 
 /** Undefined when it may open now. */

@@ -206,7 +206,8 @@ describe('an opening', () => {
       scope: 'barrier',
       until: 'a lease for epoch 1 is held',
       for: ['hostkeel.service'],
-      because: 'only the daemon keeps the lease on which a writer opens: systemctl start hostkeel',
+      because:
+        'only the daemon keeps the lease on which a writer opens: agent config validate && systemctl start --no-block hostkeel',
     });
     expect(told(wants(undefined))).toHaveLength(1);
   });

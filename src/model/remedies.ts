@@ -1,0 +1,16 @@
+/** What many remedies name: the pages of the documentation, and commands that work as they are typed on a host. */
+
+/** Where the package installs docs/. Not below /usr/share/doc, which small images leave out. */
+export const docsFolder = '/usr/share/hostkeel/docs';
+
+/** The path of a page on a host: `docPage('images')`. */
+export const docPage = (name: string): string => `${docsFolder}/${name}.md`;
+
+/**
+ * Without a configuration systemd starts nothing and says nothing, so `validate` goes first. Without `--no-block` the command
+ * would return only when the whole cluster has formed.
+ */
+export const startAgent = 'agent config validate && systemctl start --no-block hostkeel';
+
+/** Until its host has converged once, the unit counts as starting, and `systemctl reload` would only wait for that. */
+export const reloadAgent = 'systemctl kill --kill-who=main --signal=HUP hostkeel';

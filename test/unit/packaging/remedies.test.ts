@@ -1,0 +1,82 @@
+/** What a message tells people to type or to read works on a host that has the package. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import type { Completed } from '../../../src/cli/completion.ts';
+import { globalOptions } from '../../../src/cli/parse.ts';
+import { allCommands } from '../../../src/commands/completion.ts';
+import { table } from '../../../src/commands/table.ts';
+import { docsFolder } from '../../../src/model/remedies.ts';
+import { sources, textOf, top } from '../../support/architecture/graph.ts';
+import { readTexts, type Text } from '../../support/architecture/texts.ts';
+
+let texts: readonly Text[] = [];
+let commands: readonly Completed[] = [];
+beforeAll(async () => {
+  texts = await readTexts(/agent |systemctl |\.md/);
+  commands = await allCommands(table);
+}, 120_000);
+
+const complaints = (judge: (text: string) => readonly string[]): readonly string[] =>
+  texts.flatMap(({ file, text }) => judge(text).map((complaint) => `${file}: ${complaint}`));
+
+/** Behind these, "agent" begins a command. Behind "the" or "its" it is a noun. */
+const beforeCommand = /(^|[:;,] |[(`]|&& |^\s+|\b(run|then|or|and|see|by|with|try|sudo) )$/;
+/** A label may leave out the article: "agent is silent". */
+const prose = /^(is|was|has|does|did|of|on|not|cannot|and|\w+ed)$/;
+/** The launcher has them, and only units call them. */
+const internal = ['close-after-lease', 'give-copy', 'take-copy'];
+
+const wrongCommands = (text: string): readonly string[] =>
+  [...text.matchAll(/(?<![\w-])agent ([a-z][a-z-]*)(?=((?: [\w…"/|[\]-]+)*))/g)].flatMap((match) => {
+    const [, verb = '', rest = ''] = match;
+    const isCommand = beforeCommand.test(text.slice(0, match.index));
+    const command = commands.find(({ name }) => name === verb)?.command;
+    if (command === undefined)
+      return isCommand && !prose.test(verb) && !internal.includes(verb) ? [`no command agent ${verb}`] : [];
+    const [own = ''] = rest.split(/ (?:agent|systemctl|or|and|then|without|with) /);
+    const known = [...command.options, ...globalOptions].map(({ name }) => `--${name}`);
+    const options = (own.match(/--[a-z-]+/g) ?? []).filter((option) => !known.includes(option));
+    const action = /^ ([a-z]+)/.exec(own)?.[1];
+    const isUnknown = isCommand && action !== undefined && command.actions && !(action in command.actions);
+    return [...(isUnknown ? [action] : []), ...options].map((word) => `agent ${verb} has no ${word}`);
+  });
+
+/** Our units count as started when the host has converged, or when a backup is done. */
+const blocking = (text: string): readonly string[] =>
+  [...text.matchAll(/systemctl (?:start|restart|reload[a-z-]*|enable --now)(?: --[a-z-]+)* hostkeel\S*/g)]
+    .map(([command]) => command)
+    .filter((command) => !command.includes('--no-block'));
+
+describe('commands in messages', () => {
+  it('are in the command table, with their actions and options', () => {
+    expect(texts.filter(({ text }) => text.includes('agent switchover --yes'))).not.toEqual([]);
+    expect(complaints(wrongCommands)).toEqual([]);
+  });
+
+  it.each([
+    ['look at it: agent stauts', 'no command agent stauts'],
+    ['move the writes (agent switchover --to … --force)', 'agent switchover has no --force'],
+    ['the agent waits; run agent backup create', 'agent backup has no create'],
+  ])('would be found wrong in "%s"', (text, complaint) => {
+    expect(wrongCommands(text)).toEqual([complaint]);
+  });
+
+  it('do not wait for a unit of ours', () => {
+    expect(blocking('start it: systemctl start hostkeel')).toHaveLength(1);
+    expect(complaints(blocking)).toEqual([]);
+  });
+});
+
+describe('pages in messages', () => {
+  it(`are named by docPage(), because a host has them in ${docsFolder} only`, () => {
+    expect(complaints((text) => text.match(/[\w/-]+\.md\b/g) ?? [])).toEqual([]);
+  });
+
+  it('are in docs/, all of which the package installs', () => {
+    const named = sources().flatMap((file) => [...textOf(file).matchAll(/docPage\(([^)]*)\)/g)]);
+    const pages = named.map(([, name = '']) => `docs/${name.replaceAll("'", '')}.md`);
+    expect(pages).toContain('docs/adopting.md');
+    expect(pages.filter((page) => !existsSync(join(top, page)))).toEqual([]);
+  });
+});
