@@ -103,6 +103,18 @@ describe('the probes', () => {
     });
   });
 
+  it('warn of a record in SSM from 1,000 entries on, and name the command for it', async () => {
+    const world = setUp();
+    Object.assign(world.roles, { lags: true });
+    for (let n = 2; n < 1_000; n += 1) world.roles.entries.set(`writer/${n}`, '{}');
+    expect((await found(world.ports))['role store']?.outcome).toBe('ok');
+    world.roles.entries.set('writer/1000', '{}');
+    expect((await found(world.ports))['role store']).toMatchObject({
+      outcome: 'warn',
+      remedy: expect.stringContaining('agent compact'),
+    });
+  });
+
   it('name the permission that the secret or the record lacks', async () => {
     const world = setUp();
     world.secrets.trouble = 'denied';
