@@ -11,10 +11,11 @@ import { checkFormats } from '../report/check-formats.ts';
 import { styled } from '../report/style.ts';
 import { type BoundService, bindServices } from '../services/bind.ts';
 import { profiles } from '../services/index.ts';
+import { checkFailover } from './check-failover.ts';
 
 /** Everything outside and every check together, ms. */
 const deadlineMs = 10_000;
-type Asked = Pick<BoundService, 'name' | 'check'>;
+type Asked = Pick<BoundService, 'name' | 'profile' | 'check'>;
 
 const fresh = { membersMs: 0, secretsMs: 0, rolesMs: 0 };
 
@@ -31,6 +32,7 @@ const askable = ({ config, services }: Assembly, cluster: boolean): readonly Ask
   cluster
     ? bindServices(config, profiles, Object.keys(config.services)).map((service) => ({
         name: service.name,
+        profile: service.profile,
         check: service.cluster,
       }))
     : services;
@@ -39,13 +41,14 @@ export const command: Command = {
   usage: ['[--as FORMAT] [SERVICE…]', '--cluster [--as FORMAT] [SERVICE…]'],
   about:
     'Exit 0 when all pass, 1 when one fails or is degraded, 3 when one could not be looked at. As a nagios plugin\n' +
-    '1 is a warning and 2 critical. With --cluster all pass when a client can write, has it stored as often as\n' +
-    'configured, and reads it back; who is not heard is unknown and not down.',
+    '1 is a warning and 2 critical. With --cluster, MySQL passes when there is a primary, all replicas stream and the\n' +
+    "primary's loss would be survived; on the primary's host that is always checked. Pulsar passes when a client can write,\n" +
+    'has it stored as often as configured, and reads it back; who is not heard is unknown and not down.',
   options: [
     {
       name: 'cluster',
       type: 'boolean',
-      summary: 'what the whole cluster does for its clients, seen from this host; Pulsar alone',
+      summary: 'what the whole cluster does for its clients, seen from this host',
     },
     {
       name: 'as',
@@ -74,7 +77,11 @@ export const command: Command = {
     const call = { signal: ctx.signal, deadlineMs };
     const base = await collector.base(state.now(), fresh, false, call);
     const asked = services.filter((s) => ctx.args.length === 0 || ctx.args.includes(s.name));
-    const report = checkReport(await runChecks(asked, base, ports.service, call));
-    return tell(ctx, report);
+    const database = asked.find(({ profile }) => profile === 'mysql');
+    const verdicts = await Promise.all([
+      runChecks(asked, base, ports.service, call),
+      database === undefined ? [] : checkFailover(ctx, database.name, optionFlag(ctx.options, 'cluster')),
+    ]);
+    return tell(ctx, checkReport(verdicts.flat()));
   },
 };

@@ -1,9 +1,11 @@
 /** `agent drill [--lose HOST | --graceful [--to HOST]]`: what would happen, on every host; changes nothing. */
+
 import { type Command, emit, optionFlag, optionText } from '../cli/command.ts';
 import type { Exit } from '../model/errors.ts';
 import { OperatorError } from '../model/errors.ts';
 import { type DrillReport, drillText } from '../report/drill.ts';
 import { needDaemon } from './daemon-client.ts';
+import { naming } from './naming.ts';
 
 /** It is made from a whole cycle, ms. */
 const deadlineMs = 60_000;
@@ -27,12 +29,12 @@ export const command: Command = {
       name: 'lose',
       type: 'string',
       value: 'HOST',
-      summary: 'instance or address of the host that is lost; default: the writer',
+      summary: 'name, address or instance id of the host that is lost; default: the writer',
     },
     { name: 'graceful', type: 'boolean', summary: 'a planned takeover instead of a loss' },
     { name: 'to', type: 'string', value: 'HOST', summary: 'with --graceful: who takes over' },
   ],
-  run: async (ctx) => {
+  run: naming(async (ctx) => {
     const [lose, to] = [optionText(ctx.options, 'lose'), optionText(ctx.options, 'to')];
     const graceful = optionFlag(ctx.options, 'graceful');
     if (graceful ? lose !== undefined : to !== undefined)
@@ -52,5 +54,5 @@ export const command: Command = {
     })) as DrillReport;
     emit(ctx, report, () => drillText(report));
     return exits[report.outcome];
-  },
+  }),
 };

@@ -1,10 +1,12 @@
 /** `agent explain [SERVICE]`: why each stage is as it is. */
+
 import { type Command, emit } from '../cli/command.ts';
 import { didYouMean } from '../lib/suggest.ts';
 import { OperatorError } from '../model/errors.ts';
 import { type ExplainReport, explainText } from '../report/explain.ts';
 import { styled } from '../report/style.ts';
 import { needDaemon } from './daemon-client.ts';
+import { naming } from './naming.ts';
 
 const stranger = (service: string, { stages }: ExplainReport): OperatorError => {
   const names = [...new Set(stages.map((s) => s.service))];
@@ -20,7 +22,7 @@ export const command: Command = {
   usage: ['[SERVICE]'],
   options: [],
   maxArgs: 1,
-  run: async (ctx) => {
+  run: naming(async (ctx) => {
     const service = ctx.args[0];
     const all = (await needDaemon(ctx.paths, 'GET', '/explain', { signal: ctx.signal })) as ExplainReport;
     const stages = all.stages.filter((s) => service === undefined || s.service === service);
@@ -28,5 +30,5 @@ export const command: Command = {
     const report = { ...all, stages };
     emit(ctx, report, () => explainText(report, styled(ctx.colour)));
     return 'ok';
-  },
+  }),
 };

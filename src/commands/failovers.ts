@@ -1,10 +1,12 @@
 /** `agent failovers [UID]`: each failover's timeline, from this host's hooks, the record and what each agent did. */
+
 import { type Command, type CommandContext, emit } from '../cli/command.ts';
 import { readJournal } from '../failover/inbox/journal.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { EpochsReport } from '../report/epochs.ts';
 import { failoversJson, failoversText, groupFailovers } from '../report/failovers.ts';
 import { tryDaemon } from './daemon-client.ts';
+import { naming } from './naming.ts';
 
 /** The journal is worth showing without it. */
 const askMs = 3_000;
@@ -24,7 +26,7 @@ export const command: Command = {
     'Hooks are shown on the host whose Orchestrator led at that moment, all else on every host; in brackets, who did it. Times are of the clock of the host that wrote them.',
   options: [],
   maxArgs: 1,
-  run: async (ctx) => {
+  run: naming(async (ctx) => {
     const known = await epochsOf(ctx);
     const all = groupFailovers(await readJournal(ctx.paths.journal), known?.epochs);
     const uid = ctx.args[0];
@@ -38,5 +40,5 @@ export const command: Command = {
     }
     emit(ctx, failoversJson(shown, known), () => failoversText(shown, known));
     return 'ok';
-  },
+  }),
 };

@@ -1,9 +1,11 @@
 /** `agent promote --writer-gone [--dry-run] [--yes] …`: the last resort when the writer is gone and nobody succeeds it. */
+
 import { type Command, type CommandContext, emit, optionFlag, optionText } from '../cli/command.ts';
 import { type Exit, OperatorError } from '../model/errors.ts';
 import { type PromotionReport, promotionStepText, promotionText } from '../report/promotion.ts';
 import { objectionText } from '../report/switchover.ts';
 import { needDaemon } from './daemon-client.ts';
+import { naming } from './naming.ts';
 import { timeoutOf, watch } from './watch.ts';
 
 /** It is decided from a whole cycle, ms. */
@@ -101,7 +103,7 @@ export const command: Command = {
       name: 'to',
       type: 'string',
       value: 'HOST',
-      summary: 'refuse unless this host is the one: instance or address',
+      summary: 'refuse unless this host is the one: name, address or instance id',
     },
     { name: 'dry-run', type: 'boolean', summary: 'only say what would happen; exits 0' },
     { name: 'yes', type: 'boolean', summary: 'do it' },
@@ -112,7 +114,7 @@ export const command: Command = {
     },
     { name: 'timeout', type: 'string', value: 'DURATION', summary: 'for watching it; default 3m' },
   ],
-  run: async (ctx) => {
+  run: naming(async (ctx) => {
     needReason(ctx);
     timeoutOf(ctx);
     const dry = optionFlag(ctx.options, 'dry-run');
@@ -123,5 +125,5 @@ export const command: Command = {
     const { exit, text } = endOf(report);
     emit(ctx, report, () => text);
     return exit;
-  },
+  }),
 };

@@ -1,4 +1,5 @@
 /** `agent rebuild [--yes] [--discard] …`: this host's server gives its data up for that of the others. */
+
 import { type Command, type CommandContext, emit, optionFlag } from '../cli/command.ts';
 import { type Exit, OperatorError } from '../model/errors.ts';
 import {
@@ -10,6 +11,7 @@ import {
 } from '../report/rebuild.ts';
 import { objectionText } from '../report/switchover.ts';
 import { needDaemon } from './daemon-client.ts';
+import { naming } from './naming.ts';
 import { timeoutOf, watch } from './watch.ts';
 
 /** A plan is made from a whole cycle, and large data is measured; ms. */
@@ -108,7 +110,7 @@ export const command: Command = {
     { name: 'forget', type: 'boolean', summary: 'remove what earlier ones have kept' },
     { name: 'timeout', type: 'string', value: 'DURATION', summary: 'for watching it; default 3m' },
   ],
-  run: async (ctx) => {
+  run: naming(async (ctx) => {
     timeoutOf(ctx);
     refuseMixture(ctx);
     const dry = optionFlag(ctx.options, 'dry-run');
@@ -125,5 +127,5 @@ export const command: Command = {
     const { exit, text } = endOf(report);
     emit(ctx, report, () => text);
     return exit;
-  },
+  }),
 };

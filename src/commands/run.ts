@@ -16,6 +16,7 @@ import { acquireLock } from '../host/lock/agent.ts';
 import { notifier } from '../host/native/notify.ts';
 import { measure } from '../host/processes/size.ts';
 import { holdProgram } from '../host/program/hold.ts';
+import { createPeers } from '../providers/peers/index.ts';
 import { cycleSentence } from '../report/sentence.ts';
 import { programVersion } from './version.ts';
 
@@ -66,6 +67,7 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
         departs: async (limits) => agent.assembled?.ports.cloud.departs(limits) ?? false,
         keyOf: peerKeyOf,
         proofs,
+        peers: (config) => createPeers(config, adapters),
         guard: guardOf(opened, log, { runtime: ctx.paths.runtime, environment: ctx.env }),
         journal,
         measure: (directory) => measure(directory, ctx.signal),

@@ -1,8 +1,10 @@
 /** `agent switchover [--to HOST] [--dry-run] [--yes] [--timeout DURATION]`: moves the writes to another host. */
+
 import { type Command, type CommandContext, emit, optionFlag, optionText } from '../cli/command.ts';
 import type { Exit } from '../model/errors.ts';
 import { type SwitchoverReport, stepText, switchoverText } from '../report/switchover.ts';
 import { needDaemon } from './daemon-client.ts';
+import { naming } from './naming.ts';
 import { timeoutOf, watch } from './watch.ts';
 
 /** The writes have moved: how long the rest is watched, ms. */
@@ -82,13 +84,13 @@ export const command: Command = {
       name: 'to',
       type: 'string',
       value: 'HOST',
-      summary: 'instance or address; default: who is least behind',
+      summary: 'name, address or instance id; default: who is least behind',
     },
     { name: 'dry-run', type: 'boolean', summary: 'only say what would happen; exits 0' },
     { name: 'yes', type: 'boolean', summary: 'do it' },
     { name: 'timeout', type: 'string', value: 'DURATION', summary: 'for watching it; default 3m' },
   ],
-  run: async (ctx) => {
+  run: naming(async (ctx) => {
     timeoutOf(ctx);
     const dry = optionFlag(ctx.options, 'dry-run');
     const go = optionFlag(ctx.options, 'yes') && !dry;
@@ -105,5 +107,5 @@ export const command: Command = {
     const { exit, text } = endOf(report);
     emit(ctx, report, () => text);
     return exit;
-  },
+  }),
 };

@@ -1,7 +1,7 @@
 /** What every verb that looks at the host or acts on it starts from. */
 import { loadConfig } from '../config/load.ts';
 import { Agent } from '../daemon/agent.ts';
-import type { PeerKey } from '../daemon/http/routes.ts';
+import type { PeerKey } from '../daemon/http/view-port.ts';
 import type { OwnBoard } from '../daemon/run.ts';
 import { takeEvents } from '../failover/inbox/intake.ts';
 import { ProofsGiven } from '../failover/lease/proofs-given.ts';

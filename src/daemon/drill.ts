@@ -2,9 +2,10 @@
 import { decideDrill } from '../failover/drill/decide.ts';
 import type { DrillSettings } from '../model/drill.ts';
 import { OperatorError } from '../model/errors.ts';
+import type { Facts } from '../model/facts.ts';
 import { vetoPath } from '../model/places.ts';
 import { type DrillReport, drillReport } from '../report/drill.ts';
-import { errantOf } from '../services/bind.ts';
+import { type BoundService, errantOf } from '../services/bind.ts';
 import type { ServicePorts } from '../services/profile.ts';
 import type { PresentAgent } from './agent.ts';
 import type { DrillOf } from './http/routes.ts';
@@ -18,10 +19,13 @@ export interface DrillDeps {
 }
 
 /** The maintenance that is declared to this host's hooks; empty when none is. */
-const vetoOf = async ({ service: { files } }: DrillDeps): Promise<string> => {
+export const vetoOf = async ({ service: { files } }: Pick<DrillDeps, 'service'>): Promise<string> => {
   const file = await files.inspect(vetoPath, { text: true });
   return file.text ?? '';
 };
+
+export const drillSettings = (services: readonly BoundService[], facts: Facts): DrillSettings =>
+  Object.assign({}, ...services.map((service) => service.drill(facts)));
 
 export const drillOf =
   (deps: DrillDeps) =>
@@ -30,15 +34,13 @@ export const drillOf =
     const { status: own, assembled } = deps.agent;
     if (own === undefined || assembled === undefined)
       throw new OperatorError('tempfail', 'this agent does not know itself yet', 'ask again in a moment');
-    let settings: DrillSettings = {};
-    for (const service of assembled.services) settings = { ...settings, ...service.drill(facts) };
     return drillReport(
       decideDrill({
         facts,
         own,
         errant: errantOf(assembled.services, facts),
         graceful,
-        settings,
+        settings: drillSettings(assembled.services, facts),
         veto: await vetoOf(deps),
         ...(to === undefined ? {} : { target: to }),
         ...(lose === undefined ? {} : { lose }),

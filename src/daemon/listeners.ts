@@ -5,8 +5,10 @@ import { networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import type { ApiConfig } from '../model/config.ts';
 import type { Copies } from './http/copies.ts';
-import { type Control, controlRoutes, localRoutes, peerRoutes, type View } from './http/routes.ts';
+import { peerRoutes } from './http/peer-routes.ts';
+import { type Control, controlRoutes, localRoutes } from './http/routes.ts';
 import { close, listen, listenerFor } from './http/server.ts';
+import type { OwnView, View } from './http/view-port.ts';
 
 const split = (address: string): { host: string; port: number } => {
   const at = address.lastIndexOf(':');
@@ -35,7 +37,7 @@ export interface Listeners {
 
 export const openPeerListener = async (
   api: ApiConfig,
-  view: View,
+  view: OwnView,
   onError: (e: unknown) => void,
   copies?: Copies,
 ): Promise<Listeners> => {

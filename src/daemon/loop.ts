@@ -118,15 +118,20 @@ export class Loop {
     }
   }
 
-  /** Only systemd's status line follows a cycle while it runs; the log has one sentence for the whole of it. */
+  /** Only systemd's status line and `agent status` follow a cycle while it runs; the log has one sentence for the whole of it. */
   #progress(): Progress {
-    const { supervision, sentence } = this.#deps;
+    const { supervision, sentence, board } = this.#deps;
     return {
-      doing: (words) => supervision.status(`working: ${words}`),
+      doing: (words) => {
+        board.doing = words;
+        supervision.status(`working: ${words}`);
+      },
       // A pass that only did things is no news beside them, and what it completed is not yet read again.
       passed: (outcome) => {
         const isHeld = outcome.stages.some((s) => s.result === 'waiting' || s.result === 'failed');
-        if (isHeld) supervision.status(sentence(outcome));
+        if (!isHeld) return;
+        board.doing = sentence(outcome);
+        supervision.status(board.doing);
       },
     };
   }

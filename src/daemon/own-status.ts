@@ -7,6 +7,7 @@ import type { GovernorStatus, PeerStatus } from '../model/peer.ts';
 import { lastKnown } from '../model/reading.ts';
 import type { Holder } from '../model/roles.ts';
 import { type AgentState, pauseInForce } from '../model/state.ts';
+import type { Serving } from '../model/verdict.ts';
 import type { BoundService } from '../services/bind.ts';
 
 /** The data of the server whose role is recorded: a service that has one publishes its identity as `server`. */
@@ -88,6 +89,12 @@ const statusOf = (
     services: Object.fromEntries(published),
   };
 };
+
+/** Without the reason, which may quote the server. */
+export const withServing = (status: PeerStatus, { because: _, ...serving }: Serving): PeerStatus => ({
+  ...status,
+  serving,
+});
 
 /** Pure. */
 export const ownStatus = (

@@ -23,14 +23,16 @@ import type { Control } from './http/routes.ts';
 import { InboxWatch } from './inbox.ts';
 import { Launched, launchedFile } from './launched.ts';
 import { openListeners } from './listeners.ts';
+import { lookingOf, takingNames } from './looking.ts';
 import { type Log, Loop, type LoopDeps } from './loop.ts';
+import type { OnlookerDeps } from './onlooker.ts';
 import { Parting } from './parting.ts';
 import { Promotion } from './promotion.ts';
 import { Rebuild, type RebuildDeps } from './rebuild.ts';
-import { Board, type Snapshot, withLease } from './snapshot.ts';
+import { Board, type Snapshot } from './snapshot.ts';
 import { type Notify, Supervision } from './supervision.ts';
 import { Switchover } from './switchover.ts';
-import { type ViewDeps, viewOf } from './view.ts';
+import type { ViewDeps } from './view.ts';
 import { Wakeups } from './wakeups.ts';
 
 /** Where each pass finds what the daemon tells: it is there before the daemon, and empty without one. */
@@ -54,6 +56,7 @@ export interface DaemonDeps {
   readonly departs: DepartureDeps['departs'];
   readonly keyOf: ViewDeps['keyOf'];
   readonly proofs: ViewDeps['proofs'];
+  readonly peers: OnlookerDeps['peers'];
   readonly guard: (hooks: Pick<GuardDeps, 'wake' | 'keeps'>) => Guard;
   readonly journal: () => Promise<readonly JournaledEvent[]>;
   readonly measure: RebuildDeps['measure'];
@@ -118,7 +121,12 @@ const waitingOf = (snapshot: Snapshot | undefined, service: string, since: numbe
         ?.reason;
 
 /** All that root may ask for, and how each pass hears of it. */
-const controlsOf = (deps: DaemonDeps, board: Board, wakeups: Wakeups, guard: Guard): Control => {
+const controlsOf = (
+  deps: DaemonDeps,
+  board: Board,
+  wakeups: Wakeups,
+  guard: Guard,
+): Control & { readonly switchover: Switchover } => {
   const { clock, log, agent, service, roles, state, version } = deps;
   const control = controlOf({ clock, board, wakeups, agent, state, version });
   const cycle = () => control.cycle();
@@ -171,20 +179,16 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   });
   // Before anybody can see that it runs: a SIGHUP that is not heard ends it.
   const deaf = deps.onHangup(() => void reload(deps, board, supervision, wakeups, signal));
-  const { service, keyOf, proofs } = deps;
   const launched = new Launched(join(paths.runtime, launchedFile), log);
   const image = () => launched.read();
-  const view = {
-    ...viewOf({ clock, board, wakeups, agent, service, keyOf, proofs, image, guard }),
-    // The lease of the last cycle may be over.
-    snapshot: () => board.latest && withLease(board.latest, guard.view),
-  };
   const controls = controlsOf(deps, board, wakeups, guard);
+  const switchesTo = () => controls.switchover.target;
+  const { view, onlooker } = lookingOf({ ...deps, board, wakeups, image, guard, switchesTo });
   const parting = new Parting({ clock, log, config: () => agent.config, switchover: controls.switchover });
   const listeners = await openListeners(
     { api: agent.config.api, socket: join(paths.runtime, 'agent.sock') },
     view,
-    controls,
+    takingNames(controls, onlooker),
     (error) => log.error({ err: error }, 'a request failed'),
     copiesOf({ agent, log, key: () => view.peerKey()?.copyKey() }),
   );
@@ -204,6 +208,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
       journal: deps.journal,
       ended: (snapshot) => {
         launched.tell();
+        onlooker.remember(snapshot.facts.peers);
         parting.look(snapshot.facts);
         return deps.ended(snapshot);
       },

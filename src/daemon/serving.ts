@@ -6,6 +6,7 @@ import type { Serving } from '../model/verdict.ts';
 const servingMaxAgeMs = 500;
 
 const nothing = (because: string): Serving => ({ primary: false, replica: false, because });
+const silent = (because: string): Serving => ({ ...nothing(because), silent: true });
 
 /** The first service that knows a primary decides; what fails or takes too long serves nothing. */
 export class ServingCache {
@@ -27,7 +28,7 @@ export class ServingCache {
     const { at, value } = this.#last;
     const serving = await value;
     const age = this.#clock.now().mono - at;
-    return age > servingMaxAgeMs ? nothing(`the service took ${Math.round(age)} ms to answer`) : serving;
+    return age > servingMaxAgeMs ? silent(`the service took ${Math.round(age)} ms to answer`) : serving;
   }
 
   async #once(): Promise<Serving> {
@@ -36,7 +37,7 @@ export class ServingCache {
         (await this.#ask(AbortSignal.timeout(servingMaxAgeMs))) ?? nothing('no service here has a primary')
       );
     } catch (error) {
-      return nothing(messageOf(error));
+      return silent(messageOf(error));
     }
   }
 }

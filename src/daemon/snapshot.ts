@@ -1,4 +1,5 @@
 /** What the daemon last learned and did: what its listeners and `agent status` show. */
+import { messageOf } from '../lib/message.ts';
 import type { Facts } from '../model/facts.ts';
 import type { LeaseView } from '../model/lease.ts';
 import type { Outcome, Plan } from '../model/plan.ts';
@@ -43,7 +44,9 @@ export class Board {
   cycles = 0;
   /** Why the newest configuration is not the one in force. */
   refused: string | undefined;
-  #isFailing = false;
+  /** What the cycle under way is busy with; undefined at rest, and in a cycle that only looks. */
+  doing: string | undefined = 'reading who this host is, its group, the secret and the role record';
+  #failure: string | undefined;
 
   constructor(startedAt: Instant) {
     this.startedAt = startedAt;
@@ -55,11 +58,17 @@ export class Board {
 
   /** The newest cycle did not come to its end: what it saw last may be long ago. */
   get isFailing(): boolean {
-    return this.#isFailing;
+    return this.#failure !== undefined;
+  }
+
+  /** Why not. */
+  get failure(): string | undefined {
+    return this.#failure;
   }
 
   post(snapshot: Snapshot): void {
-    this.#isFailing = false;
+    this.#failure = undefined;
+    this.doing = undefined;
     this.#latest = snapshot;
     this.cycles += 1;
     this.#tell({ at: snapshot.at, snapshot });
@@ -67,7 +76,8 @@ export class Board {
 
   /** A cycle that could not be ended: who waits for it hears why. */
   failed(at: Instant, error: unknown): void {
-    this.#isFailing = true;
+    this.#failure = messageOf(error);
+    this.doing = undefined;
     this.#tell({ at, error });
   }
 

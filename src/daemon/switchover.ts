@@ -68,6 +68,11 @@ export class Switchover implements SwitchoverControl {
     return undefined;
   }
 
+  /** Instance to which the writes move while a takeover runs. */
+  get target(): string | undefined {
+    return this.#begun?.answered === undefined ? this.#begun?.plan.to.instance : undefined;
+  }
+
   async ask(target: string | undefined, go: boolean): Promise<SwitchoverReport> {
     const { facts } = await this.#deps.cycle();
     const decision = this.#isUnderWay() ?? decideSwitchover(this.#input(facts, target));

@@ -6,12 +6,13 @@ import { lastKnown } from '../model/reading.ts';
 import type { SecretBundle } from '../model/secret.ts';
 import type { Serving } from '../model/verdict.ts';
 import type { BaseFacts, ServicePorts } from '../services/profile.ts';
+import { aboutOf } from './about.ts';
 import type { PresentAgent } from './agent.ts';
 import type { Guard } from './guard.ts';
-import type { PeerKey, View } from './http/routes.ts';
+import type { OwnView, PeerKey } from './http/view-port.ts';
 import { daemonSamples, imageSamples } from './samples.ts';
 import { ServingCache } from './serving.ts';
-import type { Board } from './snapshot.ts';
+import { type Board, withLease } from './snapshot.ts';
 import type { Wakeups } from './wakeups.ts';
 
 export interface ViewDeps {
@@ -24,9 +25,12 @@ export interface ViewDeps {
   readonly keyOf: (bundle: SecretBundle) => PeerKey | undefined;
   readonly proofs: ProofsGiven;
   /** Undefined where no daemon looks at it. */
-  readonly image?: View['image'];
+  readonly image?: OwnView['image'];
   /** Undefined where nobody keeps leases. */
-  readonly guard?: Pick<Guard, 'serving' | 'remainingMs' | 'longestPauseMs' | 'looked'>;
+  readonly guard?: Pick<Guard, 'serving' | 'remainingMs' | 'longestPauseMs' | 'looked'> &
+    Partial<Pick<Guard, 'view'>>;
+  /** Instance to which a switchover of this agent moves the writes. */
+  readonly switchesTo?: () => string | undefined;
 }
 
 const askServing = async (deps: ViewDeps, signal: AbortSignal): Promise<Serving | undefined> => {
@@ -70,15 +74,28 @@ const keyFor = (deps: ViewDeps): PeerKey | undefined => {
   return bundle === undefined ? undefined : deps.keyOf(bundle);
 };
 
-export const viewOf = (deps: ViewDeps): View => {
+const aboutOwn = ({ agent, board, clock, guard, switchesTo }: ViewDeps): Pick<PeerStatus, 'about'> => {
+  const { facts, latest } = agent;
+  const hostname = facts?.host.hostname ?? (latest && lastKnown(latest.identity)?.value.hostname);
+  if (hostname === undefined) return {};
+  return {
+    about: aboutOf({ hostname, board, now: clock.now(), lease: guard?.view, switchesTo: switchesTo?.() }),
+  };
+};
+
+export const viewOf = (deps: ViewDeps): OwnView => {
   const serving = new ServingCache(deps.clock, (signal) => askServing(deps, signal));
   return {
-    snapshot: () => deps.board.latest,
+    snapshot: () => {
+      const [{ latest }, lease] = [deps.board, deps.guard?.view];
+      // The lease of the last cycle may be over.
+      return latest && lease ? withLease(latest, lease) : latest;
+    },
     refused: () => deps.board.refused,
     image: () => deps.image?.(),
     ownStatus: () => {
       const { told } = deps.agent;
-      return told && { ...told, ageMs: ageOf(deps), lastProofMs: lastProofOf(deps, told) };
+      return told && { ...told, ageMs: ageOf(deps), lastProofMs: lastProofOf(deps, told), ...aboutOwn(deps) };
     },
     serving: async () => {
       const seen = await serving.get();

@@ -49,21 +49,32 @@ export interface Problem {
 export interface Overview {
   readonly cluster: string;
   /**
-   * `pass`: all is as it should be, and the loss of any one host would be survived. `degraded`: clients are served, and something
-   * is wrong. `fail`: they are not served. `unknown`: this host cannot tell.
+   * `pass`: all is as it should be; `survives` is false then only where the configuration wants no more. `degraded`: clients are
+   * served, and something is wrong. `fail`: they are not served. `unknown`: this host cannot tell.
    */
   readonly outcome: Outcome;
   /** The truth about the whole, without the outcome's word. */
   readonly sentence: string;
   /** When the members were asked, ms since the epoch. */
   readonly at: number;
+  /** Age of the oldest host's checks, ms. Who answers, writes and streams is of `at`. */
+  readonly checkedMs?: number;
   /** Of the right to write; absent where there is no primary. */
   readonly epoch?: number;
   /** Whether the loss of the primary (for Pulsar: of any one host) would be survived now; absent: not known. */
   readonly survives?: boolean;
+  /** A failover or a switchover is under way. */
+  readonly moving?: true;
   readonly members: readonly OverviewMember[];
   /** The worst first. */
   readonly problems: readonly Problem[];
-  /** What this host's agent is busy with, while its first cycle runs. */
+  /** What this host's agent is busy with, while a cycle takes long or is its first. */
   readonly doing?: string;
+}
+
+/** As the daemon answers it. */
+export interface OverviewReport extends Overview {
+  readonly schema: 'hostkeel/overview/1';
+  /** Address of this host's page. */
+  readonly page: string;
 }

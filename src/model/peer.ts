@@ -1,3 +1,9 @@
+/** What one agent tells the others on /peer. */
+import type { JsonObject } from './json.ts';
+import type { Holder } from './roles.ts';
+import type { EffectsRecord } from './state.ts';
+import type { Serving } from './verdict.ts';
+
 /** The one host that may restart the one unit now. */
 export interface RestartTicket {
   readonly instance: string;
@@ -14,10 +20,30 @@ export interface GovernorStatus {
   readonly ticket?: RestartTicket;
 }
 
-/** What one agent tells the others on /peer. */
-import type { JsonObject } from './json.ts';
-import type { Holder } from './roles.ts';
-import type { EffectsRecord } from './state.ts';
+/** A check that did not pass. Level and outcome are texts: a newer agent may have other words. */
+export interface AilingCheck {
+  readonly service: string;
+  readonly check: string;
+  readonly level: string;
+  readonly outcome: string;
+}
+
+/** For the overview that people see on other hosts. No decision rests on it. */
+export interface About {
+  readonly hostname: string;
+  /** Age of `checks` and `stages`, ms; absent until the first cycle has ended. */
+  readonly checkedMs?: number;
+  readonly checks: readonly AilingCheck[];
+  /** Those that failed or wait. */
+  readonly stages: readonly { readonly name: string; readonly result: string }[];
+  /** Its newest cycle did not come to its end. */
+  readonly failing?: true;
+  /** It runs with an older configuration than that on its disk. */
+  readonly refused?: true;
+  readonly lease?: 'held' | 'lost';
+  /** Instance to which a switchover that was asked for here moves the writes. */
+  readonly switchesTo?: string;
+}
 
 export interface PeerStatus {
   readonly v: 1;
@@ -59,6 +85,10 @@ export interface PeerStatus {
   readonly effects?: EffectsRecord['epochs'];
   /** Absent in the first cycle of an agent. */
   readonly governor?: GovernorStatus;
+  /** Absent: an older agent. */
+  readonly about?: About;
+  /** What its server does at this moment; only for who asked for a look. */
+  readonly serving?: Omit<Serving, 'because'>;
   /** Per service, what its profile publishes (`mysql`: blank, gtid, …). */
   readonly services: { readonly [service: string]: JsonObject };
 }

@@ -1,8 +1,11 @@
 /** `agent status` for people. */
 import { columns } from '../lib/columns.ts';
 import { showDuration } from '../lib/quantity.ts';
+import { withNames } from '../membership/names.ts';
+import type { OverviewReport } from '../model/overview.ts';
 import { clusterPauseLines } from './cluster-pause.ts';
 import { stageLines } from './outcome.ts';
+import { overviewLines, printable } from './overview/text.ts';
 import { peerLines } from './peers.ts';
 import { freshnessText, type MemberReport, type StatusReport } from './status.ts';
 import { counted, type Style, shownOutcome } from './style.ts';
@@ -87,16 +90,41 @@ const selfLine = ({ self }: StatusReport): string => {
   return `this host: ${who}${freshnessText(self)}`;
 };
 
-/** `now`: ms since the epoch, to say how long ago the cycle was. */
+/** What only this host knows, and what makes the cluster no less healthy. */
+const remarks = ({ pending, image }: StatusReport): readonly string[] => [
+  ...pending.map(({ subject, because }) => `pending here: ${subject}: ${because}`),
+  ...(image?.findings ?? []).map(
+    ({ subject, found }) => `differs from the image ${image?.image}: ${subject}: ${found}`,
+  ),
+];
+
+/** `host`: undefined until this host's first cycle has ended. */
+export const glanceText = (
+  overview: OverviewReport,
+  host: StatusReport | undefined,
+  style: Style,
+): string => {
+  const { members, checkedMs, page } = overview;
+  const names = Object.fromEntries(members.map(({ instance, name }) => [instance, name]));
+  const said = (host === undefined ? [] : remarks(host)).map((line) => printable(withNames(line, names)));
+  const foot = [
+    ...(members.length === 0 ? [] : ['* this host']),
+    ...(checkedMs === undefined ? [] : [`checks up to ${Math.ceil(checkedMs / 1_000)} s old`]),
+    `live: ${page}`,
+  ];
+  return `${[...overviewLines(overview, style), '', ...said, style.dim(foot.join(' · '))].join('\n')}\n`;
+};
+
+/** This host in all detail. `now`: ms since the epoch, to say how long ago the cycle was. */
 export const statusText = (report: StatusReport, style: Style, now: number): string => {
   const ago = showDuration(now - report.at);
-  const word = report.converged ? style.good('converged') : style.warn('not converged');
+  const word = report.converged ? style.good('as configured') : style.warn('not as configured yet');
   const secret =
     report.secrets.name === undefined
       ? 'none'
       : `${report.secrets.name} ${report.secrets.version ?? ''}`.trim();
   return `${[
-    `${word}, last cycle ${ago} ago, took ${showDuration(report.durationMs)}`,
+    `this host is ${word}, last cycle ${ago} ago, took ${showDuration(report.durationMs)}`,
     `  ${report.sentence}`,
     ...refusedLines(report, style),
     ...pauseLines(report, style),

@@ -1,4 +1,5 @@
 /** What would keep any successor from writing, as it stands now. Pure. */
+import { isFields } from '../../lib/json.ts';
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
@@ -6,6 +7,23 @@ import type { Objection } from '../../model/switchover.ts';
 import { moving } from '../switchover/decide.ts';
 import type { SwitchoverLook } from '../switchover/look.ts';
 import type { DrillInput } from './case.ts';
+
+/** Raft needs a majority of its own. Only an agent that tells of an Orchestrator outside the quorum counts against it. */
+const withoutRaft = ({ statuses, list }: SwitchoverLook, heard: readonly Voter[]): readonly Objection[] => {
+  const isOut = ({ instance }: Voter): boolean =>
+    Object.values(statuses.get(instance)?.services ?? {}).some(
+      ({ raft }) => isFields(raft) && raft['quorum'] !== true,
+    );
+  const [out, needed] = [heard.filter(isOut), quorumOf(list.members.length)];
+  if (out.length === 0 || heard.length - out.length >= needed) return [];
+  const names = out.map(nameOfVoter).join(', ');
+  return [
+    {
+      because: `Orchestrator would be left without a quorum: it takes no part on ${names}`,
+      remedy: 'agent check orchestrator there',
+    },
+  ];
+};
 
 /** What no choice of a successor helps against. */
 export const blocksOf = (
@@ -44,6 +62,7 @@ export const blocksOf = (
             remedy: 'start the others: agent peers',
           },
         ]),
+    ...withoutRaft(look, heard),
     ...(record === undefined ? [] : moving(record, look)),
   ];
 };

@@ -28,11 +28,11 @@ const askOne = async (
   question: Question,
   ctx: CallContext,
 ): Promise<PeerAnswer> => {
-  const { peer, key, wake, lease } = question;
+  const { peer, key, wake, lease, look } = question;
   const silent = (because: string): PeerAnswer => ({ ...peer, because });
   const nonce = randomBytes(16).toString('hex');
   const epoch = lease === undefined ? '' : `&lease=${lease}`;
-  const url = `http://${peer.address}:${options.port}/peer?nonce=${nonce}${epoch}`;
+  const url = `http://${peer.address}:${options.port}/peer?nonce=${nonce}${epoch}${look === true ? '&look=yes' : ''}`;
   const headers: Record<string, string> = wake ? { [wakeHeader]: signWake(nonce, key) } : {};
   const answer = await options.http.request({ method: 'GET', url, headers, maxBytes }, ctx);
   if (answer.status !== 200) return silent(`its agent answered ${answer.status}`);

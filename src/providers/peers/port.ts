@@ -7,6 +7,8 @@ export interface PeerQuestion {
   readonly wake: boolean;
   /** The writer's epoch, where the answer is to prolong its lease: who answers remembers when. */
   readonly lease?: number;
+  /** It looks at its server first, and tells what that does. */
+  readonly look?: true;
 }
 
 /** Asks other agents; the answers are signed with the `peer` key of the secret over the asker's nonce. */

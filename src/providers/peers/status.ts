@@ -20,7 +20,38 @@ const isEffect: Check = (v) => isFields(v) && typeof v.at === 'number' && isText
 const isEffects: Check = (v) =>
   isFields(v) && Object.values(v).every((done) => isFields(done) && Object.values(done).every(isEffect));
 
-const fields: { readonly [K in keyof PeerStatus]-?: Check } = {
+const isAbsentOr =
+  (check: Check): Check =>
+  (v) =>
+    v === undefined || check(v);
+const hasTexts = (v: unknown, ...names: readonly string[]): boolean =>
+  isFields(v) && names.every((name) => isText(v[name]));
+
+/** These are only shown: one that cannot be read is left out, and the rest of the answer counts. */
+const shown: { readonly [K in 'about' | 'serving']: Check } = {
+  about: (v) =>
+    isFields(v) &&
+    isText(v.hostname) &&
+    isAbsentOr(isCount)(v.checkedMs) &&
+    isAbsentOr((lease) => lease === 'held' || lease === 'lost')(v.lease) &&
+    Array.isArray(v.checks) &&
+    v.checks.every((check) => hasTexts(check, 'service', 'check', 'level', 'outcome')) &&
+    Array.isArray(v.stages) &&
+    v.stages.every((stage) => hasTexts(stage, 'name', 'result')),
+  serving: (v) =>
+    isFields(v) &&
+    typeof v.primary === 'boolean' &&
+    typeof v.replica === 'boolean' &&
+    isAbsentOr((lag) => typeof lag === 'number')(v.lagSeconds),
+};
+
+const readable = ({ about, serving, ...rest }: PeerStatus): PeerStatus => ({
+  ...rest,
+  ...(about !== undefined && shown.about(about) ? { about } : {}),
+  ...(serving !== undefined && shown.serving(serving) ? { serving } : {}),
+});
+
+const fields: { readonly [K in Exclude<keyof PeerStatus, keyof typeof shown>]-?: Check } = {
   v: (v) => v === 1,
   instance: isText,
   address: isText,
@@ -48,7 +79,7 @@ const isStatus = (value: unknown): value is PeerStatus =>
 /** The status, or why it is none. Fields that this version does not know are left alone. */
 export const decodeStatus = (body: string): PeerStatus | { readonly because: string } => {
   const value = parseJson(body);
-  if (isStatus(value)) return value;
+  if (isStatus(value)) return readable(value);
   if (isFields(value) && value.v !== 1) return { because: 'its agent speaks another version' };
   return { because: 'its answer is not a peer status' };
 };

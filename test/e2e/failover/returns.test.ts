@@ -4,6 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { countSet, parseGtidSet } from '../../../src/lib/gtid-set.ts';
+import { withNames } from '../../../src/membership/names.ts';
 import type { Host } from '../../support/bed/index.ts';
 import { numbersOn } from '../../support/client/client.ts';
 import { type Load, startLoad } from '../../support/client/load.ts';
@@ -79,7 +80,7 @@ describe('agent switchover', () => {
     const moved = await switchover(third, target, '--yes');
     expect(moved).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining(`${idOf(target)} is the writer`),
+      stdout: expect.stringContaining(`${target.name} is the writer`),
     });
     const steps = ['has claimed the next epoch', 'it takes the writes', 'is closed', 'follows'];
     const found = steps.map((step) => moved.stderr.lastIndexOf(step));
@@ -96,7 +97,7 @@ describe('agent switchover', () => {
     for (const host of cluster.hosts) await host.run(['ln', '-s', '../lib/hostkeel/agent', '/usr/bin/agent']);
     expect(returned).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining(`${idOf(writer)} is the writer`),
+      stdout: expect.stringContaining(`${writer.name} is the writer`),
     });
     expect((await endMoved(cluster, 'and back without hooks', back)).writer).toBe(writer);
     expect(await topEpoch(cluster.aws)).toMatchObject({ epoch: before.epoch + 2 });
@@ -124,11 +125,12 @@ describe('a lost writer with rows of its own', () => {
     expect(refusal).toContain(newest);
     expect(refusal).toMatch(/seen since 20\d\d-\S+Z\n/);
     expect(refusal).toContain(`look at them (mysqlbinlog --include-gtids=${server}:`);
-    const status = (await agent(lost, 'status')).stdout;
+    const status = (await agent(lost, 'status', '--verbose')).stdout;
+    const names = Object.fromEntries(cluster.hosts.map((host) => [idOf(host), host.name]));
     const failovers = (await agent(lost, 'failovers')).stdout;
     for (const line of refusal.split('\n')) {
       expect(status).toContain(line);
-      expect(failovers).toContain(line);
+      expect(failovers).toContain(withNames(line, names));
     }
     const check = async () => {
       const { code, stdout } = await agent(lost, 'check', 'mysql');

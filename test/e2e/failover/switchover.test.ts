@@ -83,14 +83,14 @@ describe('agent switchover', () => {
     await untilPlanned(third, ['--to', idOf(target)], 0, /move/);
     const dry = await switchover(third, target, '--dry-run');
     expect(dry).toMatchObject({ code: 0, stderr: '' });
-    const move = `the writes of epoch ${before.epoch} move from ${idOf(writer)} (${writer.address}) to ${idOf(target)} (${target.address}):`;
+    const move = `the writes of epoch ${before.epoch} move from ${writer.name} (${writer.address}) to ${target.name} (${target.address}):`;
     expect(dry.stdout).toContain(move);
     const plain = await switchover(third, target);
     expect(plain).toMatchObject({ code: 2, stderr: expect.stringContaining('run it with --yes') });
 
     await agent(target, 'pause', '--reason', 'a look at its disks');
-    const paused = new RegExp(`${idOf(target)} .*: its agent is paused`);
-    await untilPlanned(third, ['--to', idOf(target)], 4, paused);
+    const paused = new RegExp(`${target.name} .*: its agent is paused`);
+    await untilPlanned(third, ['--to', target.name], 4, paused);
     expect(await switchover(third, target, '--yes')).toMatchObject({ code: 4 });
     await agent(target, 'resume');
 
@@ -99,10 +99,10 @@ describe('agent switchover', () => {
     try {
       const old = "SET TIMESTAMP = UNIX_TIMESTAMP() - 3600; INSERT INTO proof.proof VALUES ('an hour old')";
       await sql(writer, old);
-      const lagging = new RegExp(`${idOf(target)} .*: it is 36\\d\\d s behind, 10 s are allowed`);
+      const lagging = new RegExp(`${target.name} .*: it is 36\\d\\d s behind, 10 s are allowed`);
       await untilPlanned(third, ['--to', idOf(target)], 4, lagging);
       expect(await switchover(third, target, '--yes')).toMatchObject({ code: 4 });
-      await untilPlanned(third, [], 0, new RegExp(`move from ${idOf(writer)} .* to ${idOf(third)} `));
+      await untilPlanned(third, [], 0, new RegExp(`move from ${writer.name} .* to ${third.name} `));
     } finally {
       await held.release();
     }
@@ -121,8 +121,8 @@ describe('agent switchover', () => {
     await writer.run(['agent', 'resume', '--cluster']);
     expect({ code, stdout, stderr }).toMatchObject({
       code: 1,
-      stdout: expect.stringContaining(`${idOf(writer)} goes on as the writer of epoch ${before.epoch}`),
-      stderr: expect.stringContaining(`${idOf(writer)} (${writer.address}) is open again`),
+      stdout: expect.stringContaining(`${writer.name} goes on as the writer of epoch ${before.epoch}`),
+      stderr: expect.stringContaining(`${writer.name} (${writer.address}) is open again`),
     });
     expect(stdout).toContain('root: new disks');
     const seen = await end('stopped by a maintenance', load);
@@ -155,7 +155,7 @@ describe('agent switchover', () => {
       const failed = await asked.finally(held.release);
       expect(failed).toMatchObject({
         code: 1,
-        stdout: expect.stringContaining(`${idOf(writer)} goes on as the writer of epoch ${before.epoch}`),
+        stdout: expect.stringContaining(`${writer.name} goes on as the writer of epoch ${before.epoch}`),
       });
       const at = Date.now();
       await load.untilAcknowledged(at, [writer]);
@@ -170,14 +170,14 @@ describe('agent switchover', () => {
     const { writer, target, third } = await castOf(cluster);
     await agent(third, 'pause', '--reason', 'its server is taken down');
     await third.run(['systemctl', 'stop', 'mariadb']);
-    const without = new RegExp(`${idOf(third)} .* does not answer Orchestrator: the writes move without it`);
+    const without = new RegExp(`${third.name} .* does not answer Orchestrator: the writes move without it`);
     await untilPlanned(writer, ['--to', idOf(target)], 0, without);
     const load = await startLoad(cluster);
     const moved = await switchover(writer, target, '--yes');
     await agent(third, 'resume');
     expect(moved).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining(`${idOf(target)} is the writer`),
+      stdout: expect.stringContaining(`${target.name} is the writer`),
     });
     expect((await end('switched over beside a dead replica', load)).writer).toBe(target);
   }, 240_000);
@@ -188,7 +188,7 @@ describe('agent switchover', () => {
     await sql(target, "INSERT INTO proof.proof VALUES ('nobody else has it')");
     const gtid = /errant transactions, which the writer lacks: \d+-\d+-\d+/;
     await untilPlanned(third, ['--to', idOf(target)], 4, gtid);
-    await untilPlanned(third, [], 0, new RegExp(`move from ${idOf(writer)} .* to ${idOf(third)} `));
+    await untilPlanned(third, [], 0, new RegExp(`move from ${writer.name} .* to ${third.name} `));
     const check = async (): Promise<string> => (await agent(target, 'check', 'mysql')).stdout;
     await until('its check fails', async () => /^fail mysql\/errant: /m.test(await check()), check);
   }, 120_000);

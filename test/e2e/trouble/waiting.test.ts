@@ -64,7 +64,8 @@ describe('two instances where three are expected', () => {
         waitingFor: ['1 more member of group orders'],
         reason: expect.stringContaining(`3 members are expected and 2 are there: ${a}, ${b}`),
       });
-      const status = await agent(host, 'status');
+      const status = await agent(host, 'status', '--verbose');
+      expect(status).toMatchObject({ code: 1, stdout: expect.stringContaining('There is no primary yet') });
       expect(status.stdout).toContain('waiting for: 1 more member of group orders');
       expect(await exists(host, '/etc/orchestrator.conf.json')).toBe(false);
       expect(await exists(host, '/usr/local/orchestrator/conf/orchestrator.conf.json')).toBe(false);

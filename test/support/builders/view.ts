@@ -1,8 +1,9 @@
 /** A daemon's view and control for listeners, and the questions a test asks them over a real socket. */
 import { request } from 'node:http';
 import { peerKeyOf } from '../../../src/compose/open.ts';
-import type { Control, View } from '../../../src/daemon/http/routes.ts';
+import type { Control } from '../../../src/daemon/http/routes.ts';
 import type { Answer, Routes } from '../../../src/daemon/http/server.ts';
+import type { View } from '../../../src/daemon/http/view-port.ts';
 import type { PeerStatus } from '../../../src/model/peer.ts';
 import type { PauseRecord } from '../../../src/model/state.ts';
 import { parseBundle } from '../../../src/providers/secrets/parse.ts';
@@ -12,6 +13,7 @@ import { promotionReport } from '../../../src/report/promotion.ts';
 import { rebuildReport } from '../../../src/report/rebuild.ts';
 import { switchoverReport } from '../../../src/report/switchover.ts';
 import { fakeStatus } from '../fakes/peers.ts';
+import { overviewIn } from '../overview/states.ts';
 import { snapshotOf } from './daemon.ts';
 
 /** Every clear text in it: none may leave the host. */
@@ -35,6 +37,12 @@ export const viewSample = (over: Partial<View> = {}): ToldView => {
     image: () => undefined,
     ownStatus: (): PeerStatus => fakeStatus('i-0a', '10.77.0.11'),
     serving: async () => ({ primary: true, replica: false, because: 'it is open' }),
+    overview: async () => ({
+      schema: 'hostkeel/overview/1',
+      ...overviewIn(),
+      page: 'http://127.0.0.1:8700/',
+    }),
+    names: () => ({}),
     peerKey: () => peerKeyOf(bundle),
     wake: (because) => void woken.push(because),
     proved: () => undefined,

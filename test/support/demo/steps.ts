@@ -114,6 +114,10 @@ const settled = async (
 export const settledPlan = (host: Host, signal: AbortSignal): Promise<Settled> =>
   settled(host, ['plan', '--detailed-exitcode'], [2, 75], signal);
 
+/** `agent status` until it is healthy: the hosts' checks of a cluster that has just formed are some seconds old. */
+export const settledStatus = (host: Host, signal: AbortSignal): Promise<Settled> =>
+  settled(host, ['status'], [1, 3, 75], signal);
+
 /** `agent check`, again when it could not look in time: what is wrong is not asked twice. */
 export const settledCheck = (host: Host, signal: AbortSignal): Promise<Settled> =>
   settled(host, ['check'], [3], signal);

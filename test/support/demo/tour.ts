@@ -2,7 +2,6 @@
 import type { Style } from '../../../src/report/style.ts';
 import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { agent } from '../cluster/look.ts';
 import { excerptOfJson, excerptOfLines, lastLine } from './excerpt.ts';
 import type { Finding } from './findings.ts';
 import { type Live, withNames } from './screen.ts';
@@ -13,6 +12,7 @@ import {
   type StepOptions,
   settledCheck,
   settledPlan,
+  settledStatus,
   stopServer,
   writeThrough,
 } from './steps.ts';
@@ -85,9 +85,16 @@ export const showData = async (tour: Tour, { views }: Moments): Promise<void> =>
 };
 
 export const showStatus = async (tour: Tour): Promise<void> => {
-  for (const host of tour.cluster.hosts) {
+  for (const host of tour.cluster.hosts.slice(0, 1)) {
+    const { code, text, tookMs } = await settledStatus(host, tour.signal);
     heading(tour, `${host.name}: agent status`);
-    indentAll(tour, (await agent(host, 'status')).stdout);
+    indentAll(tour, text);
+    tour.find({
+      what: 'the cluster is healthy',
+      ok: code === 0,
+      found: `agent status exits ${code}`,
+      tookMs,
+    });
   }
 };
 

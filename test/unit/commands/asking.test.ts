@@ -55,7 +55,7 @@ describe('a verb that only the daemon can answer', () => {
     });
   });
 
-  it.each(['status', 'peers', 'explain'] as const)('%s must wait for the first cycle', async (verb) => {
+  it.each(['peers', 'explain'] as const)('%s must wait for the first cycle', async (verb) => {
     await host.daemon(controlRoutes(viewSample({ snapshot: () => undefined }), controlSample()));
     expect(await host.agent([verb])).toEqual({
       code: 75,
@@ -77,7 +77,7 @@ describe('a verb that only the daemon can answer', () => {
     expect(stderr).toContain(`the agent cannot say yet: ${said}\n`);
   });
 
-  it.each(['status', 'peers', 'explain'] as const)('%s shows what the daemon knows', async (verb) => {
+  it.each(['peers', 'explain'] as const)('%s shows what the daemon knows', async (verb) => {
     await host.daemon();
     expect(await host.json([verb])).toMatchObject({ schema: `hostkeel/${verb}/1` });
     const { code, stdout } = await host.agent([verb]);
@@ -93,7 +93,7 @@ describe('agent status --watch', () => {
     let asked = 0;
     const status: Routes['get'][string] = (request) => {
       asked += 1;
-      if (asked === 2) setTimeout(() => stop.abort(new DOMException('stopped', 'AbortError')), 100);
+      if (asked === 3) stop.abort(new DOMException('stopped', 'AbortError'));
       return get['/status']?.(request) ?? { status: 404, body: '' };
     };
     await host.daemon({ get: { ...get, '/status': status } });

@@ -31,7 +31,12 @@ describe('what load balancers are told', () => {
 
   it('is no when the service fails to answer', async () => {
     const { cache } = setUp(() => Promise.reject(new Error('socket gone')));
-    expect(await cache.get()).toEqual({ primary: false, replica: false, because: 'socket gone' });
+    expect(await cache.get()).toEqual({
+      primary: false,
+      replica: false,
+      because: 'socket gone',
+      silent: true,
+    });
   });
 
   it('is no when the answer came too late to be true', async () => {
@@ -43,6 +48,7 @@ describe('what load balancers are told', () => {
       primary: false,
       replica: false,
       because: 'the service took 501 ms to answer',
+      silent: true,
     });
   });
 

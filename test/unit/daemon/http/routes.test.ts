@@ -2,7 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { peerKeyOf } from '../../../../src/compose/open.ts';
-import { controlRoutes, localRoutes, peerRoutes } from '../../../../src/daemon/http/routes.ts';
+import { peerRoutes } from '../../../../src/daemon/http/peer-routes.ts';
+import { controlRoutes, localRoutes } from '../../../../src/daemon/http/routes.ts';
 import type { Serving } from '../../../../src/model/verdict.ts';
 import {
   signatureHeader,
@@ -180,7 +181,7 @@ describe('this host', () => {
     for (const path of Object.keys(routes.get))
       bodies.push(JSON.stringify(await callRoute(routes, path, `nonce=${nonce}`)));
     bodies.push((await callRoute(routes, '/cycle')).body);
-    expect(bodies).toHaveLength(15);
+    expect(bodies).toHaveLength(17);
     for (const password of passwords) expect(bodies.join()).not.toContain(password);
   });
 });

@@ -1,0 +1,21 @@
+/** Lets a command speak of hosts by their names. JSON keeps the instance ids. */
+import type { Command, CommandContext, Sink } from '../cli/command.ts';
+import { type HostNames, withNames } from '../membership/names.ts';
+import { askDaemon } from './daemon-client.ts';
+
+/** None where the daemon does not tell: the command itself says why. */
+const askNames = async ({ paths, signal }: CommandContext): Promise<HostNames> => {
+  const answer = await askDaemon(paths, 'GET', '/names', { signal, deadlineMs: 3_000 }).catch(
+    () => undefined,
+  );
+  return answer?.status === 200 ? (answer.body as HostNames) : {};
+};
+
+export const naming =
+  (run: Command['run']): Command['run'] =>
+  async (ctx) => {
+    if (ctx.format === 'json') return run(ctx);
+    const names = await askNames(ctx);
+    const named = (sink: Sink): Sink => ({ write: (text) => sink.write(withNames(text, names)) });
+    return run({ ...ctx, stdout: named(ctx.stdout), stderr: named(ctx.stderr) });
+  };

@@ -1,0 +1,60 @@
+/** What peers and load balancers are answered: no details, and no secrets. */
+import { epochAsked } from '../../failover/lease/proofs-given.ts';
+import { maxLagSeconds } from '../../model/verdict.ts';
+import { withServing } from '../own-status.ts';
+import { lagLimit } from './orders.ts';
+import type { Answer, Ask, Routes } from './server.ts';
+import type { OwnView } from './view-port.ts';
+
+const health = (view: OwnView): Answer => {
+  const snapshot = view.snapshot();
+  return { status: 200, body: snapshot === undefined ? 'starting\n' : 'running\n' };
+};
+
+const ready = (view: OwnView): Answer =>
+  view.snapshot()?.converged === true
+    ? { status: 200, body: 'ready\n' }
+    : { status: 503, body: 'not ready\n' };
+
+const primary = async (view: OwnView): Promise<Answer> =>
+  (await view.serving()).primary
+    ? { status: 200, body: 'primary\n' }
+    : { status: 503, body: 'not primary\n' };
+
+const replica = async (view: OwnView, query: URLSearchParams): Promise<Answer> => {
+  const asked = query.get('lag');
+  const limit = asked === null ? maxLagSeconds : lagLimit(asked);
+  if (limit === undefined) return { status: 400, body: 'lag is a duration like 500ms, 10s or 2m\n' };
+  const { replica: streams, lagSeconds = Number.POSITIVE_INFINITY } = await view.serving();
+  return streams && lagSeconds <= limit
+    ? { status: 200, body: 'replica\n' }
+    : { status: 503, body: 'not replica\n' };
+};
+
+const peer = async (view: OwnView, ask: Ask): Promise<Answer> => {
+  const key = view.peerKey();
+  if (key === undefined) return { status: 503, body: 'this agent has no key yet\n' };
+  const nonce = ask.query.get('nonce') ?? '';
+  if (!key.nonceShape.test(nonce)) return { status: 400, body: 'a nonce of 32 hex digits is needed\n' };
+  const wake = ask.header(key.wakeHeader);
+  if (wake !== undefined && key.isWake(nonce, wake)) view.wake('a peer has news');
+  // Before the status is read: a proof for a lease must be of the moment in which it is given.
+  const serving = ask.query.get('look') === 'yes' ? await view.serving() : undefined;
+  const status = view.ownStatus();
+  if (status === undefined)
+    return { status: 503, body: 'this agent has not read yet who it is and who may write\n' };
+  const epoch = epochAsked(ask.query.get('lease'));
+  if (epoch !== undefined && epoch >= status.acknowledged) view.proved(epoch);
+  const body = `${JSON.stringify(serving === undefined ? status : withServing(status, serving))}\n`;
+  return { status: 200, type: 'application/json', headers: { [key.header]: key.sign(body, nonce) }, body };
+};
+
+export const peerRoutes = (view: OwnView): Routes => ({
+  get: {
+    '/health': () => health(view),
+    '/ready': () => ready(view),
+    '/primary': () => primary(view),
+    '/replica': ({ query }) => replica(view, query),
+    '/peer': (ask) => peer(view, ask),
+  },
+});

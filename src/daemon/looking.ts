@@ -1,0 +1,50 @@
+/** The listeners' view with the overview of the cluster in it, and orders that take hosts by their names. */
+import { overviewSamples } from '../report/overview/health.ts';
+import { vetoOf } from './drill.ts';
+import type { Control } from './http/routes.ts';
+import type { View } from './http/view-port.ts';
+import { Onlooker, type OnlookerDeps } from './onlooker.ts';
+import { type ViewDeps, viewOf } from './view.ts';
+
+export interface Looking {
+  readonly view: View;
+  readonly onlooker: Onlooker;
+}
+
+/** `0.0.0.0` is no address that a browser takes. */
+const pageAt = (listen: string): string => `http://${listen.replace(/^0\.0\.0\.0:/, '127.0.0.1:')}/`;
+
+export const lookingOf = (deps: ViewDeps & Pick<OnlookerDeps, 'peers'>): Looking => {
+  const own = viewOf(deps);
+  const onlooker = new Onlooker({ ...deps, ...own, veto: () => vetoOf(deps) });
+  const page = pageAt(deps.agent.config.api.listen);
+  const view: View = {
+    ...own,
+    overview: async () => ({ schema: 'hostkeel/overview/1', ...(await onlooker.look()), page }),
+    names: () => onlooker.names(),
+    metrics: () => [...own.metrics(), ...overviewSamples(onlooker.recall())],
+  };
+  return { view, onlooker };
+};
+
+export const takingNames = (control: Control, onlooker: Pick<Onlooker, 'instanceOf'>): Control => ({
+  ...control,
+  switchover: {
+    ask: async (target, go) => control.switchover.ask(target && onlooker.instanceOf(target), go),
+    progress: () => control.switchover.progress(),
+  },
+  promotion: {
+    ask: async ({ target, ...wish }, go) =>
+      control.promotion.ask(
+        target === undefined ? wish : { ...wish, target: onlooker.instanceOf(target) },
+        go,
+      ),
+    progress: () => control.promotion.progress(),
+  },
+  drill: async ({ lose, to, graceful }) =>
+    control.drill({
+      graceful,
+      ...(lose === undefined ? {} : { lose: onlooker.instanceOf(lose) }),
+      ...(to === undefined ? {} : { to: onlooker.instanceOf(to) }),
+    }),
+});

@@ -1,0 +1,159 @@
+/** What ails a host, whatever it runs: its agent, its stages, its checks. Pure. */
+import type { OverviewMember, Problem } from '../../model/overview.ts';
+import type { About, AilingCheck } from '../../model/peer.ts';
+import { type Host, type OwnDetails, onHost, problemOf } from './input.ts';
+
+/** A problem, and the few words for the host's row. */
+export interface Ailment extends Problem {
+  readonly note: string;
+}
+
+const ailment = (
+  host: Host,
+  severity: Problem['severity'],
+  note: string,
+  why: string | undefined,
+  remedy: string,
+): Ailment => ({
+  ...problemOf(host, severity, why === undefined ? note : `${note}: ${why}`, remedy),
+  note,
+});
+
+/** What the cloud says explains a silence better than the network does. */
+const silent = (host: Host): Ailment => {
+  const { lifecycle, machine, because } = host.member;
+  if (machine !== undefined || lifecycle === 'gone' || lifecycle === 'leaving')
+    return ailment(
+      host,
+      'degraded',
+      `it is ${machine ?? lifecycle}`,
+      because,
+      'wait until the group has replaced it',
+    );
+  if (lifecycle === 'joining')
+    return ailment(host, 'degraded', 'it is launching', because, 'wait until its agent has started');
+  return ailment(
+    host,
+    'fail',
+    'its agent does not answer',
+    host.silence,
+    onHost('systemctl status hostkeel', host),
+  );
+};
+
+const ofAgent = (host: Host, about: About | undefined, own: OwnDetails | undefined): readonly Ailment[] => {
+  const found: Ailment[] = [];
+  if (about?.failing === true)
+    found.push(
+      ailment(host, 'fail', 'its agent fails', own?.failure, onHost('journalctl -u hostkeel -n 20', host)),
+    );
+  if (host.status?.paused === true)
+    found.push(ailment(host, 'degraded', 'its agent is paused', undefined, onHost('agent resume', host)));
+  if (about?.refused === true)
+    found.push(
+      ailment(
+        host,
+        'degraded',
+        'its new configuration is refused',
+        own?.refused,
+        onHost('agent config validate', host),
+      ),
+    );
+  if (about !== undefined && about.checkedMs === undefined && about.failing !== true)
+    found.push(
+      ailment(host, 'degraded', 'its agent is starting', undefined, onHost('agent status --watch', host)),
+    );
+  if (about === undefined && host.status?.governor?.well !== true)
+    found.push(ailment(host, 'degraded', 'its agent has work left', undefined, onHost('agent status', host)));
+  return found;
+};
+
+/** The first that failed, else the first that waits: the others mostly wait for that one. */
+const ofStages = (host: Host, { stages }: About, own: OwnDetails | undefined): readonly Ailment[] => {
+  const stage = stages.find(({ result }) => result === 'failed') ?? stages[0];
+  if (stage === undefined) return [];
+  const detail = own?.stages.find(({ name }) => name === stage.name);
+  const remedy = detail?.remedy ?? onHost('agent explain', host);
+  return stage.result === 'failed'
+    ? [ailment(host, 'fail', `${stage.name} failed`, detail?.reason, remedy)]
+    : [ailment(host, 'degraded', `${stage.name} waits`, detail?.reason, remedy)];
+};
+
+export const nameOfCheck = ({ service, check }: Pick<AilingCheck, 'service' | 'check'>): string =>
+  `${service}/${check}`;
+
+const detailOf = (check: AilingCheck, own: OwnDetails | undefined): string | undefined => {
+  const verdict = own?.verdicts.find((v) => nameOfCheck(v) === nameOfCheck(check));
+  return verdict && `${verdict.found} (${verdict.because})`;
+};
+
+/** Checks whose name alone would not tell a reader what is wrong. */
+const checkWords: { readonly [check: string]: string } = {
+  disk: 'its disk is short of space',
+  errant: 'it has errant transactions',
+};
+
+const noteOfCheck = (check: AilingCheck): string =>
+  (Object.hasOwn(checkWords, check.check) ? checkWords[check.check] : undefined) ??
+  `check ${nameOfCheck(check)} ${check.outcome === 'fail' ? 'fails' : 'is degraded'}`;
+
+/** One that could not be looked at shows nothing wrong. */
+const wrongChecks = (
+  { status }: Host,
+  covered: readonly string[],
+): readonly (AilingCheck & { readonly outcome: 'fail' | 'degraded' })[] =>
+  (status?.about?.checks ?? []).flatMap((check) =>
+    (check.outcome === 'fail' || check.outcome === 'degraded') && !covered.includes(nameOfCheck(check))
+      ? [{ ...check, outcome: check.outcome }]
+      : [],
+  );
+
+/** `details` are this host's own; `covered`: checks for which others speak. */
+export const ailmentsOf = (
+  host: Host,
+  details: OwnDetails,
+  covered: readonly string[],
+): readonly Ailment[] => {
+  if (host.status === undefined) return [silent(host)];
+  const [{ about }, own] = [host.status, host.self ? details : undefined];
+  const checks = wrongChecks(host, covered)
+    .filter(({ level }) => level !== 'quorum')
+    .map((check) =>
+      ailment(
+        host,
+        check.outcome,
+        noteOfCheck(check),
+        detailOf(check, own),
+        onHost(`agent check ${check.service}`, host),
+      ),
+    );
+  return [
+    ...ofAgent(host, about, own),
+    ...checks,
+    ...(about === undefined ? [] : ofStages(host, about, own)),
+  ];
+};
+
+/** Every host that runs a service makes its checks of the whole: each is told once, by this host where it can. */
+export const quorumProblems = (hosts: readonly Host[], details: OwnDetails): readonly Problem[] => {
+  const found = new Map<string, Problem>();
+  for (const host of hosts.toSorted((a, b) => Number(b.self) - Number(a.self)))
+    for (const check of wrongChecks(host, []).filter(({ level }) => level === 'quorum')) {
+      const detail = host.self ? detailOf(check, details) : undefined;
+      if (!found.has(nameOfCheck(check)))
+        found.set(nameOfCheck(check), {
+          severity: check.outcome,
+          because: `${noteOfCheck(check)}${detail === undefined ? ` on ${host.name}` : `: ${detail}`}`,
+          remedy: onHost(`agent check ${check.service}`, host),
+        });
+    }
+  return [...found.values()];
+};
+
+/** Of a host of which its kind of cluster says nothing better. */
+export const stateOf = ({ status, member }: Host, health: OverviewMember['health']): string => {
+  if (status === undefined)
+    return member.machine ?? (member.lifecycle === 'joining' ? 'launching' : 'no answer');
+  if (status.about !== undefined && status.about.checkedMs === undefined) return 'starting';
+  return { pass: 'running', degraded: 'degraded', fail: 'failing', unknown: 'unknown' }[health];
+};

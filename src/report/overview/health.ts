@@ -1,0 +1,67 @@
+/** The overview for programs: as an exit code, as a check's verdict, as metrics. Pure. */
+import type { Exit } from '../../model/errors.ts';
+import type { Overview } from '../../model/overview.ts';
+import type { Outcome, Verdict } from '../../model/verdict.ts';
+import { outcomeCodes, type Sample } from '../metrics.ts';
+
+export const overviewExit = ({ outcome }: Overview): Exit =>
+  (({ pass: 'ok', degraded: 'failed', fail: 'failed', unknown: 'unknown' }) as const)[outcome];
+
+const replicasOf = ({ members }: Overview) => members.filter(({ parts }) => parts[0]?.role === 'replica');
+
+const streamsOf = (overview: Overview) => {
+  const replicas = replicasOf(overview);
+  return { all: replicas.length, streaming: replicas.filter(({ streams }) => streams === true).length };
+};
+
+/** Of the failover alone: what else ails a host is for that host's checks. */
+const failoverOutcome = (overview: Overview): Outcome => {
+  const { outcome, survives } = overview;
+  if (outcome !== 'degraded') return outcome;
+  if (survives !== true) return survives === false ? 'fail' : 'unknown';
+  return replicasOf(overview).every(({ state }) => state === 'streaming') ? 'pass' : 'degraded';
+};
+
+export const failoverVerdict = (service: string, overview: Overview, durationMs: number): Verdict => {
+  const { all, streaming } = streamsOf(overview);
+  return {
+    service,
+    check: 'failover',
+    level: 'quorum',
+    outcome: failoverOutcome(overview),
+    expected: 'a primary, and replicas that can succeed it',
+    found: `${streaming} of ${all} replicas stream`,
+    because: overview.sentence,
+    doesNotProve: 'that a commit succeeds, nor that a replica has the very last one',
+    durationMs,
+  };
+};
+
+const gauge = (name: string, help: string, value: number): Sample => ({
+  name,
+  help,
+  type: 'gauge',
+  values: [{ value }],
+});
+
+export const overviewSamples = (overview: Overview): readonly Sample[] => [
+  gauge(
+    'cluster_health',
+    'As agent status says it: 0 healthy, 1 degraded, 2 down, 3 unknown.',
+    outcomeCodes[overview.outcome],
+  ),
+  gauge(
+    'cluster_survives_loss',
+    '1 when the loss of the primary (Pulsar: of any one host) is known to be survived now.',
+    overview.survives === true ? 1 : 0,
+  ),
+  ...(overview.epoch === undefined
+    ? []
+    : [
+        gauge(
+          'cluster_replicas_streaming',
+          'Replicas that stream from the primary.',
+          streamsOf(overview).streaming,
+        ),
+      ]),
+];

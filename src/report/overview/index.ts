@@ -1,0 +1,136 @@
+/** The cluster at one look, from what its agents tell. Pure. */
+import { clusterPause } from '../../failover/recovery/pause.ts';
+import { withNames } from '../../membership/names.ts';
+import type { Overview, OverviewMember, Problem } from '../../model/overview.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { Outcome } from '../../model/verdict.ts';
+import { counted } from '../style.ts';
+import { type Ailment, ailmentsOf, quorumProblems, stateOf } from './ailments.ts';
+import { type Host, hostsOf, type Judged, type OverviewInput, partsOf } from './input.ts';
+import { judgePulsar, pulsarProfiles } from './pulsar.ts';
+import { judgeReplicated } from './replicated.ts';
+
+const judge = (input: OverviewInput, hosts: readonly Host[]): Judged => {
+  const profiles = Object.entries(input.profiles);
+  const database = profiles.find(([, profile]) => profile === 'mysql');
+  if (database !== undefined) return judgeReplicated(input, hosts, database[0]);
+  if (profiles.some(([, profile]) => pulsarProfiles.includes(profile))) return judgePulsar(input, hosts);
+  const heard = hosts.filter(({ status }) => status !== undefined).length;
+  return {
+    serves: true,
+    sentence: `${heard} of ${counted(hosts.length, 'agent')} answer.`,
+    rows: new Map(),
+    problems: [],
+  };
+};
+
+/** What is wrong around the hosts. */
+const surroundings = ({ facts }: OverviewInput, hosts: readonly Host[]): readonly Problem[] => {
+  const degraded = (because: string, remedy: string): Problem => ({ severity: 'degraded', because, remedy });
+  const readings = {
+    'the group': facts.members,
+    'the secret': facts.secrets,
+    'the role record': facts.roles,
+  };
+  const pause = clusterPause(facts.roles, facts.at);
+  const wanted = lastKnown(facts.members)?.value.desired ?? 0;
+  return [
+    ...Object.entries(readings).flatMap(([what, reading]) =>
+      reading.kind === 'unknown'
+        ? [degraded(`this host cannot read ${what}: ${reading.because}`, 'agent doctor')]
+        : [],
+    ),
+    ...(pause === undefined
+      ? []
+      : [
+          degraded(
+            `${pause.by} paused the cluster until ${pause.until}: ${pause.reason}`,
+            'agent resume --cluster',
+          ),
+        ]),
+    ...(hosts.length < wanted
+      ? [
+          degraded(
+            `the group has ${hosts.length} of the ${wanted} members that it wants`,
+            "look at the group's activity history",
+          ),
+        ]
+      : []),
+  ];
+};
+
+const bySeverity: readonly Problem['severity'][] = ['fail', 'unknown', 'degraded'];
+
+const worstFirst = <P extends Problem>(problems: readonly P[]): readonly P[] =>
+  problems.toSorted((a, b) => bySeverity.indexOf(a.severity) - bySeverity.indexOf(b.severity));
+
+const rowOf = (host: Host, ailments: readonly Ailment[], judged: Judged): OverviewMember => {
+  const { id, address, zone } = host.member;
+  const own = judged.problems.filter(({ instance }) => instance === id);
+  const health = worstFirst([...own, ...ailments])[0]?.severity ?? 'pass';
+  const note = worstFirst(ailments)[0]?.note;
+  return {
+    instance: id,
+    name: host.name,
+    ...(address === undefined ? {} : { address }),
+    ...(zone === undefined ? {} : { zone }),
+    self: host.self,
+    parts: partsOf(host),
+    state: stateOf(host, health),
+    health,
+    ...(note === undefined ? {} : { note }),
+    ...judged.rows.get(id),
+  };
+};
+
+const outcomeOf = ({ serves }: Judged, problems: readonly Problem[]): Outcome => {
+  if (serves !== true) return serves === false ? 'fail' : 'unknown';
+  return problems.length === 0 ? 'pass' : 'degraded';
+};
+
+export const overviewOf = (input: OverviewInput): Overview => {
+  const hosts = hostsOf(input);
+  const names = Object.fromEntries(hosts.map(({ member, name }) => [member.id, name]));
+  const judged = judge(input, hosts);
+  const seen = hosts.map((host) => ({
+    host,
+    ailments: ailmentsOf(host, input.details, judged.covers ?? []),
+  }));
+  const problems = worstFirst([
+    ...seen.flatMap(({ ailments }) => ailments.map(({ note: _, ...problem }) => problem)),
+    ...judged.problems,
+    ...quorumProblems(hosts, input.details),
+    ...surroundings(input, hosts),
+  ]).map((problem) => ({
+    ...problem,
+    because: withNames(problem.because, names),
+    remedy: withNames(problem.remedy, names),
+  }));
+  const { epoch, survives, moving } = judged;
+  const ages = hosts.flatMap(({ status }) => status?.about?.checkedMs ?? []);
+  return {
+    cluster: input.own.cluster,
+    outcome: outcomeOf(judged, problems),
+    sentence: withNames(judged.sentence, names),
+    at: input.facts.at.wall,
+    ...(ages.length === 0 ? {} : { checkedMs: Math.max(...ages) }),
+    ...(epoch === undefined ? {} : { epoch }),
+    ...(survives === undefined ? {} : { survives }),
+    ...(moving && { moving }),
+    members: seen.map(({ host, ailments }) => rowOf(host, ailments, judged)),
+    problems,
+  };
+};
+
+/** Before this agent has looked at anything. `failure`: why its first cycle did not end. */
+export const startingOverview = (cluster: string, at: number, failure: string | undefined): Overview => ({
+  cluster,
+  outcome: 'unknown',
+  sentence: "This host's agent has not seen the cluster yet.",
+  at,
+  members: [],
+  problems:
+    failure === undefined
+      ? []
+      : [{ severity: 'fail', because: `its cycle failed: ${failure}`, remedy: 'agent doctor' }],
+});

@@ -1,0 +1,63 @@
+/** The overview for people: a table, one sentence, and what is wrong. Pure. */
+import { columns } from '../../lib/columns.ts';
+import type { Overview, OverviewMember, Problem } from '../../model/overview.ts';
+import type { Outcome } from '../../model/verdict.ts';
+import type { Style } from '../style.ts';
+
+/** Hosts and servers write these texts: none of them may move a terminal's cursor, or begin a line of its own. */
+export const printable = (text: string): string => text.replaceAll(/\s*\p{Cc}[\s\p{Cc}]*/gu, ' ');
+
+const colourOf = (outcome: Outcome, style: Style) =>
+  ({ pass: style.good, degraded: style.warn, fail: style.bad, unknown: style.warn })[outcome];
+
+/** A cluster that is as it was configured, and would not survive a loss, is not called healthy. */
+export const headline = ({
+  outcome,
+  survives,
+  moving,
+}: Pick<Overview, 'outcome' | 'survives' | 'moving'>): string => {
+  if (moving) return 'changing its primary';
+  if (outcome === 'pass') return survives === false ? 'running' : 'healthy';
+  return { degraded: 'degraded', fail: 'down', unknown: 'in an unknown state' }[outcome];
+};
+
+type Column = readonly [title: string, cell: (member: OverviewMember) => string];
+
+const table: readonly Column[] = [
+  ['HOST', ({ name, self }) => (self ? `${name} *` : name)],
+  ['ADDRESS', ({ address }) => address ?? ''],
+  ['ROLE', ({ parts }) => parts.map(({ role }) => role).join(', ')],
+  ['STATE', ({ state }) => state],
+  ['LAG', ({ lagSeconds }) => (lagSeconds === undefined ? '' : `${lagSeconds} s`)],
+  ['VERSION', ({ parts }) => parts.flatMap(({ version }) => version ?? []).join(', ')],
+  ['ZONE', ({ zone }) => zone ?? ''],
+  ['NOTE', ({ note }) => note ?? ''],
+];
+
+/** A column in which nobody has anything is left out. */
+const tableLines = ({ members }: Overview, style: Style): readonly string[] => {
+  const used = table.filter(([, cell]) => members.some((member) => cell(member) !== ''));
+  const rowOf = (member: OverviewMember): readonly string[] =>
+    used.map(([title, cell]) => {
+      const text = printable(cell(member));
+      return title === 'STATE' ? colourOf(member.health, style)(text) : text;
+    });
+  return members.length === 0
+    ? []
+    : [...columns([used.map(([title]) => style.strong(title)), ...members.map(rowOf)]), ''];
+};
+
+export const problemLines = ({ severity, because, remedy }: Problem, style: Style): readonly string[] => [
+  `${colourOf(severity, style)(severity === 'fail' ? '!!' : ' !')} ${printable(because)}`,
+  `   remedy: ${printable(remedy)}`,
+];
+
+export const overviewLines = (overview: Overview, style: Style): readonly string[] => {
+  const { cluster, outcome, sentence, problems, doing } = overview;
+  return [
+    ...tableLines(overview, style),
+    `${colourOf(outcome, style)(`${printable(cluster)} is ${headline(overview)}.`)} ${printable(sentence)}`,
+    ...(doing === undefined ? [] : [`this host is working: ${printable(doing)}`]),
+    ...(problems.length === 0 ? [] : ['', ...problems.flatMap((problem) => problemLines(problem, style))]),
+  ];
+};

@@ -1,0 +1,49 @@
+import { describe, it } from 'vitest';
+import { exitCodes } from '../../src/model/errors.ts';
+import type { Overview } from '../../src/model/overview.ts';
+import { checkExit, checkReport } from '../../src/report/check.ts';
+import { metricsText } from '../../src/report/metrics.ts';
+import { failoverVerdict, overviewExit, overviewSamples } from '../../src/report/overview/health.ts';
+import { glanceText } from '../../src/report/status-text.ts';
+import { plain } from '../../src/report/style.ts';
+import { pulsarOverview } from '../support/overview/pulsar.ts';
+import { ailing, overviews } from '../support/overview/states.ts';
+import { expectGolden } from './golden.ts';
+
+const status = (overview: Overview): string =>
+  glanceText(
+    { schema: 'hostkeel/overview/1', ...overview, page: 'http://127.0.0.1:8700/' },
+    undefined,
+    plain,
+  );
+
+const metrics = (overview: Overview): string =>
+  metricsText(overviewSamples(overview)).replaceAll(/^#.*\n/gm, '');
+
+const check = (overview: Overview): string => {
+  const verdict = failoverVerdict('mysql', overview, 0);
+  return `check mysql/failover: ${verdict.outcome}, exit ${exitCodes[checkExit(checkReport([verdict]))].code}\n`;
+};
+
+const expectState = (name: string, overview: Overview, more: string): void =>
+  expectGolden(
+    `states/${name}`,
+    exitCodes[overviewExit(overview)].code,
+    'txt',
+    `${status(overview)}\n${more}${metrics(overview)}`,
+  );
+
+describe('status, its exit code, the check and the metrics are those of the golden files:', () => {
+  it.each(overviews())('MySQL, %s', (name, overview) => expectState(name, overview, check(overview)));
+
+  const storage = (outcome: string) => ailing('storage', outcome, 'quorum', 'broker');
+  const hangs = { checks: [ailing('health', 'fail', 'write', 'broker'), storage('fail')] };
+  const lost = { down: true, checks: [ailing('process', 'fail', 'process', 'zookeeper')] } as const;
+  it.each([
+    ['healthy', pulsarOverview()],
+    ['lost-host', pulsarOverview({ 'i-1': { checks: [storage('degraded')] }, 'i-3': 'silent' })],
+    ['no-quorum', pulsarOverview({ 'i-1': { down: true }, 'i-2': lost, 'i-3': lost })],
+    ['no-storage', pulsarOverview({ 'i-1': hangs, 'i-2': hangs, 'i-3': hangs })],
+    ['cut-off', pulsarOverview({ 'i-1': { down: true }, 'i-2': 'silent', 'i-3': 'silent' })],
+  ])('Pulsar, %s', (name, overview) => expectState(`pulsar-${name}`, overview, ''));
+});

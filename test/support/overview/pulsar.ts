@@ -1,0 +1,41 @@
+/** A Pulsar cluster of three hosts that each run all three services, as the agent of the first sees it. */
+import type { Overview } from '../../../src/model/overview.ts';
+import type { AilingCheck } from '../../../src/model/peer.ts';
+import { overviewOf } from '../../../src/report/overview/index.ts';
+import { type Forced, inputIn } from './states.ts';
+
+export interface PulsarHost {
+  readonly checks?: readonly AilingCheck[];
+  /** Its ZooKeeper server does not serve. */
+  readonly down?: true;
+}
+
+const forcedOf = (id: string, { checks = [], down }: PulsarHost): Forced => ({
+  about: { hostname: `events-${id.slice(2)}`, checks },
+  status: {
+    cluster: 'events',
+    services: {
+      zookeeper: {
+        mode: down ? null : id === 'i-2' ? 'leader' : 'follower',
+        serving: !down,
+        version: '3.9.3',
+        written: '1 2 3',
+      },
+      bookkeeper: { version: '4.17.1' },
+      broker: { version: '4.0.4' },
+    },
+  },
+});
+
+export const pulsarOverview = (
+  given: { readonly [instance: string]: PulsarHost | 'silent' } = {},
+): Overview => {
+  const told = (id: string) => forcedOf(id, given[id] === 'silent' ? {} : (given[id] ?? {}));
+  const ids = ['i-1', 'i-2', 'i-3'];
+  const profiles = { zookeeper: 'zookeeper', bookkeeper: 'bookkeeper', broker: 'broker' };
+  const { remembered } = inputIn({ hosts: Object.fromEntries(ids.map((id) => [id, told(id)])) });
+  const hosts = Object.fromEntries(
+    ids.map((id) => [id, given[id] === 'silent' ? ('silent' as const) : told(id)]),
+  );
+  return overviewOf({ ...inputIn({ hosts, profiles }), remembered });
+};

@@ -1,0 +1,113 @@
+/** Whatever ails the hosts, and whichever host is asked: what the overview says is so. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { known } from '../../../../src/model/reading.ts';
+import { overviewOf } from '../../../../src/report/overview/index.ts';
+import { headline, overviewLines } from '../../../../src/report/overview/text.ts';
+import { plain } from '../../../../src/report/style.ts';
+import * as by from '../../../support/builders/mysql.ts';
+import { arbiter, recovery } from '../../../support/builders/role.ts';
+import * as forced from '../../../support/overview/states.ts';
+
+const { overviewIn, inputIn } = forced;
+
+/** What each ailment of a replica takes from a failover among three: both replicas have to vote, one has to be fit. */
+const ailments = {
+  well: { host: {}, votes: true, fit: true },
+  stopped: { host: forced.stopped, votes: true, fit: false },
+  down: { host: forced.serverDown, votes: true, fit: false },
+  paused: { host: forced.paused, votes: true, fit: false },
+  errant: { host: forced.errant, votes: true, fit: false },
+  full: { host: forced.full, votes: false, fit: false },
+  withoutRaft: { host: forced.withoutRaft, votes: false, fit: true },
+  silent: { host: 'silent', votes: false, fit: false },
+} as const;
+
+const pairs = Object.entries(ailments).flatMap(([a, second]) =>
+  Object.entries(ailments).map(([b, third]) => ({ a, b, second, third })),
+);
+
+describe('the overview of a primary with two replicas', () => {
+  it.each(pairs)(
+    'tells whether its loss would be survived with one $a and one $b',
+    ({ a, b, second, third }) => {
+      const hosts = { 'i-2': second.host, 'i-3': third.host };
+      for (const self of [
+        'i-1',
+        ...Object.entries(hosts).flatMap(([id, host]) => (host === 'silent' ? [] : [id])),
+      ]) {
+        const overview = overviewIn({ self, hosts });
+        expect(overview.survives, self).toBe(second.votes && third.votes && (second.fit || third.fit));
+        expect(overview.outcome, self).toBe(a === 'well' && b === 'well' ? 'pass' : 'degraded');
+      }
+    },
+  );
+
+  it('goes by the look of this moment, not by what the last cycle published', () => {
+    const justStopped = { status: { serving: { primary: false, replica: false } } };
+    expect(overviewIn({ hosts: { 'i-2': justStopped, 'i-3': justStopped } }).survives).toBe(false);
+    const justStarted = { ...forced.stopped, status: {} };
+    expect(overviewIn({ hosts: { 'i-2': justStarted } }).outcome).toBe('pass');
+  });
+
+  it('judges agents of an earlier release by what they publish, and names them by their address', () => {
+    const withOld = (host: forced.Forced) => {
+      const input = inputIn();
+      const { about: _, serving: __, ...status } = forced.statusIn('i-2', host);
+      const peers = input.facts.peers.map((p) => (p.instance === 'i-2' ? { ...p, status } : p));
+      return overviewOf({ ...input, facts: { ...input.facts, peers }, remembered: new Map() });
+    };
+    expect(withOld({})).toMatchObject({ outcome: 'pass', survives: true });
+    expect(withOld(forced.stopped).members[0]).toMatchObject({ name: '10.0.0.2', state: 'stopped' });
+  });
+
+  it('is not healthy while recoveries are off or one runs', () => {
+    const view = inputIn().facts.arbiter;
+    if (view?.kind !== 'known') throw new Error('the sample has no arbiter');
+    const off = known({ ...view.value, enabled: false }, by.now);
+    for (const seen of [off, arbiter([recovery('r1', 'i-1')], view.value.servers)])
+      expect(overviewIn({ facts: { arbiter: seen } })).toMatchObject({
+        outcome: 'degraded',
+        survives: false,
+      });
+  });
+
+  it('says who is becoming the primary while an epoch is not open', () => {
+    const writers = [by.writerEntry(1, 'i-1'), by.writerEntry(2, 'i-2')];
+    const roles = known(by.record({ writers, opened: [by.openedEntry(1)] }), by.now);
+    const overview = overviewIn({ self: 'i-3', hosts: { 'i-1': 'silent' }, facts: { roles } });
+    expect(overview).toMatchObject({
+      outcome: 'fail',
+      moving: true,
+      sentence: 'orders-2 is becoming the primary.',
+    });
+  });
+
+  it('calls a cluster that is configured without failover running, not healthy', () => {
+    const overview = overviewIn({ profiles: { mysql: 'mysql' } });
+    expect([overview.outcome, headline(overview)]).toEqual(['pass', 'running']);
+    expect(overview.sentence).toContain('would not be survived: no Orchestrator is configured');
+  });
+
+  it('shows what hosts tell as text: no line and no escape of theirs reaches a terminal', () => {
+    const linesWith = (text: string) =>
+      overviewLines(
+        overviewIn({
+          hosts: {
+            'i-1': { about: { failing: true } },
+            'i-2': {
+              about: { hostname: text, stages: [{ name: text, result: 'failed' }] },
+              server: { version: text },
+            },
+          },
+          details: { failure: text },
+        }),
+        plain,
+      );
+    fc.assert(
+      fc.property(fc.string({ unit: 'binary-ascii' }), (text) => {
+        expect(linesWith(text).join('')).not.toMatch(/\p{Cc}/u);
+      }),
+    );
+  });
+});
