@@ -14,6 +14,7 @@ import {
   untilStreamed,
   writerOf,
 } from '../../support/cluster/standing.ts';
+import { variation } from '../../support/runner/variation.ts';
 
 /** A planned takeover may be stopped by a pause of the cluster, which each agent comes to know of soon. */
 const yamlAtBoot = `${agentYaml}    options:
@@ -111,25 +112,30 @@ describe('agent switchover', () => {
     expect(await writerOf(cluster.hosts)).toBe(writer);
   }, 180_000);
 
-  it('is stopped by a declared maintenance before anybody is closed, and the servers stand as before', async () => {
-    const { writer, target, third } = await castOf(cluster);
-    const before = await topEpoch(cluster.aws);
-    const load = await startLoad(cluster);
-    await untilSeenCaughtUp();
-    await pauseCluster(writer);
-    const { code, stdout, stderr } = await switchover(third, target, '--yes');
-    await writer.run(['agent', 'resume', '--cluster']);
-    expect({ code, stdout, stderr }).toMatchObject({
-      code: 1,
-      stdout: expect.stringContaining(`${writer.name} goes on as the writer of epoch ${before.epoch}`),
-      stderr: expect.stringContaining(`${writer.name} (${writer.address}) is open again`),
-    });
-    expect(stdout).toContain('root: new disks');
-    const seen = await end('stopped by a maintenance', load);
-    expect(seen.writer).toBe(writer);
-    expect(seen.rows.filter(({ because = '' }) => /read.only/i.test(because))).toEqual([]);
-    expect(await topEpoch(cluster.aws)).toEqual(before);
-  }, 180_000);
+  // By default: the next test, integration/hook-trouble, and unit/failover/recovery/veto.
+  variation(
+    'is stopped by a declared maintenance before anybody is closed, and the servers stand as before',
+    async () => {
+      const { writer, target, third } = await castOf(cluster);
+      const before = await topEpoch(cluster.aws);
+      const load = await startLoad(cluster);
+      await untilSeenCaughtUp();
+      await pauseCluster(writer);
+      const { code, stdout, stderr } = await switchover(third, target, '--yes');
+      await writer.run(['agent', 'resume', '--cluster']);
+      expect({ code, stdout, stderr }).toMatchObject({
+        code: 1,
+        stdout: expect.stringContaining(`${writer.name} goes on as the writer of epoch ${before.epoch}`),
+        stderr: expect.stringContaining(`${writer.name} (${writer.address}) is open again`),
+      });
+      expect(stdout).toContain('root: new disks');
+      const seen = await end('stopped by a maintenance', load);
+      expect(seen.writer).toBe(writer);
+      expect(seen.rows.filter(({ because = '' }) => /read.only/i.test(because))).toEqual([]);
+      expect(await topEpoch(cluster.aws)).toEqual(before);
+    },
+    180_000,
+  );
 
   it.each(askedOn)(
     'that Orchestrator gives up is undone at once, asked on the host of the %s: the old writer goes on in its epoch',
@@ -141,6 +147,7 @@ describe('agent switchover', () => {
       await untilLeads(cluster.hosts, target);
       const load = await startLoad(cluster);
       await untilStreamed(cluster.hosts, 'before it fails');
+      await untilSeenCaughtUp();
       const held = await holdTable(target, 'client.numbers');
       // By then the third server has rows that the target lacks.
       await load.untilAcknowledged(Date.now() + 1_000, [writer]);

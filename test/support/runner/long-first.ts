@@ -33,7 +33,7 @@ const long = [
   'integration/mysql/mysql-backup',
   'integration/zookeeper/truth',
   'integration/mysql/mysql-failover',
-  'integration/mysql/mysql-join',
+  'integration/mysql/mysql-join.variation',
   'integration/mysql/mysql-copy',
   'integration/mysql/mysql',
   'integration/mysql/takeover',

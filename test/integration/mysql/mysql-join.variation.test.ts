@@ -1,4 +1,7 @@
-/** A MySQL server without data joins a cluster whose oldest binary logs are gone: all of it is the profile's, but the unit that copies. */
+/**
+ * A MySQL server without data joins a cluster whose oldest binary logs are gone: all of it is the profile's, but the unit that copies.
+ * By default: mysql-copy.test.ts, and on hosts trouble/copied and trouble/adopted.
+ */
 import { mkdirSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { takeClone } from '../../../src/data/mysql/take.ts';
