@@ -1,5 +1,7 @@
 /** Which stage may take its turn: after what it depends on, and only if that came well. */
+
 import type { PlannedStage } from '../model/plan.ts';
+import { awaitedStage } from '../model/plan.ts';
 import type { End } from './record.ts';
 
 /** A stage's end, and whether those that depend on it have to stay away. */
@@ -45,7 +47,7 @@ export const hindrance = (
       return { kind: 'skipped', reason: `stage ${name} failed` };
     }
     if (end.kind === 'waiting' && !(end.apart === true && turn.stage.service !== stage.service)) {
-      return { kind: 'waiting', reason: `waits for stage ${name}`, for: [`stage ${name}`] };
+      return { kind: 'waiting', reason: `waits for stage ${name}`, for: [awaitedStage(name)] };
     }
   }
   return undefined;

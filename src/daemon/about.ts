@@ -1,6 +1,7 @@
 /** What this agent tells the others for their overview. Names only: a reason may quote data, and anybody may ask a peer. */
 import type { LeaseView } from '../model/lease.ts';
 import type { About } from '../model/peer.ts';
+import { type StageResult, waitingStages } from '../model/plan.ts';
 import type { Instant } from '../model/time.ts';
 import type { Board, Snapshot } from './snapshot.ts';
 
@@ -14,6 +15,21 @@ export interface AboutInput {
   readonly switchesTo: string | undefined;
 }
 
+/** A wait of an optional stage holds nothing up. One whose cause is such a stage is told all the same. */
+const stagesOf = (stages: readonly StageResult[]): About['stages'] => {
+  const isHeld = stages.some(({ required, result }) => required && result === 'waiting');
+  const causes = waitingStages(stages);
+  const required = causes.filter((stage) => stage.required);
+  return [
+    ...stages.filter(({ result }) => result === 'failed').map(({ name, result }) => ({ name, result })),
+    ...(isHeld && required.length === 0 ? causes : required).map(({ name, result, waitingFor }) => ({
+      name,
+      result,
+      waitsFor: waitingFor.join(', '),
+    })),
+  ];
+};
+
 export const aboutOf = ({ hostname, board, now, lease, switchesTo }: AboutInput): About => {
   const { latest } = board;
   return {
@@ -22,9 +38,7 @@ export const aboutOf = ({ hostname, board, now, lease, switchesTo }: AboutInput)
     checks: (latest?.verdicts ?? [])
       .filter(({ outcome }) => outcome !== 'pass')
       .map(({ service, check, level, outcome }) => ({ service, check, level, outcome })),
-    stages: (latest?.outcome.stages ?? [])
-      .filter(({ result, required }) => result === 'failed' || (required && result === 'waiting'))
-      .map(({ name, result }) => ({ name, result })),
+    stages: stagesOf(latest?.outcome.stages ?? []),
     ...(board.isFailing ? { failing: true } : {}),
     ...(board.refused === undefined ? {} : { refused: true }),
     ...(lease === undefined || lease.kind === 'none'

@@ -35,7 +35,7 @@ export interface About {
   readonly checkedMs?: number;
   readonly checks: readonly AilingCheck[];
   /** Those that failed or wait. */
-  readonly stages: readonly { readonly name: string; readonly result: string }[];
+  readonly stages: readonly { readonly name: string; readonly result: string; readonly waitsFor?: string }[];
   /** Its newest cycle did not come to its end. */
   readonly failing?: true;
   /** It runs with an older configuration than that on its disk. */

@@ -70,6 +70,16 @@ export interface StageResult {
   readonly pending: readonly Skip[];
 }
 
+/** In `waitingFor` of a stage that depends on one that waits. */
+export const awaitedStage = (name: string): string => `stage ${name}`;
+
+/** The stages that wait for something of their own, not for another stage. */
+export const waitingStages = (stages: readonly StageResult[]): readonly StageResult[] =>
+  stages.filter(
+    ({ result, waitingFor }) =>
+      result === 'waiting' && !stages.some(({ name }) => waitingFor.includes(awaitedStage(name))),
+  );
+
 /** One cycle's result: the sentence comes from `report`. */
 export interface Outcome {
   readonly stages: readonly StageResult[];

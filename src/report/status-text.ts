@@ -3,6 +3,7 @@ import { columns } from '../lib/columns.ts';
 import { showDuration } from '../lib/quantity.ts';
 import { withNames } from '../membership/names.ts';
 import type { OverviewReport } from '../model/overview.ts';
+import { waitingStages } from '../model/plan.ts';
 import { clusterPauseLines } from './cluster-pause.ts';
 import { stageLines } from './outcome.ts';
 import { overviewLines, printable } from './overview/text.ts';
@@ -91,7 +92,10 @@ const selfLine = ({ self }: StatusReport): string => {
 };
 
 /** What only this host knows, and what makes the cluster no less healthy. */
-const remarks = ({ pending, image }: StatusReport): readonly string[] => [
+const remarks = ({ pending, image, stages }: StatusReport): readonly string[] => [
+  ...waitingStages(stages).flatMap(({ name, required, reason }) =>
+    required ? [] : [`here, ${name} ${reason}`],
+  ),
   ...pending.map(({ subject, because }) => `pending here: ${subject}: ${because}`),
   ...(image?.findings ?? []).map(
     ({ subject, found }) => `differs from the image ${image?.image}: ${subject}: ${found}`,

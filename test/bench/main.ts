@@ -19,6 +19,7 @@ import { planning } from './parts/plan.ts';
 import { pulsar } from './parts/pulsar.ts';
 import { pulsarStart } from './parts/pulsar-start.ts';
 import { start } from './parts/start.ts';
+import { status } from './parts/status.ts';
 import { budgetTable, writeReport } from './report.ts';
 
 /** In the order of the report. Failovers come last: they leave the cluster another one. */
@@ -28,6 +29,7 @@ const parts: readonly Part[] = [
   packaged,
   baking,
   planning,
+  status,
   checks,
   memory,
   booting,

@@ -37,7 +37,7 @@ const shown: { readonly [K in 'about' | 'serving']: Check } = {
     Array.isArray(v.checks) &&
     v.checks.every((check) => hasTexts(check, 'service', 'check', 'level', 'outcome')) &&
     Array.isArray(v.stages) &&
-    v.stages.every((stage) => hasTexts(stage, 'name', 'result')),
+    v.stages.every((stage) => hasTexts(stage, 'name', 'result') && isAbsentOr(isText)(stage.waitsFor)),
   serving: (v) =>
     isFields(v) &&
     typeof v.primary === 'boolean' &&

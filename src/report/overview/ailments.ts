@@ -68,16 +68,17 @@ const ofAgent = (host: Host, about: About | undefined, own: OwnDetails | undefin
   return found;
 };
 
-/** The first that failed, else the first that waits: the others mostly wait for that one. */
-const ofStages = (host: Host, { stages }: About, own: OwnDetails | undefined): readonly Ailment[] => {
-  const stage = stages.find(({ result }) => result === 'failed') ?? stages[0];
-  if (stage === undefined) return [];
-  const detail = own?.stages.find(({ name }) => name === stage.name);
-  const remedy = detail?.remedy ?? onHost('agent explain', host);
-  return stage.result === 'failed'
-    ? [ailment(host, 'fail', `${stage.name} failed`, detail?.reason, remedy)]
-    : [ailment(host, 'degraded', `${stage.name} waits`, detail?.reason, remedy)];
-};
+const ofStages = (host: Host, { stages }: About, own: OwnDetails | undefined): readonly Ailment[] =>
+  stages.map(({ name, result, waitsFor }) => {
+    const detail = own?.stages.find((stage) => stage.name === name);
+    const remedy = detail?.remedy ?? onHost(own === undefined ? 'agent status' : 'agent explain', host);
+    if (result === 'failed') return ailment(host, 'fail', `${name} failed`, detail?.reason, remedy);
+    const note = waitsFor ? `waits for ${waitsFor}` : `${name} waits`;
+    return {
+      ...problemOf(host, 'degraded', `${name} ${detail?.reason ?? (waitsFor ? note : 'waits')}`, remedy),
+      note,
+    };
+  });
 
 export const nameOfCheck = ({ service, check }: Pick<AilingCheck, 'service' | 'check'>): string =>
   `${service}/${check}`;

@@ -1,6 +1,6 @@
 /** The cluster at one look, from what its agents tell. Pure. */
 import { clusterPause } from '../../failover/recovery/pause.ts';
-import { withNames } from '../../membership/names.ts';
+import { type HostNames, withNames } from '../../membership/names.ts';
 import type { Overview, OverviewMember, Problem } from '../../model/overview.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Outcome } from '../../model/verdict.ts';
@@ -64,7 +64,12 @@ const bySeverity: readonly Problem['severity'][] = ['fail', 'unknown', 'degraded
 const worstFirst = <P extends Problem>(problems: readonly P[]): readonly P[] =>
   problems.toSorted((a, b) => bySeverity.indexOf(a.severity) - bySeverity.indexOf(b.severity));
 
-const rowOf = (host: Host, ailments: readonly Ailment[], judged: Judged): OverviewMember => {
+const rowOf = (
+  host: Host,
+  ailments: readonly Ailment[],
+  judged: Judged,
+  names: HostNames,
+): OverviewMember => {
   const { id, address, zone } = host.member;
   const own = judged.problems.filter(({ instance }) => instance === id);
   const health = worstFirst([...own, ...ailments])[0]?.severity ?? 'pass';
@@ -78,7 +83,7 @@ const rowOf = (host: Host, ailments: readonly Ailment[], judged: Judged): Overvi
     parts: partsOf(host),
     state: stateOf(host, health),
     health,
-    ...(note === undefined ? {} : { note }),
+    ...(note === undefined ? {} : { note: withNames(note, names) }),
     ...judged.rows.get(id),
   };
 };
@@ -117,7 +122,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ...(epoch === undefined ? {} : { epoch }),
     ...(survives === undefined ? {} : { survives }),
     ...(moving && { moving }),
-    members: seen.map(({ host, ailments }) => rowOf(host, ailments, judged)),
+    members: seen.map(({ host, ailments }) => rowOf(host, ailments, judged, names)),
     problems,
   };
 };

@@ -47,9 +47,13 @@ const tableLines = ({ members }: Overview, style: Style): readonly string[] => {
     : [...columns([used.map(([title]) => style.strong(title)), ...members.map(rowOf)]), ''];
 };
 
-export const problemLines = ({ severity, because, remedy }: Problem, style: Style): readonly string[] => [
-  `${colourOf(severity, style)(severity === 'fail' ? '!!' : ' !')} ${printable(because)}`,
-  `   remedy: ${printable(remedy)}`,
+/** A reason may have statements to run on lines of their own. These stay below its first. */
+const paragraph = (head: string, text: string): readonly string[] =>
+  text.split('\n').map((line, i) => `${i === 0 ? head : '     '}${printable(line)}`);
+
+const problemLines = ({ severity, because, remedy }: Problem, style: Style): readonly string[] => [
+  ...paragraph(`${colourOf(severity, style)(severity === 'fail' ? '!!' : ' !')} `, because),
+  ...paragraph('   remedy: ', remedy),
 ];
 
 export const overviewLines = (overview: Overview, style: Style): readonly string[] => {

@@ -4,6 +4,7 @@ import type { Facts } from '../../../src/model/facts.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { Overview } from '../../../src/model/overview.ts';
 import type { About, AilingCheck, PeerStatus } from '../../../src/model/peer.ts';
+import type { StageResult } from '../../../src/model/plan.ts';
 import { known, unknown } from '../../../src/model/reading.ts';
 import { overviewOf } from '../../../src/report/overview/index.ts';
 import type { OverviewInput, OwnDetails } from '../../../src/report/overview/input.ts';
@@ -128,6 +129,19 @@ export const withoutRaft: Forced = {
 };
 export const serverDown: Forced = { status: { serving: { ...idle, silent: true } } };
 
+const copying: StageResult = {
+  name: 'mysql',
+  service: 'mysql',
+  required: true,
+  result: 'waiting',
+  reason: 'waits until its data is copied from i-2 (10.0.0.2): 12 GiB of 40 GiB, 4m left',
+  exit: 'tempfail',
+  durationMs: 1,
+  done: [],
+  waitingFor: ['i-2 (10.0.0.2)'],
+  pending: [],
+};
+
 export const states = {
   healthy: {},
   'replication-stopped-on-one': { hosts: { 'i-2': stopped } },
@@ -155,6 +169,17 @@ export const states = {
   'dead-agent-of-primary': { self: 'i-2', hosts: { 'i-1': 'silent' } },
   'primary-down': { self: 'i-2', hosts: { 'i-1': serverDown, 'i-2': stopped, 'i-3': stopped } },
   'role-store-silent': { facts: { roles: unknown('SSM did not answer within 5 s', known(record, by.now)) } },
+  joining: {
+    self: 'i-3',
+    hosts: {
+      'i-3': {
+        status: { serving: { ...idle, silent: true } },
+        server: { awaitsData: true },
+        about: { stages: [{ name: 'mysql', result: 'waiting', waitsFor: 'i-2 (10.0.0.2)' }] },
+      },
+    },
+    details: { stages: [copying] },
+  },
   switchover: {
     hosts: { 'i-1': { about: { switchesTo: 'i-2' }, status: { serving: idle }, server: { readOnly: true } } },
   },

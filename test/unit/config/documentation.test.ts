@@ -5,11 +5,13 @@ import { loadConfig } from '../../../src/config/load.ts';
 import { referenceNames } from '../../../src/config/references.ts';
 import { daemonSamples } from '../../../src/daemon/samples.ts';
 import { Board } from '../../../src/daemon/snapshot.ts';
+import { overviewSamples } from '../../../src/report/overview/health.ts';
 import { profiles } from '../../../src/services/index.ts';
 import { dialects } from '../../../src/services/mysql/dialect/index.ts';
 import { judgeBackup } from '../../../src/services/mysql/verdict-backup.ts';
 import { judgeProof } from '../../../src/services/mysql/verdict-proof.ts';
 import { snapshotOf } from '../../support/builders/daemon.ts';
+import { overviewIn } from '../../support/overview/states.ts';
 import { main, sourceOf } from './sample.ts';
 
 const textOf = (path: string): string => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');
@@ -56,11 +58,21 @@ describe('docs/configuration.md', () => {
     const snapshot = snapshotOf(undefined, { verdicts });
     const board = new Board(snapshot.at);
     board.post(snapshot);
-    const exist = daemonSamples(board, snapshot.at).map(({ name }) => `hostkeel_${name}`);
+    const exist = [...daemonSamples(board, snapshot.at), ...overviewSamples(overviewIn())].map(
+      ({ name }) => `hostkeel_${name}`,
+    );
     const named = page.match(/hostkeel_\w+/g) ?? [];
     expect(named.length).toBeGreaterThan(5);
     expect(exist).toEqual(expect.arrayContaining(named));
   });
+});
+
+it.each([
+  ['README.md', 'healthy.0'],
+  ['docs/status.md', 'replication-stopped-on-all.1'],
+])('%s shows agent status as it is', (path, state) => {
+  const [shown = ''] = textOf(`test/golden/states/${state}.golden.txt`).split('\n\n* this host');
+  expect(textOf(path)).toContain(shown.replaceAll(/^(?=.)/gm, '    '));
 });
 
 describe('docs/mysql.md', () => {

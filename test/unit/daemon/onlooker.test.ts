@@ -5,12 +5,13 @@ import { Onlooker } from '../../../src/daemon/onlooker.ts';
 import { Board } from '../../../src/daemon/snapshot.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import type { PeerAnswer } from '../../../src/model/peer.ts';
+import { awaitedStage } from '../../../src/model/plan.ts';
 import type { PeerQuestion } from '../../../src/providers/peers/port.ts';
 import { decodeStatus } from '../../../src/providers/peers/status.ts';
 import * as by from '../../support/builders/mysql.ts';
 import { callRoute, viewSample } from '../../support/builders/view.ts';
 import { inputIn, type State, statusIn, stopped } from '../../support/overview/states.ts';
-import { failed, outcomeOf, verdict } from '../report/sample.ts';
+import { failed, outcomeOf, verdict, waiting } from '../report/sample.ts';
 
 const answerOf = (id: string, status = statusIn(id)): PeerAnswer => ({
   instance: id,
@@ -132,6 +133,21 @@ describe('what a peer is told for its overview', () => {
       serving: { primary: false },
       about: { refused: true, checks: [{ check: 'replication' }], stages: [{ name: 'orchestrator' }] },
     });
+  });
+
+  it('names the stage that waits, and not those behind it', () => {
+    const behind = { ...waiting, name: 'orchestrator', waitingFor: [awaitedStage(waiting.name)] };
+    const optional = { ...waiting, name: 'mysql/place', required: false };
+    const latest = { at: by.now, durationMs: 0, verdicts: [], outcome: outcomeOf(behind, optional, waiting) };
+    const board = { latest, isFailing: false, refused: undefined };
+    const { stages } = aboutOf({
+      hostname: 'orders-1',
+      board,
+      now: by.now,
+      lease: undefined,
+      switchesTo: undefined,
+    });
+    expect(stages).toEqual([{ name: 'mysql/role', result: 'waiting', waitsFor: 'i-0c (10.77.0.13)' }]);
   });
 
   it('is left out where it cannot be read, and the vote in the same answer counts', () => {
