@@ -5,6 +5,7 @@ import type { Assembly } from '../compose/assembly.ts';
 import { guardOf } from '../compose/guard.ts';
 import { openAgent, peerKeyOf } from '../compose/open.ts';
 import { digestOf, diskSource, readSources } from '../config/source.ts';
+import { closerLook } from '../daemon/closers.ts';
 import type { RoleWriting } from '../daemon/cluster-pause.ts';
 import { restAfterEarlyEnd } from '../daemon/early-end.ts';
 import type { Log } from '../daemon/loop.ts';
@@ -67,6 +68,7 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
         departs: async (limits) => agent.assembled?.ports.cloud.departs(limits) ?? false,
         keyOf: peerKeyOf,
         proofs,
+        missingCloser: closerLook(adapters.units, adapters.clock, ctx.env),
         peers: (config) => createPeers(config, adapters),
         guard: guardOf(opened, log, { runtime: ctx.paths.runtime, environment: ctx.env }),
         journal,

@@ -7,9 +7,10 @@ import type { Board, Snapshot } from './snapshot.ts';
 
 export interface AboutInput {
   readonly hostname: string;
-  readonly board: Pick<Board, 'isFailing' | 'refused'> & {
-    readonly latest: Pick<Snapshot, 'at' | 'durationMs' | 'outcome' | 'verdicts'> | undefined;
-  };
+  readonly board: Pick<Board, 'isFailing' | 'refused'> &
+    Partial<Pick<Board, 'unfenced'>> & {
+      readonly latest: Pick<Snapshot, 'at' | 'durationMs' | 'outcome' | 'verdicts'> | undefined;
+    };
   readonly now: Instant;
   readonly lease: LeaseView | undefined;
   readonly switchesTo: string | undefined;
@@ -40,6 +41,7 @@ export const aboutOf = ({ hostname, board, now, lease, switchesTo }: AboutInput)
       .map(({ service, check, level, outcome }) => ({ service, check, level, outcome })),
     stages: stagesOf(latest?.outcome.stages ?? []),
     ...(board.isFailing ? { failing: true } : {}),
+    ...(board.unfenced === undefined ? {} : { unfenced: true }),
     ...(board.refused === undefined ? {} : { refused: true }),
     ...(lease === undefined || lease.kind === 'none'
       ? {}

@@ -104,3 +104,13 @@ export const missingCloser = async (
   if (!open) await look.answer;
   return unwatched(environment) ?? look.missing ?? (open ? undefined : look.doubt);
 };
+
+/** For people. It has looks of its own: no lease rests on an answer that was got for them. */
+export const closerLook = (units: Asked, clock: Pick<Clock, 'now'>, environment: Environment) => {
+  const apart: Asked = { commands: (names, limits) => units.commands(names, limits) };
+  return async (): Promise<string | undefined> => {
+    const look = lookAt(apart, clock.now().mono);
+    await look.answer;
+    return unwatched(environment) ?? look.missing;
+  };
+};

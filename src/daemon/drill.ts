@@ -19,7 +19,7 @@ export interface DrillDeps {
 }
 
 /** The maintenance that is declared to this host's hooks; empty when none is. */
-export const vetoOf = async ({ service: { files } }: Pick<DrillDeps, 'service'>): Promise<string> => {
+const vetoOf = async ({ service: { files } }: DrillDeps): Promise<string> => {
   const file = await files.inspect(vetoPath, { text: true });
   return file.text ?? '';
 };

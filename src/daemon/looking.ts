@@ -1,6 +1,5 @@
 /** The listeners' view with the overview of the cluster in it, and orders that take hosts by their names. */
 import { overviewSamples } from '../report/overview/health.ts';
-import { vetoOf } from './drill.ts';
 import type { Control } from './http/routes.ts';
 import type { View } from './http/view-port.ts';
 import { Onlooker, type OnlookerDeps } from './onlooker.ts';
@@ -16,7 +15,7 @@ const pageAt = (listen: string): string => `http://${listen.replace(/^0\.0\.0\.0
 
 export const lookingOf = (deps: ViewDeps & Pick<OnlookerDeps, 'peers'>): Looking => {
   const own = viewOf(deps);
-  const onlooker = new Onlooker({ ...deps, ...own, veto: () => vetoOf(deps) });
+  const onlooker = new Onlooker({ ...deps, ...own });
   const page = pageAt(deps.agent.config.api.listen);
   const view: View = {
     ...own,
@@ -25,6 +24,18 @@ export const lookingOf = (deps: ViewDeps & Pick<OnlookerDeps, 'peers'>): Looking
     metrics: () => [...own.metrics(), ...overviewSamples(onlooker.recall())],
   };
   return { view, onlooker };
+};
+
+/** After a cycle at rest: a replica is to hear before a failover that it would get no lease. */
+export const lookAtFence = async (
+  { board, agent }: Pick<ViewDeps, 'board' | 'agent'>,
+  missing: () => Promise<string | undefined>,
+): Promise<void> => {
+  const { latest } = board;
+  if (latest === undefined || latest.urgent) return;
+  const mayLead =
+    latest.facts.peers.length > 0 && agent.assembled?.services.some(({ guards }) => guards) === true;
+  board.unfenced = mayLead ? await missing() : undefined;
 };
 
 export const takingNames = (control: Control, onlooker: Pick<Onlooker, 'instanceOf'>): Control => ({

@@ -2,7 +2,6 @@
  * The daemon's look at the cluster for people: asks the peers anew, and judges by what they say. It has a memory of its own, and
  * no decision of the agent rests on it.
  */
-import { decideDrill } from '../failover/drill/decide.ts';
 import type { Clock } from '../host/clock/port.ts';
 import { type HostNames, hostsCalled, namesOf } from '../membership/names.ts';
 import type { AgentConfig } from '../model/config.ts';
@@ -23,13 +22,11 @@ import type { Board } from './snapshot.ts';
 
 export interface OnlookerDeps {
   readonly clock: Clock;
-  readonly board: Pick<Board, 'latest' | 'refused' | 'failure' | 'doing'>;
+  readonly board: Pick<Board, 'latest' | 'refused' | 'failure' | 'doing' | 'unfenced'>;
   readonly agent: Pick<PresentAgent, 'config' | 'facts' | 'assembled'>;
   readonly peers: (config: AgentConfig) => Peers;
   readonly ownStatus: () => PeerStatus | undefined;
   readonly serving: () => Promise<Serving>;
-  /** The maintenance that is declared to this host's hooks; empty when none is. */
-  readonly veto: () => Promise<string>;
   readonly wake: (because: string) => void;
 }
 
@@ -48,7 +45,6 @@ export class Onlooker {
   readonly #asking = new Map<string, Promise<void>>();
   readonly #remembered = new Map<string, PeerStatus>();
   #woke = Number.NEGATIVE_INFINITY;
-  #veto = '';
 
   constructor(deps: OnlookerDeps) {
     this.#deps = deps;
@@ -56,7 +52,7 @@ export class Onlooker {
 
   /** Never waits for the cloud or the role store. */
   async look(): Promise<Overview> {
-    const { agent, serving, veto, clock, wake } = this.#deps;
+    const { agent, serving, clock, wake } = this.#deps;
     const { facts } = agent;
     if (facts === undefined) return this.recall();
     const now = clock.now().mono;
@@ -66,17 +62,14 @@ export class Onlooker {
       wake('somebody looks at the cluster');
     }
     const asked = this.#newest(facts).map((peer) => this.#hear(peer, facts, wakes));
-    const vetoed = veto().then((text) => {
-      this.#veto = text;
-    });
-    const [own] = await Promise.all([serving(), this.#briefly(vetoed.catch(() => undefined)), ...asked]);
+    const [own] = await Promise.all([serving(), ...asked]);
     return this.recall(own);
   }
 
   /** From memory: as old as the last cycle or look. */
   recall(serving?: Serving): Overview {
     const { agent, board, clock } = this.#deps;
-    const [known, { doing, failure, refused, latest }] = [this.#known(), board];
+    const [known, { doing, failure, refused, unfenced, latest }] = [this.#known(), board];
     const busy = doing === undefined ? {} : { doing };
     if (known === undefined)
       return { ...startingOverview(agent.config.cluster.name, clock.now().wall, failure), ...busy };
@@ -89,20 +82,13 @@ export class Onlooker {
         stages: latest?.outcome.stages ?? [],
         verdicts: latest?.verdicts ?? [],
         ...(failure === undefined ? {} : { failure }),
+        ...(unfenced === undefined ? {} : { unfenced }),
         ...(refused === undefined ? {} : { refused }),
       },
       profiles: Object.fromEntries(
         Object.entries(agent.config.services).map(([name, s]) => [name, s.profile]),
       ),
-      rehearse: (facts) =>
-        decideDrill({
-          facts,
-          own,
-          errant: errantOf(services, facts),
-          graceful: false,
-          settings: drillSettings(services, facts),
-          veto: this.#veto,
-        }),
+      failover: { errant: errantOf(services, known.facts), settings: drillSettings(services, known.facts) },
     });
     return { ...overview, ...(serving === undefined ? {} : { at: clock.now().wall }), ...busy };
   }

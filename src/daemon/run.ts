@@ -23,7 +23,7 @@ import type { Control } from './http/routes.ts';
 import { InboxWatch } from './inbox.ts';
 import { Launched, launchedFile } from './launched.ts';
 import { openListeners } from './listeners.ts';
-import { lookingOf, takingNames } from './looking.ts';
+import { lookAtFence, lookingOf, takingNames } from './looking.ts';
 import { type Log, Loop, type LoopDeps } from './loop.ts';
 import type { OnlookerDeps } from './onlooker.ts';
 import { Parting } from './parting.ts';
@@ -57,6 +57,8 @@ export interface DaemonDeps {
   readonly keyOf: ViewDeps['keyOf'];
   readonly proofs: ViewDeps['proofs'];
   readonly peers: OnlookerDeps['peers'];
+  /** What is missing of that which closes this host's server after the end of its agent. */
+  readonly missingCloser: () => Promise<string | undefined>;
   readonly guard: (hooks: Pick<GuardDeps, 'wake' | 'keeps'>) => Guard;
   readonly journal: () => Promise<readonly JournaledEvent[]>;
   readonly measure: RebuildDeps['measure'];
@@ -209,6 +211,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
       ended: (snapshot) => {
         launched.tell();
         onlooker.remember(snapshot.facts.peers);
+        lookAtFence({ board, agent }, deps.missingCloser).catch(() => undefined);
         parting.look(snapshot.facts);
         return deps.ended(snapshot);
       },

@@ -1,12 +1,17 @@
 /** The answer to load balancers: asked from the service itself, at most half a second old. */
 import type { Clock } from '../host/clock/port.ts';
+import { DeadlineExceeded } from '../lib/deadline.ts';
 import { messageOf } from '../lib/message.ts';
+import { ProviderError } from '../model/errors.ts';
 import type { Serving } from '../model/verdict.ts';
 
 const servingMaxAgeMs = 500;
 
 const nothing = (because: string): Serving => ({ primary: false, replica: false, because });
-const silent = (because: string): Serving => ({ ...nothing(because), silent: true });
+const slow = (because: string): Serving => ({ ...nothing(because), silent: 'slow' });
+
+const isTimeout = (error: unknown): boolean =>
+  error instanceof DeadlineExceeded || (error instanceof ProviderError && error.fault === 'timeout');
 
 /** The first service that knows a primary decides; what fails or takes too long serves nothing. */
 export class ServingCache {
@@ -28,7 +33,7 @@ export class ServingCache {
     const { at, value } = this.#last;
     const serving = await value;
     const age = this.#clock.now().mono - at;
-    return age > servingMaxAgeMs ? silent(`the service took ${Math.round(age)} ms to answer`) : serving;
+    return age > servingMaxAgeMs ? slow(`the service took ${Math.round(age)} ms to answer`) : serving;
   }
 
   async #once(): Promise<Serving> {
@@ -37,7 +42,7 @@ export class ServingCache {
         (await this.#ask(AbortSignal.timeout(servingMaxAgeMs))) ?? nothing('no service here has a primary')
       );
     } catch (error) {
-      return silent(messageOf(error));
+      return { ...nothing(messageOf(error)), silent: isTimeout(error) ? 'slow' : 'down' };
     }
   }
 }

@@ -46,6 +46,8 @@ export class Board {
   refused: string | undefined;
   /** What the cycle under way is busy with; undefined at rest, and in a cycle that only looks. */
   doing: string | undefined = 'reading who this host is, its group, the secret and the role record';
+  /** Why nothing would close this host's server after the end of its agent, as of the last cycle. */
+  unfenced: string | undefined;
   #failure: string | undefined;
 
   constructor(startedAt: Instant) {

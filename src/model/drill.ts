@@ -14,6 +14,8 @@ export interface DrillSettings {
   readonly actions?: readonly DrillAction[];
   /** Phases of hooks that are configured because a maintenance may stop them. */
   readonly vetoes?: readonly string[];
+  /** The option by which the arbiter would not recover a writer at this address; undefined when it would. */
+  readonly unrecovered?: (address: string) => string | undefined;
   /** Addresses that the arbiter may not promote. */
   readonly barred?: readonly string[];
 }

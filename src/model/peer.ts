@@ -40,6 +40,8 @@ export interface About {
   readonly failing?: true;
   /** It runs with an older configuration than that on its disk. */
   readonly refused?: true;
+  /** Nothing would close its server after the end of its agent, so that server gets no lease. */
+  readonly unfenced?: true;
   readonly lease?: 'held' | 'lost';
   /** Instance to which a switchover that was asked for here moves the writes. */
   readonly switchesTo?: string;

@@ -30,7 +30,7 @@ export interface Serving {
   readonly replica: boolean;
   /** Replication lag, s; absent when it is not a replica or could not be seen. */
   readonly lagSeconds?: number;
-  /** The server could not be asked, or not in time. */
-  readonly silent?: true;
+  /** The server could not be asked, or did not answer in time. */
+  readonly silent?: 'down' | 'slow';
   readonly because: string;
 }

@@ -1,11 +1,12 @@
 /** What would keep any successor from writing, as it stands now. Pure. */
 import { isFields } from '../../lib/json.ts';
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
+import type { DrillSettings } from '../../model/drill.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { moving } from '../switchover/decide.ts';
-import type { SwitchoverLook } from '../switchover/look.ts';
+import { type SwitchoverLook, seenAt } from '../switchover/look.ts';
 import type { DrillInput } from './case.ts';
 
 /** Raft needs a majority of its own. Only an agent that tells of an Orchestrator outside the quorum counts against it. */
@@ -25,9 +26,40 @@ const withoutRaft = ({ statuses, list }: SwitchoverLook, heard: readonly Voter[]
   ];
 };
 
+export const nobodyToPromote: Objection = {
+  because: 'Orchestrator may promote nobody',
+  remedy: 'bring a voter that follows the writer: agent peers',
+};
+
+/** Why Orchestrator would leave a dead writer as it is. */
+const unrecovered = (
+  { unrecovered: settings }: DrillSettings,
+  look: SwitchoverLook,
+): readonly Objection[] => {
+  const [name, seen] = [nameOfVoter(look.writer), seenAt(look, look.writer.address)];
+  if (seen === undefined)
+    return [{ because: `Orchestrator does not know ${name}`, remedy: 'agent check orchestrator' }];
+  if (seen.downtimed)
+    return [
+      {
+        because: `Orchestrator has ${name} in downtime, and recovers no such server`,
+        remedy: 'end-downtime in Orchestrator',
+      },
+    ];
+  const option = settings?.(look.writer.address);
+  return option === undefined
+    ? []
+    : [
+        {
+          because: `by its option ${option}, Orchestrator does not recover ${name}`,
+          remedy: 'change that option',
+        },
+      ];
+};
+
 /** What no choice of a successor helps against. */
 export const blocksOf = (
-  input: DrillInput,
+  input: Pick<DrillInput, 'facts' | 'settings'>,
   look: SwitchoverLook,
   lost: Voter | undefined,
 ): readonly Objection[] => {
@@ -63,6 +95,7 @@ export const blocksOf = (
           },
         ]),
     ...withoutRaft(look, heard),
+    ...(lost?.instance === look.writer.instance ? unrecovered(input.settings, look) : []),
     ...(record === undefined ? [] : moving(record, look)),
   ];
 };

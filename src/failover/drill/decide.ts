@@ -8,7 +8,7 @@ import { known } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import { decideSwitchover, lookOf } from '../switchover/decide.ts';
 import type { SwitchoverLook } from '../switchover/look.ts';
-import { aboutLeader, blocksOf } from './blocks.ts';
+import { aboutLeader, blocksOf, nobodyToPromote } from './blocks.ts';
 import { type DrillInput, rehearse, withoutReplica, worldOf } from './case.ts';
 import { successorsOf } from './successors.ts';
 import type { DrillWorld } from './world.ts';
@@ -45,20 +45,19 @@ const lossDrill = (
   }
   const { possible, excluded, concerns } = successorsOf(look, input.settings);
   const cases = possible.map((to) => rehearse(input, look, world, to));
-  const nobody = {
-    because: 'Orchestrator may promote nobody',
-    remedy: 'bring a voter that follows the writer: agent peers',
-  };
   return {
     ...common,
     cases,
-    blocks: [...(possible.length === 0 ? [nobody, ...excluded] : []), ...blocksOf(input, look, lost)],
+    blocks: [
+      ...(possible.length === 0 ? [nobodyToPromote, ...excluded] : []),
+      ...blocksOf(input, look, lost),
+    ],
     concerns: [...(possible.length === 0 ? [] : excluded), ...concerns, ...aboutLeader(look, lost)],
   };
 };
 
 /** An outage of the store is no reason not to look: its entries never change. */
-const remembering = (facts: DrillInput['facts']): DrillInput['facts'] => {
+export const remembering = (facts: DrillInput['facts']): DrillInput['facts'] => {
   const { roles, at } = facts;
   return roles.kind === 'unknown' && roles.lastGood !== undefined
     ? { ...facts, roles: known(roles.lastGood.value, at) }

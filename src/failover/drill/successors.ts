@@ -26,7 +26,8 @@ const unfit = (look: SwitchoverLook, voter: Voter, barred: readonly string[]): s
     return `it is ${member.lifecycle} by the cloud`;
   if (status === undefined) return 'its agent does not answer, so it would not open and is not promoted';
   if (status.paused === true) return 'its agent is paused, so it is not promoted';
-  if (barred.includes(voter.address)) return 'it is registered must_not at Orchestrator';
+  if (barred.includes(voter.address))
+    return 'it is registered must_not at Orchestrator, or a filter names it';
   if (seen?.alive !== true) return 'Orchestrator does not see it alive';
   if (seen.downtimed) return 'Orchestrator has it in downtime';
   return seen.master?.host === writer.address

@@ -1,6 +1,7 @@
 /** What ails a host, whatever it runs: its agent, its stages, its checks. Pure. */
+import { staleAfterMs } from '../../failover/role/voters.ts';
 import type { OverviewMember, Problem } from '../../model/overview.ts';
-import type { About, AilingCheck } from '../../model/peer.ts';
+import type { About, AilingCheck, PeerStatus } from '../../model/peer.ts';
 import { type Host, type OwnDetails, onHost, problemOf } from './input.ts';
 
 /** A problem, and the few words for the host's row. */
@@ -41,11 +42,34 @@ const silent = (host: Host): Ailment => {
   );
 };
 
+/** Its listener answers, and its loop has not come round for longer than a failover takes. */
+export const isStuck = ({ ageMs = 0 }: PeerStatus): boolean => ageMs > staleAfterMs;
+
 const ofAgent = (host: Host, about: About | undefined, own: OwnDetails | undefined): readonly Ailment[] => {
   const found: Ailment[] = [];
   if (about?.failing === true)
     found.push(
       ailment(host, 'fail', 'its agent fails', own?.failure, onHost('journalctl -u hostkeel -n 20', host)),
+    );
+  else if (host.status !== undefined && about?.checkedMs !== undefined && isStuck(host.status))
+    found.push(
+      ailment(
+        host,
+        'degraded',
+        'its agent is busy or hangs',
+        undefined,
+        onHost('systemctl status hostkeel', host),
+      ),
+    );
+  if (about?.unfenced === true)
+    found.push(
+      ailment(
+        host,
+        'fail',
+        'it cannot be the primary',
+        own?.unfenced,
+        onHost('systemctl cat hostkeel hostkeel-close', host),
+      ),
     );
   if (host.status?.paused === true)
     found.push(ailment(host, 'degraded', 'its agent is paused', undefined, onHost('agent resume', host)));

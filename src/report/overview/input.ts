@@ -1,8 +1,8 @@
 /** What an overview is made from, and each host as it is known from that. Pure. */
+import type { DrillInput } from '../../failover/drill/case.ts';
 import { statusesOf } from '../../failover/switchover/look.ts';
 import { isFields } from '../../lib/json.ts';
 import { type Named, namesOf } from '../../membership/names.ts';
-import type { DrillDecision } from '../../model/drill.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { Member } from '../../model/membership.ts';
@@ -18,6 +18,8 @@ export interface OwnDetails {
   readonly verdicts: readonly Verdict[];
   /** Why the newest cycle did not come to its end. */
   readonly failure?: string;
+  /** Why nothing would close this host's server after the end of its agent. */
+  readonly unfenced?: string;
   /** Why the newest configuration is not the one in force. */
   readonly refused?: string;
 }
@@ -31,8 +33,8 @@ export interface OverviewInput {
   readonly profiles: { readonly [service: string]: string };
   /** What each peer told last, however long ago: a silent host keeps its name and its services. */
   readonly remembered: ReadonlyMap<string, PeerStatus>;
-  /** Rehearses the loss of the primary. */
-  readonly rehearse: (facts: Facts) => DrillDecision;
+  /** For the loss of the primary. */
+  readonly failover: Pick<DrillInput, 'errant' | 'settings'>;
 }
 
 export interface Host {

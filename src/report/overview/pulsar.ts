@@ -1,6 +1,7 @@
 /** A Pulsar cluster, or a part of one: its quorum, its bookies, its brokers, and what one more loss would do. Pure. */
 import { quorumOf } from '../../membership/digest.ts';
 import type { JsonObject } from '../../model/json.ts';
+import type { AilingCheck } from '../../model/peer.ts';
 import type { Host, Judged, OverviewInput } from './input.ts';
 
 /** The hosts of one profile. */
@@ -25,11 +26,13 @@ const seatsOf = ({ profiles }: OverviewInput, hosts: readonly Host[], profile: s
     ),
   );
 
-/** Undefined while its agent has not told of its checks. */
-const checksOf = ({ host: { status }, service }: Seat) =>
-  status?.about?.checkedMs === undefined
+/** Undefined while its agent has not told of its checks. One of an earlier release tells only that all is well. */
+const checksOf = ({ host: { status }, service }: Seat): readonly AilingCheck[] | undefined => {
+  if (status?.about === undefined) return status?.governor?.well === true ? [] : undefined;
+  return status.about.checkedMs === undefined
     ? undefined
     : status.about.checks.filter((c) => c.service === service);
+};
 
 /** None of its own checks fails, and the one that proves its work has passed. */
 const works = (seat: Seat, proof: string): boolean =>
@@ -65,7 +68,10 @@ const bookieTier = (seats: readonly Seat[], brokers: readonly Seat[], strangers:
   return {
     text: `${up} of ${seats.length} bookies take writes`,
     serves: storage.some(({ outcome }) => outcome === 'fail') ? false : enough(up, untold, 1),
-    brittle: up > 1 && storage.length === 0 ? undefined : 'too few bookies would be left',
+    brittle:
+      up > 1 && storage.every(({ outcome }) => outcome === 'unknown')
+        ? undefined
+        : 'too few bookies would be left',
   };
 };
 

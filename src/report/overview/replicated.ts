@@ -1,11 +1,12 @@
 /** A cluster with one primary: who writes, who streams, and whether the primary's loss would be survived. Pure. */
+import { outlookOf } from '../../failover/drill/outlook.ts';
 import { highestWriter, openedOf } from '../../failover/record/epochs.ts';
 import { quorumOf } from '../../membership/digest.ts';
 import { newestVoters } from '../../membership/listed.ts';
 import type { Problem } from '../../model/overview.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Objection } from '../../model/switchover.ts';
-import { drillReport } from '../drill.ts';
+import { isStuck } from './ailments.ts';
 import type { Host, Judged, OverviewInput } from './input.ts';
 import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
 
@@ -15,38 +16,36 @@ type Survival =
   | { readonly survives: false; readonly intended: string }
   | { readonly survives: false | undefined; readonly reason: Objection };
 
-const unexplained: Objection = { because: 'no successor would open', remedy: 'agent drill' };
+const unexplained: Objection = { because: 'no reason is known', remedy: 'agent drill' };
 
-/** An agent whose cycles fail, on a full disk for instance, stores no acknowledgement: it is as good as silent. */
-const withoutFailing = ({ facts }: OverviewInput): OverviewInput['facts'] => ({
-  ...facts,
-  peers: facts.peers.map(({ status, ...peer }) =>
-    status === undefined || status.about?.failing === true ? peer : { ...peer, status },
-  ),
-});
+/** An agent stores its acknowledgement in a cycle: not while its cycles fail, on a full disk for instance, or one hangs. */
+const canVote = ({ status }: Host): boolean =>
+  status !== undefined && status.about?.failing !== true && !isStuck(status);
 
-const rehearsed = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
-  const no = (because: string, remedy = 'mend the hosts above'): Survival => ({
+const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
+  const no = (because: string): Survival => ({
     survives: false,
-    reason: { because, remedy },
+    reason: { because, remedy: 'mend the hosts above' },
   });
-  const able = replicas.filter(
-    ({ host }) => host.status !== undefined && host.status.about?.failing !== true,
-  );
+  const able = replicas.filter(({ host }) => canVote(host));
   if (able.length < quorumOf(voters))
     return no(
       `${able.length} of ${voters} agents would be left that can vote, and a quorum is ${quorumOf(voters)}`,
     );
   if (!replicas.some(({ serves }) => serves)) return no('no replica has what the primary writes');
-  const { outcome, reasons, drill } = drillReport(input.rehearse(withoutFailing(input)));
-  if (drill === undefined) return { survives: undefined, reason: reasons[0] ?? unexplained };
-  if (outcome !== 'one-writer')
-    return {
-      survives: false,
-      reason: [...drill.blocks, ...drill.cases.flatMap((one) => one.blocks)][0] ?? unexplained,
-    };
-  const sound = replicas.filter((replica) => replica.sound).map(({ host }) => host.member.id);
-  return drill.cases.some(({ successor }) => sound.includes(successor?.instance ?? ''))
+  const outlook = outlookOf({ ...input.failover, facts: input.facts, own: input.own });
+  if (outlook.kind === 'unknown') return { survives: undefined, reason: outlook.reasons[0] ?? unexplained };
+  const [block] = outlook.blocks;
+  if (block !== undefined) return { survives: false, reason: block };
+  const named = replicas.filter(({ host }) =>
+    outlook.successors.some(({ instance }) => instance === host.member.id),
+  );
+  // Orchestrator chooses, and knows nothing of these.
+  const trap = named.find(
+    ({ host, serves }) => serves && (!canVote(host) || host.status?.about?.unfenced === true),
+  );
+  if (trap !== undefined) return no(`Orchestrator may promote ${trap.host.name}, which would stay read-only`);
+  return named.some(({ sound }) => sound)
     ? { survives: true }
     : no('no replica that may be promoted is sound');
 };
@@ -55,13 +54,13 @@ const survivalOf = (input: OverviewInput, replicas: readonly Server[], voters: n
   if (voters === 1 && replicas.length === 0) return { survives: false, intended: 'it is the only server' };
   if (!Object.values(input.profiles).includes('orchestrator'))
     return { survives: false, intended: 'no Orchestrator is configured' };
-  return rehearsed(input, replicas, voters);
+  return foreseen(input, replicas, voters);
 };
 
 const survivalText = (survival: Survival): string => {
   if (survival.survives === true) return 'would be survived';
   if ('intended' in survival) return `would not be survived: ${survival.intended}`;
-  return `${survival.survives === false ? 'would NOT be survived' : 'cannot be rehearsed'}: ${survival.reason.because}`;
+  return `${survival.survives === false ? 'would NOT be survived' : 'may or may not be survived'}: ${survival.reason.because}`;
 };
 
 const survivalProblems = (survival: Survival): readonly Problem[] => {
@@ -83,6 +82,12 @@ type Whole = Pick<Judged, 'serves' | 'sentence' | 'survives' | 'problems' | 'mov
 /** A host that hears no majority may itself be the one that is cut off. */
 const withoutWrites = (primary: Server, servers: readonly Server[], voters: number): Whole => {
   const { name, status } = primary.host;
+  if (status?.serving?.silent === 'slow')
+    return {
+      serves: undefined,
+      sentence: `The primary ${name} did not answer within half a second: it is very busy, or hangs.`,
+      problems: [],
+    };
   const heard = servers.filter(({ host }) => host.status !== undefined).length;
   if (status === undefined && heard < quorumOf(voters)) {
     const sentence = `This host hears ${heard} of ${voters} agents, no quorum, and not that of the primary ${name}: whether anybody takes writes cannot be told from here.`;

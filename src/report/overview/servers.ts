@@ -15,7 +15,7 @@ export interface Server {
 }
 
 /** Checks that the look at each server stands for: that is newer than they are. */
-export const coveredChecks = ['process', 'listen', 'replication', 'lag', 'gtid-gap'];
+export const coveredChecks = ['process', 'replication', 'lag', 'gtid-gap'];
 
 const toldBy = ({ status }: Host, service: string) => publishedBy(status && { ...status, status }, service);
 
@@ -35,7 +35,15 @@ const partsAs = (host: Host, service: string, role: string): OverviewMember['par
 const isDown = (host: Host, service: string): boolean =>
   host.status?.serving === undefined
     ? toldBy(host, service).readOnly === undefined
-    : host.status.serving.silent === true;
+    : host.status.serving.silent === 'down';
+
+const slow = (host: Host, service: string): Problem =>
+  problemOf(
+    host,
+    'degraded',
+    'its server did not answer within half a second',
+    onHost(`agent check ${service}`, host),
+  );
 
 export const primaryOf = (host: Host, service: string): Server => {
   const { status } = host;
@@ -45,6 +53,8 @@ export const primaryOf = (host: Host, service: string): Server => {
   if (status === undefined) return { ...server, row };
   if (status.serving?.primary ?? toldBy(host, service).readOnly === false)
     return { ...server, serves: true, row: { ...row, state: 'writable' } };
+  if (status.serving?.silent === 'slow')
+    return { ...server, row: { ...row, state: 'slow' }, problems: [slow(host, service)] };
   const [state, why] = isDown(host, service)
     ? ['down', 'its server does not answer']
     : [
@@ -72,7 +82,8 @@ const whyNotStreaming = (host: Host, service: string): readonly [string, Problem
 /** Seconds; undefined when it does not stream from the primary. */
 const lagBehind = (host: Host, service: string, primary: Host | undefined): number | undefined => {
   const serving = host.status?.serving;
-  if (serving !== undefined) return serving.replica ? serving.lagSeconds : undefined;
+  if (serving !== undefined && serving.silent !== 'slow')
+    return serving.replica ? serving.lagSeconds : undefined;
   const { readOnly, replicatesFrom, lagSeconds } = toldBy(host, service);
   return readOnly === true && replicatesFrom === primary?.member.address ? lagSeconds : undefined;
 };
@@ -98,6 +109,7 @@ export const replicaOf = (
     return { ...server, row, problems: [problemOf(host, severity, why, onHost('agent explain', host))] };
   }
   const lags = lagSeconds > maxLagSeconds;
+  const late = host.status.serving?.silent === 'slow' ? [slow(host, service)] : [];
   const state = errant ? 'errant' : lags ? 'lagging' : 'streaming';
   return {
     host,
@@ -106,6 +118,6 @@ export const replicaOf = (
     row: { parts, state, follows: primary.member.id, streams: true, lagSeconds },
     problems: lags
       ? [problemOf(host, 'degraded', `it is ${lagSeconds} s behind`, onHost(`agent check ${service}`, host))]
-      : [],
+      : late,
   };
 };

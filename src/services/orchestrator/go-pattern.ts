@@ -33,3 +33,9 @@ export const goPatternProblem = (pattern: string): string | undefined => {
       : String(error);
   }
 };
+
+/** False for a pattern that JavaScript would read differently: it is not known to match. */
+export const goPatternMatches = (pattern: string, text: string): boolean =>
+  goPatternProblem(pattern) === undefined &&
+  inJavaScript(pattern) === pattern &&
+  new RegExp(pattern).test(text);

@@ -1,5 +1,4 @@
 /** A cluster of three, well and in forced states, as the agent of one host sees it: orders-1 is the primary. */
-import { decideDrill } from '../../../src/failover/drill/decide.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { Overview } from '../../../src/model/overview.ts';
@@ -92,15 +91,7 @@ export const inputIn = (state: State = {}): OverviewInput => {
     details: { stages: [], verdicts: [], ...state.details },
     profiles,
     remembered: new Map(others.map((id) => [id, told(id) ?? statusIn(id)])),
-    rehearse: (facts) =>
-      decideDrill({
-        facts,
-        own,
-        errant: (_, has, writers) => lacks(writers, has),
-        graceful: false,
-        settings: { lacks },
-        veto: '',
-      }),
+    failover: { errant: (_, has, writers) => lacks(writers, has), settings: { lacks } },
   };
 };
 
@@ -127,7 +118,7 @@ export const withoutRaft: Forced = {
   raft: { known: false, because: 'connection refused' },
   about: { checks: [ailing('process', 'fail', 'process', 'orchestrator')] },
 };
-export const serverDown: Forced = { status: { serving: { ...idle, silent: true } } };
+export const serverDown: Forced = { status: { serving: { ...idle, silent: 'down' } } };
 
 const copying: StageResult = {
   name: 'mysql',
@@ -173,7 +164,7 @@ export const states = {
     self: 'i-3',
     hosts: {
       'i-3': {
-        status: { serving: { ...idle, silent: true } },
+        status: { serving: { ...idle, silent: 'down' } },
         server: { awaitsData: true },
         about: { stages: [{ name: 'mysql', result: 'waiting', waitsFor: 'i-2 (10.0.0.2)' }] },
       },

@@ -41,7 +41,6 @@ const setUp = (answer: (id: string) => Promise<PeerAnswer>, state: State = {}) =
     }),
     ownStatus: () => statusIn('i-1'),
     serving: async () => ({ primary: true, replica: false, because: 'it is open' }),
-    veto: () => new Promise(() => undefined),
     wake: (because) => void woken.push(because),
   });
   const states = async () =>

@@ -79,6 +79,7 @@ const setUp = (over: Partial<DaemonDeps> = {}) => {
     roles: () => undefined,
     departs: async () => false,
     keyOf: peerKeyOf,
+    missingCloser: async () => undefined,
     peers: () => ({ ask: async () => [] }),
     proofs: new ProofsGiven(clock.now().mono),
     guard: () => guardIn({ clock, present: () => undefined }).guard,

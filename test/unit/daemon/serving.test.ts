@@ -35,7 +35,7 @@ describe('what load balancers are told', () => {
       primary: false,
       replica: false,
       because: 'socket gone',
-      silent: true,
+      silent: 'down',
     });
   });
 
@@ -48,7 +48,7 @@ describe('what load balancers are told', () => {
       primary: false,
       replica: false,
       because: 'the service took 501 ms to answer',
-      silent: true,
+      silent: 'slow',
     });
   });
 

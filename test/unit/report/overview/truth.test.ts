@@ -1,12 +1,17 @@
 /** Whatever ails the hosts, and whichever host is asked: what the overview says is so. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { decideDrill } from '../../../../src/failover/drill/decide.ts';
 import { known } from '../../../../src/model/reading.ts';
+import { drillReport } from '../../../../src/report/drill.ts';
 import { overviewOf } from '../../../../src/report/overview/index.ts';
 import { headline, overviewLines } from '../../../../src/report/overview/text.ts';
 import { plain } from '../../../../src/report/style.ts';
+import { drill } from '../../../../src/services/orchestrator/drill.ts';
+import type { Observed } from '../../../../src/services/orchestrator/observe.ts';
+import { optionsSchema } from '../../../../src/services/orchestrator/options.ts';
 import * as by from '../../../support/builders/mysql.ts';
-import { arbiter, recovery } from '../../../support/builders/role.ts';
+import { arbiter, recovery, seen } from '../../../support/builders/role.ts';
 import * as forced from '../../../support/overview/states.ts';
 
 const { overviewIn, inputIn } = forced;
@@ -20,6 +25,7 @@ const ailments = {
   errant: { host: forced.errant, votes: true, fit: false },
   full: { host: forced.full, votes: false, fit: false },
   withoutRaft: { host: forced.withoutRaft, votes: false, fit: true },
+  hung: { host: { status: { ageMs: 240_000 } }, votes: false, fit: false },
   silent: { host: 'silent', votes: false, fit: false },
 } as const;
 
@@ -70,6 +76,68 @@ describe('the overview of a primary with two replicas', () => {
         outcome: 'degraded',
         survives: false,
       });
+  });
+
+  it('is not healthy where Orchestrator would leave the dead primary alone', () => {
+    const input = inputIn();
+    const servers = by.ids.map((id) =>
+      seen(id, id === 'i-1' ? undefined : 'i-1', { downtimed: id === 'i-1' }),
+    );
+    expect(overviewIn({ facts: { arbiter: arbiter([], servers) } }).sentence).toMatch(
+      /NOT be survived: .* in downtime/,
+    );
+    const sentenceWith = (given: object): string => {
+      const options = optionsSchema.parse(given);
+      const listed = by.ids.map((id) => ({ Key: { Hostname: by.addressOf(id) } }));
+      const observed = { instances: { kind: 'known', value: listed } } as unknown as Observed;
+      const settings = drill(
+        { service: 'orchestrator', options, config: by.config() },
+        input.facts,
+        observed,
+      );
+      return overviewOf({ ...input, failover: { ...input.failover, settings } }).sentence;
+    };
+    expect(sentenceWith({ settings: { RecoveryIgnoreHostnameFilters: ['^db-'] } })).toMatch(
+      /would be survived/,
+    );
+    expect(sentenceWith({ recover: { masters: [] } })).toMatch(
+      /NOT be survived: by its option recover.masters/,
+    );
+    expect(sentenceWith({ settings: { RecoveryIgnoreHostnameFilters: ['0[.]1$'] } })).toMatch(
+      /NOT be survived/,
+    );
+    expect(sentenceWith({ settings: { PromotionIgnoreHostnameFilters: ['[23]$'] } })).toMatch(
+      /may promote nobody/,
+    );
+  });
+
+  it('is not healthy while a replica that Orchestrator may promote would get no lease', () => {
+    const { sentence } = overviewIn({ hosts: { 'i-2': { about: { unfenced: true } } } });
+    expect(sentence).toContain(
+      'NOT be survived: Orchestrator may promote orders-2, which would stay read-only',
+    );
+  });
+
+  it('is not healthy while the port of the primary does not answer', () => {
+    const hosts = { 'i-1': { about: { checks: [forced.ailing('listen', 'fail', 'listen')] } } };
+    expect(overviewIn({ hosts }).outcome).toBe('degraded');
+  });
+
+  it('does not take a slow server for one that is down', () => {
+    const slow = { status: { serving: { primary: false, replica: false, silent: 'slow' } } } as const;
+    expect(overviewIn({ hosts: { 'i-1': slow } }).outcome).toBe('unknown');
+    expect(overviewIn({ hosts: { 'i-2': slow, 'i-3': slow } })).toMatchObject({
+      outcome: 'degraded',
+      survives: true,
+    });
+  });
+
+  it.each(pairs)('promises no more than the whole rehearsal with one $a and one $b', ({ second, third }) => {
+    const input = inputIn({ hosts: { 'i-2': second.host, 'i-3': third.host } });
+    const isPromised = overviewOf(input).survives === true;
+    const ends = () =>
+      drillReport(decideDrill({ ...input, ...input.failover, graceful: false, veto: '' })).outcome;
+    expect(!isPromised || ends() === 'one-writer').toBe(true);
   });
 
   it('says who is becoming the primary while an epoch is not open', () => {

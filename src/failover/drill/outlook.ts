@@ -1,0 +1,27 @@
+/**
+ * Who could succeed the writer now, and what would keep anybody from it: the conditions of a rehearsal without the play, which
+ * takes too long for every look of a person at an agent that keeps a lease. Pure.
+ */
+import type { Voter } from '../../model/roles.ts';
+import type { Objection } from '../../model/switchover.ts';
+import { lookOf } from '../switchover/decide.ts';
+import { blocksOf, nobodyToPromote } from './blocks.ts';
+import type { DrillInput } from './case.ts';
+import { remembering } from './decide.ts';
+import { successorsOf } from './successors.ts';
+
+export type Outlook =
+  | { readonly kind: 'seen'; readonly successors: readonly Voter[]; readonly blocks: readonly Objection[] }
+  | { readonly kind: 'unknown'; readonly reasons: readonly Objection[] };
+
+export const outlookOf = (input: Omit<DrillInput, 'graceful' | 'veto'>): Outlook => {
+  const look = lookOf({ ...input, facts: remembering(input.facts) });
+  if ('kind' in look) return { kind: 'unknown', reasons: look.kind === 'refuse' ? look.reasons : [look] };
+  const { possible } = successorsOf(look, input.settings);
+  const blocks = blocksOf(input, look, look.writer);
+  return {
+    kind: 'seen',
+    successors: possible,
+    blocks: possible.length === 0 ? [...blocks, nobodyToPromote] : blocks,
+  };
+};
