@@ -1,3 +1,4 @@
+/** What a service stands on: its user and its directories. Pure. */
 import type { Want } from '../../model/want.ts';
 
 /** Before anything is put into them. */

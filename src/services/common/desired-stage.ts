@@ -1,3 +1,4 @@
+/** The stages of a service, and its unit. Pure. */
 import type { AgentState } from '../../model/state.ts';
 import type { DesiredStage, FileWant, UnitWant, Want } from '../../model/want.ts';
 import type { ProfileInput } from '../profile.ts';
