@@ -1,9 +1,10 @@
 /** Makes the programs of the agent in a folder, and knows what went into them. */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type BuildOptions, build, type Metafile } from 'esbuild';
 import { agentOptions, closeOptions, copyOptions, hookOptions } from './options.ts';
+import { buildPage } from './page.ts';
 
 export const top = join(import.meta.dirname, '..');
 
@@ -31,7 +32,7 @@ export const bundledPackages = (metafiles: readonly Metafile[]): readonly string
   return [...new Set(folders)].sort();
 };
 
-/** Bundles, and the launcher beside them. `faults` adds the fault decorator: for the test bed only. */
+/** Bundles, and the page and the launcher beside them. `faults` adds the fault decorator: for the test bed only. */
 export const buildPrograms = async (out: string, faults = false): Promise<readonly string[]> => {
   const define = {
     HOSTKEEL_VERSION: JSON.stringify(version),
@@ -42,7 +43,10 @@ export const buildPrograms = async (out: string, faults = false): Promise<readon
     (await build({ ...options, define, metafile: true })).metafile;
   rmSync(out, { recursive: true, force: true });
   mkdirSync(out, { recursive: true });
+  const page = await buildPage();
+  writeFileSync(join(out, 'page.html'), page.html);
   const metafiles = [
+    page.metafile,
     await bundle(agentOptions(out)),
     await bundle(hookOptions(out)),
     await bundle(closeOptions(out)),

@@ -16,7 +16,9 @@ import type { Snapshot } from '../snapshot.ts';
 import { copyKeyRoute } from './copy-key.ts';
 import { done } from './done.ts';
 import { pauseOf, wishOf } from './orders.ts';
+import { pageRoutes } from './page.ts';
 import { peerRoutes } from './peer-routes.ts';
+import { notForSites } from './rebinding.ts';
 import { type RebuildControl, rebuildRoutes } from './rebuild.ts';
 import { type Answer, type Ask, json, type Routes } from './server.ts';
 import type { View } from './view-port.ts';
@@ -80,16 +82,18 @@ const detailed = (view: View, make: (snapshot: Snapshot) => unknown): Answer => 
     : json(200, make(snapshot));
 };
 
-export const localRoutes = (view: View): Routes => ({
-  get: {
+/** `pageFile`: where the page is, when not beside the program. */
+export const localRoutes = (view: View, pageFile?: string): Routes => ({
+  get: notForSites({
     ...peerRoutes(view).get,
+    ...pageRoutes(view, pageFile),
     '/status': () => detailed(view, (snapshot) => statusReport(snapshot, view.refused(), view.image())),
     '/overview': async () => json(200, await view.overview()),
     '/peers': () => detailed(view, (s) => peersReport(s.facts)),
     '/epochs': () => detailed(view, (s) => epochsReport(s.facts, s.outcome)),
     '/explain': () => detailed(view, explainReport),
     '/metrics': () => ({ status: 200, type: 'text/plain; version=0.0.4', body: metricsText(view.metrics()) }),
-  },
+  }),
 });
 
 /** For all readings of one plan, ms. */

@@ -6,7 +6,11 @@ import { type Copies, copyHandler, isCopyRequest } from './copies.ts';
 
 export interface Answer {
   readonly status: number;
-  readonly type?: 'text/plain' | 'application/json' | 'text/plain; version=0.0.4';
+  readonly type?:
+    | 'text/plain'
+    | 'application/json'
+    | 'text/plain; version=0.0.4'
+    | 'text/html; charset=utf-8';
   readonly headers?: { readonly [name: string]: string };
   readonly body: string;
 }

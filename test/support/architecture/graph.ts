@@ -14,7 +14,7 @@ export interface Import {
 
 export const sources = (): readonly string[] =>
   readdirSync(join(top, 'src'), { recursive: true, encoding: 'utf8' })
-    .filter((f) => f.endsWith('.ts'))
+    .filter((f) => /\.tsx?$/.test(f))
     .map((f) => posix.join('src', f))
     .sort();
 

@@ -31,6 +31,7 @@ export const suites: readonly Suite[] = [
     about: 'types, lint, format',
     tool: [
       ['tsc', '--noEmit'],
+      ['tsc', '-p', 'src/page/browser'],
       ['biome', 'check', '.'],
     ],
   },

@@ -1,0 +1,26 @@
+/**
+ * Keeps web sites away from the loopback listener. Whoever forwards its port to see the page has it on the machine of their
+ * browser, and a site can point its own name at 127.0.0.1 (DNS rebinding). Its requests then carry that name in `Host`.
+ */
+import type { Answer, Ask, Route, Routes } from './server.ts';
+
+/** An address or `localhost`, which no site owns. The port is free: a forwarding may use any. */
+const ownerless = /^(localhost\.?|\d{1,3}(\.\d{1,3}){3}|\[[0-9a-f:.]+\])(:\d{1,5})?$/i;
+
+/** A script in a browser can change what these headers say, but cannot take `Accept-Language` away. */
+const isBrowser = ({ header }: Ask): boolean =>
+  header('accept-language') !== undefined || header('user-agent')?.startsWith('Mozilla/') === true;
+
+const refusal: Answer = {
+  status: 403,
+  body: 'a browser is answered only at localhost or at an IP address. Remedy: open http://127.0.0.1:PORT/, with the port that you forward.\n',
+};
+
+/** Programs, such as a collector of metrics, may use any name. */
+export const notForSites = (routes: Routes['get']): Routes['get'] => {
+  const guarded =
+    (route: Route): Route =>
+    (ask) =>
+      isBrowser(ask) && !ownerless.test(ask.header('host') ?? '') ? refusal : route(ask);
+  return Object.fromEntries(Object.entries(routes).map(([path, route]) => [path, guarded(route)]));
+};
