@@ -141,7 +141,8 @@ describe('the other clients of the bundle', () => {
 });
 
 describe('a daemon with a list of members and a MySQL server', () => {
-  const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as { dependencies: object };
+  // What is bundled need not be installed with the agent, so all libraries stand here.
+  const dependencies: object = JSON.parse(readFileSync('package.json', 'utf8')).devDependencies;
 
   it('loads what it needs while it idles, and nothing of AWS', async () => {
     const list = agent.write('loaded', '');

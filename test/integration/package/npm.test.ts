@@ -1,0 +1,55 @@
+/** `npm pack` and `npm install` of the tarball, with the machine's own Node and npm, give an `agent` that runs. */
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { version } from '../../../packaging/programs.ts';
+import { top } from '../../support/bed/paths.ts';
+import { must } from '../../support/bed/run.ts';
+
+const room = mkdtempSync(join(tmpdir(), 'hostkeel-npm-'));
+const checkout = join(room, 'checkout');
+const tarball = join(checkout, `hostkeel-${version}.tgz`);
+
+/** A user's shell: it knows the registry, and nothing of the npm script that runs this test or of the pinned Node. */
+const env = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^npm_(?!config_(registry|cache)$)/.test(name)),
+  ),
+  PATH: (process.env['PATH'] ?? '')
+    .split(':')
+    .filter((folder) => !folder.includes('node_modules'))
+    .join(':'),
+};
+const inShell = (argv: readonly string[], cwd: string): Promise<string> =>
+  must(argv, { cwd, env, timeoutMs: 280_000 });
+
+beforeAll(async () => {
+  mkdirSync(checkout);
+  await must(
+    ['cp', '-a', 'src', 'packaging', 'docs', 'package.json', 'tsconfig.json', '.gitignore', checkout],
+    { cwd: top },
+  );
+  symlinkSync(join(top, 'node_modules'), join(checkout, 'node_modules'));
+  await inShell(['npm', 'pack'], checkout);
+});
+afterAll(() => rmSync(room, { recursive: true, force: true }));
+
+it.each([
+  ['into a project', [], 'node_modules/.bin/agent', 'node_modules/hostkeel'],
+  ['globally', ['--global'], 'bin/agent', 'lib/node_modules/hostkeel'],
+])('installs %s', async (name, options, agent, folder) => {
+  const prefix = join(room, name);
+  mkdirSync(prefix);
+  writeFileSync(join(prefix, 'package.json'), '{}');
+  await inShell(
+    ['npm', 'install', ...options, '--prefix', prefix, '--prefer-offline', '--no-audit', tarball],
+    prefix,
+  );
+  const example = join(top, 'packaging/files/agent.yaml.example');
+  expect(await inShell([join(prefix, agent), 'config', 'validate', '--config', example], room)).toMatch(
+    /^valid: /,
+  );
+  expect(await inShell([join(prefix, agent), 'version'], room)).toContain(process.versions.node);
+  expect(readdirSync(join(prefix, folder))).not.toContain('src');
+});
