@@ -1,63 +1,9 @@
-# A cluster of three: launch template, Auto Scaling group, a bucket for backups, and a load balancer that leads to the writer. An
-# example to start from.
+# The hosts: their role, their launch template, and the Auto Scaling group that says who is a member.
 
-variable "image" {
-  type        = string
-  description = "The image that Packer made."
-}
-
-variable "subnets" {
-  type        = list(string)
-  description = "One in each of three zones."
-}
-
-variable "vpc" {
-  type = string
-}
-
-variable "security_groups" {
-  type        = list(string)
-  description = "Members reach each other on 3306, 3000, 10008 and 8701; the load balancer needs 3306 and 8701."
-}
-
-# Names of buckets are unique among all customers of AWS: choose one, also in user-data.yaml, and make policy.json anew.
-resource "aws_s3_bucket" "backups" {
-  bucket = "company-backups"
-
-  # What is left when all hosts are lost: Terraform refuses to remove it.
-  lifecycle {
-    prevent_destroy = true
-  }
-}
-
-resource "aws_s3_bucket_server_side_encryption_configuration" "backups" {
-  bucket = aws_s3_bucket.backups.id
-  rule {
-    apply_server_side_encryption_by_default {
-      sse_algorithm = "AES256" # With a key of your own in KMS the role needs kms:GenerateDataKey and kms:Decrypt for it.
-    }
-  }
-}
-
-resource "aws_s3_bucket_public_access_block" "backups" {
-  bucket                  = aws_s3_bucket.backups.id
-  block_public_acls       = true
-  block_public_policy     = true
-  ignore_public_acls      = true
-  restrict_public_buckets = true
-}
-
-# The agents remove old backups (`keep`), and their own uploads that failed. This is for those whose hosts are gone.
-resource "aws_s3_bucket_lifecycle_configuration" "backups" {
-  bucket = aws_s3_bucket.backups.id
-  rule {
-    id     = "abort-incomplete-uploads"
-    status = "Enabled"
-    filter {}
-    abort_incomplete_multipart_upload {
-      days_after_initiation = 3 # A backup may take two.
-    }
-  }
+# Both files name the bucket "company-backups". Here it gets its real name.
+locals {
+  user_data = replace(file("${path.module}/user-data.yaml"), "company-backups", aws_s3_bucket.backups.id)
+  policy    = replace(file("${path.module}/policy.json"), "company-backups", aws_s3_bucket.backups.id)
 }
 
 resource "aws_iam_role" "host" {
@@ -69,9 +15,10 @@ resource "aws_iam_role" "host" {
 }
 
 resource "aws_iam_role_policy" "host" {
+  name = "agent"
   role = aws_iam_role.host.id
   # What `agent iam-policy` prints for the configuration in user-data.yaml: make it anew when that changes.
-  policy = file("${path.module}/policy.json")
+  policy = local.policy
 }
 
 resource "aws_iam_instance_profile" "host" {
@@ -82,10 +29,11 @@ resource "aws_iam_instance_profile" "host" {
 resource "aws_launch_template" "orders" {
   name          = "orders"
   image_id      = var.image
-  instance_type = "r7i.large"
-  user_data     = filebase64("${path.module}/user-data.yaml")
+  instance_type = var.instance_type
+  user_data     = base64encode(local.user_data)
+  key_name      = aws_key_pair.admin.key_name
 
-  vpc_security_group_ids = var.security_groups
+  vpc_security_group_ids = [aws_security_group.hosts.id]
 
   iam_instance_profile {
     arn = aws_iam_instance_profile.host.arn
@@ -113,16 +61,16 @@ resource "aws_autoscaling_group" "orders" {
   min_size            = 3
   max_size            = 3
   desired_capacity    = 3
-  vpc_zone_identifier = var.subnets
+  vpc_zone_identifier = local.subnets
   target_group_arns   = [aws_lb_target_group.writer.arn]
 
   # Never ELB: every replica answers 503 on /primary, and would be terminated for it.
   health_check_type = "EC2"
 
-  # A balanced group is not worth a writer: rebalancing terminates members that are well.
+  # A balanced group is not worth a failover: rebalancing terminates members that are well.
   suspended_processes = ["AZRebalance"]
 
-  # Nobody is taken away by scaling in, the writer least of all. An instance refresh may do it.
+  # Nobody is taken away by scaling in, the primary least of all. An instance refresh may do it.
   protect_from_scale_in = true
 
   # A new host is in service once it has the data, and an old one goes once the others can do without it: their agents complete
@@ -162,48 +110,23 @@ resource "aws_autoscaling_group" "orders" {
     value               = "mysql,orchestrator"
     propagate_at_launch = true
   }
-}
 
-resource "aws_lb" "writer" {
-  name               = "orders-writer"
-  internal           = true
-  load_balancer_type = "network"
-  subnets            = var.subnets
+  # Terraform waits until all three are in service, which is when the cluster has formed.
+  wait_for_capacity_timeout = "20m"
 
-  # There is one writer, in one zone: without this the other zones lead nowhere.
-  enable_cross_zone_load_balancing = true
-}
+  # Without this `terraform destroy` would scale the group in, and wait in vain: the agents let no host go that the cluster needs.
+  force_delete = true
 
-# When no target is healthy, as in the seconds of a failover, a Network Load Balancer sends to all of them (fail-open):
-# clients may then reach a replica. It is read_only, so nothing is lost, but they must take that error for a reason to
-# connect anew. Flows that exist are not moved either: closing a writer ends its clients' connections for that reason.
-resource "aws_lb_target_group" "writer" {
-  name                   = "orders-writer"
-  port                   = 3306
-  protocol               = "TCP"
-  vpc_id                 = var.vpc
-  deregistration_delay   = 0
-  connection_termination = true
-
-  health_check {
-    protocol            = "HTTP"
-    port                = 8701
-    path                = "/primary"
-    matcher             = "200"
-    interval            = 5
-    timeout             = 2
-    healthy_threshold   = 2
-    unhealthy_threshold = 2
-  }
-}
-
-resource "aws_lb_listener" "writer" {
-  load_balancer_arn = aws_lb.writer.arn
-  port              = 3306
-  protocol          = "TCP"
-
-  default_action {
-    type             = "forward"
-    target_group_arn = aws_lb_target_group.writer.arn
-  }
+  # What the agents need at their first boot.
+  depends_on = [
+    aws_iam_role_policy.host,
+    aws_secretsmanager_secret_version.orders,
+    aws_vpc_endpoint.api,
+    aws_vpc_endpoint.s3,
+    aws_route_table_association.private,
+    aws_vpc_security_group_ingress_rule.members,
+    aws_vpc_security_group_ingress_rule.endpoints,
+    aws_vpc_security_group_egress_rule.hosts,
+    aws_lb_listener.writer,
+  ]
 }

@@ -1,5 +1,5 @@
 /** The examples work as they stand: whoever copies them has a valid configuration. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -11,6 +11,11 @@ import { splitBucket } from '../../../src/model/backup.ts';
 import { profiles } from '../../../src/services/index.ts';
 
 const examples = join(import.meta.dirname, '../../../packer/examples');
+
+const terraform = (): string =>
+  globSync(join(examples, '*.tf'))
+    .map((file) => readFileSync(file, 'utf8'))
+    .join('');
 
 interface UserData {
   readonly write_files: readonly { readonly path: string; readonly content: string }[];
@@ -48,7 +53,7 @@ it('the user data starts nothing: the agent itself waits until they are written'
 
 it('the group has the lifecycle hooks that the agents complete, each for its transition', async () => {
   const { config } = await loadConfig(configured(), profiles);
-  const text = readFileSync(join(examples, 'cluster.tf'), 'utf8');
+  const text = terraform();
   const hook = /initial_lifecycle_hook \{\s+name += "(.*)"\s+lifecycle_transition = "(.*)"/g;
   expect([...text.matchAll(hook)].map(([, name, transition]) => [transition, name])).toEqual([
     ['autoscaling:EC2_INSTANCE_LAUNCHING', config.cluster.launchHook],
@@ -59,8 +64,8 @@ it('the group has the lifecycle hooks that the agents complete, each for its tra
 it('the bucket is the one that the agents store backups in, closed to the world and rid of unfinished uploads', async () => {
   const { config } = await loadConfig(configured(), profiles);
   const target = valueAt(config.services, ['mysql', 'options', 'backup', 'target']);
-  const text = readFileSync(join(examples, 'cluster.tf'), 'utf8');
-  const [, bucket] = /resource "aws_s3_bucket" "backups" \{\s+bucket = "(.*)"/.exec(text) ?? [];
+  const text = terraform();
+  const [, bucket] = /user-data\.yaml"\), "(.*)", aws_s3_bucket\.backups\.id\)/.exec(text) ?? [];
   expect(splitBucket(String(target))?.bucket).toBe(bucket);
   expect(text).toMatch(/sse_algorithm = "AES256"/);
   expect(text.match(/^ +(block|ignore|restrict)_public_\w+ += true$/gm)).toHaveLength(4);
@@ -68,7 +73,7 @@ it('the bucket is the one that the agents store backups in, closed to the world 
 });
 
 it('the group terminates nobody because a load balancer does not like him', () => {
-  const text = readFileSync(join(examples, 'cluster.tf'), 'utf8');
+  const text = terraform();
   expect(text).toMatch(/health_check_type = "EC2"/);
   expect(text).toMatch(/suspended_processes = \["AZRebalance"\]/);
   expect(text).toMatch(/protect_from_scale_in = true/);

@@ -1,0 +1,13 @@
+# SSH to hosts that have no public address, through an EC2 Instance Connect Endpoint: ssh.conf has the client's side.
+# Session Manager would need its own agent, which Debian's images lack.
+
+resource "aws_key_pair" "admin" {
+  key_name   = "orders"
+  public_key = var.public_key
+}
+
+resource "aws_ec2_instance_connect_endpoint" "login" {
+  subnet_id          = local.subnets[0]
+  security_group_ids = [aws_security_group.login.id]
+  preserve_client_ip = false
+}

@@ -1,0 +1,122 @@
+/** Somebody who follows docs/start.md: one shell in a copy of the checkout, whose AWS account is the emulator. */
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { version } from '../../../packaging/programs.ts';
+import { ensurePackages } from '../apt.ts';
+import { type Aws, startAws } from '../aws/index.ts';
+import { top } from '../bed/paths.ts';
+import { must, run } from '../bed/run.ts';
+import { ensureBuild } from '../build.ts';
+import { portOf } from '../contract/serve.ts';
+import { ec2Before } from './ec2.ts';
+import { ensureTools, mirrorIn } from './tools.ts';
+
+export interface Step {
+  readonly title: string;
+  /** Its `sh` blocks. */
+  readonly commands: string;
+  /** The lines of its `text` blocks; … stands for anything. */
+  readonly answers: readonly string[];
+}
+
+/** The sections of the page that have commands. */
+export const stepsOfPage = (): readonly Step[] =>
+  readFileSync(join(top, 'docs/start.md'), 'utf8')
+    .split(/^## /m)
+    .map((section) => {
+      const blocks = [...section.matchAll(/^```(\w+)\n(.*?)^```$/gms)];
+      const all = (kind: string): string => blocks.map(([, is, text]) => (is === kind ? text : '')).join('');
+      const [title = ''] = section.split('\n');
+      return { title, commands: all('sh'), answers: all('text').split('\n').filter(Boolean) };
+    })
+    .filter(({ commands }) => commands !== '');
+
+export interface Reader {
+  readonly aws: Aws;
+  /** The root of the instance that `ssh` leads to. */
+  readonly host: string;
+  /** Answers stdout, and rejects when a command fails. Variables and the working directory stay for the next call. */
+  type(commands: string): Promise<string>;
+  stop(): Promise<void>;
+}
+
+const freePort = async (): Promise<number> => {
+  const server = createServer();
+  const port = await portOf(server);
+  await new Promise((resolve) => server.close(resolve));
+  return port;
+};
+
+/** Only the files in git: somebody may have followed the page in this checkout, and their state is not ours to destroy. */
+const checkoutIn = async (room: string): Promise<string> => {
+  const checkout = join(room, 'checkout');
+  const listed = await must(['git', 'ls-files', '-co', '--exclude-standard', 'packer'], { cwd: top });
+  for (const file of listed.trim().split('\n')) {
+    mkdirSync(dirname(join(checkout, file)), { recursive: true });
+    cpSync(join(top, file), join(checkout, file), { recursive: true, verbatimSymlinks: true });
+  }
+  symlinkSync(join(top, '.git'), join(checkout, '.git'));
+  return checkout;
+};
+
+/** Whatever is not addressed to the emulator is sent to it as a proxy, so nothing leaves this machine. */
+const accountAt = (aws: Aws, moto: string, ec2: string): Readonly<Record<string, string>> => ({
+  ...aws.environment,
+  AWS_REGION: '',
+  AWS_ENDPOINT_URL: moto,
+  AWS_ENDPOINT_URL_EC2: ec2,
+  AWS_EC2_METADATA_DISABLED: 'true',
+  HTTP_PROXY: moto,
+  HTTPS_PROXY: moto,
+  NO_PROXY: '127.0.0.1',
+  CHECKPOINT_DISABLE: '1',
+  TF_CLI_ARGS: '-no-color',
+  // The provider's switch for its own tests. Without it, it sleeps for minutes to give AWS time.
+  VCR_MODE: 'REPLAY_ONLY',
+  VCR_PATH: aws.directory,
+});
+
+export const startReader = async (): Promise<Reader> => {
+  const programs = ensurePackages([
+    ['packer', '/usr/bin/packer'],
+    ['openssh-client', '/usr/bin/ssh'],
+  ]);
+  const [tools, build] = await Promise.all([ensureTools(), ensureBuild(), programs]);
+  const room = mkdtempSync(join(tmpdir(), 'hostkeel-start-'));
+  const [host, shell] = [join(room, 'host'), join(room, 'shell')];
+  writeFileSync(shell, `cd '${await checkoutIn(room)}'\n`);
+  const motoPort = await freePort();
+  const aws = await startAws({ mode: 'loopback', motoPort });
+  const moto = `http://127.0.0.1:${motoPort}`;
+  const ec2 = ec2Before(moto);
+  const env = {
+    ...accountAt(aws, moto, `http://127.0.0.1:${await portOf(ec2)}`),
+    PATH: `${join(import.meta.dirname, 'bin')}:${dirname(process.execPath)}:/usr/bin:/bin`,
+    HOME: room,
+    TF_CLI_CONFIG_FILE: mirrorIn(room, tools),
+    START_TOOLS: tools,
+    START_VERSION: version,
+    START_NODE: process.execPath,
+    START_BUILD: build,
+    START_HOST: host,
+    START_FRONT_DOOR: aws.endpoint,
+  };
+  return {
+    aws,
+    host,
+    type: async (commands) => {
+      const script = `. "$0"\n${commands}\n{ export -p | grep -v '^declare -[a-z]*r'; printf 'cd %q\\n' "$PWD"; } >"$0"`;
+      const argv = ['bash', '--norc', '-aeu', '-o', 'pipefail', '-c', script, shell];
+      const { code, stdout, stderr } = await run(argv, { env, timeoutMs: 280_000 });
+      if (code !== 0) throw new Error(`exit ${code} of\n${commands}\n${stdout.slice(-2000)}\n${stderr}`);
+      return stdout;
+    },
+    stop: async () => {
+      ec2.close().closeAllConnections();
+      await aws.stop();
+      rmSync(room, { recursive: true, force: true });
+    },
+  };
+};
