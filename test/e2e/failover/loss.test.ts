@@ -7,6 +7,7 @@ import { signalServer } from '../../support/cluster/server.ts';
 import { orchestratorApi, orderOfLeader, streamsFrom, untilLeads } from '../../support/cluster/standing.ts';
 import { toldBy } from '../../support/cluster/timeline.ts';
 import { Losses, recovered, recoveredAfterFence } from '../../support/failover/loss.ts';
+import { watchPage } from '../../support/page/watch.ts';
 
 const losses = new Losses({ name: 'loss' });
 
@@ -48,10 +49,12 @@ describe('the loss of the writer', () => {
     const loss = await losses.begin();
     const { before, others, load, cluster } = loss;
     await untilLeads(cluster.hosts, before);
+    const page = await watchPage(cluster.hosts, before);
     const at = Date.now();
     await before.pullPlug();
     await load.untilAcknowledged(at, others);
     expect(await topEpoch(cluster.aws)).toMatchObject({ epoch: loss.epoch + 1, opened: true });
+    await page.untilFailedOver(loss.epoch + 1);
     await before.boot();
     const { writer } = await losses.end('power off, with the leader of raft', loss, recoveredAfterFence);
     expect(others).toContain(writer);
