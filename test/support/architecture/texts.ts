@@ -29,7 +29,7 @@ const collect = (node: Node, found: string[]): string[] => {
 export const readTexts = async (wanted: RegExp): Promise<readonly Text[]> => {
   const files = sources().filter((file) => wanted.test(textOf(file)));
   const each = files.map(async (file) => {
-    const { code } = await transform(textOf(file), { loader: 'ts' });
+    const { code } = await transform(textOf(file), { loader: file.endsWith('x') ? 'tsx' : 'ts' });
     return collect(parseAst(code), []).map((text) => ({ file, text }));
   });
   return (await Promise.all(each)).flat();
