@@ -7,6 +7,8 @@ import { type Host, type OwnDetails, onHost, problemOf } from './input.ts';
 /** A problem, and the few words for the host's row. */
 export interface Ailment extends Problem {
   readonly note: string;
+  /** It is a stage's wait. */
+  readonly waits?: true;
 }
 
 const ailment = (
@@ -101,6 +103,7 @@ const ofStages = (host: Host, { stages }: About, own: OwnDetails | undefined): r
     return {
       ...problemOf(host, 'degraded', `${name} ${detail?.reason ?? (waitsFor ? note : 'waits')}`, remedy),
       note,
+      waits: true,
     };
   });
 

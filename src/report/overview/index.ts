@@ -64,6 +64,16 @@ const bySeverity: readonly Problem['severity'][] = ['fail', 'unknown', 'degraded
 const worstFirst = <P extends Problem>(problems: readonly P[]): readonly P[] =>
   problems.toSorted((a, b) => bySeverity.indexOf(a.severity) - bySeverity.indexOf(b.severity));
 
+/** That a peer waits, without the reason, adds nothing to a server that is known to fail. */
+const newsOf = (
+  host: Host,
+  { details }: OverviewInput,
+  { covers = [], problems }: Judged,
+): readonly Ailment[] => {
+  const fails = problems.some(({ instance, severity }) => instance === host.member.id && severity === 'fail');
+  return ailmentsOf(host, details, covers).filter(({ waits }) => host.self || !fails || waits !== true);
+};
+
 const rowOf = (
   host: Host,
   ailments: readonly Ailment[],
@@ -97,12 +107,9 @@ export const overviewOf = (input: OverviewInput): Overview => {
   const hosts = hostsOf(input);
   const names = Object.fromEntries(hosts.map(({ member, name }) => [member.id, name]));
   const judged = judge(input, hosts);
-  const seen = hosts.map((host) => ({
-    host,
-    ailments: ailmentsOf(host, input.details, judged.covers ?? []),
-  }));
+  const seen = hosts.map((host) => ({ host, ailments: newsOf(host, input, judged) }));
   const problems = worstFirst([
-    ...seen.flatMap(({ ailments }) => ailments.map(({ note: _, ...problem }) => problem)),
+    ...seen.flatMap(({ ailments }) => ailments.map(({ note: _, waits: __, ...problem }) => problem)),
     ...judged.problems,
     ...quorumProblems(hosts, input.details),
     ...surroundings(input, hosts),

@@ -106,7 +106,13 @@ export const replicaOf = (
       ({ member }) => replicatesFrom !== undefined && member.address === replicatesFrom,
     );
     const row = { parts, state, streams: false, ...(source && { follows: source.member.id }) };
-    return { ...server, row, problems: [problemOf(host, severity, why, onHost('agent explain', host))] };
+    // The agent leaves alone what a person has stopped.
+    const start = state === 'stopped' ? '; if a person stopped it, START REPLICA there' : '';
+    return {
+      ...server,
+      row,
+      problems: [problemOf(host, severity, why, onHost('agent explain', host) + start)],
+    };
   }
   const lags = lagSeconds > maxLagSeconds;
   const late = host.status.serving?.silent === 'slow' ? [slow(host, service)] : [];

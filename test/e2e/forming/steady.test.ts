@@ -180,9 +180,7 @@ it('agent status shows the cluster on every host, and at once that replication h
       );
   }
   try {
-    // Or their agents would start it again.
-    for (const host of replicas) await host.run(['agent', 'pause']);
-    for (const host of replicas) await sql(host, 'STOP SLAVE');
+    for (const host of replicas) await sql(host, 'STOP REPLICA');
     expect(await agent(writer, 'status')).toMatchObject({
       code: 1,
       stdout: expect.stringContaining(
@@ -194,7 +192,7 @@ it('agent status shows the cluster on every host, and at once that replication h
       stdout: expect.stringContaining('fail mysql/failover: '),
     });
   } finally {
-    for (const host of replicas) await host.run(['agent', 'resume']);
+    for (const host of replicas) await sql(host, 'START REPLICA');
   }
   await untilHealthy(writer);
 }, 240_000);

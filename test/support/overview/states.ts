@@ -109,7 +109,10 @@ const idle = { primary: false, replica: false };
 export const stopped: Forced = {
   status: { serving: idle },
   server: { lagSeconds: null },
-  about: { checks: [ailing('replication')] },
+  about: {
+    checks: [ailing('replication')],
+    stages: [{ name: 'mysql/role', result: 'waiting', waitsFor: 'i-1 (10.0.0.1)' }],
+  },
 };
 export const paused: Forced = { status: { paused: true } };
 export const errant: Forced = { server: { executed: 'a,x' }, about: { checks: [ailing('errant')] } };

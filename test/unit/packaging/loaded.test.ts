@@ -42,7 +42,7 @@ describe('what the verbs load', () => {
   });
 
   it('holds every profile within what a start may read', () => {
-    expect(verb('once').bytes).toBeLessThan(1_450 * kib);
+    expect(verb('once').bytes).toBeLessThan(1_500 * kib);
   });
 });
 

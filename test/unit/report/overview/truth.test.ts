@@ -52,7 +52,7 @@ describe('the overview of a primary with two replicas', () => {
   it('goes by the look of this moment, not by what the last cycle published', () => {
     const justStopped = { status: { serving: { primary: false, replica: false } } };
     expect(overviewIn({ hosts: { 'i-2': justStopped, 'i-3': justStopped } }).survives).toBe(false);
-    const justStarted = { ...forced.stopped, status: {} };
+    const justStarted = { server: { lagSeconds: null }, about: { checks: [forced.ailing('replication')] } };
     expect(overviewIn({ hosts: { 'i-2': justStarted } }).outcome).toBe('pass');
   });
 
