@@ -209,8 +209,8 @@ describe('the browser', () => {
     served.show(ledBy(2));
     expect((await page.goto(`http://localhost:${served.port}/`))?.status()).toBe(200);
     expect((await page.goto(`http://${reboundName}:${served.port}/`))?.status()).toBe(403);
-    const paths = JSON.stringify(['/page.json', '/status', '/overview', '/metrics']);
+    const paths = JSON.stringify(['/page.json', '/overview']);
     const asked = `Promise.all(${paths}.map(async (path) => (await fetch(path)).status))`;
-    expect(await page.evaluate(asked)).toEqual([403, 403, 403, 403]);
+    expect(await page.evaluate(asked)).toEqual([403, 403]);
   });
 });

@@ -1,5 +1,5 @@
 /**
- * Keeps web sites away from the loopback listener. Whoever forwards its port to see the page has it on the machine of their
+ * Keeps web sites away from the page and its data. Whoever forwards its port to see the page has it on the machine of their
  * browser, and a site can point its own name at 127.0.0.1 (DNS rebinding). Its requests then carry that name in `Host`.
  */
 import type { Answer, Ask, Route, Routes } from './server.ts';

@@ -84,16 +84,19 @@ const detailed = (view: View, make: (snapshot: Snapshot) => unknown): Answer => 
 
 /** `pageFile`: where the page is, when not beside the program. */
 export const localRoutes = (view: View, pageFile?: string): Routes => ({
-  get: notForSites({
+  get: {
     ...peerRoutes(view).get,
-    ...pageRoutes(view, pageFile),
+    // The other paths answer at any name: users reach them so.
+    ...notForSites({
+      ...pageRoutes(view, pageFile),
+      '/overview': async () => json(200, await view.overview()),
+    }),
     '/status': () => detailed(view, (snapshot) => statusReport(snapshot, view.refused(), view.image())),
-    '/overview': async () => json(200, await view.overview()),
     '/peers': () => detailed(view, (s) => peersReport(s.facts)),
     '/epochs': () => detailed(view, (s) => epochsReport(s.facts, s.outcome)),
     '/explain': () => detailed(view, explainReport),
     '/metrics': () => ({ status: 200, type: 'text/plain; version=0.0.4', body: metricsText(view.metrics()) }),
-  }),
+  },
 });
 
 /** For all readings of one plan, ms. */

@@ -125,6 +125,9 @@ const noteOfCheck = (check: AilingCheck): string =>
   (Object.hasOwn(checkWords, check.check) ? checkWords[check.check] : undefined) ??
   `check ${nameOfCheck(check)} ${check.outcome === 'fail' ? 'fails' : 'is degraded'}`;
 
+/** Orchestrator's `topology` is about the servers that it watches, not about its own host. */
+const isOfWhole = ({ level, check }: AilingCheck): boolean => level === 'quorum' || check === 'topology';
+
 /** One that could not be looked at shows nothing wrong. */
 const wrongChecks = (
   { status }: Host,
@@ -145,7 +148,7 @@ export const ailmentsOf = (
   if (host.status === undefined) return [silent(host)];
   const [{ about }, own] = [host.status, host.self ? details : undefined];
   const checks = wrongChecks(host, covered)
-    .filter(({ level }) => level !== 'quorum')
+    .filter((check) => !isOfWhole(check))
     .map((check) =>
       ailment(
         host,
@@ -166,7 +169,7 @@ export const ailmentsOf = (
 export const quorumProblems = (hosts: readonly Host[], details: OwnDetails): readonly Problem[] => {
   const found = new Map<string, Problem>();
   for (const host of hosts.toSorted((a, b) => Number(b.self) - Number(a.self)))
-    for (const check of wrongChecks(host, []).filter(({ level }) => level === 'quorum')) {
+    for (const check of wrongChecks(host, []).filter(isOfWhole)) {
       const detail = host.self ? detailOf(check, details) : undefined;
       if (!found.has(nameOfCheck(check)))
         found.set(nameOfCheck(check), {

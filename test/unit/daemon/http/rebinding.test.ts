@@ -11,14 +11,14 @@ const statusOf = async (path: string, headers: Record<string, string>): Promise<
 it.each(['127.0.0.1:8700', '127.0.0.1', 'localhost:18700', 'LOCALHOST', '[::1]:9000', '192.168.64.2:8700'])(
   'answers a browser at %s, whatever port is forwarded',
   async (host) => {
-    expect(await statusOf('/status', { ...browser, host })).toBe(200);
+    expect(await statusOf('/overview', { ...browser, host })).toBe(200);
   },
 );
 
 it.each(['site.test:8700', 'localhost.site.test', '127.0.0.1.site.test:8700', 'site.test:localhost', ''])(
-  'refuses a browser at "%s" on every path, also one that names itself otherwise',
+  'refuses a browser at "%s" on the page and its data, also one that names itself otherwise',
   async (host) => {
-    for (const path of Object.keys(routes.get)) {
+    for (const path of ['/', '/page.json', '/overview']) {
       expect(await statusOf(path, { ...browser, host })).toBe(403);
       expect(await statusOf(path, { 'user-agent': 'curl', 'accept-language': '', host })).toBe(403);
     }
@@ -26,5 +26,9 @@ it.each(['site.test:8700', 'localhost.site.test', '127.0.0.1.site.test:8700', 's
 );
 
 it('answers a program at any name', async () => {
-  expect(await statusOf('/metrics', { 'user-agent': 'Prometheus/3.5.0', host: 'orders-1:8700' })).toBe(200);
+  expect(await statusOf('/overview', { 'user-agent': 'curl/8.5.0', host: 'orders-1:8700' })).toBe(200);
+});
+
+it.each(['/status', '/metrics'])('answers anybody at any name on %s', async (path) => {
+  expect(await statusOf(path, { ...browser, host: 'orders-1:8700' })).toBe(200);
 });
