@@ -1,6 +1,6 @@
 /**
- * What a claimant must have, whatever it claims by, and what its entry says (the claim and opening rules in docs/roles.md).
- * Pure.
+ * The conditions that every claimant of an epoch must meet, and the entry that it writes (the claim and opening rules in
+ * docs/roles.md). Pure.
  */
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { holderTerms } from '../lease/terms.ts';
@@ -9,7 +9,7 @@ import { isRunning, unsettled } from '../role/evidence.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
 import { isGone } from '../role/voters.ts';
 
-/** What was received from the old master is applied first; undefined when it is. */
+/** A server must first apply all that it received from the old primary. Undefined when nothing is left to apply. */
 export const unapplied = ({ local }: RoleInput, whatFor: string): RoleDecision | undefined => {
   if (local.open || (local.received === 'applied' && local.receives !== true)) return undefined;
   if (local.received !== 'unknown') {
@@ -22,7 +22,7 @@ export const unapplied = ({ local }: RoleInput, whatFor: string): RoleDecision |
   );
 };
 
-/** What a claimant must have, whatever it claims by. */
+/** Checks the conditions that hold for every kind of claim. Undefined when this server meets them. */
 export const lacking = (input: RoleInput, top: WriterEntry, whatFor: string): RoleDecision | undefined => {
   const { local, gtid, self } = input;
   if (isGone(input, self.instance)) {
@@ -60,11 +60,14 @@ export interface Claim {
   /** A takeover may have opened this server already. */
   readonly takeover?: boolean;
   readonly because: string;
-  /** What whoever succeeds it must have; all that this server executed when absent. */
+  /** The GTID set that any later primary must have. Default: all that this server has executed. */
   readonly baseGtid?: string;
 }
 
-/** Ended, acknowledged or orphaned by now: no evidence for any later claim. None where the arbiter is silent. */
+/**
+ * UIDs of the recoveries that have ended, or are acknowledged or orphaned. No later claim may rely on them. Empty when
+ * Orchestrator does not answer.
+ */
 export const settledNow = (
   { arbiter }: RoleInput,
   record: RoleRecord | undefined,

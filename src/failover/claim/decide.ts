@@ -1,4 +1,7 @@
-/** Claiming the next epoch from the arbiter's evidence: only the successor, for itself (the claim rule in docs/roles.md). Pure. */
+/**
+ * Decides whether this host claims the next epoch, based on Orchestrator's recoveries. Only the successor claims, and only
+ * for itself (the claim rule in docs/roles.md). Pure.
+ */
 import type { ArbiterView, SeenRecovery } from '../../model/arbiter.ts';
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { decideOrdered } from '../promotion/decide.ts';
@@ -12,8 +15,9 @@ import { claimOf, lacking } from './claimant.ts';
 import { decideSuccession } from './succession.ts';
 
 /**
- * The recorded writer's own agent says that its server is open: it did not die, and what it wrote since would be lost.
- * A takeover counts as undone only when the arbiter sees it writable, too. With fast fencing the successor is open already.
+ * Waits while the recorded primary's own agent reports its server writable. That primary did not die, and a claim would lose
+ * its newer writes. A takeover counts as undone only when Orchestrator also sees the old primary writable. With fast fencing
+ * the successor is writable already, so it does not wait.
  */
 const stillServes = (
   input: RoleInput,
@@ -57,7 +61,7 @@ const byRecovery = (
   );
 };
 
-/** It runs without a successor: nobody claims unless its leader died and everybody follows this server. */
+/** A running recovery without a successor allows a claim only if its raft leader died and all others follow this server. */
 const isOrphanHere = (
   input: RoleInput,
   entry: VotersEntry,
@@ -72,14 +76,14 @@ const isOrphanHere = (
     entry.members.map((voter) => voter.address),
   );
 
-/** The arbiter's choice is dead for good: nothing is waited for. */
+/** The successor that Orchestrator chose is gone for good, so nobody waits for it. */
 const isLost = (input: RoleInput, entry: VotersEntry, recovery: SeenRecovery): boolean => {
   const host = successorOf(recovery)?.host;
   const voter = entry.members.find((member) => member.address === host);
   return voter !== undefined && isGone(input, voter.instance);
 };
 
-/** Undefined: nothing is to be claimed here, and the record stands. */
+/** Undefined when this host has nothing to claim, so that the record stays as it is. */
 export const decideClaim = (
   input: RoleInput,
   record: RoleRecord,

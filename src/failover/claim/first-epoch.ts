@@ -1,8 +1,10 @@
 /**
- * The first epoch (the record, claim and opening rules in docs/roles.md): nobody ever wrote, Orchestrator is not asked.
- * Invariants: one epoch is claimed by one server (create-only); who opens has read that its epoch is the highest after a
- * majority persisted it, and after its own `opened` entry stood; a claim above another one is made only when that one's
- * holder is gone for good, and never when it has opened.
+ * Chooses the first primary of a cluster that never took a write. Orchestrator is not asked (the record, claim and opening
+ * rules in docs/roles.md). Invariants:
+ * - Only one server claims an epoch, because entries are create-only.
+ * - A server opens only after reading that its epoch is the highest. That reading comes after a majority persisted the
+ *   epoch, and after its own `opened` entry was created.
+ * - A claim supersedes another only if that claim's holder is gone for good and never opened.
  */
 import { showDuration } from '../../lib/quantity.ts';
 import { nameOfVoter } from '../../membership/digest.ts';
@@ -19,7 +21,7 @@ import { isLeaving, isTerminated, peerOf, publishedBy, unacknowledged } from '..
 import { settledNow } from './claimant.ts';
 import { beginAnew, leftOf, majorityLost, whyOff } from './left.ts';
 
-/** Its instance runs other data now: the server that claimed can never open. */
+/** The claimant's instance now runs on other data, so the server that claimed can never open. */
 const dataReplaced = (input: RoleInput, { holder }: WriterEntry): boolean => {
   if (holder.instance === input.self.instance) return holder.server !== input.self.server;
   const server = publishedBy(peerOf(input, holder.instance), input.service).server;
@@ -61,8 +63,8 @@ const late = (input: RoleInput, entry: VotersEntry, missing: readonly string[]):
 };
 
 /**
- * Whose turn it is: the one server that already has data when there is one, else the lowest instance id. One that leaves comes last:
- * the group need not wait for it, and it may be taken away right after it was opened.
+ * Who claims: the one server that already has data, else the lowest instance id. A leaving host comes last, because the
+ * group need not wait for it and may terminate it right after it opened.
  */
 const claimant = (input: RoleInput, rest: readonly Voter[]): Voter | RoleDecision => {
   const filled = rest.filter((v) => stateOf(input, v).blank === false);
@@ -87,7 +89,7 @@ const reasonOf = ({ adopted, blank, restored }: RoleInput['local']): string => {
   return `first epoch, ${restored ?? 'adopted data'}`;
 };
 
-/** An empty server whose configuration knows of no backup would have the others begin without their data. */
+/** Refuses if this blank server lacks `backup.begin` but others have it. The cluster would start without their data. */
 const overlooksBackup = (input: RoleInput, others: readonly Voter[]): RoleDecision | undefined => {
   const { blank, unpreceded } = input.local;
   if (!blank || unpreceded) return undefined;
@@ -108,7 +110,7 @@ const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: str
     epoch,
     holder: { instance: input.self.instance, server: input.self.server },
     recoveryUid: null,
-    // Orchestrator may have watched adopted data for years: what it recovered then says nothing of this record.
+    // Orchestrator may have watched adopted data for years. Its recoveries from that time do not apply to this record.
     recoveries: settledNow(input, lastKnown(input.roles)?.value),
     reason: reasonOf(input.local),
     ...(input.local.adopted ? { adopted: true } : {}),
@@ -120,7 +122,10 @@ const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: str
   because,
 });
 
-/** Nobody has claimed, or who had cannot open any more: terminated voters are left out, all the others must be there. */
+/**
+ * Chooses a claimant when nobody has claimed, or the last claimant can no longer open. All voters must be present, except
+ * terminated ones.
+ */
 const elect = (input: RoleInput, entry: VotersEntry, epoch: number): RoleDecision => {
   const rest = leftOf(input, entry.members);
   const gone = entry.members.filter((v) => !rest.includes(v)).map((v) => v.instance);
@@ -144,7 +149,7 @@ const elect = (input: RoleInput, entry: VotersEntry, epoch: number): RoleDecisio
 const ownClaim = (input: RoleInput, entry: VotersEntry, top: WriterEntry): RoleDecision => {
   const missing = unacknowledged(input, entry, top.epoch);
   if (missing !== undefined) return missing;
-  // An opening that this reading lacks may have happened all the same: the store may be behind.
+  // The store may lag, so an earlier epoch may have opened although this reading has no `opened` entry.
   if (top.epoch > 1 && input.roles.kind === 'known' && input.roleStore === 'ssm')
     return decideOpening(input, input.roles.value, entry, top);
   if (!input.local.reachable) {
@@ -162,7 +167,7 @@ const ownClaim = (input: RoleInput, entry: VotersEntry, top: WriterEntry): RoleD
   };
 };
 
-/** No epoch has an `opened` entry. The record was read in this pass, and this agent acknowledged its highest epoch. */
+/** For a record without any `opened` entry. The reading is from this pass, and its highest epoch is acknowledged here. */
 export const decideFirstEpoch = (
   input: RoleInput,
   entry: VotersEntry,

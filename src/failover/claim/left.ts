@@ -1,4 +1,7 @@
-/** Who counts in a cluster that never had a writer, and whether that is a majority (the claim rule in docs/roles.md). Pure. */
+/**
+ * Which voters still count in a cluster that never had a primary, and whether they are a majority (the claim rule in
+ * docs/roles.md). Pure.
+ */
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { RefuseDecision, RoleInput } from '../role/types.ts';
@@ -9,11 +12,11 @@ type Input = Pick<RoleInput, 'members'>;
 export const beginAnew =
   'delete the group and make a new one, or set cluster.incarnation to a new value on all hosts';
 
-/** A voter that is only stopped, or out of the group, may have the only data there is: it is waited for. */
+/** The voters that are not terminated. One that is only stopped or out of the group may have the only data, so it counts. */
 export const leftOf = (input: Input, voters: readonly Voter[]): readonly Voter[] =>
   voters.filter(({ instance }) => !isTerminated(input, instance));
 
-/** A terminated voter never comes back, and nobody takes its vote before there is a writer. */
+/** Refuses when a majority is no longer possible. Terminated voters never return, and are replaced only under a primary. */
 export const majorityLost = (input: Input, voters: readonly Voter[]): RefuseDecision | undefined => {
   const left = leftOf(input, voters);
   if (left.length >= quorumOf(voters.length)) return undefined;
@@ -26,7 +29,7 @@ export const majorityLost = (input: Input, voters: readonly Voter[]): RefuseDeci
   };
 };
 
-/** Undefined for one that runs, as far as anybody knows. */
+/** What to tell the operator about a stopped voter. Undefined if the voter is not known to be off. */
 export const whyOff = (input: Input, { instance }: Voter): string | undefined =>
   isOff(input, instance, 0)
     ? 'it is stopped, and may have data: start it, or terminate it if nobody needs that'

@@ -1,7 +1,7 @@
 /**
- * A writer that was taken for dead, and writes: it was back before its successor claimed, which waits for as long as it lives
- * (the claim rule). The recovery has moved every replica below that one. A new epoch of the writer settles it: the others
- * follow whoever holds the highest (the reopening rule in docs/roles.md). Pure.
+ * Handles a primary that Orchestrator declared dead but that is writable. The recovery has moved every replica below a
+ * successor, which does not claim while the primary lives (the claim rule). The primary resolves this by claiming a new
+ * epoch, because replicas follow the holder of the highest one (the reopening rule in docs/roles.md). Pure.
  */
 import type { ServerAddress } from '../../model/arbiter.ts';
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
@@ -18,9 +18,9 @@ const publishedAt = (input: RoleInput, entry: VotersEntry, { host }: ServerAddre
 };
 
 /**
- * For the open writer; undefined while nobody else was named. With fast fencing the successor is open, and the higher epoch
- * counts. The new epoch closes the writer until it is opened: so that this takes a second, all that its opening asks for
- * must be there.
+ * Runs on the writable primary. Undefined while no recovery names another host, and with fast fencing: there the successor
+ * is already writable, and the higher epoch wins. The new epoch makes the primary read-only until it is opened. To keep that
+ * to about a second, the primary claims only when all conditions for opening hold.
  */
 export const decideReclaim = (
   input: RoleInput,
@@ -32,8 +32,8 @@ export const decideReclaim = (
   if (arbiter?.kind !== 'known' || fencing === 'fast') return undefined;
   const view = arbiter.value;
   const recovery = currentRecovery(input, record, view);
-  // A takeover closes the old writer itself. Acknowledged, each still names whom no epoch rules out: it would claim as soon
-  // as this agent is silent, with the data of that day.
+  // A takeover makes the old primary read-only itself. But even an acknowledged recovery or takeover names a successor.
+  // Unless an epoch rules that host out, it would claim with stale data as soon as this agent stops answering.
   if (recovery === undefined || (recovery.kind === 'takeover' && !recovery.acknowledged)) return undefined;
   const successor = successorOf(recovery);
   if (successor === undefined || isHere(input, successor)) return undefined;
@@ -47,7 +47,7 @@ export const decideReclaim = (
     recoveryUid: null,
     reason: 'the writer lived',
     because: `recovery ${recovery.uid} moved the replicas to ${nameAt(input, successor.host)}, and this server lives and writes`,
-    // Nobody else has what it wrote since: with that asked for, none could succeed it before they caught up.
+    // Only this server has the newer writes. Requiring them would bar every successor until it has caught up.
     baseGtid: top.baseGtid,
   });
 };

@@ -1,6 +1,6 @@
 /**
- * Without a recovery (the claim rule in docs/roles.md): the highest epoch was never opened and its holder will not open it.
- * The voter that has the most claims. Pure.
+ * Claims without a recovery, when the highest epoch was never opened and its holder will not open it. The voter with the
+ * most transactions claims (the claim rule in docs/roles.md). Pure.
  */
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import type { RoleRecord, Voter, VotersEntry, WriterEntry } from '../../model/roles.ts';
@@ -9,7 +9,7 @@ import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
 import { isGone, peerOf, publishedBy, wordOf } from '../role/voters.ts';
 import { claimOf, lacking } from './claimant.ts';
 
-/** Why its holder will not open it; undefined when it may. */
+/** Why the epoch's holder will never open it; undefined if it still may. */
 const givenUp = (input: RoleInput, { epoch, holder }: WriterEntry): string | undefined => {
   if (isGone(input, holder.instance)) return `${holder.instance} is gone`;
   if (holder.instance === input.self.instance) return 'this instance has other data now';
@@ -39,14 +39,14 @@ const candidates = (input: RoleInput, entry: VotersEntry): readonly Candidate[] 
     return executed === undefined ? [] : [{ voter, executed, received }];
   });
 
-/** Whose turn it is: who contains all the others, the lowest id among equals; undefined when nobody does. */
+/** The voter whose GTID set contains all the others; the lowest id breaks a tie. Undefined if there is none. */
 const greatest = (input: RoleInput, all: readonly Candidate[]): Voter | undefined =>
   all
     .filter((a) => all.every((b) => input.gtid.contains(a.executed, b.executed)))
     .map((a) => a.voter)
     .toSorted((a, b) => (a.instance < b.instance ? -1 : 1))[0];
 
-/** Undefined while its holder may open it. */
+/** Undefined while the holder of the highest epoch may still open it. */
 export const decideSuccession = (
   input: RoleInput,
   record: RoleRecord,

@@ -1,4 +1,4 @@
-/** What would keep any successor from writing, as it stands now. Pure. */
+/** Finds the current problems that would keep any successor from becoming writable. Pure. */
 import { isFields } from '../../lib/json.ts';
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import type { DrillSettings } from '../../model/drill.ts';
@@ -9,7 +9,7 @@ import { moving } from '../switchover/decide.ts';
 import { type SwitchoverLook, seenAt } from '../switchover/look.ts';
 import type { DrillInput } from './case.ts';
 
-/** Raft needs a majority of its own. Only an agent that tells of an Orchestrator outside the quorum counts against it. */
+/** Orchestrator's raft needs its own majority. A node is counted out only if its agent reports it outside the quorum. */
 const withoutRaft = ({ statuses, list }: SwitchoverLook, heard: readonly Voter[]): readonly Objection[] => {
   const isOut = ({ instance }: Voter): boolean =>
     Object.values(statuses.get(instance)?.services ?? {}).some(
@@ -31,7 +31,7 @@ export const nobodyToPromote: Objection = {
   remedy: 'bring a voter that follows the writer: agent peers',
 };
 
-/** Why Orchestrator would leave a dead writer as it is. */
+/** Why Orchestrator would not recover a dead primary. */
 const unrecovered = (
   { unrecovered: settings }: DrillSettings,
   look: SwitchoverLook,
@@ -57,7 +57,7 @@ const unrecovered = (
       ];
 };
 
-/** What no choice of a successor helps against. */
+/** The problems that block a failover whichever successor is chosen. */
 export const blocksOf = (
   input: Pick<DrillInput, 'facts' | 'settings'>,
   look: SwitchoverLook,
@@ -100,7 +100,7 @@ export const blocksOf = (
   ];
 };
 
-/** Raft loses its leader with the host: the next one begins anew. */
+/** Warns if the lost host is also the raft leader: a new leader must be elected first. */
 export const aboutLeader = (look: SwitchoverLook, lost: Voter | undefined): readonly Objection[] =>
   lost === undefined || lost.address !== look.view.leader
     ? []

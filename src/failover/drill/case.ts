@@ -1,4 +1,4 @@
-/** One choice of a successor, played through; or none, when the writer is not who is lost. Pure. */
+/** Simulates one case of a drill: a failover to one successor, or the loss of a host that is not the primary. Pure. */
 import { nameOfVoter } from '../../membership/digest.ts';
 import type { ArbiterView, SeenServer } from '../../model/arbiter.ts';
 import type { DrillCase, DrillSettings } from '../../model/drill.ts';
@@ -13,14 +13,14 @@ import { type DrillFailure, type HeardHooks, hearHooks } from './hooks.ts';
 import { type DrillRun, runDrill } from './run.ts';
 import { type DrillWorld, withServer } from './world.ts';
 
-/** `target` is whom a takeover names. */
+/** `target` is the successor that a takeover names. */
 export interface DrillInput extends SwitchoverInput {
-  /** Instance or address of who is lost; absent: the writer. */
+  /** Instance id or address of the host to lose. Default: the primary. */
   readonly lose?: string;
-  /** A takeover instead of a loss. */
+  /** Simulate a planned takeover instead of a loss. */
   readonly graceful: boolean;
   readonly settings: DrillSettings;
-  /** The maintenance that is declared to the hooks of this host; empty when none is. */
+  /** The maintenance declared to this host's hooks (the veto file's content); empty if there is none. */
   readonly veto: string;
 }
 
@@ -49,11 +49,11 @@ export const worldOf = (look: SwitchoverLook, settings: DrillSettings): DrillWor
   };
 };
 
-/** What the arbiter has done when it names the successor. */
+/** The simulated cluster at the moment when Orchestrator names the successor. */
 const moved = (world: DrillWorld, failure: DrillFailure, heard: HeardHooks): DrillWorld => {
   const { failed, successor, graceful } = failure;
   const { named } = heard;
-  // With fast fencing the arbiter opens it, as it does in a takeover.
+  // With fast fencing, as in a takeover, Orchestrator makes the successor writable.
   const opens = graceful || world.settings.fencing === 'fast';
   if (named?.failed === undefined || named.successor === undefined) return world;
   const at = ({ address, port }: Place) => ({ host: address, port });
@@ -105,7 +105,7 @@ const stoppedBy = ({ hooks }: HeardHooks): readonly Objection[] =>
         ],
   );
 
-/** The old writer's tag first, the new one's last (docs/failover.md). */
+/** The tag changes in order: the old primary first, the new primary last (docs/failover.md). */
 const tagsOf = ({ writer, list }: SwitchoverLook, to: string): DrillCase['tags'] => {
   const others = list.members.map(({ instance }) => instance).filter((id) => id !== to);
   const inOrder = others.toSorted((a, b) => Number(b === writer.instance) - Number(a === writer.instance));
@@ -168,7 +168,7 @@ export const rehearse = (
   return caseOf(look, settings, { ...run, ends }, heard, successor);
 };
 
-/** Somebody else is lost: the writer stays, if it can renew its lease (the lease rule). */
+/** Simulates the loss of a replica. The primary stays if it can still renew its lease (the lease rule). */
 export const withoutReplica = (
   input: DrillInput,
   look: SwitchoverLook,

@@ -1,6 +1,6 @@
 /**
- * What would happen if a host were lost now, or the writes moved on purpose: the decisions themselves, made for every
- * host from what its agent tells, with a made-up recovery. Nothing of it is done. Pure.
+ * The failover drill: predicts what would happen if a host were lost now, or in a switchover. It runs the real decisions for
+ * every host, on its agent's reports and a simulated recovery, and changes nothing. Pure.
  */
 import { nameOfVoter } from '../../membership/digest.ts';
 import type { DrillDecision } from '../../model/drill.ts';
@@ -38,7 +38,7 @@ const lossDrill = (
   const common = { kind: 'drill', what: 'loss', of: lost, writer, epoch: top.epoch } as const;
   if (lost.instance !== writer.instance) {
     const [only, blocks] = [withoutReplica(input, look, world, lost), blocksOf(input, look, lost)];
-    // Nobody has to claim.
+    // The primary stays, so no claim is needed.
     const cases = [only];
     const concerns = [...aboutLeader(look, lost), ...(only.ends ? blocks : [])];
     return { ...common, cases, blocks: only.ends ? [] : blocks, concerns };
@@ -56,7 +56,7 @@ const lossDrill = (
   };
 };
 
-/** An outage of the store is no reason not to look: its entries never change. */
+/** Falls back to the last good reading during an outage of the role store. Its entries never change. */
 export const remembering = (facts: DrillInput['facts']): DrillInput['facts'] => {
   const { roles, at } = facts;
   return roles.kind === 'unknown' && roles.lastGood !== undefined

@@ -1,6 +1,6 @@
 /**
- * The hooks of a rehearsed failover: environments with the names and the shapes that the recorded ones have, read by
- * what reads the real ones. Pure.
+ * Simulates Orchestrator's hook calls for a drill. The environments have the same names and formats as recorded ones, and
+ * are parsed by the same code as real ones. Pure.
  */
 import type { DrillHook } from '../../model/drill.ts';
 import type { Place } from '../../model/switchover.ts';
@@ -13,32 +13,32 @@ import { decideVeto } from '../recovery/veto.ts';
 export interface DrillFailure {
   readonly failed: Place;
   readonly successor: Place;
-  /** All that follow the failed one. */
+  /** All replicas of the failed server. */
   readonly replicas: readonly Place[];
   readonly cluster: string;
-  /** Address of raft's leader, on whose host hooks are called. */
+  /** Address of the raft leader, on whose host the hooks run. */
   readonly leader: string;
   readonly graceful: boolean;
   readonly at: Instant;
   /** Phases that are configured only for a veto. */
   readonly vetoes: readonly string[];
-  /** Of the maintenance that is declared on this host; empty when none is. */
+  /** The maintenance declared on this host (the veto file's content); empty if there is none. */
   readonly veto: string;
 }
 
-/** The phases of a recorded death and of a recorded takeover, in their order. */
+/** The hook phases in order, as recorded for a primary's death and for a takeover. */
 const death = ['detection', 'pre', 'post-master', 'post'];
 const takeover = ['pre-graceful', ...death, 'post-graceful'];
 
 const endpoint = ({ address, port }: Place): string => `${address}:${port}`;
 
-/** Orchestrator gives a detection and its recovery different ones. */
+/** Orchestrator gives a detection and its recovery different UIDs. */
 const uidOf = (phase: string, { at }: DrillFailure): string => {
   if (phase === 'pre-graceful') return '';
   return phase === 'detection' ? `${at.wall}000000:d` : `${at.wall}000001:d`;
 };
 
-/** All but a detection and the one before a recovery know the successor. */
+/** Every phase of a drill names the successor, except `detection` and `pre`. */
 const namesSuccessor = (phase: string): boolean => phaseOf(phase)?.needs.includes('SUCCESSOR_HOST') === true;
 
 export const environmentOf = (phase: string, failure: DrillFailure): Record<string, string> => {
@@ -83,11 +83,11 @@ const wordsOf = ({ failureType, failed, successor }: HookFacts): string => {
 
 export interface HeardHooks {
   readonly hooks: readonly DrillHook[];
-  /** What the last one that names a successor says: who a recovery would name. */
+  /** The facts of the last hook that names a successor. They show whom a recovery would name. */
   readonly named: HookFacts | undefined;
 }
 
-/** As far as they would be called: what a maintenance stops calls no more of them. */
+/** Runs through the hooks in order. After a veto by a declared maintenance, no further hook is called. */
 export const hearHooks = (failure: DrillFailure): HeardHooks => {
   const { graceful, vetoes, veto, at, leader } = failure;
   const hooks: DrillHook[] = [];

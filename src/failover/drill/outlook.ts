@@ -1,6 +1,6 @@
 /**
- * Who could succeed the writer now, and what would keep anybody from it: the conditions of a rehearsal without the play, which
- * takes too long for every look of a person at an agent that keeps a lease. Pure.
+ * Which hosts could succeed the primary now, and what would block a failover. It checks a drill's conditions but skips the
+ * simulation, which is too slow to run on every status request to an agent that must renew a lease. Pure.
  */
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';

@@ -1,4 +1,4 @@
-/** A rehearsal from the recovery that names a successor to one open writer, by the decisions themselves. Pure. */
+/** Runs a drill with the real role decisions, from the naming of a successor until one primary is writable. Pure. */
 import { nameOfVoter } from '../../membership/digest.ts';
 import type { DrillFence, DrillHost, DrillStep } from '../../model/drill.ts';
 import type { Objection } from '../../model/switchover.ts';
@@ -8,12 +8,12 @@ import { decideRole } from '../role/decide.ts';
 import type { RoleDecision, RoleInput } from '../role/types.ts';
 import { carryOut, type DrillWorld, inputOf, later, serverOf } from './world.ts';
 
-/** How finely time passes while everybody waits, ms. */
+/** The step of simulated time while all hosts wait, ms. */
 const tickMs = 100;
-/** Longer than every wait of docs/roles.md that ends by itself, ms. */
+/** Limit of simulated time, ms. Longer than every wait in docs/roles.md that ends by itself. */
 const longestMs = 90_000;
 
-/** What is shown of a decision; undefined: nothing happens. */
+/** The text shown for a decision; undefined if the decision does nothing. */
 const wordsOf = (decision: RoleDecision): string | undefined => {
   switch (decision.kind) {
     case 'create':
@@ -37,7 +37,7 @@ const wordsOf = (decision: RoleDecision): string | undefined => {
   }
 };
 
-/** A wait is the same one while its reason counts down. */
+/** Identifies a decision. A wait keeps its key although its reason contains a countdown. */
 const keyOf = (decision: RoleDecision): string =>
   decision.kind === 'wait' ? `wait ${decision.until}` : `${decision.kind} ${wordsOf(decision) ?? ''}`;
 
@@ -50,7 +50,7 @@ interface Played {
 
 const isOpen = (world: DrillWorld, id: string): boolean => serverOf(world, id).readOnly === false;
 
-/** Exactly one server is open: that of the highest epoch, which is open by the record. */
+/** Exactly one server is writable. It holds the highest epoch, and the record has that epoch as opened. */
 export const hasOneWriter = (world: DrillWorld): boolean => {
   const top = highestWriter(world.record);
   const open = [...world.statuses.keys()].filter((id) => isOpen(world, id));
@@ -62,7 +62,7 @@ export const hasOneWriter = (world: DrillWorld): boolean => {
   );
 };
 
-/** Of the claimant, as it stands when a majority is behind its claim. */
+/** The claimant's fence wait, once a majority has acknowledged its claim. */
 const fenceAt = (world: DrillWorld, input: RoleInput): DrillFence | undefined => {
   const top = highestWriter(world.record);
   const { claimed } = input;
@@ -95,7 +95,7 @@ const turn = (played: Played, id: string): Played => {
   };
 };
 
-/** Everybody in turn, again and again, until nothing changes and time changes nothing either. */
+/** Lets the hosts decide in turn until nothing changes and one primary is writable, or the time limit is reached. */
 const play = (world: DrillWorld, order: readonly string[]): Played => {
   let played: Played = { world, last: new Map(), steps: new Map() };
   while (played.world.at.mono - world.at.mono < longestMs) {
@@ -108,7 +108,7 @@ const play = (world: DrillWorld, order: readonly string[]): Played => {
   return played;
 };
 
-/** Why it stands where it stands: what the agents that hold it up say. */
+/** Why the drill is stuck: the reasons of the agents that wait or refuse. */
 const blocksOf = ({ last, world }: Played, order: readonly string[]): readonly Objection[] => {
   const names = new Map(world.list.members.map((voter) => [voter.instance, nameOfVoter(voter)]));
   return order.flatMap((id): readonly Objection[] => {
@@ -129,7 +129,7 @@ export interface DrillRun {
   readonly blocks: readonly Objection[];
 }
 
-/** `lost`: the instance whose host is lost; `first`: who decides first, the successor. */
+/** `lost`: the instance that is lost. `first`: the instance that decides first, which is the successor. */
 export const runDrill = (
   world: DrillWorld,
   { lost, first }: { readonly lost?: string; readonly first?: string },

@@ -1,4 +1,4 @@
-/** Whom the arbiter may name when a writer is lost, and what is not as it should be about them. Pure. */
+/** Which replicas Orchestrator may promote when the primary is lost, and what is wrong with any of them. Pure. */
 import { nameOfVoter } from '../../membership/digest.ts';
 import type { DrillSettings } from '../../model/drill.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -9,14 +9,14 @@ import { publishedOf, type SwitchoverLook, seenAt } from '../switchover/look.ts'
 import { withErrant } from '../switchover/target.ts';
 
 export interface Successors {
-  /** The likeliest first: the least behind, the lowest instance id among equals. */
+  /** The likeliest first: by least lag, then by lowest instance id. */
   readonly possible: readonly Voter[];
-  /** Why each of the others is not. */
+  /** Why each of the other voters cannot be promoted. */
   readonly excluded: readonly Objection[];
   readonly concerns: readonly Objection[];
 }
 
-/** Undefined when the arbiter may name it. */
+/** Why Orchestrator cannot promote this voter; undefined if it can. */
 const unfit = (look: SwitchoverLook, voter: Voter, barred: readonly string[]): string | undefined => {
   const { statuses, writer, facts } = look;
   const member = lastKnown(facts.members)?.value.members.find(({ id }) => id === voter.instance);
@@ -40,7 +40,7 @@ const objection = (voter: Voter, because: string, remedy: string): Objection => 
   remedy,
 });
 
-/** What keeps nobody from writing, but makes it slower or leaves this host behind. */
+/** Problems that do not block a failover, but slow it down or leave this replica behind. */
 const concernsOf = (look: SwitchoverLook, voter: Voter): readonly Objection[] => {
   const errant = withErrant(look, voter);
   if (errant !== undefined) return [errant];

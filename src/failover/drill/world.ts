@@ -1,4 +1,4 @@
-/** The hosts of a rehearsal as their agents tell them now, and what each decision would do to them. Pure. */
+/** The simulated cluster of a drill, built from the agents' current reports, and the effect of each decision on it. Pure. */
 import { digest } from '../../membership/digest.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { DrillSettings } from '../../model/drill.ts';
@@ -18,17 +18,17 @@ export interface DrillWorld {
   readonly settings: DrillSettings;
   readonly service: string;
   readonly list: VotersEntry;
-  /** Of the rehearsal; it begins with that of the facts. */
+  /** Simulated time. It starts at the time of the facts. */
   readonly at: Instant;
   readonly record: RoleRecord;
   readonly view: ArbiterView;
-  /** Of those who take part. */
+  /** The statuses of the hosts that take part, by instance id. */
   readonly statuses: ReadonlyMap<string, PeerStatus>;
   readonly notes: ReadonlyMap<string, OpeningNote>;
   readonly claimed: ReadonlyMap<string, Claimed>;
 }
 
-/** No server starts anew in a rehearsal. */
+/** No server restarts during a drill. */
 const start = 'now';
 
 const answerOf = (status: PeerStatus): PeerAnswer => {
@@ -65,7 +65,7 @@ const gtidsOf = (lacks: NonNullable<DrillSettings['lacks']>) => ({
   lacks,
 });
 
-/** The other voters, also those who tell nothing. */
+/** The other voters, including those that do not answer. */
 const peersOf = ({ list, statuses }: DrillWorld, id: string): readonly PeerAnswer[] =>
   list.members.flatMap(({ instance, address }): readonly PeerAnswer[] => {
     if (instance === id) return [];
@@ -73,7 +73,7 @@ const peersOf = ({ list, statuses }: DrillWorld, id: string): readonly PeerAnswe
     return [status === undefined ? { instance, address, because: 'it takes no part' } : answerOf(status)];
   });
 
-/** What this host's agent would look at. Undefined for one that takes no part. */
+/** The input for this host's role decision. Undefined if the host takes no part. */
 export const inputOf = (world: DrillWorld, id: string): RoleInput | undefined => {
   const { facts, settings, service, list, at, record, view, notes } = world;
   const status = world.statuses.get(id);
@@ -122,12 +122,12 @@ export const withServer = (world: DrillWorld, id: string, patch: JsonObject): Dr
 const acknowledging = (world: DrillWorld, id: string, epoch: number, voters: number): DrillWorld => {
   const status = world.statuses.get(id);
   if (status === undefined) return world;
-  // Until then it had prolonged the old lease.
+  // Until this moment, the voter was renewing the old primary's lease.
   const told = { ...status, acknowledged: epoch, voters, lastProofMs: 0 };
   return { ...world, statuses: new Map(world.statuses).set(id, told) };
 };
 
-/** Its own older epochs, once it is closed and has acknowledged a higher one. */
+/** A host reports its own older epochs as closed, once it is read-only and has acknowledged a higher one. */
 const sayingClosed = (world: DrillWorld, id: string): DrillWorld => {
   const status = world.statuses.get(id);
   if (status === undefined || serverOf(world, id).readOnly !== true) return world;
@@ -151,7 +151,7 @@ const seenOpen = (world: DrillWorld, id: string, open: boolean): DrillWorld => {
   return { ...world, view: { ...world.view, servers } };
 };
 
-/** The same world when it changes nothing. */
+/** Returns the same object if the decision changes nothing. */
 const effectOf = (world: DrillWorld, id: string, decision: RoleDecision): DrillWorld => {
   switch (decision.kind) {
     case 'create': {
@@ -184,7 +184,7 @@ const effectOf = (world: DrillWorld, id: string, decision: RoleDecision): DrillW
   }
 };
 
-/** What one host's decision does to the world; the same world when it changes nothing. */
+/** Applies one host's decision to the simulated cluster. Returns the same object if nothing changes. */
 export const carryOut = (
   world: DrillWorld,
   id: string,
@@ -199,7 +199,7 @@ export const carryOut = (
   return sayingClosed(effectOf(heard, id, decision), id);
 };
 
-/** Nothing else changes. */
+/** Advances the simulated time, and nothing else. */
 export const later = (world: DrillWorld, ms: number): DrillWorld => ({
   ...world,
   at: { wall: world.at.wall + ms, mono: world.at.mono + ms },

@@ -1,11 +1,14 @@
-/** A create that ends in doubt or in `exists` is ours if what is stored is ours (the record rule in docs/roles.md). */
+/**
+ * Creates an entry in the role store. If the outcome is uncertain or `exists`, the entry counts as ours when the stored
+ * value is ours (the record rule in docs/roles.md).
+ */
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import type { RoleStore } from '../../providers/roles/port.ts';
 
 export type Ownership =
   | { readonly ours: true; readonly how: 'created' | 'found' }
-  /** `stored` is what stands there instead. */
+  /** `stored` is the value that the store has instead. */
   | { readonly ours: false; readonly stored: string };
 
 type Fields = { readonly [name: string]: unknown };
@@ -19,7 +22,7 @@ const fieldsOf = (value: string): Fields | undefined => {
   }
 };
 
-/** Sorted at every depth, so that two agents' order of fields is no difference. */
+/** Sorts keys at every depth, so that the order of fields does not affect a comparison. */
 const canonical = (value: unknown): unknown => {
   if (Array.isArray(value)) return value.map(canonical);
   if (typeof value !== 'object' || value === null) return value;
@@ -33,8 +36,8 @@ const canonical = (value: unknown): unknown => {
 const text = (value: unknown): string => JSON.stringify(canonical(value)) ?? '';
 
 /**
- * Whether two values for one key are the same claim. A writer's is its holder and recovery: a repeated claim has
- * read other GTIDs meanwhile. For the rest everything counts but the moment `at`.
+ * Whether two values for one key are the same claim. `writer/` entries are compared by holder and recovery, because a
+ * repeated claim may have newer GTIDs. Other entries are compared by every field except the timestamp `at`.
  */
 export const isSameClaim = (key: string, stored: string, own: string): boolean => {
   if (stored === own) return true;
@@ -49,8 +52,8 @@ export const isSameClaim = (key: string, stored: string, own: string): boolean =
 const isDoubt = (error: unknown): boolean => error instanceof ProviderError && error.fault === 'doubt';
 
 /**
- * Creates, and settles doubt by reading. Rejects as the store does; with the first `doubt` when the store cannot
- * be read either, or shows nothing (yet: reads may be stale). The deadline holds for each of the two calls.
+ * Creates the entry, and reads it back if the outcome is uncertain. Rejects with the store's error. If the read fails too,
+ * or finds nothing (reads may be stale), it rejects with the first `doubt`. The deadline applies to each of the two calls.
  */
 export const createIfOurs = async (
   store: RoleStore,

@@ -1,6 +1,7 @@
 /**
- * The ladder of closing an open server (the closing rule in docs/roles.md): keep writes out, end the clients' connections,
- * and at the bound kill the server, which boots closed. The listeners say 503 before the first rung.
+ * Fences a writable server in steps, called the rungs of the ladder (the closing rule in docs/roles.md): set read_only, kill
+ * client connections, and at the deadline kill mysqld, which boots read-only. The listeners return 503 before the first
+ * step.
  */
 
 import type { Clock } from '../../host/clock/port.ts';
@@ -13,38 +14,41 @@ import { meansOpen } from '../../model/read-only.ts';
 export interface LadderPorts {
   readonly clock: Clock;
   readonly sql: Sql;
-  /** SIGKILL to the unit, unless it was started anew meanwhile. Rejects when it could not be sent. */
+  /** Sends SIGKILL to the unit, unless it has restarted meanwhile. Rejects if the signal could not be sent. */
   readonly kill: (guarded: Guarded, limits: Limits) => Promise<void>;
 }
 
 export interface Climbed {
-  /** `nothing`: neither worked, and it is to be tried again. */
+  /** `nothing`: neither worked, so the closing must be tried again. */
   readonly by: 'read_only' | 'kill' | 'nothing';
-  /** Seen open before the first rung: else somebody else may have closed it, and the reopening rule asks who stands behind that. */
+  /**
+   * The server was seen writable before the first step. Otherwise somebody else may have made it read-only on purpose, and
+   * the reopening rule applies.
+   */
   readonly wasOpen: boolean;
-  /** Why the rungs before did not do; empty when the first ones did. */
+  /** Why the earlier steps failed; empty if the first ones succeeded. */
   readonly because: string;
   readonly ms: number;
 }
 
-/** Kept of the bound for the kill itself, ms: a call of systemctl. */
+/** The part of the deadline reserved for the kill, which is a call of systemctl, ms. */
 const killMs = 300;
-/** Of the time that is left, for the first rung: a client may hold its locks, and the rest is for ending that client. */
+/** The first step's share of the remaining time. A client's locks may block it, and the rest is for killing that client. */
 const firstShare = 0.6;
-/** For the look before it, ms: it takes no lock, and a server that hangs must not cost the rungs their time. */
+/** Timeout of the first query of read_only, ms. It takes no lock, and a hung server must not use up the steps' time. */
 const lookMs = 200;
 
-/** A closing is not given up because the agent is stopping. */
+/** A signal that never aborts: closing goes on even if the agent is stopping. */
 const always = (): AbortSignal => new AbortController().signal;
 
 const look = 'SELECT @@global.read_only AS closed';
-/** A server that does not say so counts as closed by others. */
+/** A server that does not report itself writable counts as closed by somebody else. */
 const saysOpen = ([rows]: readonly (readonly Row[])[]): boolean => meansOpen(rows?.[0]?.['closed']);
 
 /**
- * It is looked at twice: before the first rung, whose locks may be held, and within it, where a slow machine has more time
- * to answer. The first rung comes once more at the end: those who held its locks are gone by then, and an opening that was
- * under way may have come after it.
+ * Reads read_only twice: before the first step, which locks may block, and within it, where a slow machine has more time to
+ * answer. The first step is repeated at the end. By then the clients that held locks are gone, and an opening that was in
+ * progress may have undone the first try.
  */
 const bySql = async (
   { closing, socket }: Guarded,
@@ -67,7 +71,7 @@ const bySql = async (
   await rung(first);
 };
 
-/** Ends within `closeMs` (F), whatever hangs. */
+/** Closes the server. Returns within `closeMs` (F), whatever hangs. */
 export const climb = async (guarded: Guarded, ports: LadderPorts, closeMs: number): Promise<Climbed> => {
   const { clock, sql, kill } = ports;
   const started = clock.now().mono;

@@ -1,4 +1,7 @@
-/** One call of the hook from its words to its answer; docs/hooks.md has the table. Synchronous and bounded by its caller. */
+/**
+ * Handles one call of the failover hook, from its arguments to its exit code (see the table in docs/hooks.md). Synchronous;
+ * the caller limits its time.
+ */
 import { closeSync, constants, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
 import { messageOf } from '../../lib/message.ts';
 import { type HookEvent, makeEvent } from '../recovery/event.ts';
@@ -20,9 +23,9 @@ export interface HookCall {
 }
 
 export interface HookAnswer {
-  /** 4 only where the table says so; 64 only when a person called it, and never in a recovery. */
+  /** 4 only where the table allows a veto. 64 only for a call by hand, never in a recovery. */
   readonly code: 0 | 4 | 64;
-  /** `lost` asks the launcher to tell the system's journal instead. */
+  /** `lost` asks the launcher to log the event to the system journal instead. */
   readonly kept: 'stored' | 'lost' | 'none';
   readonly line: string;
 }
@@ -38,7 +41,7 @@ const optionOf = (argv: readonly string[], name: string): string | undefined => 
 
 const maxVetoBytes = 4096;
 
-/** The file says nothing when anybody but root could have written it. */
+/** The file is ignored if anybody but root could have written it. */
 const readVeto = (path: string): string => {
   const fd = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   try {
@@ -51,10 +54,10 @@ const readVeto = (path: string): string => {
   }
 };
 
-/** Time since boot, the suspended time included, as CLOCK_BOOTTIME has it. */
+/** ms since boot, including time spent suspended, like CLOCK_BOOTTIME. */
 const bootMs = (): number => Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]) * 1000;
 
-/** Whatever goes wrong here, the recovery goes on. */
+/** Any error means no veto, so that the recovery goes on. */
 const vetoOf = (event: HookEvent, path: string): string | undefined => {
   if ((phaseOf(event.phase)?.veto ?? 'never') === 'never') return undefined;
   try {
@@ -64,7 +67,7 @@ const vetoOf = (event: HookEvent, path: string): string | undefined => {
   }
 };
 
-/** A mistyped phase is a person's mistake, unless Orchestrator calls: then its event must not be lost, nor anything stopped. */
+/** An unknown phase is a usage error, unless Orchestrator is the caller. Then the event must be kept and nothing aborted. */
 const isCalledByHand = (phase: string, env: HookCall['env']): boolean =>
   phaseOf(phase) === undefined && !Object.keys(env).some((name) => name.startsWith('ORC_'));
 

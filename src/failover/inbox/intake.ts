@@ -1,4 +1,4 @@
-/** What the daemon does about hooks at each turn of its loop. */
+/** Takes in the hooks' events, once in each round of the daemon's loop. */
 import { journalLimits } from '../recovery/kept.ts';
 import { collectInbox, type JournaledEvent, rotateJournal } from './journal.ts';
 import { keepReserve } from './reserve.ts';
@@ -9,8 +9,8 @@ export interface IntakePaths {
 }
 
 /**
- * Answers the new events, oldest first; they are durable in the journal. Rejects only when nothing could be taken: what
- * was taken is worth more than what went wrong about the journal's length or the reserve. `at`: ms since the epoch.
+ * Returns the new events, oldest first, once they are durable in the journal. Rejects only if no event was taken in: the
+ * events matter more than a failure to rotate the journal or refill the reserve. `at`: ms since the epoch.
  */
 export const takeEvents = async (
   { inbox, journal }: IntakePaths,

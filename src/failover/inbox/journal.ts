@@ -1,6 +1,7 @@
 /**
- * The journal of hook events: one file an event, root's. The inbox is untrusted (Orchestrator's user writes it); a file
- * leaves it after its event is durable in the journal, so a crash in between finds it again under the same name.
+ * The journal of hook events: one file per event, owned by root. The inbox is untrusted, because Orchestrator's user writes
+ * it. A file leaves the inbox only once its event is durable in the journal, so after a crash it is found again under the
+ * same name.
  */
 import { constants } from 'node:fs';
 import { lstat, mkdir, open, readdir, readFile, rename, stat, unlink } from 'node:fs/promises';
@@ -12,13 +13,13 @@ import { readUntrusted, removeUntrusted } from './untrusted.ts';
 
 export type { JournaledEvent } from '../recovery/event.ts';
 
-/** Six bytes a character at worst, and room for names and words. */
+/** Size limit of an event's file: up to six bytes per character, plus room for names and messages. */
 const maxBytes = 6 * maxTotal + 65_536;
 const eventName = /^\d{1,15}-\d{1,10}-[0-9a-f]{1,32}\.json$/;
-/** What a hook that was killed left: it is an event all the same, once nobody can still be writing it. */
+/** The temporary file of a killed hook. It counts as an event once it is too old for anybody to be writing it. */
 const unfinishedName = /^\.(\d{1,15}-\d{1,10}-[0-9a-f]{1,32}\.json)\.tmp$/;
 const unfinishedAgeMs = 60_000;
-/** Events moved in one turn: who floods the inbox holds up no cycle. */
+/** Most events moved in one round, so that a flooded inbox does not delay a cycle. */
 export const maxTurn = 500;
 
 const codeOf = (error: unknown): unknown => (error instanceof Error && 'code' in error ? error.code : '');
@@ -69,7 +70,7 @@ const isOld = async (path: string, at: number): Promise<boolean> => {
   return Math.abs(at - mtimeMs) > unfinishedAgeMs;
 };
 
-/** What lies there for us, oldest first. */
+/** The event files in the inbox, oldest first. */
 const findIn = async (inbox: string, at: number): Promise<readonly Found[]> => {
   const found: Found[] = [];
   for (const name of await namesIn(inbox)) {
@@ -95,7 +96,7 @@ const readEvent = async (
   }
 };
 
-/** Whose files an inbox may hold: its owner's, and ours. */
+/** The users whose files are accepted: root, this process's user and the inbox's owner. */
 const ownersOf = async (inbox: string): Promise<readonly number[]> => [
   0,
   process.geteuid?.() ?? 0,
@@ -103,8 +104,8 @@ const ownersOf = async (inbox: string): Promise<readonly number[]> => [
 ];
 
 /**
- * Moves what lies in the inbox to the journal, at most `maxTurn` events; answers the new events, oldest first. What cannot
- * be moved stays for the next time and keeps no other back; rejects only when nothing could be moved. `at`: ms since the epoch.
+ * Moves at most `maxTurn` events from the inbox to the journal, and returns the new ones, oldest first. A file that cannot
+ * be moved stays for the next round and blocks no other. Rejects only if nothing could be moved. `at`: ms since the epoch.
  */
 export const collectInbox = async (
   inbox: string,
@@ -154,7 +155,7 @@ export const readJournal = async (journal: string): Promise<readonly JournaledEv
   return events.flat().sort(inOrder);
 };
 
-/** Drops what the journal need not hold any longer, oldest first. Its names alone tell whether there may be anything. */
+/** Drops events beyond the journal's limits, oldest first. The file names alone show whether any may be due. */
 export const rotateJournal = async (journal: string, at: number, limits: JournalLimits): Promise<void> => {
   const names = (await namesIn(journal)).filter((name) => eventName.test(name));
   if (names.length <= limits.fewest) return;

@@ -1,4 +1,7 @@
-/** The daemon's part of the inbox's reserve: as much room as two failovers' hooks need, made while there is plenty. */
+/**
+ * Preallocates files in the inbox, so that hooks can store events on a full disk. They are enough for two failovers, and are
+ * made while there is plenty of space.
+ */
 import { randomBytes } from 'node:crypto';
 import { constants } from 'node:fs';
 import { lstat, open, rename, stat, statfs } from 'node:fs/promises';
@@ -7,7 +10,7 @@ import { reserveBytes, reservePrefix } from './store.ts';
 import { removeUntrusted } from './untrusted.ts';
 
 const files = 16;
-/** Free for everybody before any is made, as a multiple of the whole reserve: it must not be what fills the disk. */
+/** Free space required before a file is made, as a multiple of the whole reserve. The reserve must not fill the disk. */
 const plenty = 8;
 
 const isWhole = async (path: string, owner: number): Promise<boolean> => {
@@ -15,7 +18,7 @@ const isWhole = async (path: string, owner: number): Promise<boolean> => {
   return found?.isFile() === true && found.size === reserveBytes && found.uid === owner;
 };
 
-/** Not zeros: some file systems keep no blocks for those. */
+/** Writes random bytes, because some file systems allocate no blocks for zeros. */
 const make = async (inbox: string, path: string, owner: number): Promise<void> => {
   const temporary = join(inbox, '.reserve.tmp');
   await removeUntrusted(temporary);
@@ -35,7 +38,7 @@ const make = async (inbox: string, path: string, owner: number): Promise<void> =
   await rename(temporary, path);
 };
 
-/** Makes what is missing, for the inbox's owner; nothing where there is no inbox, or little room. */
+/** Creates the missing files, owned by the inbox's owner. Does nothing without an inbox, or with little free space. */
 export const keepReserve = async (inbox: string): Promise<void> => {
   const found = await stat(inbox).catch(() => undefined);
   if (found === undefined) return;

@@ -1,4 +1,4 @@
-/** The hook's own writing into the inbox: there is a whole event or none. Synchronous: nothing else runs meanwhile. */
+/** Writes a hook's event into the inbox atomically. Synchronous, since the hook runs nothing else meanwhile. */
 import {
   closeSync,
   constants,
@@ -14,13 +14,13 @@ import {
 import { dirname, join } from 'node:path';
 
 /**
- * Files of the inbox whose blocks are there already, for the time when the disk is full: an event written over one
- * needs no more room, also where the rest of the disk is kept for root. The daemon makes them.
+ * Prefix of the files that the daemon preallocates in the inbox for a full disk. An event written over one needs no new
+ * blocks, even if the remaining space is reserved for root.
  */
 export const reservePrefix = '.reserve-';
-/** Of one such file; an event made with `reserveValue` fits whatever Orchestrator says. */
+/** Size of one reserve file. An event whose values are cut to `reserveValue` always fits. */
 export const reserveBytes = 65_536;
-/** Longest value of an event that has to fit: 64 of them, each character six bytes in JSON at worst, and what is said of them. */
+/** Longest value in an event for a reserve file. Allows for 64 values, six JSON bytes per character, and messages. */
 export const reserveValue = 80;
 
 const syncDirectory = (path: string): void => {
@@ -32,7 +32,7 @@ const syncDirectory = (path: string): void => {
   }
 };
 
-/** Directories that it makes are as durable as what is put into them. */
+/** Syncs each directory that it creates, so that the directory is as durable as the events in it. */
 const makeInbox = (inbox: string): void => {
   const first = mkdirSync(inbox, { recursive: true, mode: 0o700 });
   if (first === undefined) return;
@@ -54,7 +54,7 @@ const fill = (fd: number, content: string): void => {
 const writeNew = (temporary: string, content: string): void =>
   fill(openSync(temporary, constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL, 0o600), content);
 
-/** Each reserve is taken by one hook: a rename of what another one took fails. */
+/** Only one hook gets each reserve file: the rename fails if another hook took it first. */
 const takeReserve = (inbox: string, temporary: string): boolean =>
   readdirSync(inbox)
     .filter((name) => name.startsWith(reservePrefix))
@@ -76,11 +76,11 @@ const removeIfThere = (path: string): void => {
   try {
     unlinkSync(path);
   } catch {
-    // It was not made, or the disk that refused it refuses this as well.
+    // The file was never created, or the disk refuses this call as well.
   }
 };
 
-/** `content` is asked for a second time, with the longest value that fits, when the disk is full. */
+/** On a full disk, `content` is called again, with a limit on the length of values if the event would not fit otherwise. */
 const write = (inbox: string, temporary: string, content: (limit?: number) => string): void => {
   try {
     writeNew(temporary, content());
@@ -93,10 +93,10 @@ const write = (inbox: string, temporary: string, content: (limit?: number) => st
   }
 };
 
-/** The name that a file has until it is whole; no reader takes it for an event. */
+/** A file's name until it is complete. Readers do not take it for a finished event. */
 export const temporaryOf = (name: string): string => `.${name}.tmp`;
 
-/** Temporary name, fsync, rename, fsync of the directory. Throws what the kernel says; then nothing is left behind. */
+/** Temporary name, fsync, rename, fsync of the directory. Throws the system's error, and then leaves nothing behind. */
 export const storeEvent = (inbox: string, name: string, content: (limit?: number) => string): void => {
   makeInbox(inbox);
   const temporary = join(inbox, temporaryOf(name));

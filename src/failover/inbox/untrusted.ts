@@ -1,4 +1,7 @@
-/** Files that another user may have laid down, or may still be changing: read within bounds, removed without being followed. */
+/**
+ * Reads and removes files that another user may have created or may still be changing. Sizes are limited, and symbolic links
+ * are not followed.
+ */
 import { constants } from 'node:fs';
 import { type FileHandle, open, rename, unlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -16,18 +19,18 @@ const readUpTo = async (handle: FileHandle, length: number): Promise<string> => 
 
 export interface Bounds {
   readonly maxBytes: number;
-  /** User ids whose file it may be. */
+  /** The user ids that may own the file. */
   readonly owners: readonly number[];
 }
 
-/** Rejects for a link, for what is no regular file, for a stranger's file, and for one that is too long. */
+/** Rejects a link, anything but a regular file, a file of another owner, and one that is too large. */
 export const readUntrusted = async (path: string, { maxBytes, owners }: Bounds): Promise<string> => {
   const handle = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   try {
     const stat = await handle.stat();
     if (!stat.isFile()) throw new Error('it is not a regular file');
     if (!owners.includes(stat.uid)) throw new Error(`it belongs to the user ${stat.uid}`);
-    // Another name of it is somebody else's file.
+    // A hard link may be somebody else's file under another name.
     if (stat.nlink > 1) throw new Error('it has other names (hard links)');
     if (stat.size > maxBytes) throw new Error(`it has ${stat.size} bytes, more than ${maxBytes}`);
     return await readUpTo(handle, stat.size);
@@ -36,7 +39,7 @@ export const readUntrusted = async (path: string, { maxBytes, owners }: Bounds):
   }
 };
 
-/** Removes one name. A directory stands aside under a name that no reader takes for an event: what is in it is not ours. */
+/** Unlinks one name. A directory is renamed instead, to a name that readers ignore: its contents are not ours to delete. */
 export const removeUntrusted = async (path: string): Promise<void> => {
   try {
     await unlink(path);

@@ -1,7 +1,7 @@
 /**
- * t_claim (the claim rule in docs/roles.md): since when a majority of the voters is known to have acknowledged this host's claim.
- * Invariants: never earlier than the majority's last acknowledgement; kept while the epoch is the highest that anybody
- * here knows, because an acknowledgement is on disk and is not taken back by silence. In memory only, and pure.
+ * Tracks t_claim: when a majority of the voters was first known to have acknowledged this host's claim (the claim rule in
+ * docs/roles.md). It is never earlier than that majority's last acknowledgement. It is kept while the epoch is the highest
+ * known, because acknowledgements are on disk and still hold if a voter stops answering. In memory only, and pure.
  */
 import { quorumOf } from '../../membership/digest.ts';
 import { newestVoters } from '../../membership/listed.ts';
@@ -21,15 +21,15 @@ export interface Claimed {
   readonly epoch: number;
   /** ms since boot. */
   readonly mono: number;
-  /** Since then none of that majority has helped to prolong a lease of an older epoch, ms since boot. Absent: nobody knows. */
+  /** The last time that this majority helped to renew an older epoch's lease, ms since boot. Absent: unknown. */
   readonly lastProof?: number;
 }
 
 export interface ClaimedLook {
-  /** As last read; its entries never change. */
+  /** The last reading. Its entries never change. */
   readonly record: RoleRecord | undefined;
   readonly own: Acknowledger & {
-    /** When it last proved a lease of an epoch below its acknowledged one, ms since boot. */
+    /** When this agent last gave a lease proof for an epoch below the one it acknowledged, ms since boot. */
     readonly lastProof?: number;
   };
   /** When this agent first read the newest list of voters, ms since boot. */
@@ -37,11 +37,11 @@ export interface ClaimedLook {
   readonly peers: readonly PeerAnswer[];
   readonly cluster: string;
   readonly incarnation: string;
-  /** After the peers have answered. */
+  /** Taken after the peers have answered. */
   readonly now: Instant;
 }
 
-/** On this host's clock; the other one may be slower. */
+/** When a voter last gave a lease proof, on this host's clock. Allows for drift of the voter's clock. */
 const instantOf =
   ({ own, now }: ClaimedLook, kin: readonly PeerStatus[]) =>
   ({ instance }: Voter): number | undefined => {
@@ -51,9 +51,10 @@ const instantOf =
   };
 
 /**
- * A lease is prolonged by a majority, and one of it is among any majority that acknowledged the claim: that one answered before
- * it did so. So each such majority bounds all older leases by the last answer of its members. That holds for majorities of one
- * list and the next: what was proved under an older one was so before the newest was created.
+ * The latest time at which an older lease can have been renewed. A renewal needs a majority, which shares a voter with any
+ * majority that acknowledged the claim. That voter gave its proof before it acknowledged. So the last proof within any such
+ * majority bounds all older leases. This holds for majorities of one list and the next. A proof under a still older list was
+ * given before the newest list was created.
  */
 const lastProofOf = (
   instants: readonly (number | undefined)[],
@@ -64,7 +65,7 @@ const lastProofOf = (
   return last === undefined || listedSince === undefined ? undefined : Math.max(last, listedSince);
 };
 
-/** One reading later. Undefined while the highest epoch is not this instance's, or a majority is not yet known. */
+/** Updates t_claim from a new reading. Undefined unless this instance holds the highest epoch, with a known majority. */
 export const trackClaimed = (previous: Claimed | undefined, look: ClaimedLook): Claimed | undefined => {
   const { record, own, now } = look;
   const top = record === undefined ? undefined : highestWriter(record);

@@ -1,4 +1,7 @@
-/** Whether anything proves that no epoch above the writer's own exists (the lease rule in docs/roles.md). Pure. */
+/**
+ * Decides whether the primary has a proof that no higher epoch exists, which it needs to renew its lease (the lease rule in
+ * docs/roles.md). Pure.
+ */
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import type { RoleRecord, VotersEntry } from '../../model/roles.ts';
@@ -6,12 +9,12 @@ import { highestWriter, kinOf, knownUnder } from '../record/epochs.ts';
 
 export type Proof =
   | { readonly kind: 'proved'; readonly because: string }
-  /** Somebody has persisted a higher epoch: nothing is waited for. */
+  /** Somebody has persisted a higher epoch, so the server closes without waiting. */
   | { readonly kind: 'higher'; readonly epoch: number; readonly because: string }
   | { readonly kind: 'none'; readonly because: string };
 
 export interface WitnessInput {
-  /** The writer's own. */
+  /** The primary's own epoch. */
   readonly epoch: number;
   readonly self: string;
   readonly cluster: string;
@@ -20,7 +23,7 @@ export interface WitnessInput {
   readonly list: VotersEntry;
   /** What this host persisted in this incarnation. */
   readonly acknowledged: { readonly epoch: number; readonly voters: number } | undefined;
-  /** Those that have answered since the proof was asked for. */
+  /** The answers received since the proof was requested. */
   readonly answers: readonly PeerAnswer[];
 }
 
@@ -33,7 +36,7 @@ const above = (input: WitnessInput, kin: readonly PeerStatus[]): Proof | undefin
     : { kind: 'higher', epoch: top.epoch, because: `${top.name} has acknowledged epoch ${top.epoch}` };
 };
 
-/** A majority of the voters that knows of no higher epoch: one cannot have been acknowledged by another majority. */
+/** Proved if a majority of the voters knows no higher epoch. No other majority can then have acknowledged one. */
 export const proofFromVoters = (input: WitnessInput): Proof => {
   const kin = kinOf(input.answers, input.cluster, input.incarnation);
   const higher = above(input, kin);
@@ -50,7 +53,7 @@ export const proofFromVoters = (input: WitnessInput): Proof => {
   const lacks = [
     `${agreeing.length} of ${members.length} voters of list ${number} answer, ${needed} are needed`,
     ...(silent.length === 0 ? [] : [`no answer of ${silent.map(nameOfVoter).join(', ')}`]),
-    // As after the loss of its state, until it has read the record.
+    // For example after this agent lost its state, until it has read the record.
     ...(members.some((v) => v.instance === input.self && !agreeing.includes(v))
       ? ['this host itself has acknowledged no epoch under that list']
       : []),
@@ -58,7 +61,7 @@ export const proofFromVoters = (input: WitnessInput): Proof => {
   return { kind: 'none', because: lacks.join('; ') };
 };
 
-/** `record` was read after the proof was asked for, and lacks none of `epoch` and what comes after it. */
+/** `record` must have been read after the proof was requested, and must lack no entry from `epoch` on. */
 export const proofFromStore = (epoch: number, record: RoleRecord): Proof => {
   const top = highestWriter(record)?.epoch ?? 0;
   if (top > epoch) return { kind: 'higher', epoch: top, because: `the role store has writer/${top}` };

@@ -1,4 +1,7 @@
-/** Whether every older writer is closed: proved, or waited for (the lease rule in docs/roles.md). Pure. */
+/**
+ * Computes the fence wait: when every older primary is certainly read-only, by proof or because its lease has expired (the
+ * lease rule in docs/roles.md). Pure.
+ */
 import { newestVoters } from '../../membership/listed.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { OpenedEntry, RoleRecord, WriterEntry } from '../../model/roles.ts';
@@ -10,17 +13,17 @@ import { isOff, isTerminatedAt, peerOf, publishedBy, wordOf } from '../role/vote
 import { fenceEnd, formerTerms, termsOf } from './terms.ts';
 
 export interface Fence {
-  /** From this monotonic instant on nobody else is open. */
+  /** From this monotonic instant on, no other server is writable. */
   readonly until: number;
   readonly previousClosed: OpenedEntry['previousClosed'];
-  /** Whose closing nothing proves, by name. */
+  /** Names of the hosts that are not proved closed. */
   readonly unproved: readonly string[];
 }
 
 /**
- * The instance has other data now, and the one server that its unit runs is closed: whichever data that is. It was looked
- * at after its agent had acknowledged a higher epoch, below which that agent opens nothing, the old data put back or not.
- * A static member's id is only what somebody wrote: the machine that claimed may run on beside one that took its place.
+ * The holder's instance now has other data, and its unit's only server is read-only, whichever data that runs on. This was
+ * seen after its agent acknowledged a higher epoch. That agent opens no lower epoch, even if the old data is put back.
+ * Not for static members: their ids are only configured, so the machine that claimed may still run beside its replacement.
  */
 const isReplaced = (input: RoleInput, { epoch, holder }: WriterEntry): boolean => {
   if (input.unproved === true) return false;
@@ -32,8 +35,9 @@ const isReplaced = (input: RoleInput, { epoch, holder }: WriterEntry): boolean =
 };
 
 /**
- * `ack`: its own agent says that it closed this epoch and will not open it; an own older epoch counts, because this
- * server is seen closed or opens for the new one. `gone`: its machine is terminated, or stopped after t_claim.
+ * `ack`: the holder's agent reports that it closed this epoch and will not open it. This server's own older epochs count
+ * too, because it is seen closed or opens for the new epoch. `gone`: the machine is terminated, or was seen stopped after
+ * t_claim.
  */
 const closedBy = (input: RoleInput, entry: WriterEntry, claimed: number): 'ack' | 'gone' | undefined => {
   const { epoch, holder } = entry;
@@ -44,15 +48,15 @@ const closedBy = (input: RoleInput, entry: WriterEntry, claimed: number): 'ack' 
   return isOff(input, holder.instance, claimed) ? 'gone' : undefined;
 };
 
-/** Epochs below this one, back to and including the newest that was opened: any of their holders may be open. */
+/** The epochs below `below`, back to and including the newest opened one. Any of their holders may be writable. */
 export const mayBeOpen = (record: RoleRecord, below: number): readonly WriterEntry[] => {
   const opened = lastOpened(record)?.epoch ?? 0;
   return record.writers.filter((entry) => entry.epoch >= opened && entry.epoch < below);
 };
 
 /**
- * An epoch among them whose entry this reading lacks, though they are claimed one after the other: the store may be behind,
- * and its holder may be open like any other.
+ * The epochs in that range that this reading lacks. Epochs are consecutive, so a gap means that the store may be lagging.
+ * The unknown holder may be writable like any other.
  */
 const unread = (record: RoleRecord, below: number): readonly string[] => {
   const first = Math.max(1, lastOpened(record)?.epoch ?? 0);
@@ -63,9 +67,9 @@ const unread = (record: RoleRecord, below: number): readonly string[] => {
 };
 
 /**
- * A takeover opens its successor before that one claims (the closing rule): whom a recovery named that had ended before
- * this claim may be open without an epoch, and no lease bounds that, but the grace. Its agent's word that it is closed,
- * after it acknowledged this epoch, is a proof.
+ * Hosts that may be writable without an epoch. A takeover opens its successor before that host claims (the closing rule). So
+ * this applies to any host named by a recovery that ended before this claim. No lease limits it, only the takeover's grace
+ * period. It is proved closed once its agent has acknowledged this epoch and reports the server read-only.
  */
 const openWithoutEpoch = (input: RoleInput, top: WriterEntry, claimed: number): readonly string[] => {
   const recoveries = input.arbiter?.kind === 'known' ? input.arbiter.value.recoveries : [];
@@ -77,7 +81,7 @@ const openWithoutEpoch = (input: RoleInput, top: WriterEntry, claimed: number): 
     .flatMap((recovery) => {
       const successor = successorOf(recovery);
       if (successor !== undefined) return [successor.host];
-      // Whom it chose before its leader died, nobody tells.
+      // If the raft leader died during the recovery, nobody knows which successor it had chosen.
       const others = voters.filter(({ address }) => address !== recovery.failed.host);
       return recovery.endedAt === undefined ? others.map(({ address }) => address) : [];
     });
@@ -93,14 +97,14 @@ const openWithoutEpoch = (input: RoleInput, top: WriterEntry, claimed: number): 
     .map((address) => nameAt(input, address));
 };
 
-/** Fast fencing: the arbiter has opened it already. What no recovery chose is opened by its agent alone, and waits as ever. */
+/** With fast fencing, Orchestrator has already opened a recovery's successor. Any other claimant waits for the fence. */
 export const isOpenedByArbiter = ({ fencing }: RoleInput, { recoveryUid }: WriterEntry): boolean =>
   fencing === 'fast' && recoveryUid !== null;
 
 /**
- * The end of the longest lease, each by its holder's own terms; one whose entry is not known has the longest of all.
- * `lastProof`: since when no voter has prolonged one. That bounds the lease of a holder whose questions are told from others,
- * where only voters prove anything.
+ * When the last of the holders' leases is over, each by its holder's own terms. An unknown entry gets the longest terms.
+ * `lastProof`: the last time that a voter renewed a lease. It bounds a lease only if voters are the only source of proofs,
+ * and the holder names its epoch when it asks for one.
  */
 export const leasesOver = (
   { roleStore }: Pick<RoleInput, 'roleStore'>,
@@ -115,7 +119,7 @@ export const leasesOver = (
     }),
   );
 
-/** `claimed`: t_claim, since when a majority acknowledged the epoch. */
+/** `claimed` is t_claim: when a majority had acknowledged the epoch. */
 export const fenceOf = (input: RoleInput, record: RoleRecord, top: WriterEntry, claimed: number): Fence => {
   const older = mayBeOpen(record, top.epoch).map((entry) => ({
     entry,
@@ -126,13 +130,13 @@ export const fenceOf = (input: RoleInput, record: RoleRecord, top: WriterEntry, 
   const open = older.filter(({ closed }) => closed === undefined).map(({ entry }) => entry);
   const unseen = unread(record, top.epoch);
   const unproved = [...open.map(nameOf), ...unseen];
-  // Its agent may hang since it claimed: the server is still on the grace, and not on the lease of its epoch.
+  // Its agent may have hung since the claim. Then the grace period limits the server, not the lease of its epoch.
   const taken = open.filter((entry) => isFromTakeover(entry) && openedOf(record, entry.epoch) === undefined);
   const graced = isOpenedByArbiter(input, top)
     ? []
     : [...openWithoutEpoch(input, top, claimed), ...taken.map(nameOf)];
   if (graced.length > 0) {
-    // Nothing tells by which version of an agent that server is held to the grace.
+    // The version of the agent that enforces that grace period is unknown, so use the longest terms.
     const { closeMs, marginMs } = formerTerms;
     const until = claimed + takeoverGraceMs + closeMs + marginMs;
     return { until, previousClosed: 'lease', unproved: [...new Set([...unproved, ...graced])] };

@@ -1,15 +1,15 @@
 /**
- * When this agent last answered a writer who asked to prolong its lease. Once it has acknowledged a higher epoch it proves the
- * older ones no more, so its last answer for one of those bounds their leases better than t_claim (the lease rule in
- * docs/roles.md). Instants are ms since boot of this host.
+ * Remembers when this agent last answered a primary's request to renew its lease. After acknowledging a higher epoch, the
+ * agent gives no more proofs for older ones. So its last such answer bounds their leases more tightly than t_claim (the
+ * lease rule in docs/roles.md). Times are ms since this host's boot.
  */
 export class ProofsGiven {
-  /** For the highest epoch that was asked for: whoever claims asks for its own, too. */
+  /** The last answer for the highest epoch asked about. Kept apart, because a claimant also asks about its own epoch. */
   #highest: { readonly epoch: number; readonly at: number };
-  /** For any epoch below that one. */
+  /** The time of the last answer for any lower epoch. */
   #below: number;
 
-  /** What was answered by an agent that ran here before is not known: it ended before this one started. */
+  /** The answers of the previous agent process are unknown, but all of them came before `started`. */
   constructor(started: number) {
     this.#highest = { epoch: 0, at: started };
     this.#below = started;
@@ -25,12 +25,12 @@ export class ProofsGiven {
     this.#highest = { epoch, at };
   }
 
-  /** The last time for an epoch below this one, never too early. */
+  /** The time of the last answer for an epoch below `epoch`. Never earlier than the true time. */
   lastBelow(epoch: number): number {
     return this.#highest.epoch < epoch ? Math.max(this.#highest.at, this.#below) : this.#below;
   }
 }
 
-/** The epoch in a question, as a writer's agent writes it; undefined in any other question. */
+/** Parses the epoch that a primary's agent names in its request. Undefined for any other request. */
 export const epochAsked = (text: string | null): number | undefined =>
   text !== null && /^[1-9]\d{0,14}$/.test(text) ? Number(text) : undefined;

@@ -1,6 +1,6 @@
 /**
- * The arithmetic of lease and fence wait (the lease rule in docs/roles.md), in ms. Pure: instants are readings of one host's
- * monotonic clock; no instant of another host is ever compared.
+ * The timing of the lease and the fence wait, in ms (the lease rule in docs/roles.md). All instants are from one host's
+ * monotonic clock; instants of different hosts are never compared. Pure.
  */
 import type { RolesConfig } from '../../model/config.ts';
 import type { HolderTerms, WriterEntry } from '../../model/roles.ts';
@@ -8,17 +8,17 @@ import type { HolderTerms, WriterEntry } from '../../model/roles.ts';
 export interface LeaseTerms extends HolderTerms {
   /** P: how often the writer asks for a proof. */
   readonly pollMs: number;
-  /** D: until an asked proof counts as failed. */
+  /** D: the timeout of a request for a proof. */
   readonly deadlineMs: number;
   /** G: worst pause of the event loop. */
   readonly pauseMs: number;
-  /** M: margin of the successor. */
+  /** M: the safety margin that the successor adds. */
   readonly marginMs: number;
-  /** ρ: by what share two hosts' monotonic clocks may differ; 500 ppm is the kernel's limit for each. */
+  /** ρ: the fraction by which two hosts' monotonic clocks may drift apart. The kernel's limit is 500 ppm for each. */
   readonly drift: number;
 }
 
-/** An epoch outlives its agent's version, and its entry tells these: L, W, F and C never grow from one version to the next. */
+/** L, W, F and C must never grow from one version to the next. An epoch's entry records them, and outlives an upgrade. */
 export const defaultTerms: LeaseTerms = {
   pollMs: 500,
   deadlineMs: 700,
@@ -31,13 +31,13 @@ export const defaultTerms: LeaseTerms = {
   drift: 0.001,
 };
 
-/** What a claimant's entry says of them. */
+/** The terms that a claimant records in its entry. */
 export const holderTerms = (): HolderTerms => {
   const { leaseMs, noticeMs, closeMs, staleMs } = defaultTerms;
   return { leaseMs, noticeMs, closeMs, staleMs, named: true };
 };
 
-/** Of release f010111, whose entries tell none; it takes SSM for a proof that is at most so old. */
+/** The terms of release f010111, whose entries record none. That release accepts SSM as a proof at most `staleMs` old. */
 export const formerTerms: LeaseTerms = {
   ...defaultTerms,
   leaseMs: 5_000,
@@ -47,7 +47,7 @@ export const formerTerms: LeaseTerms = {
   marginMs: 1_000,
 };
 
-/** By which the holder of an epoch is waited for. */
+/** The terms by which a successor waits for the holder of this epoch. */
 export const termsOf = (
   { terms }: Pick<WriterEntry, 'terms'>,
   store: RolesConfig['provider'],
@@ -59,16 +59,16 @@ export const termsOf = (
 /** End of the lease that a proof gives; `t0` is the instant before the proof was asked for. */
 export const leaseEnd = (t0: number, terms: LeaseTerms): number => t0 + terms.leaseMs;
 
-/** What a person reads of a lease that ended without an agent, ms ago. */
+/** The message for a lease that expired `ago` ms ago with no agent to renew it. */
 export const unrenewed = (ago: number): string =>
   `no agent renewed its lease, which was over since ${(ago / 1_000).toFixed(1)} s`;
 
-/** After this instant no older writer acknowledges anything; `claimed` is t_claim (the claim rule), on the successor's clock. */
+/** No older primary acknowledges a write after this. `claimed` is t_claim (the claim rule) on the successor's clock. */
 export const lastAcknowledgement = (claimed: number, terms: LeaseTerms): number => {
   const { staleMs, leaseMs, noticeMs, drift, closeMs } = terms;
   return claimed + staleMs + (leaseMs + noticeMs) * (1 + drift) + closeMs;
 };
 
-/** When the successor may open where nothing else proves the older writer closed. Whole ms, never early. */
+/** When the successor may open if nothing else proves the older primary closed. Rounded up to whole ms. */
 export const fenceEnd = (claimed: number, terms: LeaseTerms): number =>
   Math.ceil(lastAcknowledgement(claimed, terms) + terms.marginMs);

@@ -1,6 +1,6 @@
 /**
- * Whether the voters of a living cluster change now (the record rule in docs/roles.md), from what the agent beside raft's
- * leader sees: a host that is proved gone makes room, one that follows the writer takes its place. Pure.
+ * Decides, on the raft leader's host, whether the voters of a running cluster change now (the record rule in docs/roles.md).
+ * A host that is proved gone is removed, and one that replicates from the primary takes its place. Pure.
  */
 import { isFields } from '../../lib/json.ts';
 import { planMembershipChange } from '../../membership/change.ts';
@@ -21,36 +21,36 @@ export interface MembersInput
   readonly at: Instant;
   /** This host. */
   readonly self: Voter;
-  /** What its services tell the others. */
+  /** What this host's services publish to the other agents. */
   readonly published?: PeerStatus['services'] | undefined;
-  /** Both read in this pass. */
+  /** `record` and `members` must both be from this pass. */
   readonly record: RoleRecord;
   readonly members: Known<MemberList>;
-  /** The members stand in the configuration: a person's word is all there is. */
+  /** The members are static: only the configuration says who is one, and no cloud confirms it. */
   readonly unproved?: boolean;
   /** How many voters there should be. */
   readonly expected: number;
-  /** Address of the server that takes writes, as raft's leader sees it. */
+  /** Address of the primary, as the raft leader sees it. */
   readonly writer: string;
-  /** Addresses of raft's peers, and under which name its service publishes. */
+  /** Addresses of raft's peers, and the name under which the raft service publishes. */
   readonly raft: { readonly service: string; readonly peers: readonly string[] };
-  /** Addresses of the servers that raft's leader sees alive: the writer's, and those that follow it. */
+  /** Addresses of the primary and its replicas, as far as the raft leader sees them alive. */
   readonly following: readonly string[];
 }
 
-/** Other agents of this cluster in this incarnation whose loop comes round. */
+/** The statuses of the other agents of this cluster and incarnation, without stale ones. */
 const wordsOf = ({ peers, cluster, incarnation }: MembersInput): readonly PeerStatus[] =>
   kinOf(peers, cluster, incarnation).filter(({ ageMs = 0 }) => ageMs <= staleAfterMs);
 
-/** Its agent sees its Orchestrator. */
+/** Whether that host's agent sees its Orchestrator. */
 const runsRaft = ({ raft: { service } }: MembersInput, { services }: PeerStatus): boolean => {
   const raft = services[service]?.['raft'];
   return isFields(raft) && raft['known'] === true;
 };
 
 /**
- * In service, or held back by a launch hook until it has a vote; its agent knows the record, and its server has what the writer
- * has.
+ * Whether a host is ready to be a voter. It is in service, or a launch hook holds it until it has a vote. Its agent has
+ * acknowledged the highest epoch, and its server has caught up with the primary.
  */
 const isSettled = ({ members, writer }: MembersInput, top: WriterEntry, status: PeerStatus): boolean => {
   const { instance, address, paused, record, acknowledged } = status;
@@ -70,8 +70,8 @@ const isSettled = ({ members, writer }: MembersInput, top: WriterEntry, status: 
 const placeOf = ({ instance, address }: PeerStatus): Voter => ({ instance, address });
 
 /**
- * The writer's, and those that are not far behind by the word of their agents. Raft's leader alone does not tell: it sees a server
- * whose replication was stopped alive and below the same writer.
+ * Addresses of the primary and of the replicas whose agents report little lag. The raft leader's view is not enough: it
+ * shows a replica with stopped replication as alive and below the primary.
  */
 const wholeOf = (
   { following, writer, self, published = {} }: MembersInput,
@@ -86,8 +86,8 @@ const wholeOf = (
 };
 
 /**
- * Who writes keeps its vote, also when it was taken out of the group: the writes are moved first. So does this host while it
- * leads raft: another one has to take it.
+ * The primary keeps its vote even if it was taken out of the group, because the writes must move first. So does this host
+ * while it is the raft leader, because another must take the lead first.
  */
 const withKept = (members: Known<MemberList>, kept: readonly string[]): Known<MemberList> => {
   const { value } = members;
@@ -95,14 +95,14 @@ const withKept = (members: Known<MemberList>, kept: readonly string[]): Known<Me
   return { ...members, value: { ...value, members: list } };
 };
 
-/** Undefined while the writes are elsewhere than the record says, or the reading of it is old. */
+/** Undefined while the actual primary is not the recorded one, or the reading of the record is stale. */
 export const decideMembers = (input: MembersInput): MembershipChange | undefined => {
   const { at, self, record, members, acknowledged, writer, raft, expected } = input;
   const voters = newestVoters(record);
   const top = highestWriter(record);
   if (voters === undefined || top === undefined || doubtOf(input, record) !== undefined) return undefined;
   const { instance: holder } = top.holder;
-  // One that was detached before this host came is in no list of members.
+  // A primary that was detached before this host joined is in no member list.
   const address =
     members.value.members.find(({ id }) => id === holder)?.address ??
     voters.members.find(({ instance }) => instance === holder)?.address;
@@ -123,7 +123,7 @@ export const decideMembers = (input: MembersInput): MembershipChange | undefined
   });
 };
 
-/** The list after a change of one member. */
+/** The next list of voters, with one member added or removed. */
 export const nextList = (
   { number, members }: VotersEntry,
   { kind, voter }: Extract<MembershipChange, { kind: 'add' | 'remove' }>,

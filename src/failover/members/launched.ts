@@ -1,6 +1,6 @@
 /**
- * Whether a new host can take the place of another, so that the group may count it as in service: its server has the data,
- * and it has its vote where one is free (docs/roles.md, members and voters). Pure.
+ * Decides whether a new host is ready to replace another, so that the group may put it in service. Its server must have the
+ * data, and it must be a voter if a place is free (docs/roles.md, members and voters). Pure.
  */
 import { isFields } from '../../lib/json.ts';
 import { nameOfVoter } from '../../membership/digest.ts';
@@ -19,7 +19,7 @@ type Seen = Pick<Facts, 'members' | 'roles' | 'peers'>;
 
 const followsUntil = "this host's server follows the writer";
 
-/** Why its server is no use yet: it has to be the writer's, or to follow that. */
+/** Why this host's server is not ready yet. It must be the primary, or replicate from it. */
 const behind = (facts: Seen, top: WriterEntry, own: PeerStatus): string | undefined => {
   const { instance, address } = own;
   const told = publishedBy({ instance, address, status: own }, serviceOf(own) ?? '');
@@ -33,7 +33,7 @@ const behind = (facts: Seen, top: WriterEntry, own: PeerStatus): string | undefi
   return told.lagSeconds <= successorLagSeconds ? undefined : `it is ${told.lagSeconds} s behind`;
 };
 
-/** An agent of an earlier version gives a vote only to a host that is in service already. */
+/** Whether the voters' agents give a vote to a launching host. Older versions require the host to be in service. */
 const admitsLaunching = (facts: Seen, { members }: VotersEntry): boolean =>
   members.every(({ instance }) => {
     const services = facts.peers.find((p) => p.instance === instance)?.status?.services ?? {};
@@ -41,7 +41,7 @@ const admitsLaunching = (facts: Seen, { members }: VotersEntry): boolean =>
     return rafts.every((told) => told['admitsLaunching'] === true);
   });
 
-/** A place on the list, now or as soon as who leaves has given it up. */
+/** Whether the list of voters has a free place, now or once the leaving and gone voters are removed. */
 const isPlaceFree = (facts: Seen, list: VotersEntry, expected: ClusterConfig['expected']): boolean => {
   const members = lastKnown(facts.members)?.value;
   const wanted = expectedMembers(expected, members?.desired ?? 0);
@@ -52,7 +52,7 @@ const isPlaceFree = (facts: Seen, list: VotersEntry, expected: ClusterConfig['ex
   return wanted.kind === 'ok' && list.members.filter((voter) => !goes(voter)).length < wanted.count;
 };
 
-/** `own`: what this agent tells the others. */
+/** What the launch hook still waits for; undefined if nothing. `own`: the status that this agent publishes. */
 export const launchOpen = (
   facts: Seen,
   { expected }: Pick<ClusterConfig, 'expected'>,
@@ -80,7 +80,7 @@ export const launchOpen = (
   };
 };
 
-/** For a host without a writer's server, and for a voter: all that runs on it is needed. */
+/** Waits until everything on the host is healthy. Applies to voters, and to hosts whose services have no primary. */
 export const unwell = ({ governor }: Pick<PeerStatus, 'governor'>): Open | undefined =>
   governor?.well === true
     ? undefined

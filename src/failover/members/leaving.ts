@@ -1,4 +1,4 @@
-/** Whether the cluster can do without a host of its servers that the group takes away (docs/roles.md, members and voters). Pure. */
+/** Decides whether the cluster can spare a database host that is leaving (docs/roles.md, members and voters). Pure. */
 import { nameOfVoter } from '../../membership/digest.ts';
 import type { Open } from '../../membership/hook-wait.ts';
 import { newestVoters } from '../../membership/listed.ts';
@@ -9,10 +9,10 @@ import { pauseInForce } from '../../model/state.ts';
 import { highestWriter, lastOpened, openedOf } from '../record/epochs.ts';
 import { clusterPause } from '../recovery/pause.ts';
 
-/** Nobody will need the data: the group wants no members any more. */
+/** The group's desired size is 0, so nobody will need the data. */
 const isGivenUp = ({ members }: Pick<Facts, 'members'>): boolean => lastKnown(members)?.value.desired === 0;
 
-/** Nobody comes to a group that was made smaller, so too few may be left for that. */
+/** A warning for a group that was scaled in. No replacement comes, so too few hosts may be left to remove this vote. */
 const smallerGroup = ({ members }: Pick<Facts, 'members'>, voters: readonly Voter[]): string => {
   const desired = lastKnown(members)?.value.desired ?? voters.length;
   if (desired >= voters.length) return '';
@@ -22,11 +22,11 @@ const smallerGroup = ({ members }: Pick<Facts, 'members'>, voters: readonly Vote
   );
 };
 
-/** Its server has transactions, or data that was there before the agent or came from a backup. */
+/** This host's server has transactions, or data that was adopted or restored from a backup. */
 const hasData = ({ published = {} }: Pick<Facts, 'published'>): boolean =>
   Object.values(published).some(({ blank, adopted }) => blank === false || adopted === true);
 
-/** Nobody takes its vote before there is a writer, and who has nothing is not needed for one. */
+/** No vote is removed before there is a primary. A host without data is not needed for the first one, so it may go. */
 const beforeFirst = (facts: Pick<Facts, 'published'>, others: readonly string[]): Open | undefined =>
   hasData(facts)
     ? {
@@ -37,8 +37,8 @@ const beforeFirst = (facts: Pick<Facts, 'published'>, others: readonly string[])
     : undefined;
 
 /**
- * What has to come before it may go. Its vote is taken from it by the agent beside raft's leader, one host at a time, and the
- * list without it stands in the record: of hosts that leave at once none can count on another that goes as well.
+ * What must happen before this host may be terminated. The raft leader's agent removes votes one host at a time, and a host
+ * goes only once the record has a list without it. So hosts that leave together cannot count on each other.
  */
 export const voteOpen = (
   facts: Pick<Facts, 'members' | 'roles' | 'published'>,
@@ -71,8 +71,8 @@ export const voteOpen = (
 };
 
 /**
- * Why this host moves the writes away now; undefined where it does not. What a person has paused stays where it is. A load balancer
- * sends a leaving writer no new clients, so the writes do not wait until it has let go of the last one.
+ * Why this primary should switch over now; undefined if it should not, or during a pause. A load balancer sends no new
+ * clients to a leaving primary, so the switchover does not wait until its connections have drained.
  */
 export const leavesWithWrites = (
   facts: Pick<Facts, 'at' | 'identity' | 'members' | 'roles' | 'state'>,

@@ -1,6 +1,6 @@
 /**
- * Whether this host may be promoted on a person's word that the writer is gone, and the claim that follows
- * (the claim rule in docs/roles.md). From there on it goes the ordinary way: majority, fence, opening. Pure.
+ * Decides whether an operator who says that the primary is gone may promote this host, and makes the claim (the claim rule
+ * in docs/roles.md). The usual steps follow: a majority's acknowledgement, the fence wait, the opening. Pure.
  */
 
 import { showDuration } from '../../lib/quantity.ts';
@@ -63,7 +63,7 @@ const sentencesOf = (look: PromotionLook, lacked: readonly Lacked[]): readonly s
   ];
 };
 
-/** Everything that speaks against it, or what will happen. */
+/** Returns all objections to the promotion, or its plan if there are none. */
 const judge = (look: PromotionLook, { target, givesUp }: PromotionWish): PromotionDecision => {
   const { input, top } = look;
   const lacked = lackedOf(look);
@@ -90,7 +90,7 @@ const judge = (look: PromotionLook, { target, givesUp }: PromotionWish): Promoti
   };
 };
 
-/** What is needed before anything can be judged. */
+/** Checks that the record and the voters allow a decision at all, then judges the promotion. */
 export const decidePromotion = (input: RoleInput, wish: PromotionWish): PromotionDecision => {
   const { roles, voters } = input;
   const remedy = 'agent doctor says why';
@@ -117,8 +117,8 @@ export const decidePromotion = (input: RoleInput, wish: PromotionWish): Promotio
 };
 
 /**
- * A person's order stands, and nothing speaks against it in this pass either: undefined otherwise, and the order is
- * dropped by who keeps it.
+ * Acts on an operator's pending order if there is still no objection in this pass. Otherwise returns undefined, and the code
+ * that keeps the order drops it.
  */
 export const decideOrdered = (look: PromotionLook): RoleDecision | undefined => {
   const { input, record, entry, top } = look;

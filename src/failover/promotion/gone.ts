@@ -1,4 +1,4 @@
-/** Whether everybody who may have written is gone, as far as a person's promotion asks for it (docs/failover.md). Pure. */
+/** Checks, for a manual promotion, that every server that may have taken writes is gone (docs/failover.md). Pure. */
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { mayBeOpen } from '../lease/fence.ts';
@@ -14,13 +14,13 @@ export interface PromotionLook {
   readonly top: WriterEntry;
 }
 
-/** A stopped machine counts by any reading: after the claim it is asked for again (the lease rule). */
+/** A reading of any age counts for a stopped machine, because EC2 is asked again after the claim (the lease rule). */
 const ever = Number.NEGATIVE_INFINITY;
 
 export const nameOfHolder = (input: RoleInput, { holder }: WriterEntry): string =>
   nameAt(input, addressOf(input, holder.instance) ?? holder.instance);
 
-/** The newest epoch of each server but this one that may be open, or may open yet. */
+/** The newest epoch of each other server that may be writable, now or later. */
 export const rivalsOf = ({ input, record, top }: PromotionLook): readonly WriterEntry[] =>
   mayBeOpen(record, top.epoch + 1).filter(
     ({ holder, epoch }, _, all) =>
@@ -28,19 +28,19 @@ export const rivalsOf = ({ input, record, top }: PromotionLook): readonly Writer
       all.every((other) => other.epoch <= epoch || !sameHolder(other.holder, holder)),
   );
 
-/** Its instance answers with other data, and the one server that it runs is closed. */
+/** The holder's instance now has other data, and its only server is read-only. */
 const isReplaced = (input: RoleInput, { holder }: WriterEntry): boolean => {
   if (holder.instance === input.self.instance) return !input.local.open;
   const { server, readOnly } = publishedBy(peerOf(input, holder.instance), input.service);
   return server !== undefined && server !== holder.server && readOnly === true;
 };
 
-/** How one knows that it writes no more; undefined where a person's word is all there is. */
+/** The proof that this holder takes no more writes; undefined if there is only the operator's word. */
 export const proofOf = (input: RoleInput, rival: WriterEntry): string | undefined => {
   const { instance } = rival.holder;
   if (isTerminated(input, instance)) return 'is terminated';
   if (isOff(input, instance, ever)) return 'is stopped; EC2 is asked again after the claim';
-  // Of a static member the fence takes no such word either.
+  // For a static member, replaced data is no proof. The fence does not accept it either.
   return input.unproved !== true && isReplaced(input, rival)
     ? 'has other data now, and is closed'
     : undefined;
@@ -75,7 +75,7 @@ const objection = (input: RoleInput, rival: WriterEntry): readonly Objection[] =
   const name = nameOfHolder(input, rival);
   const there = answering(input, rival, name);
   if (there !== undefined) return [there];
-  // Whom nobody can ask for, nobody can stop either: a person's word is all there is, and the lease is waited for.
+  // A host that EC2 does not know cannot be stopped either. The operator's word must do, and its lease is waited for.
   if (proofOf(input, rival) !== undefined || input.unproved === true || isGivenUp(input, instance)) return [];
   return [
     {

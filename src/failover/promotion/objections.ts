@@ -1,4 +1,4 @@
-/** What speaks against a person's promotion of this host, but for whether the writer is gone (docs/failover.md). Pure. */
+/** The objections to a manual promotion of this host, apart from whether the primary is gone (docs/failover.md). Pure. */
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import type { SeenRecovery } from '../../model/arbiter.ts';
 import type { Lacked } from '../../model/promotion.ts';
@@ -14,7 +14,7 @@ interface Teller {
   readonly executed: string;
 }
 
-/** Voters that tell the highest epoch under the newest list, and what they executed; this host is one of them. */
+/** The voters, this host included, that acknowledged the highest epoch under the newest list and report their GTID sets. */
 const tellersOf = ({ input, entry, top }: PromotionLook): readonly Teller[] => {
   const epochOf = epochsUnder(input, entry);
   return entry.members.flatMap((voter) => {
@@ -25,7 +25,7 @@ const tellersOf = ({ input, entry, top }: PromotionLook): readonly Teller[] => {
   });
 };
 
-/** Neither tell anything nor are gone: what only they have is not known. */
+/** The voters that do not report the highest epoch and their GTID sets. Transactions that only they have are unknown. */
 export const silentVoters = (look: PromotionLook): readonly Voter[] => {
   const told = new Set(tellersOf(look).map(({ voter }) => voter.instance));
   return look.entry.members.filter(({ instance }) => !told.has(instance));
@@ -44,7 +44,7 @@ export const quorum = (look: PromotionLook): readonly Objection[] => {
   ];
 };
 
-/** What this server has not, of what the highest epoch began with and of what the others have. */
+/** The transactions that this server lacks, from the highest epoch's baseGtid and from the other voters. */
 export const lackedOf = (look: PromotionLook): readonly Lacked[] => {
   const { input, top } = look;
   const own = input.local.executed;
@@ -86,7 +86,7 @@ export const ownState = ({ input }: PromotionLook): readonly Objection[] => {
 const ofRecovery = ({ input, entry }: PromotionLook, recovery: SeenRecovery): readonly Objection[] => {
   const { uid, failed, acknowledged } = recovery;
   const successor = successorOf(recovery);
-  // Whom it names here may lack what keeps it from claiming by that.
+  // A recovery that names this host is no objection: this host may lack what it needs to claim by that recovery.
   if (acknowledged || successor === undefined || isHere(input, successor)) return [];
   const voter = entry.members.find(({ address }) => address === successor.host);
   if (voter !== undefined && isGone(input, voter.instance)) return [];
@@ -98,7 +98,7 @@ const ofRecovery = ({ input, entry }: PromotionLook, recovery: SeenRecovery): re
   ];
 };
 
-/** Without Orchestrator an opening needs the word of every other voter (the opening rule in docs/roles.md). */
+/** Without Orchestrator, every other voter must report its server read-only (the opening rule in docs/roles.md). */
 const withoutArbiter = ({ input, entry }: PromotionLook, why: string): readonly Objection[] => {
   const unsure = entry.members.filter(
     ({ instance }) =>

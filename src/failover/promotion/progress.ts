@@ -1,4 +1,4 @@
-/** How far a promotion has come, by the record and by what this host sees of itself. Pure. */
+/** The progress of a manual promotion, from the record and this host's own status. Pure. */
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { type PromotionProgress, type PromotionStep, promotionSteps } from '../../model/promotion.ts';
@@ -7,7 +7,7 @@ import { highestWriter, openedOf, sameHolder } from '../record/epochs.ts';
 import { serviceOf } from '../role/voters.ts';
 import { publishedOf } from '../switchover/look.ts';
 
-/** `epoch`: that is, or was to be, this server's. An older reading still counts, since entries never change. */
+/** `epoch`: the one that this server claims, or was to claim. An older reading still counts, since entries never change. */
 export const promotionProgress = (epoch: number, facts: Facts, own: PeerStatus): PromotionProgress => {
   const record = lastKnown(facts.roles)?.value;
   const entry = record?.writers.find((writer) => writer.epoch === epoch);

@@ -1,4 +1,4 @@
-/** Entries of the role store ↔ the role record (the record rule in docs/roles.md). Pure. */
+/** Decodes the role store's entries into the role record, and encodes new ones (the record rule in docs/roles.md). Pure. */
 import { isFields, parseJson } from '../../lib/json.ts';
 import {
   type ClusterPause,
@@ -54,7 +54,7 @@ const unrelated = (value: unknown): Decoded => ({
   kind: isFields(value) && value.v === 1 ? 'other' : 'foreign',
 });
 
-/** Decodes a known kind; an entry whose number is not its key's is nobody's. */
+/** Decoders by kind of key. An entry whose number differs from the number in its key is not accepted. */
 const known: { readonly [kind: string]: (value: unknown, key: string) => Decoded } = {
   writer: (v, key) =>
     isWriter(v) && key === roleKeys.writer(v.epoch) ? { kind: 'writer', entry: v } : { kind: 'foreign' },
@@ -70,7 +70,7 @@ const known: { readonly [kind: string]: (value: unknown, key: string) => Decoded
     isSlot(v) && key === roleKeys.slot(v) ? { kind: 'slot', entry: v } : { kind: 'foreign' },
   once: (v, key) =>
     isOnce(v) && key === roleKeys.once(v) ? { kind: 'once', entry: v } : { kind: 'foreign' },
-  // Tickets and pauses are not about who writes: one that cannot be understood must not keep a server closed.
+  // Tickets and pauses do not decide who is the primary, so an unreadable one must not keep a server read-only.
   ticket: (v, key) =>
     isTicket(v) && key === roleKeys.ticket(v.number) ? { kind: 'ticket', entry: v } : unrelated(v),
   'ticket-done': (v, key) =>
@@ -85,7 +85,7 @@ const known: { readonly [kind: string]: (value: unknown, key: string) => Decoded
       : unrelated(v),
 };
 
-/** A kind of key that is not known is none of our business, as long as its version is ours. */
+/** An unknown kind of key is ignored, as long as the entry has this agent's format version. */
 const decodeEntry = ({ key, value }: RecordEntry): Decoded => {
   const fields = parseJson(value);
   const decode = known[key.slice(0, key.indexOf('/'))];
@@ -98,13 +98,13 @@ const ascending =
   (a: T, b: T): number =>
     of(a) - of(b);
 
-/** By service, slot and epoch: the newest of a slot stands last. */
+/** Sorts by service, slot and epoch, so that a slot's newest entry comes last. */
 const bySlot = (a: SlotEntry, b: SlotEntry): number => {
   if (a.service !== b.service) return a.service < b.service ? -1 : 1;
   return a.slot - b.slot || a.epoch - b.epoch;
 };
 
-/** Each ticket with its end, if it has one; undefined when there is none. */
+/** The tickets, each with its result if it has ended; undefined if there are no tickets. */
 const ticketsOf = (decoded: readonly Decoded[]): readonly Ticket[] | undefined => {
   const ends = new Map(
     decoded.flatMap((d) => (d.kind === 'ticket-done' ? [[d.entry.number, d.entry.result] as const] : [])),
@@ -119,7 +119,7 @@ const ticketsOf = (decoded: readonly Decoded[]): readonly Ticket[] | undefined =
     .sort(ascending((t) => t.number));
 };
 
-/** Each pause with the mark of its end; undefined when there is none. */
+/** The pauses, each marked if it was lifted; undefined if there are no pauses. */
 const pausesOf = (decoded: readonly Decoded[]): readonly ClusterPause[] | undefined => {
   const lifted = new Set(decoded.flatMap((d) => (d.kind === 'pause-lifted' ? [d.entry.number] : [])));
   const pauses = decoded.flatMap((d) => (d.kind === 'pause' ? [d.entry] : []));

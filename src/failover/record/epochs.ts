@@ -1,4 +1,4 @@
-/** What the record of epochs says, read by everyone alike (the record rule in docs/roles.md). Pure. */
+/** Queries on the epochs of the role record, so that all code reads them alike (the record rule in docs/roles.md). Pure. */
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import type { Holder, OpenedEntry, RoleRecord, Voter, VotersEntry, WriterEntry } from '../../model/roles.ts';
 
@@ -15,21 +15,24 @@ export const openedOf = (record: RoleRecord, epoch: number): OpenedEntry | undef
 export const sameHolder = (a: Holder, b: Holder): boolean =>
   a.instance === b.instance && a.server === b.server;
 
-/** Epochs without an `opened` entry took no write. */
+/** The newest epoch with an `opened` entry. Epochs without one took no write. */
 export const lastOpened = (record: RoleRecord): WriterEntry | undefined =>
   record.writers
     .filter((entry) => openedOf(record, entry.epoch) !== undefined)
     .toSorted((a, b) => b.epoch - a.epoch)[0];
 
-/** No server of such a cluster may begin blank: binary logs that were switched on late, or reset, look complete. */
+/**
+ * If the cluster began with existing data, no server may replicate from a blank start. Binary logs that were turned on late,
+ * or reset, look complete.
+ */
 export const beganWithData = (record: RoleRecord | undefined): boolean =>
   record?.writers.some(({ adopted }) => adopted === true) ?? false;
 
-/** Its holder may have been open before it claimed. Where the entry has no field for it, the first words of its reason tell. */
+/** Whether a takeover may have opened the holder before it claimed. Without the `takeover` field, `reason` decides. */
 export const isFromTakeover = ({ takeover, reason }: Pick<WriterEntry, 'takeover' | 'reason'>): boolean =>
   takeover ?? /^(orphaned )?takeover from /.test(reason);
 
-/** What the agents of this cluster in this incarnation tell; the others know nothing about its epochs. */
+/** The statuses of the agents of this cluster and incarnation. Other agents know nothing about its epochs. */
 export const kinOf = (
   peers: readonly PeerAnswer[],
   cluster: string,
@@ -39,16 +42,16 @@ export const kinOf = (
     status?.cluster === cluster && status.incarnation === incarnation ? [status] : [],
   );
 
-/** The highest epoch that an agent has persisted in this incarnation, and the number of the list that it counts for. */
+/** The highest epoch that an agent has persisted in this incarnation, and the number of the voter list it counts for. */
 type Acknowledged = { readonly epoch: number; readonly voters: number } | undefined;
 
-/** This host's agent, of which no peer tells. */
+/** This host's own agent, which is not among the peers. */
 export interface Acknowledger {
   readonly instance: string;
   readonly acknowledged?: Acknowledged;
 }
 
-/** Nothing from an agent that has not read the record since its state was new or lost. */
+/** What an agent has acknowledged. Undefined if it has not read the record since its state was new or lost. */
 export const acknowledgedBy = (
   instance: string,
   kin: readonly PeerStatus[],
@@ -59,7 +62,7 @@ export const acknowledgedBy = (
   return status && { epoch: status.acknowledged, voters: status.voters };
 };
 
-/** The epoch that a voter has persisted under this very list: answers for different lists are never added. */
+/** The epoch that a voter has persisted under exactly this list. Answers under different lists are never added up. */
 export const acknowledgedUnder =
   (list: VotersEntry, kin: readonly PeerStatus[], own?: Acknowledger) =>
   ({ instance }: Voter): number | undefined => {
@@ -68,8 +71,9 @@ export const acknowledgedUnder =
   };
 
 /**
- * What a voter's answer says about claims under this list: one that has taken up a later list answers for that one alone.
- * Under an earlier one it knows every claim that this list's voters could have made valid (docs/roles.md, members and voters).
+ * The highest epoch that a voter knows, as evidence about claims under this list. A voter that has adopted a later list
+ * answers only for that one. A voter on an earlier list counts: it knows every claim that this list's voters could have made
+ * valid (docs/roles.md, members and voters).
  */
 export const knownUnder =
   (list: VotersEntry, kin: readonly PeerStatus[], own?: Acknowledger) =>
@@ -80,8 +84,8 @@ export const knownUnder =
   };
 
 /**
- * The highest epoch that anybody here is known to have seen: read now or earlier, acknowledged by this agent, or by one
- * that answered. Higher than what the store says means that the store's answer is old.
+ * The highest epoch known here: from a reading of the record, or acknowledged by this agent or a peer that answered. If it
+ * is higher than the store's, the store's answer is stale.
  */
 export const highestKnown = (
   record: RoleRecord | undefined,

@@ -1,4 +1,4 @@
-/** What the entries of the role store must hold, by kind (the record rule in docs/roles.md). Pure. */
+/** Validates each kind of entry in the role store (the record rule in docs/roles.md). Pure. */
 import { isFields } from '../../lib/json.ts';
 import type {
   ClusterPause,
@@ -59,7 +59,7 @@ const termsShape = shape({
   named: added((v) => v === true),
 });
 
-/** What each kind must hold; more is a newer agent's addition and is left alone. */
+/** The required fields of each kind. Extra fields come from a newer agent and are ignored. */
 const writerShape = shape({
   v: isVersion,
   epoch: isNumber,
@@ -107,7 +107,7 @@ const pauseShape = shape({
 });
 const pauseLiftedShape = shape({ v: isVersion, number: isNumber });
 
-/** An empty text would be nobody, nowhere. */
+/** A name or address must not be empty. */
 const isName: Check = (v) => isText(v) && v !== '';
 const isPositive: Check = (v) => isNumber(v) && Number(v) >= 1;
 const slotShape = shape({

@@ -1,16 +1,16 @@
-/** What a hook's event says, as facts: only what is whole and printable counts as said. Pure. */
+/** Extracts the facts from a hook's event. Values that are empty, placeholders or unprintable count as absent. Pure. */
 import type { HookEvent } from './event.ts';
 import { type Endpoint, hostAndPort, isHost, isPlaceholder, isPrintable, portOf } from './shapes.ts';
 
 export interface HookFacts {
   readonly phase: string;
-  /** Orchestrator's name, e.g. `DeadMaster`; also a graceful takeover is called so. */
+  /** Orchestrator's name for the failure, e.g. `DeadMaster`. A graceful takeover has that name too. */
   readonly failureType?: string;
   readonly failed?: Endpoint;
   readonly successor?: Endpoint;
-  /** The same through one recovery; a detection's differs, a pre-graceful and a take-master have none. */
+  /** The same throughout one recovery. A detection has a different one; `pre-graceful` and `take-master` have none. */
   readonly uid?: string;
-  /** Who asked: `graceful-master-takeover`; absent when Orchestrator acts by itself. */
+  /** The command that started it, e.g. `graceful-master-takeover`; absent when Orchestrator acts by itself. */
   readonly command?: string;
   readonly cluster?: string;
   readonly alias?: string;

@@ -1,11 +1,11 @@
-/** A hook's event: Orchestrator's environment as data. A malformed value never loses the event. Pure. */
+/** Turns the environment that Orchestrator passes to a hook into an event. A malformed value never loses the event. Pure. */
 import { isFields, parseJson } from '../../lib/json.ts';
 import { phaseOf } from './phases.ts';
 import { hostAndPort, isHost, isPlaceholder, isPrintable, portOf, printable } from './shapes.ts';
 
 export interface HookEvent {
   readonly v: 1;
-  /** One of the table's, or `unknown`. */
+  /** A name from `phases`, or `unknown`. */
   readonly phase: string;
   /** ms since the epoch, the caller's clock. */
   readonly at: number;
@@ -22,14 +22,14 @@ export interface HookEvent {
 export const maxValue = 16_384;
 /** Most values kept; Orchestrator passes about 25. */
 export const maxValues = 64;
-/** All values together, in characters: ten times what Orchestrator passes for a hundred replicas. */
+/** Limit for all values together, in characters: ten times what Orchestrator passes for a hundred replicas. */
 export const maxTotal = 65_536;
-/** Each of the words about what is wrong, and about a veto. */
+/** Longest message about an invalid value or a veto, in characters. */
 export const maxWords = 300;
 
 const nameShape = /^[A-Z0-9_]{1,64}$/;
 
-/** An empty value is Orchestrator's way to have none; `needs` says where that is a fault. */
+/** Orchestrator passes an empty string for a missing value. A phase's `needs` says where that is a fault. */
 const shapeFault = (name: string, value: string, phase: string): string | undefined => {
   const said = `: ${JSON.stringify(value.slice(0, 60))}`;
   const isHostName = name === 'FAILED_HOST' || name === 'SUCCESSOR_HOST';
@@ -47,7 +47,7 @@ const faultOf = (name: string, value: string, phase: string): string | undefined
   return value === '' ? undefined : shapeFault(name, value, phase);
 };
 
-/** Never in the middle of a character. */
+/** Truncates without splitting a surrogate pair. */
 const cut = (value: string, length: number): string =>
   value.length <= length ? value : value.slice(0, length).replace(/[\ud800-\udbff]$/, '');
 
@@ -75,7 +75,7 @@ const bounded = (entries: readonly (readonly [string, string])[], phase: string,
   return { values, invalid };
 };
 
-/** `limit`: longest value kept, smaller where there is little room. `env` is the environment, of which only ORC_* is looked at. */
+/** Only the ORC_* variables of `env` are read. `limit`: the longest value kept, which is smaller on a full disk. */
 export const makeEvent = (
   phase: string,
   env: { readonly [name: string]: string | undefined },
@@ -115,7 +115,7 @@ const textsOf = (x: unknown): readonly (readonly [string, string])[] | undefined
 const wordsOf = (x: unknown): readonly string[] =>
   Array.isArray(x) ? x.slice(0, 2 * maxValues).map((word) => printable(String(word), maxWords)) : [];
 
-/** It is read as far as it is understood: a hook only wakes, and nothing is decided by what it says. */
+/** Notes another format version. The file is still read as far as possible, because an event only wakes the agent. */
 const newerOf = (version: unknown): readonly string[] =>
   typeof version === 'number' && version !== 1 ? [`the file has format version ${version}`] : [];
 
@@ -125,7 +125,7 @@ export interface JournaledEvent extends HookEvent {
   readonly id: string;
 }
 
-/** Whatever the content is, an event comes of it, within the same bounds. `id` holds when and by which process it was made. */
+/** Returns an event for any content, within the same size limits. `id` contains the time and the pid of its hook. */
 export const parseEvent = (id: string, content: string): JournaledEvent => {
   const [at, pid] = id.split('-').map(Number);
   const origin = { v: 1 as const, id, at: at ?? 0, pid: pid ?? 0 };

@@ -1,36 +1,36 @@
-/** Which events the journal may forget: whole recoveries, the oldest first, never one that may still go on. Pure. */
+/** Chooses the events to drop from the journal: whole recoveries, oldest first, but none that may still be running. Pure. */
 import { factsOf } from './decode.ts';
 import type { JournaledEvent } from './event.ts';
 
 export interface JournalLimits {
-  /** Events kept; more only while their recoveries may still go on. */
+  /** Most events kept. Exceeded only while their recoveries may still be running. */
   readonly count: number;
-  /** ms; what is older goes, */
+  /** Older events are dropped, ms. */
   readonly ageMs: number;
-  /** but for so many events: a quiet cluster shows its last failover, and a clock gone wrong drops nothing. */
+  /** So many events stay at any age: a quiet cluster keeps its last failover, and a wrong clock cannot empty it. */
   readonly fewest: number;
 }
 
 /** Some hundred recoveries: an event is about 1.5 kB. */
 export const journalLimits: JournalLimits = { count: 2_000, ageMs: 90 * 86_400_000, fewest: 200 };
 
-/** A recovery that has said nothing for a day goes on no more: Orchestrator's longest block ends then. */
+/** A recovery without an event for a day is over: Orchestrator's longest block ends by then. */
 const silentMs = 86_400_000;
 
-/** After one of these something of the same UID has to follow. */
+/** After one of these phases, another event with the same UID must follow. */
 const begins: ReadonlySet<string> = new Set(['pre', 'post-master', 'post-intermediate']);
 const ends: ReadonlySet<string> = new Set(['post', 'post-unsuccessful', 'post-graceful']);
 
 const mayGoOn = (group: readonly JournaledEvent[], at: number): boolean =>
   group.some((e) => begins.has(e.phase)) &&
   !group.some((e) => ends.has(e.phase) || e.veto !== undefined) &&
-  // A clock that was wrong must not keep it for ever.
+  // A timestamp from a wrong clock must not keep the recovery forever.
   group.some((e) => Math.abs(at - e.at) < silentMs);
 
 const newest = (group: readonly JournaledEvent[]): number =>
   group.reduce((most, e) => Math.max(most, e.at), 0);
 
-/** Ids, in the order in which they may be removed: what an interruption leaves of a recovery still has its end. */
+/** The ids to drop, in the order of removal. If the removal is interrupted, what is left of a recovery includes its end. */
 export const toDrop = (
   events: readonly JournaledEvent[],
   at: number,
@@ -40,7 +40,7 @@ export const toDrop = (
   const over = [...groups.values()]
     .filter((group) => !mayGoOn(group, at))
     .sort((a, b) => newest(a) - newest(b));
-  // A tenth more than must be, so that not every new event reads the whole journal.
+  // Drops a tenth more than needed, so that not every new event causes a read of the whole journal.
   let excess = events.length > limits.count ? events.length - Math.floor(limits.count * 0.9) : 0;
   let left = events.length;
   const dropped: string[] = [];

@@ -1,22 +1,22 @@
 /**
- * Whether the arbiter may recover anything (the pause rule in docs/roles.md): what a person said last of it, with its end,
- * stands in the role store, so every agent can carry it out and end it, whoever has died since. Pure.
+ * Decides whether Orchestrator's recoveries are to be disabled or enabled (the pause rule in docs/roles.md). The newest
+ * pause and its end are in the role store, so any agent can enforce and end it, even if the host that paused has died. Pure.
  */
 import { lastKnown, type Reading } from '../../model/reading.ts';
 import type { ClusterPause, RoleRecord } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
 
-/** A record older than this is not acted upon: a newer word may be there; ms. */
+/** No agent acts on an older reading of the record, because it may lack a newer pause or resume; ms. */
 export const freshMs = 5_000;
 /**
- * From the end of a pause until it is settled, ms: longer than anybody acts upon a record in which it was still in force,
- * and than clocks differ.
+ * From the end of a pause until it is marked as lifted, ms. Longer than any agent acts on a reading in which the pause was
+ * still in force, and longer than clocks differ.
  */
 export const settledMs = 120_000;
 
 const isOver = ({ until }: ClusterPause, at: Instant): boolean => Date.parse(until) <= at.wall;
 
-/** The pause in force by what was read last. */
+/** The pause in force, according to the last good reading. */
 export const clusterPause = (roles: Reading<RoleRecord>, at: Instant): ClusterPause | undefined => {
   const newest = lastKnown(roles)?.value.pauses?.at(-1);
   return newest === undefined || isOver(newest, at) ? undefined : newest;
@@ -29,10 +29,10 @@ export const pauseWords = ({ by, instance, until, reason }: ClusterPause): strin
 export type PauseDecision =
   /** Recoveries are to be switched off, or on again. */
   | { readonly kind: 'disable' | 'enable'; readonly pause: ClusterPause; readonly because: string }
-  /** It is over, and nothing of it is left: that is to be written down. */
+  /** The pause is over and recoveries are enabled again. That is to be recorded. */
   | { readonly kind: 'lifted'; readonly pause: ClusterPause; readonly because: string };
 
-/** `enabled`: whether the arbiter recovers, asked after the record was read. */
+/** `enabled`: whether Orchestrator's recoveries are enabled, asked after the record was read. */
 export const decidePause = (
   roles: Reading<RoleRecord>,
   enabled: boolean,

@@ -1,4 +1,4 @@
-/** Orchestrator's hooks by phase: which of its lists calls which, and what our exit code may do there. */
+/** The table of hook phases: which of Orchestrator's hook lists calls each, and what our exit code may do there. */
 
 export interface Phase {
   readonly name: string;
@@ -9,7 +9,7 @@ export interface Phase {
   readonly nonZero: 'delays' | 'aborts' | 'logged';
   /** What exit 4 may stop while a veto is declared (the veto rule in docs/roles.md). Everything else exits 0. */
   readonly veto: 'never' | 'takeover' | 'recovery';
-  /** The ORC_ values without which it cannot be understood; no recording lacks one. */
+  /** The ORC_ values that an event of this phase requires. Every recording has them. */
   readonly needs: readonly string[];
 }
 
@@ -103,7 +103,7 @@ const exits = {
   recovery: '4 while a veto is declared and ORC_COMMAND is not graceful, else 0',
 } as const;
 
-/** The policy as people read it, in `--help` and in docs/hooks.md: header, then one row a phase. */
+/** The table shown in `--help` and in docs/hooks.md: a header, then one row per phase. */
 export const policyTable = (): readonly (readonly string[])[] => [
   ['phase', 'when', 'a non-zero exit', 'exits with'],
   ...phases.map((p) => [p.name, p.about, effects[p.nonZero], exits[p.veto]]),

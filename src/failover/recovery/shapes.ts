@@ -1,14 +1,14 @@
-/** What a value of Orchestrator's environment may look like. Pure. */
+/** Validates and parses the values that Orchestrator passes to a hook. Pure. */
 
-/** Orchestrator leaves a placeholder without a value as it is. */
+/** Orchestrator passes a placeholder on literally if it has no value for it. */
 export const isPlaceholder = (value: string): boolean => /^\{[A-Za-z]+\}$/.test(value);
 
-/** Control characters would move a terminal's cursor; a lone surrogate or U+FFFD is what bytes that are not UTF-8 have become. */
+/** Control characters would move a terminal's cursor. A lone surrogate or U+FFFD comes from bytes that are not UTF-8. */
 const unprintable = /[\u0000-\u001f\u007f-\u009f\ufffd]|[\ud800-\udfff]/u;
 
 export const isPrintable = (value: string): boolean => !unprintable.test(value);
 
-/** `?` for whatever is not printable, and not longer than `length`. */
+/** Cuts the text to `length`, and replaces unprintable characters with `?`. */
 export const printable = (value: string, length: number): string =>
   value.slice(0, length).replaceAll(new RegExp(unprintable, 'gu'), '?');
 
@@ -28,7 +28,7 @@ export const portOf = (value: string): number | undefined => {
   return port >= 1 && port <= 65_535 ? port : undefined;
 };
 
-/** `host:port` as one value: so take-master passes both of its hosts. */
+/** Parses `host:port`, the form in which the `take-master` hook gets both of its hosts. */
 export const hostAndPort = (value: string): Endpoint | undefined => {
   const at = value.lastIndexOf(':');
   const host = value.slice(0, Math.max(at, 0));

@@ -1,13 +1,13 @@
 /**
- * What may stop a takeover or a recovery (the veto rule in docs/roles.md): a maintenance that the agent has declared in a
- * small file, because the hook asks nobody. The file runs out by itself: an agent that died stops nothing for long. Pure.
+ * Decides whether a hook aborts a takeover or a recovery (the veto rule in docs/roles.md). The hook makes no requests, so
+ * the agent declares a maintenance in a small file. The file expires, so a dead agent blocks nothing for long. Pure.
  */
 import type { Instant } from '../../model/time.ts';
 import { type HookEvent, maxWords } from './event.ts';
 import { phaseOf } from './phases.ts';
 import { isPrintable, printable } from './shapes.ts';
 
-/** Longest time that one writing of the file holds, ms. The agent renews it in each cycle. */
+/** Longest time that the file stays valid after it is written, ms. The agent renews it in each cycle. */
 export const vetoLifeMs = 120_000;
 
 /** A pause of the cluster, as somebody declared it. */
@@ -26,7 +26,7 @@ interface Veto {
   readonly until: number;
 }
 
-/** The file's content; undefined: there must be none. */
+/** The veto file's content; undefined if the file must not exist. */
 export const vetoContent = (maintenance: Maintenance | undefined, at: Instant): string | undefined => {
   if (maintenance === undefined) return undefined;
   const left = Math.min(vetoLifeMs, (maintenance.until ?? Number.POSITIVE_INFINITY) - at.wall);
@@ -60,18 +60,18 @@ const parse = (content: string): Veto | undefined => {
   }
 };
 
-/** A takeover that somebody asked for and that has begun must go on: stopped now, it would leave no writer at all. */
+/** Whether the recovery is not part of a graceful takeover. Aborting a takeover that has begun would leave no primary. */
 const isOwnRecovery = ({ values }: Pick<HookEvent, 'values'>): boolean => {
   const command = values['COMMAND'];
   return command !== undefined && isPrintable(command) && !/graceful/i.test(command);
 };
 
-/** /proc/uptime counts hundredths of a second, and those it cuts off. */
+/** /proc/uptime is truncated to hundredths of a second. */
 const slackMs = 20;
 
 /**
- * Why this hook stops what Orchestrator is about to do; undefined: it goes on, as it does whenever anything is not as
- * it should be. `content` is the file's, `bootMs` the time since boot now.
+ * Why this hook aborts what Orchestrator is about to do. Undefined lets it go on, which is also the answer to any invalid
+ * input. `content`: the veto file's content. `bootMs`: the current time since boot.
  */
 export const decideVeto = (
   event: Pick<HookEvent, 'phase' | 'values'>,

@@ -1,6 +1,6 @@
 /**
- * Everybody persists the highest epoch before anything else: that is what a claim and a lease count on (the record and
- * claim rules in docs/roles.md). It takes the record and the voters' list; no server is asked. Pure.
+ * Decides when an agent persists the highest epoch. That comes before anything else, because claims and leases rely on it
+ * (the record and claim rules in docs/roles.md). It needs only the record and the list of voters, not a server. Pure.
  */
 import { newestVoters } from '../../membership/listed.ts';
 import type { RoleRecord } from '../../model/roles.ts';
@@ -21,7 +21,7 @@ export type RecordInput = Pick<
 /** What is known besides a reading of the record. */
 export type Known = Pick<RecordInput, 'cluster' | 'incarnation' | 'peers' | 'acknowledged'>;
 
-/** Why nothing follows from a record that was read: it cannot be understood, or shows less than is known. */
+/** Why a reading of the record is unusable: it has entries of a newer version, or lacks a known epoch or list of voters. */
 export const doubtOf = (input: Known, record: RoleRecord): RefuseDecision | WaitDecision | undefined => {
   if (record.foreign.length > 0) {
     return {
@@ -43,7 +43,7 @@ export const doubtOf = (input: Known, record: RoleRecord): RefuseDecision | Wait
     : undefined;
 };
 
-/** Undefined when there is nothing to acknowledge, or no reading of this pass to do it by. */
+/** Undefined if there is nothing to acknowledge, or this pass has no usable reading. */
 export const decideAcknowledgement = (input: RecordInput): AcknowledgeDecision | undefined => {
   if (input.roles.kind === 'unknown') return undefined;
   const record = input.roles.value;

@@ -1,4 +1,4 @@
-/** Which address a holder has, and which of the arbiter's words are about this host. Pure. */
+/** Maps between instances and addresses, and tells whether a server that Orchestrator names is this host's. Pure. */
 import { newestVoters, addressOf as placeOf } from '../../membership/listed.ts';
 import type { ServerAddress } from '../../model/arbiter.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -12,7 +12,7 @@ export const addressOf = (input: RoleInput, instance: string): string | undefine
 export const isHere = (input: RoleInput, server: ServerAddress | undefined): boolean =>
   server?.host === input.self.address;
 
-/** Who has this address by the newest list of voters: for words to people. */
+/** Names the voter at this address for messages, by the newest list of voters. */
 export const nameAt = (input: RoleInput, address: string): string => {
   const record = lastKnown(input.roles)?.value;
   const voter =

@@ -1,6 +1,6 @@
 /**
- * Data that was there before the agent and that no GTID tells of. Replication could neither hand it on nor notice that
- * others lack it, so its server takes no part. Pure.
+ * Refuses adopted data that has no GTIDs. Replication could neither pass it on nor notice that other servers lack it, so its
+ * server gets no role. Pure.
  */
 import { nameOfVoter } from '../../membership/digest.ts';
 import type { Voter } from '../../model/roles.ts';
@@ -14,7 +14,7 @@ export const stateOf = (
 ): { readonly blank?: boolean | undefined; readonly adopted: boolean } =>
   instance === input.self.instance ? input.local : publishedBy(peerOf(input, instance), input.service);
 
-/** Undefined when there is none on these hosts. */
+/** Undefined if none of these voters has such data. */
 export const untoldData = (input: RoleInput, voters: readonly Voter[]): RefuseDecision | undefined => {
   const untold = voters.filter((voter) => {
     const { adopted, blank } = stateOf(input, voter);

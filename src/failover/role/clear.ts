@@ -1,4 +1,7 @@
-/** Whether the arbiter has nothing against an opening (the opening rule in docs/roles.md). Pure. */
+/**
+ * Checks that no recovery in Orchestrator stands in the way of making this server writable (the opening rule in
+ * docs/roles.md). Pure.
+ */
 import type { ArbiterView, SeenRecovery } from '../../model/arbiter.ts';
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { isHere, nameAt } from './address.ts';
@@ -6,19 +9,19 @@ import { isRunning, movingRecoveries, successorOf, unsettled } from './evidence.
 import { type RoleInput, type WaitDecision, wait } from './types.ts';
 import { isGivenUp, isGivenUpAt, isTerminatedAt, peerOf, provedByVoters, publishedBy } from './voters.ts';
 
-/** A view asked for longer ago than this says nothing about now, ms. */
+/** An answer that was requested longer ago than this is stale, ms. */
 export const freshMs = 5_000;
 
-/** Longer than the successor of a takeover stays open without a claim (the closing rule), from the takeover's beginning; ms. */
+/** Longer than a takeover's successor may stay open without a claim (the closing rule), from the takeover's start; ms. */
 export const settledAfterMs = 60_000;
 
-/** The arbiter has to be asked after the record was read; undefined when it was, and a moment ago. */
+/** Waits unless Orchestrator's answer is fresh and was requested after the record was read. */
 export const askAnew = ({ roles, at }: RoleInput, view: ArbiterView): WaitDecision | undefined =>
   roles.kind === 'unknown' || view.asked.mono < roles.at.mono || at.mono - view.asked.mono > freshMs
     ? wait('the arbiter is asked anew', [view.leader], 'its last answer is older than the record')
     : undefined;
 
-/** Named by a recovery that is newer than the epoch, and not settled by a person. One that is gone for good will not claim. */
+/** An unacknowledged recovery, newer than the epoch, that names another host. One that is gone for good will not claim. */
 const rivalOf = (input: RoleInput, record: RoleRecord, view: ArbiterView): SeenRecovery | undefined => {
   const newest = movingRecoveries(
     input,
@@ -34,8 +37,8 @@ const isLongClosed = ({ at, local: { closedSince } }: RoleInput): boolean =>
   closedSince !== undefined && at.mono - closedSince >= settledAfterMs;
 
 /**
- * A takeover may have opened another server while this one was recorded, whatever a newer recovery says, and however soon
- * somebody acknowledged it.
+ * A recovery that may have opened another server while this one was the recorded primary. It counts whatever a newer
+ * recovery says, and however soon somebody acknowledged it.
  */
 const movedAway = (input: RoleInput, record: RoleRecord, view: ArbiterView): SeenRecovery | undefined =>
   movingRecoveries(input, record, unsettled(record, view)).find((recovery) => {
@@ -80,9 +83,9 @@ const byView = (input: RoleInput, record: RoleRecord, view: ArbiterView): WaitDe
 };
 
 /**
- * Where the arbiter is silent, every voter that is not gone for good must answer, know no higher epoch and be closed: a
- * takeover that this host does not hear of opens its successor before that one claims. It began while this server was
- * open, so that after 60 s its successor has claimed or closed.
+ * The check for when Orchestrator does not answer. Every voter that is not gone for good must answer, know no higher epoch
+ * and be read-only. The reason: a takeover that this host has not heard of opens its successor before that host claims. Such
+ * a takeover began while this server was writable, so after 60 s its successor has claimed or closed.
  */
 export const byVoters = (
   input: RoleInput,
@@ -96,7 +99,7 @@ export const byVoters = (
   const unsure = others.filter(
     ({ instance }) => publishedBy(peerOf(input, instance), input.service).readOnly !== true,
   );
-  // Of one voter nobody else can have been opened.
+  // With a single voter, no other server can have been opened.
   const isPast = entry.members.length === 1 || isLongClosed(input);
   if (isPast && unsure.length === 0 && provedByVoters(input, entry, top.epoch) !== undefined)
     return undefined;
@@ -107,7 +110,7 @@ export const byVoters = (
   );
 };
 
-/** Undefined when it may open. `first`: nobody ever wrote, and the arbiter may not be formed yet. */
+/** Undefined if the server may open. The very first opening needs no answer: Orchestrator may have no quorum yet. */
 export const arbiterObjects = (
   input: RoleInput,
   record: RoleRecord,

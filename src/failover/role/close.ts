@@ -1,4 +1,7 @@
-/** Why an open server must close (the closing rule in docs/roles.md). Pure; needs no store. The lease is the guard's. */
+/**
+ * Decides whether a writable server must be made read-only (the closing rule in docs/roles.md). It works without the role
+ * store. The guard, not this file, enforces the lease. Pure.
+ */
 import { lastKnown } from '../../model/reading.ts';
 import type { RoleRecord, WriterEntry } from '../../model/roles.ts';
 import { highestKnown, kinOf, lastOpened, openedOf, sameHolder } from '../record/epochs.ts';
@@ -6,7 +9,7 @@ import { addressOf, isHere } from './address.ts';
 import { currentRecovery, movingRecoveries, successorOf } from './evidence.ts';
 import { type RoleInput, takeoverGraceMs } from './types.ts';
 
-/** The takeover that may have opened this server: unclaimed and the newest, or the one that the top epoch is from. */
+/** The takeover that may have opened this server: the newest unclaimed one, or the one that led to the highest epoch. */
 const takeoverOf = (input: RoleInput, record: RoleRecord, top: WriterEntry) => {
   if (input.arbiter?.kind !== 'known') return undefined;
   const view = input.arbiter.value;
@@ -19,7 +22,7 @@ const takeoverOf = (input: RoleInput, record: RoleRecord, top: WriterEntry) => {
   return successor === undefined || isHere(input, successor) ? { recovery, view } : undefined;
 };
 
-/** The arbiter opened it after it had set the holder read-only: it may stay while it claims, without `/primary`. */
+/** Orchestrator opened this server after closing the old primary. It may stay open while it claims, without `/primary`. */
 const isTakenOver = (input: RoleInput, record: RoleRecord, top: WriterEntry): boolean => {
   const { openSince } = input.local;
   const opened = lastOpened(record);
@@ -31,11 +34,11 @@ const isTakenOver = (input: RoleInput, record: RoleRecord, top: WriterEntry): bo
   return seen?.alive === true && seen.readOnly;
 };
 
-/** Fast fencing: the arbiter opens; only what took the writes away from here closes it. */
+/** With fast fencing Orchestrator opens the successor, so a server closes only if the writes were moved away from it. */
 const isMovedHere = (input: RoleInput, record: RoleRecord, top: WriterEntry): boolean => {
   if (sameHolder(top.holder, input.self)) return true;
   if (input.arbiter?.kind === 'known') return takeoverOf(input, record, top) !== undefined;
-  // Opened by this agent, it was the writer of an older epoch.
+  // If this agent opened the server, it was the primary of an older epoch.
   return input.opening?.start !== input.local.start;
 };
 
@@ -46,23 +49,23 @@ const byRecord = (input: RoleInput, record: RoleRecord, top: WriterEntry): strin
     : undefined;
 };
 
-/** By this agent, at this start of the server: after any other one somebody else has opened it. */
+/** This agent opened the server for that epoch, since mysqld last started. Otherwise somebody else opened it. */
 const hasOpenedFor = ({ opening, local }: RoleInput, epoch: number): boolean =>
   opening?.epoch === epoch && (local.start === '' || opening.start === local.start);
 
-/** Undefined when it may stay open. */
+/** Why the server must close; undefined if it may stay writable. */
 export const mustClose = (input: RoleInput): string | undefined => {
   const record = lastKnown(input.roles)?.value;
   const kin = kinOf(input.peers, input.cluster, input.incarnation);
   const highest = highestKnown(record, input.acknowledged?.epoch ?? 0, kin);
   if (highest === 0) {
-    // Adopted data serves its clients until its role is decided: closing it would save nobody.
+    // Adopted data keeps serving its clients until its role is decided. Closing it would protect nothing.
     if (input.roles.kind === 'unknown' || input.local.adopted) return undefined;
     return 'no epoch was ever claimed, so nobody may write';
   }
   const top = record?.writers.find((entry) => entry.epoch === highest);
   if (record === undefined || top === undefined) {
-    // Acknowledged and not readable now: it is this server's if this server opened for it.
+    // The epoch is acknowledged but its entry cannot be read now. It is this server's if this server opened for it.
     return hasOpenedFor(input, highest) ? undefined : `epoch ${highest} is not known to be this server's`;
   }
   const because = byRecord(input, record, top);

@@ -1,6 +1,6 @@
 /**
- * What this host's server may do now: one decision from one reading (the rules from record to store-outage in docs/roles.md). Pure.
- * Closing comes first and needs no store; what opens needs a proof of this very pass.
+ * Makes one decision about this server's role from one reading (the rules from record to store-outage in docs/roles.md).
+ * Closing comes first and needs no role store. Opening needs a proof from the same pass. Pure.
  */
 import { newestVoters } from '../../membership/listed.ts';
 import type { VotersDecision } from '../../membership/voters-decision.ts';
@@ -16,8 +16,8 @@ import { decideOpening, decideWithoutStore, decideWriter } from './open.ts';
 import { type RoleDecision, type RoleInput, wait } from './types.ts';
 
 /**
- * Not a voter yet, or no more: it follows the open writer, so that it may become one, and never claims or opens. What asks
- * "every voter" would not ask it (the opening rule).
+ * A host that is not a voter follows the writable primary, so that it can become a voter. It never claims or opens, because
+ * the checks that ask "every voter" would miss it (the opening rule).
  */
 const withoutVote = (
   input: RoleInput,
@@ -59,7 +59,7 @@ const fromRecord = (input: RoleInput, record: RoleRecord): RoleDecision => {
   );
 };
 
-/** Nothing but the present writer's own re-opening (the store-outage rule). */
+/** Without the role store, the only possible action is to reopen the current primary (the store-outage rule). */
 const withoutStore = (input: RoleInput, because: string): RoleDecision => {
   const silent = wait('the role store is read', ['the role store'], because);
   const record = input.roles.kind === 'unknown' ? input.roles.lastGood?.value : undefined;

@@ -1,6 +1,6 @@
 /**
- * What the arbiter's recoveries say about who writes next (the claim rule in docs/roles.md). Pure.
- * The newest recovery that moves the writer decides: an older one that names another host is history.
+ * Derives the next primary from Orchestrator's recoveries (the claim rule in docs/roles.md). The newest recovery that moves
+ * the primary decides; an older one that names another host no longer counts. Pure.
  */
 import type { ArbiterView, SeenRecovery } from '../../model/arbiter.ts';
 import type { RoleRecord, WriterEntry } from '../../model/roles.ts';
@@ -8,32 +8,33 @@ import { lastOpened } from '../record/epochs.ts';
 import { addressOf, isHere } from './address.ts';
 import type { RoleInput } from './types.ts';
 
-/** Those that no epoch was claimed by, and that had not ended when one was claimed: no comparison of clocks. */
+/** The recoveries that led to no epoch, and had not ended when any epoch was claimed. Compares UIDs, never clocks. */
 export const unsettled = (record: RoleRecord, view: ArbiterView): readonly SeenRecovery[] => {
   const settled = new Set(record.writers.flatMap((entry) => [entry.recoveryUid, ...entry.recoveries]));
   return view.recoveries.filter((recovery) => !settled.has(recovery.uid));
 };
 
-/** Chosen by it, and not by one that failed. */
+/** The successor that a recovery chose, unless the recovery failed. */
 export const successorOf = (recovery: SeenRecovery): SeenRecovery['successor'] =>
   recovery.endedAt === undefined || recovery.successful ? recovery.successor : undefined;
 
-/** It has no end, and nobody said that it needs none. */
+/** The recovery has not ended, and nobody has acknowledged it. */
 export const isRunning = (recovery: SeenRecovery): boolean =>
   recovery.endedAt === undefined && !recovery.acknowledged;
 
-/** It named a successor, or may still do so. */
+/** The recovery named a successor, or may still do so. */
 const mayMove = (recovery: SeenRecovery): boolean =>
   successorOf(recovery) !== undefined || isRunning(recovery);
 
-/** It came after another one, whom it followed until it opened. */
+/** This holder succeeded another primary, and was its replica until it opened. */
 const succeeded = ({ writers }: RoleRecord, { epoch, holder }: WriterEntry): boolean =>
   writers.some((before) => before.epoch < epoch && before.holder.instance !== holder.instance);
 
 /**
- * Those that move the writer, newest first: of the recorded writer, or of a successor that never opened. The death of
- * such a successor shows as an intermediate master's, because the last replica follows it; so does that of a writer which
- * the arbiter has not looked at since it opened, unless the writes were moved away from it before.
+ * The recoveries that move the primary, newest first: those of the recorded primary, or of a successor that never opened.
+ * Orchestrator reports the death of such a successor as an intermediate master's, because the last replica follows it. It
+ * does the same for a primary that it has not polled since the opening. That counts too, unless an older recovery had
+ * already moved the writes away from that primary.
  */
 export const movingRecoveries = (
   input: RoleInput,
@@ -62,14 +63,14 @@ export const movingRecoveries = (
   return moving;
 };
 
-/** The one that counts now. */
+/** The newest unsettled recovery that moves the primary, or still may. */
 export const currentRecovery = (
   input: RoleInput,
   record: RoleRecord,
   view: ArbiterView,
 ): SeenRecovery | undefined => movingRecoveries(input, record, unsettled(record, view)).find(mayMove);
 
-/** Whether every other server that lives follows this one, directly or through one that does; all voters are seen. */
+/** Whether Orchestrator sees all voters, and every other live server replicates from this one, directly or indirectly. */
 export const isFollowedByAll = (input: RoleInput, view: ArbiterView, voters: readonly string[]): boolean => {
   const seen = new Map(view.servers.map((server) => [server.address.host, server]));
   if (!voters.every((address) => seen.has(address))) return false;

@@ -1,4 +1,4 @@
-/** Another holds the highest open epoch: this server follows it. Pure. */
+/** Makes this server a replica when another server holds the highest epoch and has opened it. Pure. */
 import type { WriterEntry } from '../../model/roles.ts';
 import { addressOf } from './address.ts';
 import { untoldData } from './adopted.ts';

@@ -1,6 +1,6 @@
 /**
- * The holder of the highest epoch: from its claim to the open server (the opening, reopening and store-outage rules in
- * docs/roles.md). Pure.
+ * Takes the holder of the highest epoch from its claim to a writable server (the opening, reopening and store-outage rules
+ * in docs/roles.md). Pure.
  */
 import { showDuration } from '../../lib/quantity.ts';
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
@@ -29,7 +29,7 @@ const waitForFence = (input: RoleInput, { until, unproved }: Fence): WaitDecisio
   due: until,
 });
 
-/** t_claim; with fast fencing it is not waited for. */
+/** t_claim, or the wait for it. With fast fencing there is no such wait. */
 const claimedAt = (input: RoleInput, entry: VotersEntry, top: WriterEntry): number | WaitDecision => {
   const { epoch } = top;
   if (isOpenedByArbiter(input, top)) return Number.NEGATIVE_INFINITY;
@@ -40,7 +40,7 @@ const claimedAt = (input: RoleInput, entry: VotersEntry, top: WriterEntry): numb
   );
 };
 
-/** Its epoch has no `opened` entry, and another one was open before. The record was read in this pass. */
+/** For an epoch without an `opened` entry, after an earlier epoch was open. The record was read in this pass. */
 export const decideOpening = (
   input: RoleInput,
   record: RoleRecord,
@@ -73,7 +73,7 @@ export const decideOpening = (
   };
 };
 
-/** How long the decision of this pass may be carried out; the lease, whose proofs go on meanwhile, may end before. */
+/** Until when this pass's decision to open may be carried out. The lease is renewed separately, and may end earlier. */
 const provedUntil = (input: RoleInput, entry: VotersEntry, epoch: number): number | WaitDecision => {
   const { roles, at } = input;
   const t0 = provedSince(input, entry, epoch);
@@ -108,7 +108,7 @@ const whyNow = (input: RoleInput, top: WriterEntry, phase: string | undefined): 
   return `epoch ${epoch} is the highest and this server's; its start ${input.local.start} was not opened yet`;
 };
 
-/** Its epoch is open by the record: once for each (epoch, start of the server), noted before. */
+/** For an epoch with an `opened` entry. The server opens once per epoch and start of mysqld, and that is noted first. */
 export const decideWriter = (
   input: RoleInput,
   record: RoleRecord,
@@ -132,7 +132,10 @@ export const decideWriter = (
   return { kind: 'open', epoch, notAfter: until, because: whyNow(input, top, phase) };
 };
 
-/** The store is silent (the store-outage rule): no new writer; the present one may open again. `record` is what was read last. */
+/**
+ * While the role store is unreachable, no new primary opens, but the current one may reopen (the store-outage rule).
+ * `record` is the last good reading.
+ */
 export const decideWithoutStore = (
   input: RoleInput,
   record: RoleRecord,

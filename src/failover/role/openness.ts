@@ -1,6 +1,6 @@
 /**
- * Since when each server with a role is seen open, or closed (the reopening and closing rules in docs/roles.md). A pass
- * that could not see it is a break: what it was meanwhile is not known. In memory only, and pure.
+ * Tracks since when each server has been seen writable or read-only (the reopening and closing rules in docs/roles.md). A
+ * pass that cannot see a server resets its time, because its state meanwhile is unknown. In memory only, and pure.
  */
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { Openness, SeenServers } from '../../model/facts.ts';
@@ -13,7 +13,7 @@ export interface OpennessBy {
   readonly [service: string]: Openness;
 }
 
-/** `published`: what each service tells of itself; one with a role tells `readOnly`. `mono`: before it was looked at. */
+/** `published`: each service's own report; one with a role reports `readOnly`. `mono`: taken before the observation. */
 export const trackOpenness = (
   before: OpennessBy,
   published: readonly (readonly [service: string, told: JsonObject])[],
@@ -29,7 +29,10 @@ export const trackOpenness = (
     }),
   );
 
-/** A server that does not live is a break, and so is another epoch: the arbiter is some seconds behind with an opening. */
+/**
+ * The same for Orchestrator's view. A dead server resets its time. So does a new epoch, because Orchestrator sees an opening
+ * only some seconds later.
+ */
 export const trackServers = (
   before: SeenServers | undefined,
   view: Reading<ArbiterView> | undefined,

@@ -1,19 +1,22 @@
-/** A read-only that appeared on the recorded, open writer was somebody's decision (the reopening rule in docs/roles.md). Pure. */
+/**
+ * Decides whether to reopen the recorded primary after read_only was set on it. The agent assumes that somebody meant it
+ * (the reopening rule in docs/roles.md). Pure.
+ */
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { kinOf } from '../record/epochs.ts';
 import { arbiterObjects, byVoters, settledAfterMs } from './clear.ts';
 import { isFollowedByAll } from './evidence.ts';
 import type { RoleInput } from './types.ts';
 
-/** A takeover that began anew meanwhile is listed by then, ms. */
+/** The wait after a failed switchover, ms. By then Orchestrator would list a new takeover. */
 const undoneAfterMs = 5_000;
 
-/** A switchover closed it, and whose agent asked for that says that it failed: nobody else wants it closed. */
+/** A switchover closed the server, and the agent that ran it reports that it failed. Nobody else wants the server closed. */
 const isFailedSwitchover = (input: RoleInput, epoch: number): boolean =>
   input.failedSwitchover === epoch ||
   kinOf(input.peers, input.cluster, input.incarnation).some((status) => status.failedSwitchover === epoch);
 
-/** Why it stays closed; undefined when nobody stands behind that decision any more. */
+/** Why the server stays read-only; undefined once nothing suggests that anybody still wants that. */
 export const keepsClosed = (
   input: RoleInput,
   record: RoleRecord,
@@ -26,7 +29,7 @@ export const keepsClosed = (
   const afterMs = isFailedSwitchover(input, top.epoch) ? undoneAfterMs : settledAfterMs;
   if (forMs < afterMs)
     return `${Math.floor(forMs / 1000)} s ago, and it is undone after ${afterMs / 1000} s at the earliest`;
-  // The arbiter may itself wait for this server: a host that died between its first opening and its first Orchestrator.
+  // Orchestrator may itself wait for this server, if the host died after its first opening and before Orchestrator ran.
   if (input.arbiter?.kind !== 'known')
     return byVoters(input, entry, top, '') === undefined
       ? undefined

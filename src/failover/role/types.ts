@@ -1,4 +1,4 @@
-/** What a decision about roles looks at, and what it may answer. */
+/** The input and the possible results of a decision about a server's role. */
 import type { VotersDecision } from '../../membership/voters-decision.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { RolesConfig } from '../../model/config.ts';
@@ -21,19 +21,19 @@ export interface LocalServer {
   readonly executed: string;
   /** Differs for each start of the server; empty where systemd does not tell. */
   readonly start: string;
-  /** Its data was there before the agent, or before the cluster. */
+  /** The server's data existed before the agent, or before the cluster. */
   readonly adopted: boolean;
-  /** Of which backup it is, and up to where that goes. */
+  /** Which backup the data was restored from, and up to which point. */
   readonly restored?: string;
-  /** It is empty because no backup was ever made that the cluster could begin with. */
+  /** The server is empty because there has never been a backup for the cluster to begin with. */
   readonly unpreceded?: true;
-  /** It may listen to the network, and does. */
+  /** The server is allowed to listen on the network, and does. */
   readonly reachable: boolean;
   /** Whether everything it received from its old master is applied (the opening rule). */
   readonly received: 'applied' | 'pending' | 'unknown';
-  /** Its receiver is not stopped: more may come after the look, and a reset would lose it. */
+  /** The receiver (I/O thread) is not stopped. More may arrive after this reading, and a reset would lose it. */
   readonly receives?: boolean;
-  /** Since when it is seen open, or closed, without a break: monotonic ms. Absent: not known. */
+  /** Since when the server has been seen writable, or read-only, without a gap: monotonic ms. Absent: unknown. */
   readonly openSince?: number;
   readonly closedSince?: number;
 }
@@ -50,9 +50,9 @@ export interface OpeningNote {
 
 /** How GTID sets compare; each dialect has its own. */
 export interface Gtids {
-  /** Every transaction of `b` is in `a`; false also where one of the texts cannot be read. */
+  /** Every transaction of `b` is in `a`. False if either set cannot be parsed. */
   readonly contains: (a: string, b: string) => boolean;
-  /** What of `b` is not in `a`, for people; undefined where one of the texts cannot be read. */
+  /** The transactions of `b` that are not in `a`, for messages; undefined if either set cannot be parsed. */
   readonly lacks: (a: string, b: string) => readonly string[] | undefined;
 }
 
@@ -68,24 +68,24 @@ export interface RoleInput {
   readonly members: Reading<MemberList>;
   readonly digest: string;
   readonly peers: readonly PeerAnswer[];
-  /** When the asking of `peers` began, monotonic ms; without it their answers prove nothing. */
+  /** When the requests to `peers` began, monotonic ms. Without it their answers prove nothing. */
   readonly peersAsked?: number;
   readonly acknowledged?: { readonly epoch: number; readonly voters: number };
   readonly opening?: OpeningNote;
-  /** Undefined where no service of this host arbitrates. */
+  /** Orchestrator's view. Undefined if no service on this host is an arbiter. */
   readonly arbiter?: Reading<ArbiterView>;
-  /** Of the writer from whom a switchover that was asked for here failed a moment ago (the reopening rule). */
+  /** The primary's epoch, if a switchover requested on this host has just failed (the reopening rule). */
   readonly failedSwitchover?: number;
   /** A person wants this server promoted. */
   readonly promotion?: PromotionOrder;
-  /** The members stand in the configuration: no cloud says that one is gone. */
+  /** The members are static, so no cloud can prove that one is gone. */
   readonly unproved?: boolean;
   /** Since when a majority of the voters is known to have acknowledged this host's claim: t_claim (the claim rule), monotonic. */
   readonly claimed?: { readonly epoch: number; readonly mono: number; readonly lastProof?: number };
-  /** ms from the claim of the voters until an absent one is a reason to refuse. */
+  /** How long after the list of voters was created an absent voter turns a wait into a refusal, ms. */
   readonly bootstrapTimeoutMs: number;
   readonly gtid: Gtids;
-  /** How far its readings may be behind is a term of the fence wait (the lease rule). */
+  /** The kind of store. The staleness of its readings is a term of the fence wait (the lease rule). */
   readonly roleStore: RolesConfig['provider'];
   /** See the fast-fencing rule in docs/roles.md. */
   readonly fencing: 'strict' | 'fast';
@@ -96,7 +96,7 @@ export interface WaitDecision {
   readonly until: string;
   readonly for: readonly string[];
   readonly because: string;
-  /** Monotonic instant at which it may be over, ms. */
+  /** The monotonic instant at which the wait may end, ms. */
   readonly due?: number;
 }
 
@@ -110,13 +110,13 @@ export interface RefuseDecision {
 export interface AcknowledgeDecision {
   readonly kind: 'acknowledge';
   readonly epoch: number;
-  /** Number of the voters' list that it counts for. */
+  /** Number of the list of voters that the acknowledgement counts for. */
   readonly voters: number;
   readonly because: string;
 }
 
 export type RoleDecision =
-  /** Before everything else: it is open and may not be. */
+  /** The server is writable and must not be. Comes before everything else. */
   | { readonly kind: 'close'; readonly because: string }
   | { readonly kind: 'create'; readonly entry: RecordEntry; readonly because: string }
   | AcknowledgeDecision
@@ -124,9 +124,9 @@ export type RoleDecision =
   | { readonly kind: 'admit'; readonly because: string }
   /** What was received from the old master is applied before anything else (the opening rule). */
   | { readonly kind: 'apply'; readonly because: string }
-  /** `notAfter`: monotonic ms; later, or once the lease is over, the server stays closed. */
+  /** `notAfter`: monotonic ms. After that, or once the lease has expired, the server stays closed. */
   | { readonly kind: 'open'; readonly epoch: number; readonly notAfter: number; readonly because: string }
-  /** It is open for this epoch, and this start of it is (to be) noted as such. */
+  /** The server is writable for this epoch. `noted`: whether that is already noted for this start of mysqld. */
   | { readonly kind: 'serve'; readonly epoch: number; readonly noted: boolean }
   | {
       readonly kind: 'follow';

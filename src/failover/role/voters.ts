@@ -1,6 +1,6 @@
 /**
- * What the voters' agents say: who acknowledged an epoch, and the proof that none knows a higher one (the claim and lease
- * rules). Pure.
+ * Evaluates the voters' reports: who has acknowledged an epoch, and whether they prove that no higher one exists (the claim
+ * and lease rules). Pure.
  */
 import { showDuration } from '../../lib/quantity.ts';
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
@@ -11,7 +11,7 @@ import { defaultTerms } from '../lease/terms.ts';
 import { acknowledgedUnder, kinOf, knownUnder } from '../record/epochs.ts';
 import { type RoleInput, type WaitDecision, wait } from './types.ts';
 
-/** What the other profile of the same name publishes (JSON from another host: nothing is taken for granted). */
+/** What a peer publishes for this service. It is JSON from another host, so every field's type is checked. */
 export const publishedBy = (peer: PeerAnswer | undefined, service: string) => {
   const fields = peer?.status?.services[service];
   const text = (name: string): string | undefined => {
@@ -29,11 +29,11 @@ export const publishedBy = (peer: PeerAnswer | undefined, service: string) => {
     replicatesFrom: text('replicatesFrom'),
     /** Absent where replication does not run. */
     lagSeconds: typeof lagSeconds === 'number' ? lagSeconds : undefined,
-    /** What a copy of it takes; absent until that is measured. */
+    /** The size of a copy of its data; absent until that is measured. */
     dataBytes: typeof dataBytes === 'number' ? dataBytes : undefined,
     blank: flag('blank'),
     adopted: flag('adopted') === true,
-    /** It has no server yet, and an empty data directory: that is filled once there is a writer. */
+    /** The host has no server yet and an empty data directory, which is filled once there is a primary. */
     awaitsData: flag('awaitsData') === true,
     readOnly: flag('readOnly'),
     server: text('server'),
@@ -43,9 +43,9 @@ export const publishedBy = (peer: PeerAnswer | undefined, service: string) => {
 };
 
 /**
- * What the writer executed, as its agent told it of the server that is open in this epoch: from then on it gets nothing any
- * more that others made. So it does not matter whether a replica told before or after it, what that has of others and this
- * has not is errant (the rejoin rule in docs/roles.md). Undefined where the agent does not tell of such a server.
+ * The primary's executed GTID set, as its agent reported it while the server was writable in this epoch. From then on the
+ * primary receives no transactions from other servers. So any that a replica has beyond this set are errant, whichever agent
+ * reported first (the rejoin rule in docs/roles.md). Undefined without such a report.
  */
 export const executedOpen = (
   peer: PeerAnswer | undefined,
@@ -57,22 +57,22 @@ export const executedOpen = (
   return isOpen && peer?.status?.acknowledged === epoch ? executed : undefined;
 };
 
-/** A service with a writer tells its server's identity. */
+/** Finds the service that has a primary: the one that publishes a server identity. */
 export const serviceOf = ({ services }: Pick<PeerStatus, 'services'>): string | undefined =>
   Object.keys(services).find((name) => typeof services[name]?.['server'] === 'string');
 
-/** How far a host's server is behind the one that it follows, s; infinite where its replication does not run. */
+/** The replication lag of a host's server, s. Infinite if its replication does not run. */
 export const lagOf = (services: PeerStatus['services']): number => {
   const lag = services[serviceOf({ services }) ?? '']?.['lagSeconds'];
   return typeof lag === 'number' ? lag : Number.POSITIVE_INFINITY;
 };
 
-/** What a successor is behind is what clients wait for: more is waited for before, not in between; s. */
+/** The most that a successor may lag, s. Clients wait while it catches up, so a larger lag is waited out beforehand. */
 export const successorLagSeconds = 10;
 
 /**
- * L + W + F + M, ms (the lease rule): had its agent been dead for so long and not hung, its server would be closed by now. What a
- * hung agent tells of its server is worth no more than that silence.
+ * The age at which an agent's report about its server is ignored: L + W + F + M, ms (the lease rule). Had the agent been
+ * dead that long, its server would be closed by now. A hung agent's report is worth no more than a dead agent's silence.
  */
 export const staleAfterMs =
   defaultTerms.leaseMs + defaultTerms.noticeMs + defaultTerms.closeMs + defaultTerms.marginMs;
@@ -80,7 +80,7 @@ export const staleAfterMs =
 const answerOf = (input: RoleInput, instance: string): PeerAnswer | undefined =>
   input.peers.find((p) => p.instance === instance);
 
-/** What an agent tells of its server: silence where its loop does not come round any more. */
+/** A peer's answer about its server. A stale answer, from an agent that hangs or is busy, counts as no answer. */
 export const peerOf = (input: RoleInput, instance: string): PeerAnswer | undefined => {
   const answer = answerOf(input, instance);
   const ageMs = answer?.status?.ageMs ?? 0;
@@ -90,8 +90,8 @@ export const peerOf = (input: RoleInput, instance: string): PeerAnswer | undefin
 };
 
 /**
- * What an agent of this cluster in this incarnation answered that has read the record; the others know nothing. At any
- * age: what it acknowledged or closed for good is on its disk, and a hung agent acknowledges nothing else.
+ * The status of an agent of this cluster and incarnation that has read the record. It is valid at any age: what the agent
+ * acknowledged or closed for good is on its disk, and a hung agent acknowledges nothing new.
  */
 export const wordOf = (input: RoleInput, instance: string): PeerStatus | undefined =>
   kinOf(input.peers, input.cluster, input.incarnation).find(
@@ -124,8 +124,8 @@ export const unacknowledged = (
 };
 
 /**
- * When a majority of the voters, this host's agent included, was asked and none knew an epoch above this one: the
- * instant before the question. They have persisted every valid claim.
+ * If a majority of the voters, this agent included, answered and none knew a higher epoch: the instant before they were
+ * asked. That is a proof, because a majority has persisted every valid claim.
  */
 export const provedByVoters = (input: RoleInput, entry: VotersEntry, epoch: number): number | undefined => {
   const { peers, cluster, incarnation, self, acknowledged } = input;
@@ -138,8 +138,8 @@ export const provedByVoters = (input: RoleInput, entry: VotersEntry, epoch: numb
 };
 
 /**
- * Since when it is proved that no epoch is above this one, which the record has as its highest: by the record where its
- * store answers with all that was created before, else by the voters. What SSM lacks may stand there for long (the record rule).
+ * The time of the proof that no epoch is above this one, the record's highest. A store with consistent reads proves that
+ * itself. With SSM the voters must, because an entry may be missing from its answers for a long time (the record rule).
  */
 export const provedSince = (input: RoleInput, entry: VotersEntry, epoch: number): number | undefined =>
   input.roles.kind === 'known' && input.roleStore !== 'ssm'
@@ -153,22 +153,25 @@ export const isGone = (input: Pick<RoleInput, 'members'>, instance: string): boo
 const memberOf = (input: Pick<RoleInput, 'members'>, instance: string): Member | undefined =>
   input.members.kind === 'known' ? input.members.value.members.find((m) => m.id === instance) : undefined;
 
-/** The group takes it away. */
+/** The Auto Scaling group is removing the instance. */
 export const isLeaving = (input: Pick<RoleInput, 'members'>, instance: string): boolean =>
   memberOf(input, instance)?.lifecycle === 'leaving';
 
-/** Nobody waits for it: it is terminated, or the cloud has not known it for long. The latter may run on, and be open. */
+/**
+ * Nobody waits for this instance: it is terminated, or the cloud has not known it for a long time. In the second case it may
+ * still be running, and writable.
+ */
 export const isGivenUp = (input: Pick<RoleInput, 'members'>, instance: string): boolean =>
   memberOf(input, instance)?.machine === 'terminated';
 
 /**
- * Its machine is terminated by the cloud's own word. Absence from the list is no such word, nor is that the cloud does not
- * know it: a detached instance runs on and may still be open.
+ * The cloud itself reports the instance terminated. Being absent from the group or unknown to the cloud is not enough: a
+ * detached instance keeps running and may still be writable.
  */
 export const isTerminated = (input: Pick<RoleInput, 'members'>, instance: string): boolean =>
   isGivenUp(input, instance) && memberOf(input, instance)?.forgottenSince === undefined;
 
-/** The same of every machine that was there: a replacement may have the address of the one before. */
+/** Applies the test to every member with this address, because a replacement may have its predecessor's address. */
 const everyAt =
   (is: typeof isTerminated) =>
   (input: Pick<RoleInput, 'members'>, address: string): boolean => {
@@ -181,8 +184,8 @@ export const isTerminatedAt = everyAt(isTerminated);
 export const isGivenUpAt = everyAt(isGivenUp);
 
 /**
- * Its machine does not run: terminated, or stopped by a reading that was asked for after `since`, monotonic ms. Started
- * again its server boots closed, and finds out about every epoch that a majority had acknowledged by then.
+ * The machine is terminated, or stopped according to a reading requested after `since` (monotonic ms). If it is started
+ * again, its server boots read-only and its agent learns of every epoch that a majority had acknowledged by then.
  */
 export const isOff = (input: Pick<RoleInput, 'members'>, instance: string, since: number): boolean =>
   isTerminated(input, instance) ||

@@ -1,4 +1,4 @@
-/** Whether the writes may be moved on a person's order, to whom, and what will happen (docs/failover.md). Pure. */
+/** Decides whether a requested switchover may run, to which replica, and what will happen (docs/failover.md). Pure. */
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import { newestVoters } from '../../membership/listed.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -18,7 +18,7 @@ const unknown = (because: string, remedy: string) => ({
 
 const refuse = (...reasons: readonly Objection[]) => ({ kind: 'refuse' as const, reasons });
 
-/** All of it must be known, and of now. */
+/** Gathers what a switchover is decided from. All of it must be known and current. */
 export const lookOf = (
   input: SwitchoverInput,
 ): SwitchoverLook | Exclude<SwitchoverDecision, { readonly kind: 'plan' }> => {
@@ -60,7 +60,7 @@ export const lookOf = (
   };
 };
 
-/** Something moves the writes already. */
+/** Objects if a failover or another switchover is already in progress. */
 export const moving = (record: RoleRecord, { top, view, statuses }: SwitchoverLook): readonly Objection[] => {
   const known = Math.max(...[...statuses.values()].map((status) => status.acknowledged));
   if (openedOf(record, top.epoch) === undefined || known > top.epoch)
@@ -94,7 +94,7 @@ export const moving = (record: RoleRecord, { top, view, statuses }: SwitchoverLo
       ];
 };
 
-/** The old writer must be well: its own agent closes it, and says so; else everybody waits for its lease. */
+/** The old primary must be healthy, so that its agent closes it and reports that. Otherwise all wait for its lease. */
 const aboutWriter = (look: SwitchoverLook): readonly Objection[] => {
   const { writer, top, statuses } = look;
   const name = nameOfVoter(writer);
@@ -111,7 +111,7 @@ const aboutWriter = (look: SwitchoverLook): readonly Objection[] => {
     return [{ because: `the writer ${name} is closed, or its server is silent`, remedy }];
   if (seen?.alive !== true)
     return [{ because: `Orchestrator does not see the writer ${name} alive and open`, remedy }];
-  // It was opened since Orchestrator's last look.
+  // The primary was opened after Orchestrator's last poll.
   if (seen.readOnly)
     return [
       {
@@ -137,7 +137,7 @@ const quorum = ({ list, top, statuses }: SwitchoverLook): readonly Objection[] =
   ];
 };
 
-/** Whom Orchestrator cannot move below the new writer: it is told to go without them. */
+/** Messages about dead replicas, which Orchestrator cannot move below the new primary. It is told to go on without them. */
 const leftOut = ({ view, list, writer }: SwitchoverLook, target: Voter): readonly string[] =>
   view.servers
     .filter(({ master, alive }) => master?.host === writer.address && !alive)

@@ -1,4 +1,4 @@
-/** What is looked at before and during a switchover. Pure. */
+/** The view of the cluster that is used before and during a switchover. Pure. */
 import type { ArbiterView, SeenServer } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
@@ -9,14 +9,14 @@ import { executedOpen, publishedBy } from '../role/voters.ts';
 
 export interface SwitchoverInput {
   readonly facts: Facts;
-  /** What this host's agent tells the others. */
+  /** The status that this host's agent publishes. */
   readonly own: PeerStatus;
   readonly errant: FindErrant;
-  /** Instance or address; absent: the best one is taken. */
+  /** Instance id or address of the new primary. If absent, the best replica is chosen. */
   readonly target?: string;
 }
 
-/** What everything is decided from, once it is known. */
+/** The facts of a switchover, once all of them are known. */
 export interface SwitchoverLook {
   readonly facts: Facts;
   readonly view: ArbiterView;
@@ -25,7 +25,7 @@ export interface SwitchoverLook {
   readonly writer: Voter;
   /** The service whose writer is moved. */
   readonly service: string;
-  /** Of this cluster and incarnation, this host's own among them. */
+  /** The statuses of the agents of this cluster and incarnation, including this one. */
   readonly statuses: ReadonlyMap<string, PeerStatus>;
   readonly errant: FindErrant;
   readonly target?: string;
@@ -47,13 +47,13 @@ const answerOf = ({ statuses }: Pick<SwitchoverLook, 'statuses'>, instance: stri
   return status === undefined ? undefined : { ...status, status };
 };
 
-/** What its agent tells of its server. */
+/** What an instance's agent reports about its server. */
 export const publishedOf = (look: Pick<SwitchoverLook, 'statuses' | 'service'>, instance: string) =>
   publishedBy(answerOf(look, instance), look.service);
 
 /**
- * What a voter has that the writer neither has nor made; undefined where that cannot be told. Nothing is concluded beside a
- * writer that is not well.
+ * A voter's errant transactions: those that the primary neither has nor wrote. Undefined if that cannot be determined. Empty
+ * while the primary is not healthy, because nothing can be concluded then.
  */
 export const errantAt = (look: SwitchoverLook, { instance }: Voter): readonly string[] | undefined => {
   const { errant, service, top, writer } = look;

@@ -1,4 +1,4 @@
-/** How a takeover ended whose answer was lost: by the audit and the servers, as they were seen after that. Pure. */
+/** Finds how a takeover ended when Orchestrator's answer was lost, from later readings of audit and servers. Pure. */
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -9,16 +9,16 @@ import { publishedOf, statusesOf } from './look.ts';
 
 type Doubt = Extract<TakeoverAnswer, { readonly kind: 'doubt' }>;
 
-/** The writer is closed within this time, or not at all: its replicas are moved before, and one that hangs is waited for, ms. */
+/** A takeover closes the primary within this time or never, ms. It first moves the replicas, and waits if one hangs. */
 export const untouchedAfterMs = 60_000;
 
 export interface Failure {
   readonly because: string;
-  /** The old writer is open: nobody has to be told. */
+  /** The old primary is still writable, so the other agents need not be told. */
   readonly undone?: true;
 }
 
-/** What an agent tells of itself counts when it has looked since the answer was lost. */
+/** An agent's status, if the agent has observed its server since the answer was lost. */
 const told = (facts: Facts, own: PeerStatus, mono: number, address: string): PeerStatus | undefined => {
   if (own.address === address) return facts.at.mono > mono ? own : undefined;
   const status = [...statusesOf({ facts, own }).values()].find((one) => one.address === address);
@@ -26,7 +26,7 @@ const told = (facts: Facts, own: PeerStatus, mono: number, address: string): Pee
   return status?.ageMs !== undefined && asked - status.ageMs > mono ? status : undefined;
 };
 
-/** Another process runs where it ran, and the successor was not opened: nothing of it goes on. */
+/** The Orchestrator that ran the takeover has restarted and the successor is still read-only, so the takeover is dead. */
 const isCutShort = (
   { to }: SwitchoverPlan,
   { by }: Doubt,
@@ -40,7 +40,7 @@ const isCutShort = (
   return typeof token === 'string' && token !== by.token && publishedOf(look, to.instance).readOnly === true;
 };
 
-/** Why it has failed; undefined while that cannot be told. `mono`: when the answer was lost. */
+/** Why the takeover failed; undefined while that is not known. `mono`: when the answer was lost. */
 export const failureOf = (
   plan: SwitchoverPlan,
   doubt: Doubt,

@@ -1,4 +1,4 @@
-/** How far a switchover has come, by the record and by what the agents say of their servers. Pure. */
+/** The progress of a switchover, from the record and the agents' reports about their servers. Pure. */
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -13,7 +13,7 @@ import { highestWriter, openedOf } from '../record/epochs.ts';
 import { serviceOf } from '../role/voters.ts';
 import { publishedOf, statusesOf } from './look.ts';
 
-/** That the old writer is open counts only from readings of so long after the failure: older ones are of before, ms. */
+/** A reading shows the old primary reopened only if taken this long after the failure, ms. Earlier ones may predate it. */
 const settledMs = 5_000;
 
 const isOpenAt = (facts: Facts, address: string): boolean =>

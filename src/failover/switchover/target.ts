@@ -12,7 +12,7 @@ const seriesOf = (version: string | undefined): number | undefined => {
   return match === null ? undefined : Number(match[1]) * 1_000 + Number(match[2]);
 };
 
-/** Everybody follows it afterwards, and nobody may follow a newer release or another product. */
+/** All others will replicate from this voter, and none may replicate from a newer release series or another product. */
 const newerThan = (look: SwitchoverLook, voter: Voter): string | undefined => {
   const own = publishedOf(look, voter.instance);
   const series = seriesOf(own.version);
@@ -29,7 +29,7 @@ const newerThan = (look: SwitchoverLook, voter: Voter): string | undefined => {
 const byAgent = (look: SwitchoverLook, voter: Voter): string | undefined => {
   const { facts, statuses, top } = look;
   const member = lastKnown(facts.members)?.value.members.find((m) => m.id === voter.instance);
-  // One that a launch hook holds back is in service as soon as its agent says that it is settled.
+  // A host held by a launch hook goes into service as soon as its agent reports it ready.
   if (member?.lifecycle !== 'active' && member?.launching !== true)
     return `it is ${member?.lifecycle ?? 'not listed'} by the cloud`;
   const status = statuses.get(voter.instance);
@@ -65,7 +65,7 @@ const against = (look: SwitchoverLook, voter: Voter): string | undefined =>
     ? 'what it executed cannot be compared with what the writer did'
     : undefined);
 
-/** They would become everybody's, or keep the others from following it; undefined when it has none. */
+/** Errant transactions would spread to all servers, or keep them from replicating. Undefined if the voter has none. */
 export const withErrant = (look: SwitchoverLook, voter: Voter): Objection | undefined => {
   const errant = errantAt(look, voter) ?? [];
   if (errant.length === 0) return undefined;
@@ -102,7 +102,7 @@ const named = (look: SwitchoverLook, target: string): Voter | Refused => {
   return reasons.length === 0 ? voter : { reasons };
 };
 
-/** The named one; else the one that is least behind, the lowest instance id among equals. */
+/** The requested target; else the eligible replica with the least lag, then the lowest instance id. */
 export const decideTarget = (look: SwitchoverLook): Voter | Refused => {
   const { list, writer, target } = look;
   if (target !== undefined) return named(look, target);
