@@ -1,4 +1,4 @@
-/** What a change of the voters is planned from, and what it may be. Pure. */
+/** The input and the possible results of planning a change of the voters. Pure. */
 import type { Member, MemberList } from '../model/membership.ts';
 import type { Reading } from '../model/reading.ts';
 import type { Voter, VotersEntry } from '../model/roles.ts';
@@ -7,30 +7,30 @@ import type { Uncounted } from './counts.ts';
 export interface MembershipView {
   /** The newest list. */
   readonly voters: VotersEntry;
-  /** Why it does not count yet; absent when it does. */
+  /** Why that list is not in effect yet; absent if it is. */
   readonly uncounted?: Uncounted | undefined;
   readonly members: Reading<MemberList>;
   /** Addresses of raft's live peers, as the leader says. */
   readonly peers: Reading<readonly string[]>;
   /**
-   * Whose Orchestrator answered just now while its agent said who it is, this host included: an address alone proves
-   * nothing, because a replacement may have it.
+   * The hosts, this one included, whose Orchestrator just answered and whose agent identified itself. An address alone
+   * proves nothing, because a replacement may have it.
    */
   readonly answering: readonly Voter[];
-  /** Addresses of the servers that have the data: the writer's, and those that follow it closely. */
+  /** Addresses of the servers that have the data: the primary, and replicas with little lag. */
   readonly whole: readonly string[];
-  /** In service, with an agent that has read the record and a server that follows the writer: fit to be a voter. */
+  /** Hosts ready to be voters: in service, with an agent that has read the record and a server that follows the primary. */
   readonly settled: readonly Voter[];
-  /** Whether raft on this host leads and says that it is part of a quorum. */
+  /** Whether this host is the raft leader and reports that it is part of a quorum. */
   readonly leads: boolean;
   /** How many voters there should be. */
   readonly expected: number;
 }
 
 /**
- * One step of a change, in one place: the next list in the record, or a peer of raft. Who comes is recorded first, because
- * its Orchestrator starts with the recorded list; who is gone leaves raft first, because a new instance may come to its
- * address. So a voter that raft lacks is an unfinished addition when it lives, and an unfinished removal when it is gone.
+ * One step of a change: either the next list in the record, or one raft peer. A new host is recorded first, because its
+ * Orchestrator starts with the recorded list. A gone host leaves raft first, because a new instance may get its address. So
+ * a voter that raft lacks is an unfinished addition if it is alive, and an unfinished removal if it is gone.
  */
 export type MembershipChange =
   | { readonly kind: 'none'; readonly because: string }
@@ -54,9 +54,9 @@ export interface World {
   readonly members: readonly Member[];
   readonly living: readonly Voter[];
   readonly gone: readonly Voter[];
-  /** The group takes them away. */
+  /** The voters that the group is removing. */
   readonly leaving: readonly Voter[];
-  /** Of those, whom the group keeps until somebody says that they may go. */
+  /** The leaving voters that a lifecycle hook holds until it is completed. */
   readonly held: readonly Voter[];
   readonly whole: readonly string[];
   readonly expected: number;

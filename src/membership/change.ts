@@ -1,13 +1,13 @@
 /**
- * The next change of a living cluster's voters, one at a time, by the agent beside the raft leader.
- * Invariants, each proved from what is known now and never hoped for:
- *  1. a change is made only with a quorum of the present list living, and leaves a quorum of the next one living,
- *     counting nobody who is just being added;
- *  2. no list is shorter than a quorum of the expected size, but for one whose place a settled joiner takes next; none is
- *     a list of one;
- *  3. only what is proved gone is removed, or leaves and waits for that while a quorum of others has the data, one that takes its
- *     place included; only what is settled is added;
- *  4. an unfinished change is finished before another is begun, and no list is made before the one before it counts.
+ * Plans the next change of a running cluster's voters, one at a time, on the raft leader's host.
+ * Invariants, each checked against current readings:
+ *  1. A change needs a live quorum of the current list. It leaves a live quorum of the next list, not counting a host that
+ *     is being added.
+ *  2. No list is shorter than a quorum of the expected size, unless a ready joiner takes the free place next. No list has a
+ *     single voter.
+ *  3. A voter is removed only if it is proved gone, or if it waits to leave while a quorum of others has the data (its
+ *     replacement included). Only a ready (`settled`) host is added.
+ *  4. An unfinished change is finished before another begins. No list is created before the previous one is in effect.
  */
 import type { Voter } from '../model/roles.ts';
 import { look, type MembershipChange, type MembershipView, type World, wait } from './change-view.ts';
@@ -19,7 +19,7 @@ const manual =
   'when the lost voters will not come back: stop Orchestrator on every survivor, set RaftNodes to the survivors ' +
   'only on each of them, start them together; never do it while a lost voter may still run';
 
-/** Raft alone: one would elect itself. */
+/** The shortest list of voters. A single raft node would elect itself. */
 const fewest = 2;
 
 const removal = (
@@ -47,7 +47,7 @@ const addition = (world: World, voter: Voter, because: string): MembershipChange
   return wait('enough voters answer', missing(world), why);
 };
 
-/** A change that raft has and the record has not, or the other way round. */
+/** Finishes a change that is in raft but not in the record, or the other way round. */
 const unfinished = (world: World): MembershipChange | undefined => {
   const listed = new Set(world.voters.map((v) => v.address));
   const extra = world.peers.filter((p) => !listed.has(p));
@@ -65,7 +65,7 @@ const unfinished = (world: World): MembershipChange | undefined => {
   return lost === undefined ? finishExtra(world, extra[0] ?? '') : finishAbsent(world, lost);
 };
 
-/** No change of ours leaves one: who comes is recorded first. */
+/** Removes a raft peer that the record lacks. The agent's own changes leave none, because a new host is recorded first. */
 const finishExtra = ({ members }: World, address: string): MembershipChange => {
   const instance = members.find((m) => m.address === address)?.id ?? 'an unknown host';
   return {
@@ -78,11 +78,11 @@ const finishExtra = ({ members }: World, address: string): MembershipChange => {
 
 const finishAbsent = (world: World, voter: Voter): MembershipChange => {
   const others = world.living.filter((v) => v !== voter).length;
-  // Who leaves does not come back: it was removed from raft for that, or need not be added any more.
+  // A leaving voter does not come back. Either raft removed it for that reason, or it no longer needs to be added.
   const isLeaving = world.leaving.includes(voter) && others >= quorumOf(world.voters.length - 1);
   if (world.gone.includes(voter) || isLeaving)
     return removal(world, voter, 'raft has removed it and the record has not', fewest);
-  // Its Orchestrator has only begun to start. Waiting for it would leave raft without a majority if a peer were lost now.
+  // Its Orchestrator may still be starting. Waiting for it would leave raft without a majority if a peer were lost now.
   const isThere =
     others < world.living.length ||
     world.settled.some((v) => v.instance === voter.instance && v.address === voter.address);
@@ -113,7 +113,7 @@ const admit = (world: World): MembershipChange => {
   return addition(world, ready, 'it follows the writer, and a voter is missing');
 };
 
-/** Nothing changes unless a quorum of the present list lives: then it is one of any shorter list, too. */
+/** Nothing changes unless a quorum of the current list is alive. That is also a quorum of any shorter list. */
 const next = (world: World, open: Uncounted | undefined): MembershipChange => {
   const needed = quorumOf(world.voters.length);
   const left = world.voters.length - world.gone.length;
@@ -142,8 +142,8 @@ const next = (world: World, open: Uncounted | undefined): MembershipChange => {
 };
 
 /**
- * Who is there for the rest when that voter has gone, and which of them have the data. Not who goes without waiting: the group may
- * take it away right after. Others that wait for their own turn do count.
+ * The live voters that remain without this one, and which of them have the data. Leaving voters count only if a lifecycle
+ * hook holds them. The group may terminate the others at any moment.
  */
 const restWithout = ({ living, leaving, held, whole }: World, voter: Voter) => {
   const there = living.filter((v) => v !== voter && (held.includes(v) || !leaving.includes(v)));
@@ -151,8 +151,9 @@ const restWithout = ({ living, leaving, held, whole }: World, voter: Voter) => {
 };
 
 /**
- * The group waits until they have no vote any more: whoever can be done without goes first. Where a voter that stays lacks the
- * data, a settled joiner counts for it and takes the place of the one that leaves: else both would wait for each other.
+ * Removes one of the voters that a termination hook holds, starting with one that can be spared. If a remaining voter lacks
+ * the data, a ready joiner counts in its stead and takes the leaving voter's place. Otherwise those two would wait for each
+ * other.
  */
 const letGo = (world: World, held: readonly Voter[]): MembershipChange => {
   const instead = admit(world);
@@ -187,8 +188,9 @@ const kept = (world: World, held: readonly Voter[], needed: number): MembershipC
 };
 
 /**
- * Remove first, because a gone voter counts for the quorum; where that would leave too few, add first. Where too few live
- * for a longer list, too, the joiner takes the place of the one that is gone: else they could never be more again.
+ * Replaces a gone voter. It is removed first, because it counts toward the size of the quorum. If that would leave too few,
+ * the joiner is added first. If too few are alive for a longer list as well, the gone voter is removed for the joiner
+ * anyway. Otherwise the list could never grow again.
  */
 const replace = (world: World, gone: Voter): MembershipChange => {
   const heir = joinersOf(world).find((m) => m.address === gone.address);
@@ -209,7 +211,7 @@ const replace = (world: World, gone: Voter): MembershipChange => {
     : removal(world, gone, `it is proved gone, and ${nameOfVoter(next)} takes its place`, fewest);
 };
 
-/** What to do next; asked anew after each change, with new readings. */
+/** The next step. Call it again after each change, with new readings. */
 export const planMembershipChange = (view: MembershipView): MembershipChange => {
   if (!view.leads) return { kind: 'none', because: 'the agent beside the raft leader does it' };
   if (view.members.kind === 'unknown') {

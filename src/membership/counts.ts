@@ -1,8 +1,7 @@
 /**
- * Whether the newest list of voters counts (the record rule in docs/roles.md): a majority of it has persisted the highest
- * epoch under its number. Until then no next one is made. That is what lets everybody who renews a lease or claims by a
- * list that is out of date meet somebody who knows better: each majority of a list shares a voter with each of the list
- * before.
+ * Checks whether the newest list of voters is in effect: a majority of it has persisted the highest epoch under the list's
+ * number (the record rule in docs/roles.md). No further list is created until then. Majorities of consecutive lists share a
+ * voter, so a host that renews a lease or claims under an outdated list always meets a voter that knows better.
  */
 import type { Voter, VotersEntry } from '../model/roles.ts';
 import { nameOfVoter, quorumOf } from './digest.ts';
@@ -13,7 +12,7 @@ export interface Uncounted {
   readonly because: string;
 }
 
-/** Undefined when it counts. `told`: what an agent can be heard to have persisted, this one included. */
+/** Undefined if the list is in effect. `told`: what an agent, this one included, reports to have persisted. */
 export const uncounted = (
   { members, number }: VotersEntry,
   epoch: number,

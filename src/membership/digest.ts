@@ -1,18 +1,18 @@
-/** Who counts for a new list, and the fingerprint by which agents compare what they see. */
+/** Which members may go on a new list of voters, and the fingerprint by which agents compare their member lists. */
 import { createHash } from 'node:crypto';
 import type { Lifecycle, Member, MemberList } from '../model/membership.ts';
 import type { Voter } from '../model/roles.ts';
 
 /**
- * A standby instance still runs its database, so it counts. One that leaves, is gone or lies in a warm pool does
- * not; one in a state that this version does not know is neither taken in nor treated as gone.
+ * A standby instance still runs its database, so it counts. One that is leaving, gone or in a warm pool does not. One in a
+ * state that this version does not know is neither counted nor treated as gone.
  */
 const counting: ReadonlySet<Lifecycle> = new Set(['joining', 'active', 'standby']);
 
 /** By code unit, not by locale: every host must sort alike. */
 const byId = (a: Member, b: Member): number => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0);
 
-/** Members that may stand on a new list, sorted by id. */
+/** The members that may go on a new list, sorted by id. */
 export const countedMembers = (list: MemberList): readonly Member[] =>
   list.members.filter((member) => counting.has(member.lifecycle)).toSorted(byId);
 
@@ -31,5 +31,5 @@ export const nameOf = (member: { readonly id: string; readonly address?: string 
 
 export const nameOfVoter = (voter: Voter): string => `${voter.instance} (${voter.address})`;
 
-/** More than half: of three two, of four three. */
+/** More than half: 2 of 3, 3 of 4. */
 export const quorumOf = (count: number): number => Math.floor(count / 2) + 1;

@@ -1,4 +1,4 @@
-/** How many members a cluster is made of: the only number that the barrier trusts. */
+/** The expected number of members. The first list of voters is created only for exactly this many. */
 
 export type Expected =
   | { readonly kind: 'ok'; readonly count: number }
@@ -6,7 +6,7 @@ export type Expected =
 
 const remedy = 'set the size of the group, or cluster.expected, to 3, 5 or 7';
 
-/** `auto` is what the group wants; a single server must be asked for in so many words. */
+/** `auto` is the group's desired size. A single server must be configured explicitly. */
 export const expectedMembers = (configured: 'auto' | number, desired: number): Expected => {
   const count = configured === 'auto' ? desired : configured;
   const named = configured === 'auto' ? `the group wants ${count} members` : `cluster.expected is ${count}`;

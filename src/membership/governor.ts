@@ -1,13 +1,13 @@
 /**
- * Whose turn it is to restart a service: one host of the cluster at a time. The coordinator (the raft leader's
- * agent) gives one ticket; a host acts on it only while the answer it just had from the coordinator shows it, so a
- * lost ticket or a new coordinator needs no clock and no agreement.
- * Invariants: one ticket at a time; none while another voter is silent or not well; none in the first interval of a
- * coordinator, in which a ticket of the one before it may still be used.
+ * Lets one host of the cluster at a time restart a service. The coordinator (the raft leader's agent) gives out one ticket.
+ * A host acts on it only while the coordinator's latest answer shows it, so a lost ticket or a new coordinator needs no
+ * clock and no agreement.
+ * Invariants: there is one ticket at a time. None is given while another voter is silent or unhealthy. None is given in a
+ * coordinator's first interval, when its predecessor's ticket may still be in use.
  */
 import type { GovernorStatus, PeerAnswer, RestartTicket } from '../model/peer.ts';
 
-/** Whom a profile takes for the coordinator, from its own service. */
+/** The coordinator, as a profile derives it from its own service. */
 export type Coordination =
   | { readonly kind: 'known'; readonly instance: string; readonly steady: boolean; readonly because: string }
   | { readonly kind: 'unknown'; readonly because: string };
@@ -16,7 +16,7 @@ export interface GovernorMemory {
   /** ms since boot: since when this agent coordinates without a break. */
   readonly since: number;
   readonly ticket?: RestartTicket & { readonly given: number };
-  /** ms since boot: when the last ticket came back. */
+  /** ms since boot: when the last ticket ended. */
   readonly ended?: number;
 }
 
@@ -32,7 +32,7 @@ export interface GovernorView {
   readonly intervalMs: number;
 }
 
-/** A restart that takes longer than this is stuck: its ticket is taken back, and nobody else is given one then. */
+/** A restart that takes longer than this is stuck. Its ticket is revoked, and no other host gets one then. */
 const ticketMs = 10 * 60_000;
 
 interface Candidate {
@@ -49,7 +49,7 @@ const candidates = (view: GovernorView): readonly Candidate[] => [
   { instance: view.self, ...view.own },
 ];
 
-/** Why nobody may be given a ticket besides `instance`'s own state; undefined when the others carry the cluster. */
+/** Why the other voters keep `instance` from getting a ticket; undefined if all of them are healthy. */
 const hindrance = (view: GovernorView, all: readonly Candidate[], instance: string): string | undefined => {
   const others = view.voters.filter((v) => v !== instance);
   const missing = others.find((v) => all.find((c) => c.instance === v)?.well !== true);
@@ -91,7 +91,7 @@ export const govern = (
   return memory.ticket === undefined ? give(view, memory, all) : keepOrEnd(view, memory, memory.ticket, all);
 };
 
-/** Units that this host may restart now: by the coordinator's own word, in the answer just had. */
+/** The units that this host may restart now, according to the coordinator's latest answer. */
 export const grantsFor = (
   view: Pick<GovernorView, 'self' | 'coordination' | 'peers'>,
   own: GovernorMemory | undefined,

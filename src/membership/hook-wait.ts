@@ -1,13 +1,13 @@
 /**
- * What the group is told while it waits for this host's word: that it shall wait longer, then that it need not. A hook of AWS
- * ends by itself after its heartbeat time-out, which is shorter than the copy of a large server. Pure.
+ * Drives an Auto Scaling lifecycle hook: sends heartbeats while this host is not ready, then completes the hook. Without
+ * heartbeats a hook ends at its timeout, which is shorter than the copy of a large server. Pure.
  */
 import { showDuration } from '../lib/quantity.ts';
 import type { Facts } from '../model/facts.ts';
 import type { Identity } from '../model/membership.ts';
 import type { DesiredStage, Want } from '../model/want.ts';
 
-/** What has to come before the group may go on with this host. */
+/** What must happen before the hook can be completed. */
 export interface Open {
   readonly until: string;
   readonly for: readonly string[];
@@ -15,10 +15,10 @@ export interface Open {
 }
 
 export interface HookWait {
-  /** No service has a name with a slash. */
+  /** The stage's name. It cannot clash with a service, because no service name has a slash. */
   readonly stage: string;
   readonly hook: string;
-  /** Why the group waits, and why it need not any longer. */
+  /** Why the group waits, or why it no longer needs to. */
   readonly because: string;
   readonly open?: Open | undefined;
   /** How long the group is asked to wait at most, ms. */
@@ -27,14 +27,14 @@ export interface HookWait {
 
 /** Between two heartbeats, ms: often enough for a hook whose time-out is ten minutes. */
 export const heartbeatMs = 5 * 60_000;
-/** Clearly more than the longest time-out of a hook (2 h), ms: who was not prolonged for so long waits anew. */
+/** Well above a hook's longest timeout (2 h), ms. After this long without a heartbeat, a wait counts as a new one. */
 const longestMs = 3 * 3_600_000;
-/** A reading that was asked for sooner after the release may still show the host waiting, ms. */
+/** A reading requested within this time after the hook was completed may still show the host waiting, ms. */
 export const releasedMs = 60_000;
 
 const noteKey = 'agent.hook';
 
-/** Since when the group waits by this hook, and when it was last asked to wait longer; ms since the epoch. */
+/** When the wait on this hook began, and when the last heartbeat was sent; ms since the epoch. */
 const notedOf = ({ at, state }: Pick<Facts, 'at' | 'state'>, hook: string) => {
   const { hook: noted, since, prolonged } = state.notes[noteKey] ?? {};
   if (noted !== hook || typeof since !== 'number' || typeof prolonged !== 'number') return undefined;
@@ -42,23 +42,23 @@ const notedOf = ({ at, state }: Pick<Facts, 'at' | 'state'>, hook: string) => {
   return isOurs ? { since, prolonged } : undefined;
 };
 
-/** When the group was last told to go on, ms since the epoch; undefined where that was no wait of late. */
+/** When the hook was last completed, ms since the epoch; undefined if that was not recently. */
 const releasedAt = ({ at, state }: Pick<Facts, 'at' | 'state'>, hook: string): number | undefined => {
   const { hook: noted, released } = state.notes[noteKey] ?? {};
   if (noted !== hook || typeof released !== 'number') return undefined;
-  // By a clock that was set back since it is not known: then the group is told again.
+  // If the clock was set back since then, the time is unknown, and the hook is completed again.
   return released <= at.wall && at.wall - released <= longestMs ? released : undefined;
 };
 
-/** The group was told to go on, and a reading that knows of it has not come yet. `seen`: when the group was read, ms since the epoch. */
+/** The hook was completed, but the group's reading may not show that yet. `seen`: the reading's time, ms since the epoch. */
 export const isReleased = (facts: Pick<Facts, 'at' | 'state'>, hook: string, seen: number): boolean => {
   const released = releasedAt(facts, hook);
   return released !== undefined && seen < released + releasedMs;
 };
 
 /**
- * Of whom the group is told. `again`: it was told to go on before, and may show this host as waiting because of another hook, which
- * somebody else completes.
+ * The instance that a call is about. `again`: the hook was completed before. The group may still show this host as waiting
+ * because of another hook, which somebody else completes.
  */
 type Place = Pick<Identity, 'instance' | 'region' | 'group'> & { readonly again?: true };
 
@@ -69,7 +69,7 @@ const placeOf = ({ instance, region, group }: Identity, released: number | undef
   ...(group === undefined ? {} : { group }),
 });
 
-/** Noted after it was done: one that failed is tried again. */
+/** The heartbeat is noted after it was sent, so that a failed one is tried again. */
 const heartbeat = (
   { stage, hook }: HookWait,
   place: Place,
@@ -92,7 +92,7 @@ const heartbeat = (
   },
 ];
 
-/** Noted after it was done, too: a hook that is completed already cannot be completed again. */
+/** The completion is also noted afterwards. A hook that is already completed cannot be completed again. */
 const release = ({ stage, hook, because }: HookWait, place: Place, released: number): readonly Want[] => [
   {
     kind: 'do',
@@ -130,7 +130,7 @@ const waiting = (
   ];
 };
 
-/** Holds up nothing else: the host is as whole as it was. */
+/** The stage for a hook. It blocks no other stage, because the host works as before. */
 export const hookStage = (
   wait: HookWait,
   self: Identity,

@@ -1,4 +1,4 @@
-/** Members that are no voters, and which of them could be one now. Pure. */
+/** Finds the joiners (members that are not voters), and one that is ready to become a voter. Pure. */
 import type { Member } from '../model/membership.ts';
 import type { Voter } from '../model/roles.ts';
 import { countedMembers } from './digest.ts';
@@ -14,7 +14,7 @@ export const joinersOf = ({ voters, members }: Omit<Listed, 'settled'>): readonl
   return countedMembers({ group: '', incarnation: '', desired: 0, members }).filter((m) => !listed.has(m.id));
 };
 
-/** Settled, and at an address that none of `beside` has. */
+/** A ready joiner whose address no voter in `beside` has. */
 export const readyOf = (world: Listed, beside: readonly Voter[]): Voter | undefined => {
   const taken = new Set(beside.map((v) => v.address));
   const all = joinersOf(world);

@@ -1,4 +1,4 @@
-/** A host that the cloud takes away, and for whose word it waits: it may go once nobody needs it any more. Pure. */
+/** The lifecycle hooks' stages. A leaving host is held until nobody needs it, and a new host until it is ready. Pure. */
 import type { ClusterConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import type { Identity, Member } from '../model/membership.ts';
@@ -7,7 +7,7 @@ import { pauseInForce } from '../model/state.ts';
 import type { DesiredStage } from '../model/want.ts';
 import { hookStage, isReleased, type Open } from './hook-wait.ts';
 
-/** Why this host leaves, by a person's order or the cloud's; undefined while it stays. */
+/** Why this host is leaving: an operator drains it, or the group removes it. Undefined while it stays. */
 export const leavingBecause = (
   { at, members, state }: Pick<Facts, 'at' | 'members' | 'state'>,
   { instance }: Identity,
@@ -20,12 +20,12 @@ export const leavingBecause = (
 
 type HookFacts = Pick<Facts, 'at' | 'identity' | 'members' | 'state'>;
 
-/** As long as a drain by a person takes at most. Whoever cannot leave by then needs a person. */
+/** The same as the longest drain by an operator. A host that cannot leave by then needs a person. */
 const leavingPatienceMs = 4 * 3_600_000;
 /** A copy of much data takes hours. */
 const launchPatienceMs = 24 * 3_600_000;
 
-/** By a reading of now: what was read before may be over, as it is once the group was told to go on. */
+/** Uses only a current reading. An older one may show a wait that has ended, as it has once the hook is completed. */
 const ownMember = (
   hook: string | undefined,
   facts: HookFacts,
@@ -38,7 +38,7 @@ const ownMember = (
   return self === undefined || member === undefined ? undefined : { self, member };
 };
 
-/** `open`: what has to come before this host may go. Only while there is something to say; a host is whole without it. */
+/** `open`: what must happen before this host may go. The stage exists only while the hook waits, and is not required. */
 export const leavingStages = (
   { terminationHook: hook }: Pick<ClusterConfig, 'terminationHook'>,
   facts: HookFacts,
@@ -53,7 +53,7 @@ export const leavingStages = (
   return [hookStage(wait, own.self, facts)];
 };
 
-/** `open`: what has to come before this host can take the place of another. */
+/** `open`: what must happen before this host can replace another. */
 export const launchStages = (
   { launchHook: hook }: Pick<ClusterConfig, 'launchHook'>,
   facts: HookFacts,

@@ -1,4 +1,4 @@
-/** What the role store already says about voters: once a list exists, nobody makes another first one. */
+/** Looks up the voters in the role store. Once a list exists there, no host creates another first list. */
 import type { Facts } from '../model/facts.ts';
 import type { Identity } from '../model/membership.ts';
 import { lastKnown, type Reading } from '../model/reading.ts';
@@ -16,8 +16,8 @@ export const newestVoters = (record: RoleRecord): VotersEntry | undefined =>
 type Lists = Pick<Facts, 'members' | 'roles'>;
 
 /**
- * Where an instance is: by the cloud, else by the newest list of voters. An older list says only where it was: its
- * replacement may have that address, and be taken for it.
+ * An instance's address, from the cloud or else from the newest list of voters. Older lists are not used: a replacement may
+ * have that address by now, and be mistaken for the instance.
  */
 export const addressOf = ({ members, roles }: Lists, instance: string): string | undefined => {
   const record = lastKnown(roles)?.value;
@@ -27,14 +27,14 @@ export const addressOf = ({ members, roles }: Lists, instance: string): string |
   );
 };
 
-/** For what is told of the past: also of one that was replaced long ago. */
+/** For reports about the past: also finds the address of an instance that was replaced long ago. */
 export const formerAddressOf = (lists: Lists, instance: string): string | undefined =>
   addressOf(lists, instance) ??
   lastKnown(lists.roles)
     ?.value.voters.flatMap((list) => list.members)
     .find((v) => v.instance === instance)?.address;
 
-/** A list that was written by a newer version: nobody knows what it says. */
+/** The key of a list of voters that a newer version wrote, and that this agent cannot read. */
 export const foreignVoters = (record: RoleRecord): string | undefined =>
   record.foreign.find((key) => key.startsWith('voters/'));
 
@@ -65,8 +65,8 @@ const place = (entry: VotersEntry, self: Identity): VotersDecision => {
 };
 
 /**
- * The decision as far as the store makes it; undefined when the store was read and holds no list. Entries are never
- * changed, so one read earlier still holds while the store is away; its absence proves nothing.
+ * The decision that follows from the store alone; undefined if the store was read and has no list. Entries never change, so
+ * a list read earlier still holds during an outage. An earlier reading without a list proves nothing.
  */
 export const lookUpVoters = (roles: Reading<RoleRecord>, self: Identity): VotersDecision | undefined => {
   const record = lastKnown(roles)?.value;

@@ -8,7 +8,7 @@ export interface HostNames {
 
 export type Named = Pick<Member, 'id' | 'address' | 'tags'> & { readonly hostname?: string };
 
-/** The best first. */
+/** A host's names, the best first. */
 const aliasesOf = ({ id, address, tags, hostname }: Named): readonly string[] =>
   [tags['Name']?.trim(), hostname?.split('.')[0], hostname, address, id].filter(
     (alias): alias is string => alias !== undefined && alias !== '' && !/\p{C}/u.test(alias),
@@ -21,7 +21,7 @@ const byAlias = (hosts: readonly Named[]): ReadonlyMap<string, readonly string[]
   return found;
 };
 
-/** Each host's best name that is its alone: a group usually gives all its instances the same Name tag. */
+/** Each host's best unique name. A group usually gives all its instances the same Name tag. */
 export const namesOf = (hosts: readonly Named[]): HostNames => {
   const owners = byAlias(hosts);
   const nameOf = (host: Named): string =>
@@ -33,7 +33,7 @@ export const namesOf = (hosts: readonly Named[]): HostNames => {
 export const hostsCalled = (hosts: readonly Named[], word: string): readonly string[] =>
   hosts.some(({ id }) => id === word) ? [word] : (byAlias(hosts).get(word) ?? []);
 
-/** An EC2 instance id in a sentence. As the value of a flag, or in a path, it is there for a program. */
+/** Matches an EC2 instance id in a sentence, but not as a flag's value or in a path, where a program needs the id. */
 const idInText = /(?<![\w/=-]|--[\w-]+ )i-[0-9a-f]+(?![\w/-])(?: \((?<address>[\d.]+)\))?/g;
 
 /** A text for people, with names in the place of instance ids. */

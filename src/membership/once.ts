@@ -1,7 +1,7 @@
 /**
- * Who does what must be done once for a whole cluster, and whose truth stands elsewhere: claimed create-only. Whether it
- * is done is not asked here. Invariants: one holder in each epoch, because the create decides; the next epoch is claimed
- * only once the holder before it is proved gone.
+ * Chooses the host for a task that runs once per cluster, by a create-only claim. Whether the task is done is recorded
+ * elsewhere, and not checked here. Invariants: each epoch has one holder, because only one create succeeds. The next epoch
+ * is claimed only once the previous holder is proved gone.
  */
 import type { Identity, MemberList } from '../model/membership.ts';
 import type { Reading } from '../model/reading.ts';
@@ -17,7 +17,7 @@ export interface OnceView {
 }
 
 export type OnceDecision =
-  /** This host does it, and again after an interruption. */
+  /** This host runs the task, and runs it again after an interruption. */
   | { readonly kind: 'mine'; readonly because: string }
   | { readonly kind: 'claim'; readonly entry: OnceEntry; readonly because: string }
   | { readonly kind: 'wait'; readonly for: readonly string[]; readonly because: string };

@@ -1,26 +1,26 @@
 /**
- * Joins a reading of the group with the last good one. A failed or empty answer never replaces a list, and one
+ * Merges a reading of the Auto Scaling group with the last good one. A failed or empty answer never replaces a list. One
  * complete reading that lacks a member does not yet prove it gone.
  */
 import type { Member, MemberList } from '../model/membership.ts';
 import { type Known, type Reading, unknown } from '../model/reading.ts';
 
 /**
- * Members that are gone stay listed, and more than this is no use. Only whom the role store names stays for ever: a vote, a turn or
- * a bookie's data passes on once its holder is proved gone.
+ * How many gone members stay listed. Those that the role store names stay forever, because a vote, a restart ticket or a
+ * bookie's data passes on only once its holder is proved gone.
  */
 const keptGone = 32;
 
 /**
- * The cloud forgets machines that ended, and may answer so of one that runs. For longer than it may be behind with one that was
- * just made, ms.
+ * How long the cloud must not know an instance before it counts as ended, ms. The cloud forgets terminated instances, but
+ * may also not know a running one. This is longer than the cloud may lag for a new instance.
  */
 const forgottenMs = 600_000;
 
 /**
- * Whether its machine is known not to run: a terminated one never runs again; one that was seen and that the cloud has
- * not known for ten minutes is taken for ended, and `forgottenSince` says that nothing proves it. Only stopped, and then absent,
- * it may have been started.
+ * What is known of an absent member's machine. A terminated one never runs again. One that the cloud has not known for ten
+ * minutes counts as terminated, and `forgottenSince` marks that as unproved. `stopped` is not kept, because the machine may
+ * have been started since.
  */
 const lastWord = (
   { machine, forgottenSince }: Member,
@@ -51,7 +51,7 @@ const missing = (before: Member, isForgotten: boolean, mono: number, settleMs: n
   return { ...member, absentSince, lifecycle: proved ? 'gone' : 'unknown', because };
 };
 
-/** A voter that ended before this host came, and of which the cloud says nothing: it was a member by the record alone. */
+/** A voter that ended before this host joined, and that the cloud does not describe. Only the record names it. */
 const unseen = (id: string): Member => ({
   id,
   lifecycle: 'unknown',
@@ -65,7 +65,7 @@ const withFormerTags = (member: Member, before: Member): Member => {
   return member.lifecycle === 'leaving' && hasLost ? { ...member, formerTags } : member;
 };
 
-/** What earlier lists add to one that is listed. An address and an end hold for ever; that a machine was stopped says nothing of now. */
+/** Completes a listed member from the previous list. Its address and `terminated` hold forever; `stopped` does not. */
 const completed = (member: Member, before: Member | undefined): Member => {
   if (before === undefined) return member;
   if (!member.undescribed) return withFormerTags(member, before);
@@ -100,9 +100,9 @@ const join = (
 };
 
 /**
- * The list to act on. `settleMs`: how far apart two complete readings without a member must be to prove it gone.
- * A list of another incarnation replaces the old one whole: those members were another cluster's. `recorded`: instances
- * that the role store names.
+ * The list to act on. `settleMs`: how far apart two complete readings without a member must be to prove it gone. `recorded`:
+ * the instances that the role store names. A list of another incarnation replaces the old list entirely, because the old
+ * members were another cluster's.
  */
 export const mergeReading = (
   lastGood: Known<MemberList> | undefined,

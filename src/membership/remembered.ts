@@ -1,7 +1,6 @@
 /**
- * The voters as this host last read them, kept across its reboot: an entry of the store is never changed, so it holds
- * while the store is silent. It may be out of date, so nothing is made from it: it only tells whether what stands on
- * this host is what was agreed.
+ * Keeps the last list of voters across a reboot. Entries never change, so it holds while the role store is unreachable. It
+ * may be outdated, so nothing is built from it. It only shows whether this host's setup matches what was agreed.
  */
 import type { Facts } from '../model/facts.ts';
 import { lastKnown } from '../model/reading.ts';
@@ -12,8 +11,8 @@ import { foreignVoters, newestVoters } from './listed.ts';
 type Remembered = NonNullable<AgentState['voters']>;
 
 /**
- * What to keep after a reading. A silent store and an answer without a list (it may be old) change nothing; a list of
- * a version that this agent cannot read makes the kept one worthless.
+ * The list to keep after a reading. An unreachable store changes nothing, nor does an answer without a list, which may be
+ * stale. A list of a version that this agent cannot read discards the kept one.
  */
 export const votersToRemember = (
   before: Remembered | undefined,
@@ -29,8 +28,8 @@ export const votersToRemember = (
 };
 
 /**
- * Instances that have what the record gives to one host at a time. One that was lost before this host came is on no list, and only
- * who is asked for is ever proved gone.
+ * The instances that hold a slot or a once-only task. One that was lost before this host joined is in no member list, and
+ * can be proved gone only if the cloud is asked about it by id.
  */
 export const holdersToRemember = (
   before: AgentState['holders'],
@@ -46,8 +45,8 @@ export const holdersToRemember = (
 };
 
 /**
- * The kept list, only while the store was not read since the start of the agent, in the same incarnation, with this
- * host on it at its present address. Undefined otherwise.
+ * The kept list, or undefined. It is used only until the agent first reads the store, only in the same incarnation, and only
+ * if it lists this host at its current address.
  */
 export const rememberedVoters = (
   facts: Pick<Facts, 'identity' | 'members' | 'roles' | 'state'>,

@@ -1,4 +1,4 @@
-/** A slot that a person gave to an instance, by a tag: it is taken at its word, and never guessed around. Pure. */
+/** Reads and validates the slot that an operator assigned with an instance tag. The agent never guesses another. Pure. */
 import type { Member, MemberList } from '../model/membership.ts';
 import { lastKnown, type Reading } from '../model/reading.ts';
 import { countedMembers, nameOf } from './digest.ts';
@@ -6,7 +6,7 @@ import type { Assigned } from './slot-view.ts';
 
 const slotIn = ({ tags }: Member, tag: string): string | undefined => tags[tag];
 
-/** What the tag gives to `instance`, by the newest list of members; others with the same word are its rivals. */
+/** The tag's value on `instance`, from the newest member list. Other members with the same value are its `rivals`. */
 export const assignedBy = (tag: string, instance: string, members: Reading<MemberList>): Assigned => {
   const list = lastKnown(members)?.value;
   const counted = list === undefined ? [] : countedMembers(list);
@@ -20,7 +20,7 @@ export const assignedBy = (tag: string, instance: string, members: Reading<Membe
   return { tag, word, rivals };
 };
 
-/** Why it cannot be followed; undefined when it can. `taken`: the slot that this host's data or this instance has. */
+/** Why the assignment cannot be used; undefined if it can. `taken`: the slot that this instance or its data already has. */
 export const assignmentProblem = (
   { tag, word, rivals }: Assigned,
   count: number,

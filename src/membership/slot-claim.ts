@@ -1,4 +1,4 @@
-/** How a slot is claimed, and what a claim rests on. Pure. */
+/** Helpers for claiming a slot, a server's number in an ensemble, and the conditions for a claim. Pure. */
 import type { Member } from '../model/membership.ts';
 import type { RoleRecord, SlotEntry, VotersEntry } from '../model/roles.ts';
 import { quorumOf } from './digest.ts';
@@ -8,7 +8,7 @@ import type { SlotDecision, SlotView } from './slot-view.ts';
 export const holdersOf = (record: RoleRecord, service: string): ReadonlyMap<number, SlotEntry> =>
   new Map((record.slots ?? []).filter((e) => e.service === service).map((e) => [e.slot, e]));
 
-/** How many slots there are: those of the first members, and those that came since. */
+/** The number of slots: one for each of the first members, plus those added since. */
 export const slotCount = (founders: VotersEntry, holders: ReadonlyMap<number, SlotEntry>): number =>
   Math.max(founders.members.length, ...holders.keys());
 
@@ -47,7 +47,7 @@ export const claim = (
     instance: self.instance,
     address: self.address,
     volume: volume.id,
-    // No server runs before each of the first slots is taken: whoever takes one that nobody ever had, nothing can be lost yet.
+    // No server runs until all the first slots are taken. So the first claim of such a slot cannot lose any data.
     founding: before === undefined && slot <= founders.members.length,
     at: new Date(at.wall).toISOString(),
   };
@@ -60,11 +60,11 @@ const memberOf = (view: SlotView, instance: string): Member | undefined =>
 export const isGone = (view: SlotView, instance: string): boolean =>
   memberOf(view, instance)?.lifecycle === 'gone';
 
-/** Of whom a quorum is made now: a server that was claimed and never took part is not missed. */
+/** The slots that count for the quorum now. An added slot whose server never took part does not count. */
 export const countedSlots = ({ founders, added }: SlotView): ReadonlySet<number> =>
   new Set([...founders.members.map((_, i) => i + 1), ...added]);
 
-/** Blank data in the place of data that is lost: only what the others still have may fill it. */
+/** Claims a slot whose data is lost, with blank data. Only the others can refill it, so a quorum of them must serve. */
 export const takeOver = (view: SlotView, before: SlotEntry, because: string): SlotDecision => {
   const needed = quorumOf(countedSlots(view).size);
   const others = view.serving.filter((instance) => instance !== before.instance);

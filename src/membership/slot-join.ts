@@ -1,4 +1,4 @@
-/** Which slot a host takes that never had one: a lost server's, or a further one where the ensemble grows. Pure. */
+/** Chooses a slot for a host that never had one: a lost server's slot, or a new one if the ensemble grows. Pure. */
 import type { MemberList } from '../model/membership.ts';
 import type { SlotEntry } from '../model/roles.ts';
 import { countedMembers, quorumOf } from './digest.ts';
@@ -31,8 +31,8 @@ const lostForGood = (view: SlotView, held: readonly SlotEntry[]): SlotDecision |
 const waitIdle = (...words: Parameters<typeof wait>): SlotDecision => ({ ...wait(...words), idle: true });
 
 /**
- * One server more. A quorum of the ensemble before and one of the ensemble after it always share a server, but only while they
- * differ by one: nobody may still run with an older one.
+ * Adds one server. Quorums of the old and the new ensemble share a server only if the two differ by one. So no server may
+ * still run with an older ensemble.
  */
 const grow = (view: SlotView, count: number): SlotDecision => {
   const because = `${view.wanted} servers are wanted and there are ${count}`;
@@ -41,7 +41,7 @@ const grow = (view: SlotView, count: number): SlotDecision => {
   return waitIdle(until, ['the other servers'], `${because}: they come one at a time`);
 };
 
-/** The slot that a person gave it, once it is free. */
+/** Claims the slot that an operator assigned to this host, once it is free. */
 const joinAs = (view: SlotView, count: number, slot: number, before: SlotEntry | undefined): SlotDecision => {
   if (slot === count + 1) return grow(view, count);
   if (slot > count)
@@ -58,7 +58,7 @@ const joinAs = (view: SlotView, count: number, slot: number, before: SlotEntry |
   );
 };
 
-/** Each joiner tries another slot, so that two do not meet in the ordinary case; where they do, the create decides. */
+/** Each joiner tries a different slot, so that they normally do not collide. If they do, only one create succeeds. */
 export const join = (
   view: SlotView,
   holders: ReadonlyMap<number, SlotEntry>,
@@ -88,7 +88,7 @@ export const join = (
     joiners.findIndex((m) => m.id === self.instance),
   );
   const slot = free[Math.min(rank, free.length - 1)];
-  // To one server a second can add itself only when that one restarts, and until then neither is a quorum.
+  // A single server must restart before a second can join it, and until then neither has a quorum.
   if (slot === undefined && count >= 3 && view.wanted > count) return grow(view, count);
   if (slot === undefined) {
     const whom = held.map((e) => `${e.instance} (slot ${e.slot})`);

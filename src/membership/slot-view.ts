@@ -1,28 +1,28 @@
-/** What decides which server of an ensemble a host is, and what comes out. */
+/** The input and the possible results of choosing a host's slot, which is its server's number in an ensemble. */
 import type { MemberList } from '../model/membership.ts';
 import type { Reading } from '../model/reading.ts';
 import type { RoleRecord, SlotEntry, VotersEntry } from '../model/roles.ts';
 import type { Instant } from '../model/time.ts';
 
-/** What stands on a host's data volume. It is written before a claim is sent: a reading that is older cannot mislead it. */
+/** The marker on a host's data volume. It is written before a claim is sent, so a stale reading cannot mislead it. */
 export interface SlotVolume {
   readonly id: string;
-  /** Who gave it its identity, or claimed for it last. */
+  /** The instance that gave the volume its identity, or last claimed a slot for it. */
   readonly instance: string;
-  /** What was last tried; whether it came to be, only the store tells. */
+  /** The last claim that was tried. Only the store shows whether it succeeded. */
   readonly claimed?: { readonly slot: number; readonly epoch: number };
-  /** A server ran on it: it did hold a slot. */
+  /** A server has run on this volume, so it did hold a slot. */
   readonly used: boolean;
 }
 
-/** What a person said about the slot of an instance. */
+/** The slot that an operator assigned to an instance with a tag. */
 export interface Assigned {
   readonly tag: string;
-  /** As it stands there; absent where the instance has no such tag. */
+  /** The tag's raw value; absent if the instance has no such tag. */
   readonly word?: string;
-  /** Why the cloud has not told this instance's tags: it may well have that one. */
+  /** Why this instance's tags could not be read. It may have the tag all the same. */
   readonly untold?: string;
-  /** Other members with the same word. */
+  /** Other members with the same value. */
   readonly rivals: readonly string[];
 }
 
@@ -31,19 +31,19 @@ export interface SlotView {
   readonly at: Instant;
   readonly self: { readonly instance: string; readonly address: string };
   readonly volume: SlotVolume;
-  /** The first members: as many slots as they are to begin with, and none of them begins with lost data. */
+  /** The first members. There is one initial slot for each, and none of them starts with lost data. */
   readonly founders: VotersEntry;
   readonly roles: Reading<RoleRecord>;
   readonly members: Reading<MemberList>;
-  /** Where slots are given by a tag; absent where the members take them by themselves. */
+  /** Set if a tag assigns the slots; absent if the members choose their own. */
   readonly assigned?: Assigned;
-  /** Instances whose server takes part in the quorum, by the word of their agents just now. */
+  /** The instances whose agents have just reported that their server takes part in the quorum. */
   readonly serving: readonly string[];
-  /** How many servers there shall be; more than there are slots: the ensemble grows. */
+  /** The wanted number of servers. If it exceeds the number of slots, the ensemble grows. */
   readonly wanted: number;
-  /** Slots beyond those of the first members whose server takes part, or did: the others count with it. */
+  /** The slots beyond the initial ones whose server takes part, or once did. The others count them for the quorum. */
   readonly added: readonly number[];
-  /** Each server takes part in the quorum and has loaded the ensemble as it is now. */
+  /** Every server takes part in the quorum and has loaded the current ensemble. */
   readonly settled: boolean;
 }
 
@@ -58,7 +58,7 @@ export type SlotDecision =
       /** This host has no part in the ensemble yet, which is complete without it. */
       readonly idle?: true;
     }
-  /** `superseded`: another holds the slot now, so what runs here has to stop. */
+  /** `superseded`: another host holds the slot now, so the server here must stop. */
   | {
       readonly kind: 'refuse';
       readonly superseded: boolean;

@@ -1,8 +1,11 @@
 /**
- * Which server of an ensemble this host is: a numbered slot, claimed create-only, that goes with its data volume.
- * Invariants: a slot has one holder in each epoch, because the create decides; the next epoch is claimed only once the
- * holder before it is proved gone, or by that holder itself with another volume; a volume that ever held a slot takes no
- * other; a host acts only on the newest epoch of its slot. Blank data takes a slot over only while the others serve.
+ * Decides this host's slot: its server's number in an ensemble. A slot is claimed create-only, and belongs to a data volume.
+ * Invariants:
+ * - A slot has one holder in each epoch, because only one create succeeds.
+ * - The next epoch is claimed only once the previous holder is proved gone, or by that holder with another volume.
+ * - A volume that ever held a slot takes no other.
+ * - A host acts only on the newest epoch of its slot.
+ * - Blank data takes over a slot only while the other servers are serving.
  */
 import { lastKnown } from '../model/reading.ts';
 import { type RoleRecord, roleKeys, type SlotEntry } from '../model/roles.ts';
@@ -11,7 +14,7 @@ import { claim, holdersOf, isGone, nameOfSlot, refuse, slotCount, takeOver, wait
 import { join } from './slot-join.ts';
 import type { SlotDecision, SlotView } from './slot-view.ts';
 
-/** This volume held a slot before: that one or none. */
+/** A volume that held a slot before gets that slot or none. */
 const known = (view: SlotView, own: SlotEntry, holder: SlotEntry): SlotDecision => {
   const { self, volume } = view;
   if (holder.volume !== volume.id) {
@@ -38,13 +41,13 @@ const known = (view: SlotView, own: SlotEntry, holder: SlotEntry): SlotDecision 
   return wait(`${whom} is proved gone`, [whom], `this data is that of ${nameOfSlot(holder)}, which it holds`);
 };
 
-/** What was tried before is tried to its end: it may be in the store although this reading lacks it. */
+/** Repeats an earlier claim until its outcome is known. It may be in the store although this reading lacks it. */
 const claimAgain = (view: SlotView, holders: ReadonlyMap<number, SlotEntry>): SlotDecision | undefined => {
   const { self, volume } = view;
   if (volume.claimed === undefined) return undefined;
   const { slot, epoch } = volume.claimed;
   const before = holders.get(slot);
-  // An entry is never changed, and this one is not ours: another was first.
+  // Entries never change, and this one is not ours, so another host was first.
   if (before !== undefined && before.epoch >= epoch) return undefined;
   const key = roleKeys.slot({ service: view.service, slot, epoch });
   if ((before?.epoch ?? 0) + 1 < epoch) {
@@ -93,13 +96,13 @@ const decide = (view: SlotView, record: RoleRecord): SlotDecision => {
   return join(view, holders, view.members.value);
 };
 
-/** An entry of that service that a newer version wrote: nobody knows what it says. */
+/** The key of a slot entry of that service that a newer version wrote, and that this agent cannot read. */
 const foreignSlot = (record: RoleRecord, service: string): string | undefined =>
   record.foreign.find((key) => key.startsWith(`slots/${service}/`));
 
 /**
- * Asked anew on each pass. An entry is never changed, so one read earlier still says who held; nothing is claimed by it,
- * and a volume that it does not know may be newer than it.
+ * Called on each pass. Entries never change, so during a store outage an earlier reading still shows who held a slot.
+ * Nothing is claimed on such a reading, and a volume that it lacks may just be newer.
  */
 export const decideSlot = (view: SlotView): SlotDecision => {
   const record = lastKnown(view.roles)?.value;

@@ -1,7 +1,6 @@
 /**
- * For how long the member list has been the same. Only time between two complete readings with the same digest
- * counts: an unknown reading neither resets what was counted nor adds to it, and the gap that it leaves is not
- * counted afterwards, because the list may have changed and changed back meanwhile.
+ * Tracks how long the member list has been unchanged. Only time between two complete readings with the same digest counts. A
+ * failed reading does not reset the count. But its gap is never counted, because the list may have changed and changed back.
  */
 import type { Stability } from '../model/facts.ts';
 import type { MemberList } from '../model/membership.ts';
@@ -10,15 +9,15 @@ import type { Instant } from '../model/time.ts';
 import { digest } from './digest.ts';
 
 export interface StabilityTrack extends Stability {
-  /** Monotonic ms of the last complete reading; absent when the one after it could not be had. */
+  /** Monotonic ms of the last complete reading; absent if a later reading failed. */
   readonly sinceMono?: number;
 }
 
 export const newStability: StabilityTrack = { digest: '', stableForMs: 0 };
 
 /**
- * One reading later. A reading handed in twice adds nothing: what counts is when it was taken, not when it is
- * looked at. A reading that claims to be newer than `at` is of an earlier boot and counts as taken now.
+ * Adds a reading. The time at which it was taken counts, so passing the same one twice adds nothing. A reading that seems
+ * newer than `at` is from an earlier boot, and counts as taken now.
  */
 export const trackStability = (
   previous: StabilityTrack,
@@ -34,7 +33,7 @@ export const trackStability = (
   return { digest: now, stableForMs: previous.stableForMs + added, sinceMono };
 };
 
-/** What is told to others, as of the last complete reading; `now` is no evidence and adds nothing. */
+/** The stability reported to others, as of the last complete reading. Time since then proves nothing: `now` is ignored. */
 export const stabilityOf = (track: StabilityTrack, _now?: Instant): Stability => ({
   digest: track.digest,
   stableForMs: track.stableForMs,

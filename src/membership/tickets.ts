@@ -1,10 +1,11 @@
 /**
- * Whose turn it is to restart a service where no service elects a leader: by tickets in the role store. `ticket/<n>` is
- * taken with the number after the last, `ticket-done/<n>` ends it; both are create-only, so two hosts that want the same
- * number learn from the store who has it, however old their readings are.
- * Invariants: a ticket is taken only when all before it have ended; only its holder ends it, when it is well again and
- * wants nothing more, or anybody once its holder is gone for good; a host acts on it only while all others are well; no
- * reading is acted upon that lacks what this host itself has written.
+ * Lets one host at a time restart a service where no service elects a leader, with tickets in the role store. A host creates
+ * `ticket/<n>` with the next number, and `ticket-done/<n>` ends it. Both are create-only, so the store decides between two
+ * hosts that want the same number, however stale their readings are. Invariants:
+ * - A ticket is taken only when all earlier ones have ended.
+ * - Its holder ends it when healthy again, with no restart pending. Others may end it only if the holder is gone for good.
+ * - A host acts on its ticket only while all others are healthy.
+ * - A host never acts on a reading that lacks its own writes.
  */
 import type { MemberList } from '../model/membership.ts';
 import type { GovernorStatus, PeerAnswer } from '../model/peer.ts';
@@ -23,7 +24,7 @@ export interface TicketView {
   /** ms since boot. */
   readonly now: number;
   readonly self: string;
-  /** Undefined before this agent has looked for the first time. */
+  /** Undefined before this agent's first observation. */
   readonly own: Pick<GovernorStatus, 'well' | 'wants'> | undefined;
   readonly roles: Reading<RoleRecord>;
   readonly members: Reading<MemberList>;
@@ -33,7 +34,7 @@ export interface TicketView {
   readonly intervalMs: number;
 }
 
-/** An entry to be created. If another host was first, what it wrote holds. */
+/** An entry to create. If another host was first, that host's entry counts. */
 export interface TicketEntry {
   readonly key: string;
   readonly value: string;
@@ -47,9 +48,9 @@ export interface TicketTurn {
   readonly entry?: TicketEntry;
 }
 
-/** Longer than a reading of the store may be old, whatever interval is configured; ms. */
+/** The shortest wait between tickets, at any configured interval; ms. Longer than a reading of the store may be stale. */
 const leastQuietMs = 5_000;
-/** Hosts that want a ticket at once try one after another in the ordinary case; ms. */
+/** The delay between hosts that want a ticket at the same time, so that they normally do not race; ms. */
 const staggerMs = 5_000;
 
 const ending = ({ number }: Ticket, result: 'done' | 'void', because: string): TicketEntry => ({
@@ -71,14 +72,14 @@ const isOld = (record: RoleRecord, written: ReadonlySet<string>): boolean => {
 const statusOf = ({ peers }: TicketView, instance: string): GovernorStatus | undefined =>
   peers.find((p) => p.instance === instance)?.status?.governor;
 
-/** Who has to carry the cluster meanwhile: the members, and the voters that are not proved gone. */
+/** The hosts that must keep the cluster running during the restart: the other members, and voters not proved gone. */
 const othersOf = (list: MemberList, voters: readonly string[], self: string): readonly string[] => {
   const gone = new Set(list.members.filter((m) => m.lifecycle === 'gone').map((m) => m.id));
   const all = new Set([...countedMembers(list).map((m) => m.id), ...voters.filter((v) => !gone.has(v))]);
   return [...all].filter((id) => id !== self);
 };
 
-/** Whether every other host answers and is well, and they are a quorum without this one where anybody votes. */
+/** Whether every other host answers and is healthy. If there are voters, those others must also be a quorum. */
 const othersCarry = (view: TicketView, record: RoleRecord): boolean => {
   if (view.members.kind === 'unknown') return false;
   const voters = newestVoters(record)?.members.map((v) => v.instance) ?? [];
@@ -88,7 +89,7 @@ const othersCarry = (view: TicketView, record: RoleRecord): boolean => {
   return isQuorate && others.every((id) => statusOf(view, id)?.well === true);
 };
 
-/** Only what a complete reading proves: a host that does not answer may be in the middle of its restart. */
+/** Only a complete reading proves a host gone. One that does not answer may be in the middle of its restart. */
 const isGone = ({ members }: TicketView, instance: string): boolean =>
   members.kind === 'known' && members.value.members.some((m) => m.id === instance && m.lifecycle === 'gone');
 
@@ -125,7 +126,7 @@ const take = (view: TicketView, record: RoleRecord, memory: TicketMemory): Ticke
   return { ...nothing, entry };
 };
 
-/** Whose turn it is, for those who wait for theirs: it lasts until that host is well again. Undefined while it is nobody's. */
+/** Tells waiting hosts who has the ticket, which lasts until that host is healthy again. Undefined if nobody has one. */
 export const turnOf = ({ roles, peers }: Pick<TicketView, 'roles' | 'peers'>): string | undefined => {
   const open = lastKnown(roles)?.value.tickets?.find((t) => t.ended === undefined);
   if (open === undefined) return undefined;
@@ -135,12 +136,12 @@ export const turnOf = ({ roles, peers }: Pick<TicketView, 'roles' | 'peers'>): s
   return `${instance} has it for ${unit}${governor?.well === true ? '' : `, and ${health}`}`;
 };
 
-/** Asked anew on each pass. Level-triggered: after a restart of the agent the store tells whether it holds a ticket. */
+/** Called on each pass. Level-triggered: after a restart, the agent learns from the store whether it holds a ticket. */
 export const ticketTurn = (view: TicketView, before: TicketMemory | undefined): TicketTurn => {
   const { roles, now, written } = view;
   const nothing = { memory: before, grants: new Set<string>() };
   if (roles.kind === 'unknown' || isOld(roles.value, written)) return nothing;
-  // Written by a newer version: nobody knows what it says.
+  // A newer version wrote a ticket that this agent cannot read.
   if (roles.value.foreign.some((key) => /^ticket(-done)?\//.test(key))) return nothing;
   const tickets = roles.value.tickets ?? [];
   const open = tickets.find((t) => t.ended === undefined);

@@ -1,4 +1,4 @@
-/** What a host does about the list of voters: go by it, claim it, wait for it, or refuse. */
+/** What a host does about the list of voters: use it, create it, wait for it, or refuse. */
 
 import type { Exit } from '../model/errors.ts';
 import type { VotersEntry } from '../model/roles.ts';
@@ -11,7 +11,7 @@ export type VotersDecision =
       readonly until: string;
       readonly for: readonly string[];
       readonly because: string;
-      /** The list that the cluster lives with: this host is not on it, and may follow its writer meanwhile. */
+      /** The cluster's current list. This host is not on it, and may replicate from the primary meanwhile. */
       readonly joins?: VotersEntry;
     }
   | { readonly kind: 'refuse'; readonly because: string; readonly remedy: string; readonly exit: Exit };

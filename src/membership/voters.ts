@@ -1,7 +1,7 @@
 /**
- * The bootstrap barrier: which list of voters a cluster starts with, decided once per incarnation.
- * Invariants: no list is shorter than what is expected; only a list that a majority sees is claimed; whoever is
- * not on the newest list waits to be admitted, because a joiner with a full list of its own forms a second group.
+ * The bootstrap barrier: decides a cluster's first list of voters, once per incarnation.
+ * Invariants: the list is never shorter than expected. Only a list that a majority sees is claimed. A host that is not on
+ * the newest list waits to be admitted, because a joiner with a full list of its own would form a second cluster.
  */
 
 import type { AgentConfig } from '../model/config.ts';
@@ -14,10 +14,10 @@ import { expectedMembers } from './expected.ts';
 import { lookUpVoters } from './listed.ts';
 import type { VotersDecision } from './voters-decision.ts';
 
-/** What the decision looks at, and nothing else. */
+/** The only facts that the decision depends on. */
 export type VotersFacts = Pick<Facts, 'at' | 'identity' | 'members' | 'stability' | 'peers' | 'roles'>;
 
-/** One host after the other tries to claim, so that two do not race for the entry in the ordinary case; ms. */
+/** The delay between the hosts' attempts to claim, so that they normally do not race for the entry; ms. */
 const claimStaggerMs = 5_000;
 
 const wait = (until: string, whom: readonly string[], because: string): VotersDecision => ({
@@ -29,7 +29,7 @@ const wait = (until: string, whom: readonly string[], because: string): VotersDe
 
 const ipv4 = /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)(?:\.(?!$)|$)){4}$/;
 
-/** Addresses that raft could not use, or that stand for two members. */
+/** Finds an address that raft cannot use, or that two members share. */
 const addressProblem = (members: readonly Member[]): VotersDecision | undefined => {
   const wrong = members.find((m) => m.address !== undefined && !ipv4.test(m.address));
   if (wrong !== undefined) {
@@ -52,7 +52,7 @@ const addressProblem = (members: readonly Member[]): VotersDecision | undefined 
   );
 };
 
-/** Nobody will go by himself. */
+/** Refuses instead of waiting, because the extra members will not leave by themselves. */
 const tooLarge = (because: string): VotersDecision => ({
   kind: 'refuse',
   because,
@@ -61,7 +61,7 @@ const tooLarge = (because: string): VotersDecision => ({
   exit: 'refused',
 });
 
-/** As many members as expected, all with addresses, this host among them. */
+/** Undefined if there are exactly as many members as expected, all with addresses, and this host is one of them. */
 const incomplete = (
   list: MemberList,
   members: readonly Member[],
@@ -172,8 +172,8 @@ const claim = (facts: VotersFacts, members: readonly Member[], because: string):
 };
 
 /**
- * The voters this host may configure. `agreed`: the newest list, with this host on it. `claim`: create this entry;
- * the next reading tells whose came first. Level-triggered: asked anew on each pass (the record rule in docs/roles.md).
+ * The voters that this host may configure. `agreed`: the newest list, with this host on it. `claim`: create this entry; the
+ * next reading shows which host was first. Level-triggered: called on each pass (the record rule in docs/roles.md).
  */
 export const decideVoters = (facts: VotersFacts, config: AgentConfig): VotersDecision => {
   if (facts.identity.kind === 'unknown') {
