@@ -1,19 +1,19 @@
 /**
- * What the cluster's arbiter (Orchestrator's raft leader) says of recoveries: evidence for a claim (the claim rule in
- * docs/roles.md).
+ * The recoveries and servers that the arbiter (Orchestrator's raft leader) reports. They are the evidence for a claim (the
+ * claim rule in docs/roles.md).
  */
 import type { Instant } from './time.ts';
 
-/** A server by its address, as the arbiter names it. */
+/** A server's address, as Orchestrator names it. */
 export interface ServerAddress {
   readonly host: string;
   readonly port: number;
 }
 
 /**
- * `master`: the master died. `intermediate`: a replica with replicas died. `takeover`: the old master lives and is
- * read-only: planned, or it died and is back, closed (the arbiter does not tell these two apart).
- * `other`: nothing that names a successor to the master.
+ * `master`: the primary died. `intermediate`: a replica with replicas died. `takeover`: the old primary is alive and
+ * read-only, either in a planned switchover or because it died and came back (Orchestrator does not tell these two apart).
+ * `other`: a recovery that names no successor to the primary.
  */
 export type RecoveryKind = 'master' | 'intermediate' | 'takeover' | 'other';
 
@@ -21,19 +21,19 @@ export type RecoveryKind = 'master' | 'intermediate' | 'takeover' | 'other';
 export interface SeenRecovery {
   readonly uid: string;
   readonly kind: RecoveryKind;
-  /** Whose failure it recovers from, or whom it takes over from. */
+  /** The server that failed, or the old primary of a takeover. */
   readonly failed: ServerAddress;
-  /** Absent while none was chosen, and for ever when none was found. */
+  /** Absent until one is chosen, and forever if none was found. */
   readonly successor?: ServerAddress;
   readonly successful: boolean;
-  /** Absent while it runs; the arbiter's own words for the time, never compared with another clock. */
+  /** Absent while the recovery runs. Orchestrator's own timestamp, never compared with another clock. */
   readonly endedAt?: string;
   readonly acknowledged: boolean;
-  /** It has no end and is run by nobody any more: the leader that ran it died. Absent: not known. */
+  /** The recovery has not ended and never will, because the leader that ran it died. Absent: unknown. */
   readonly orphaned?: boolean;
 }
 
-/** Who replicates from whom, as the arbiter last saw it. */
+/** One server of the replication topology, as Orchestrator last saw it. */
 export interface SeenServer {
   readonly address: ServerAddress;
   readonly master?: ServerAddress;
@@ -41,19 +41,19 @@ export interface SeenServer {
   /** Its last check succeeded, and no recovery has found it dead since. */
   readonly alive: boolean;
   readonly downtimed: boolean;
-  /** The arbiter promotes it in no case. */
+  /** Orchestrator will never promote this server. */
   readonly barred?: true;
 }
 
-/** Of a leader that is part of a quorum; without one the reading is unknown. Lists may be empty, never guessed. */
+/** The view of a leader that is part of a quorum; without one, the reading is unknown. Lists may be empty, never guessed. */
 export interface ArbiterView {
-  /** When the asking began. */
+  /** When the requests began. */
   readonly asked: Instant;
   /** Address of the raft leader's host. */
   readonly leader: string;
   /** Newest first. */
   readonly recoveries: readonly SeenRecovery[];
   readonly servers: readonly SeenServer[];
-  /** Whether it may recover anything at all; absent while that is not known. */
+  /** Whether recoveries are enabled globally; absent while that is unknown. */
   readonly enabled?: boolean;
 }

@@ -1,13 +1,13 @@
 /**
- * MySQL's data is copied before it is stored. Where that copy lies is written down before it is begun, beside the agent's state: it
- * is as large as the data, and must outlive neither a kill nor a power cut.
+ * Tracks the local copy that a MySQL backup makes before it is stored. The copy's directory is noted beside the agent's
+ * state before copying begins. The copy is as large as the data, so it must not be left behind after a kill or a power cut.
  */
 import { encodeText } from './secret.ts';
 
 export interface CopyNote {
   readonly v: 1;
   readonly directory: string;
-  /** Who makes it, in which boot of the host. */
+  /** The process that makes the copy, and the host's boot in which it runs. */
   readonly pid: number;
   readonly boot: string;
 }
@@ -26,8 +26,8 @@ export const decodeCopyNote = (text: string | undefined): CopyNote | undefined =
 };
 
 /**
- * SQL for the server's work on a copy there: it goes on when nobody waits for it any more, and for some seconds after its connection
- * was killed; then `id` is 0.
+ * SQL that finds a clone into this directory that is still in progress. A clone goes on after its client has left, and for
+ * some seconds after its connection was killed; then `id` is 0.
  */
 export const copyingTo = (directory: string): string =>
   `SELECT COALESCE((SELECT p.id FROM information_schema.processlist p WHERE p.id = s.pid), 0) AS id
@@ -35,8 +35,8 @@ export const copyingTo = (directory: string): string =>
    WHERE s.state = 'In Progress' AND LOCATE('${encodeText(directory, 'sql')}/', s.destination) = 1`;
 
 /**
- * Whether an error in answer to that question says that the server does no such work: it is down, or has no plugin for it. After any
- * other one it may still be writing.
+ * Whether an error from that query shows that no clone runs: the server is down, or has no clone plugin. After any other
+ * error it may still be writing.
  */
 export const copiesNothing = (error: unknown): boolean =>
   error instanceof Error && /\b(ECONNREFUSED|ENOENT|ER_NO_SUCH_TABLE)\b/.test(error.message);

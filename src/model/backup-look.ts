@@ -1,31 +1,31 @@
-/** What this host last saw of the backups: left by its timed run, for the agent, whose loop asks no target. */
+/** What this host last saw of the backups. A scheduled run writes it for the agent, whose loop never reads the target. */
 
 export interface BackupLook {
   readonly v: 1;
-  /** When the target was first looked at from here: ms since 1970 by this host's clock, as all times of it. */
+  /** When this host first checked the target. Like all times here, ms since 1970 on this host's clock. */
   readonly since: number;
-  /** When it was last seen. */
+  /** When the target was last read. */
   readonly at: number;
-  /** The newest that can be restored; absent where there is none. */
+  /** The newest backup that can be restored; absent if there is none. */
   readonly newest?: { readonly id: string; readonly at: number };
-  /** Since when one is made here; still there after a run that was killed. */
+  /** When the backup that this host is making began. It stays set if the run was killed. */
   readonly making?: number;
   /** The last backup that failed here, if there is no newer one. */
   readonly failed?: { readonly at: number; readonly because: string };
-  /** The last look failed. */
+  /** The last check of the target failed. */
   readonly unseen?: { readonly at: number; readonly because: string };
-  /** After a failed backup it is for other hosts to make the next one, until then. */
+  /** After a failed backup, this host leaves the next one to other hosts until this time. */
   readonly rests?: number;
-  /** Why this host's server is not read. */
+  /** Why no backup is taken from this host's server. */
   readonly idle?: string;
-  /** Since when this writer hears of no replica that could be read instead. */
+  /** Since when this primary knows of no replica that could be backed up instead. */
   readonly alone?: number;
 }
 
 /** Below the agent's state directory. */
 export const lookFile = 'backups.json';
 
-/** Undefined where no run has looked yet. */
+/** Undefined if no run has checked the target yet. */
 export const decodeLook = (text: string | undefined): BackupLook | undefined => {
   try {
     const value = JSON.parse(text ?? '') as BackupLook | null;

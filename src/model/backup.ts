@@ -1,4 +1,4 @@
-/** Backups as the configuration asks for them, and what is stored beside each. */
+/** The backup settings from the configuration, and the names and places of backups. */
 
 export type BackupTarget =
   | {
@@ -6,21 +6,21 @@ export type BackupTarget =
       readonly bucket: string;
       /** Without slashes at its ends; may be empty. */
       readonly prefix: string;
-      /** Another server than AWS's. */
+      /** The endpoint of an S3 server other than AWS. */
       readonly endpoint?: string;
     }
   | { readonly kind: 'directory'; readonly path: string };
 
-/** The newest so many, or those that are younger; the newest of all stays in any case. */
+/** Keep the newest `count` backups, or those younger than `ms`. The newest backup is always kept. */
 export type Retention = { readonly count: number } | { readonly ms: number };
 
 /** When the agents make backups by themselves. */
 export interface Schedule {
-  /** From the beginning of one to that of the next, ms; by `cron` at most so long. */
+  /** From the start of one backup to the start of the next, ms. With `cron`, the longest such interval. */
   readonly every: number;
-  /** The times themselves, in the five words of a crontab, in UTC. */
+  /** The times as the five fields of a crontab, in UTC. */
   readonly cron?: string;
-  /** Counted from this time of the day in UTC, ms since midnight; absent: from the last one. */
+  /** The time of day from which intervals count, ms since midnight UTC. Absent: they count from the last backup. */
   readonly at?: number;
 }
 
@@ -28,52 +28,52 @@ export interface BackupSettings {
   readonly target: BackupTarget;
   /** Absent: nothing that counts is ever removed. */
   readonly keep?: Retention;
-  /** Absent: only a person makes them. */
+  /** Absent: backups are made only by hand. */
   readonly schedule?: Schedule;
   /** How often binary logs are stored, ms; absent: only when a person does it. */
   readonly logs?: number;
   /** How often the newest backup is restored and checked, ms; absent: only when a person does it. */
   readonly verify?: number;
-  /** What a new cluster without data begins with, as `parseBegin` reads it. Absent: with nothing. */
+  /** The backup that a new cluster without data starts from, as `parseBegin` reads it. Absent: it starts empty. */
   readonly begin?: string;
-  /** Where there is room for all data: MySQL's is copied there on the way, and timed proofs restore there; absent: /var/tmp. */
+  /** A directory with room for all data, for MySQL's temporary copy and for scheduled test restores. Default: /var/tmp. */
   readonly scratch?: string;
   readonly server: {
     readonly socket: string;
     readonly datadir: string;
-    /** `auto` or absent: what is installed. */
+    /** `auto` or absent: whichever is installed. */
     readonly dialect?: 'auto' | 'mariadb' | 'mysql';
-    /** Part of the host's memory that it has for the pages of tables. */
+    /** The share of the host's memory for the InnoDB buffer pool. */
     readonly poolShare?: number;
-    /** Bytes of it, where the operator has set them. */
+    /** The size of the buffer pool in bytes, if the operator has set it. */
     readonly poolBytes?: number;
   };
 }
 
-/** `20261224-034100-3fa9c2d1`: when it began, and on which host. */
+/** `20261224-034100-3fa9c2d1`: when the backup began, and on which host. */
 export const isBackupId = (text: string): boolean => /^\d{8}-\d{6}-[0-9a-f]{8}$/.test(text);
 
-/** What a new cluster begins with. */
+/** The backup that a new cluster starts from. */
 export interface Begin {
   /** `latest`, or the id of a backup. */
   readonly which: string;
-  /** Without the binary logs behind it. */
+  /** Restore the backup without the binary logs that follow it. */
   readonly alone?: true;
-  /** With what was written before this second, ms since 1970; absent: with all that is stored. */
+  /** Restore what was written before this second, ms since 1970. Absent: all that is stored. */
   readonly moment?: number;
 }
 
-/** How messages name it. */
+/** Describes a value of `begin` for messages. */
 export const describeBegin = (text: string): string =>
   text.startsWith('latest') ? `the newest backup${text.slice('latest'.length)}` : `backup ${text}`;
 
-/** How messages and reports name it. */
+/** Describes a target for messages and reports. */
 export const describeTarget = (target: BackupTarget): string =>
   target.kind === 'directory'
     ? target.path
     : `s3://${target.bucket}${target.prefix === '' ? '' : `/${target.prefix}`}`;
 
-/** Of an address of S3; undefined for any other text. */
+/** Splits an s3:// URL into bucket and prefix; undefined for any other text. */
 export const splitBucket = (
   text: string,
 ): { readonly bucket: string; readonly prefix: string } | undefined => {
@@ -93,5 +93,5 @@ export const parseTarget = (text: string): BackupTarget | undefined => {
 /** Backups of several clusters may share one target. */
 export const folderOf = (cluster: string): string => `${cluster}/backups`;
 
-/** Beside them, so that nobody who looks for backups has to pass thousands of logs. */
+/** Binary logs have their own folder, so that listing the backups does not page through thousands of logs. */
 export const logFolderOf = (cluster: string): string => `${cluster}/logs`;

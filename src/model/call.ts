@@ -1,6 +1,6 @@
-/** How far a call to the outside may go. */
+/** The deadline and the abort signal of a call to an outside system. */
 
-/** One deadline for a whole operation, retries and backoff included. The signal reaches the bottom. */
+/** One deadline for a whole operation, retries and backoff included. The signal is passed down to the lowest layer. */
 export interface CallContext {
   readonly signal: AbortSignal;
   /** ms from now. */

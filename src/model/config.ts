@@ -12,13 +12,13 @@ export interface ClusterConfig {
   readonly expected: 'auto' | number;
   readonly members: readonly StaticMember[];
   readonly incarnation?: string;
-  /** aws-asg only: the group's name when neither metadata nor the API tells it. */
+  /** aws-asg only: the group's name, for when neither instance metadata nor the API gives it. */
   readonly group?: string;
   /** aws-asg only: the cluster is every group with these tags, not only this host's own. */
   readonly groupTags?: { readonly [key: string]: string };
-  /** aws-asg only: the lifecycle hook by which the group waits for this agent's word before it terminates an instance. */
+  /** aws-asg only: the lifecycle hook that this agent completes before the group terminates the instance. */
   readonly terminationHook?: string;
-  /** aws-asg only: the lifecycle hook by which the group waits for this agent's word before a new instance is in service. */
+  /** aws-asg only: the lifecycle hook that this agent completes before a new instance goes into service. */
   readonly launchHook?: string;
   readonly settleMs: number;
   readonly bootstrapTimeoutMs: number;
@@ -73,7 +73,7 @@ export interface AgentConfig {
   readonly services: { readonly [name: string]: ServiceConfig };
 }
 
-/** Where things are. `--root` moves all but the configuration. */
+/** The agent's paths. `--root` moves all but the configuration. */
 export interface Paths {
   readonly root: string;
   readonly config: string;
@@ -83,7 +83,7 @@ export interface Paths {
   readonly runtime: string;
 }
 
-/** The last part of a merged value's history, for `config show --origin`. */
+/** Where a merged value was last set, for `config show --origin`. */
 export interface Origin {
   readonly file: string;
   readonly line: number;

@@ -1,7 +1,7 @@
-/** A service's data on its way from one host to another: what both ends say, and how far it is. */
+/** Copying a service's data from one host to another: the protocol between the two agents, and the progress of a copy. */
 import { createHmac } from 'node:crypto';
 
-/** What a connection to a peer's agent is upgraded to. */
+/** The protocol that a connection to a peer's agent is upgraded to. */
 export const copyProtocol = 'hostkeel-copy/1';
 export const copyNonceHeader = 'x-hostkeel-nonce';
 /** A login at the server whose data is copied. */
@@ -10,61 +10,61 @@ export interface CopyLogin {
   readonly password: string;
 }
 
-/** Where the agent tells root the key for copies, and the login, on its own socket. */
+/** The path on the agent's own socket at which root gets the key for copies, and the login. */
 export const copyKeyPath = '/copy-key';
 
-/** Shows that the asker has the key, which never leaves its host. Of a nonce that the giver has made just now. */
+/** Proves that the requester has the key, without sending the key. `nonce`: a fresh one from the source host. */
 export const copyProof = (key: string, nonce: string): string =>
   createHmac('sha256', key).update(`${copyProtocol}\n${nonce}`).digest('hex');
 
-/** The giver's word that it begins; any other line says why not. */
+/** The line with which the source host starts a copy. Any other line is its reason for refusing. */
 export const copyBegins = 'go';
 
 const GiB = 1024 ** 3;
 
-/** Bytes that a copy leaves free: the server that opens it writes logs at once. */
+/** Bytes that a copy must leave free, because the server that starts on it writes logs at once. */
 export const copyReserve = (totalBytes: number): number =>
   Math.min(10 * GiB, Math.max(GiB / 4, totalBytes * 0.05));
 
-/** Written by the process that takes a copy, once a second, and read by each pass. */
+/** Written once a second by the process that receives a copy, and read by each pass. */
 export interface CopyProgress {
   readonly v: 1;
-  /** `done`: whole, opened once by a closed server, and on disk. `none`: there is nothing to begin with. */
+  /** `done`: complete, started once by a read-only server, and on disk. `none`: there is nothing to start from. */
   readonly phase: 'connecting' | 'receiving' | 'preparing' | 'done' | 'failed' | 'none';
-  /** The instance that gives it, or the backup that it is. */
+  /** The source: an instance, or a backup. */
   readonly from: string;
   readonly bytes: number;
-  /** What the data took on the other host when it began; logs of what is written meanwhile come on top. */
+  /** The size of the data on the source when the copy began. Logs of later writes come on top. */
   readonly total: number;
-  /** Of the last seconds. */
+  /** The rate over the last few seconds. */
   readonly bytesPerSecond: number;
-  /** When the last bytes came, or it was begun, ms since 1970. */
+  /** When the last bytes arrived, or else when the copy began, ms since 1970. */
   readonly movedAt?: number;
   /** Why it failed. */
   readonly because?: string;
-  /** What is done with what came, where that takes long by itself. */
+  /** What is being done with the received data, if that takes long. */
   readonly doing?: string;
-  /** Of a backup: which one it was, and up to where the data goes. */
+  /** For a restore: which backup it was, and up to which point the data goes. */
   readonly restored?: string;
-  /** Of a backup with which a server joins a cluster that has data. */
+  /** Set if the server joins a cluster that has data, and gets its own from a backup. */
   readonly joining?: JoiningBackup;
 }
 
 export interface JoiningBackup {
-  /** Up to where its data goes. */
+  /** The position at which the backup's data ends. */
   readonly position: string;
-  /** What the server that it is of had before: gtid_binlog_state or gtid_executed. */
+  /** The gtid_binlog_state or gtid_executed of the backup's source server, from before the backup. */
   readonly before: string;
-  /** When somebody began to make it, and when this host began to fetch it, ms since 1970. */
+  /** When the backup was started, and when this host began to fetch it, ms since 1970. */
   readonly made: number;
   readonly began: number;
-  /** What the disk has left beside its data and the reserve. */
+  /** Free disk space beyond the backup's data and the reserve. */
   readonly spareBytes: number;
 }
 
 /**
- * SQL for the names of tables that MySQL's CLONE leaves out without a word: it copies only InnoDB's. Those of the engines named here
- * have nothing on disk.
+ * SQL for the names of tables that MySQL's CLONE silently leaves out, because it copies only InnoDB. The other engines named
+ * here keep no data on disk.
  */
 export const leftOutByClone = `SELECT CONCAT(table_schema, '.', table_name, ' (', engine, ')') AS name FROM information_schema.tables
  WHERE table_type = 'BASE TABLE' AND engine NOT IN ('InnoDB', 'MEMORY', 'BLACKHOLE', 'FEDERATED')
@@ -72,5 +72,5 @@ export const leftOutByClone = `SELECT CONCAT(table_schema, '.', table_name, ' ('
 
 export const progressFile = 'copy.json';
 
-/** Where a copy is made: inside the data directory that it is for, which may be a disk of its own. */
+/** The directory for a copy. It is inside the target data directory, which may be a disk of its own. */
 export const copyDirectory = '.hostkeel-init';

@@ -1,20 +1,20 @@
-/** A rehearsed failover: what would happen on each host, and what would keep it from ending with one writer. */
+/** The types of a failover drill: what would happen on each host, and what would keep it from ending with one primary. */
 import type { RolesConfig } from './config.ts';
 import type { Voter } from './roles.ts';
 import type { Objection, Place } from './switchover.ts';
 
-/** What the services of this host know of how a failover runs; each tells its own part. */
+/** The settings that affect a failover. Each service of this host contributes its own part. */
 export interface DrillSettings {
   readonly fencing?: 'strict' | 'fast';
   readonly roleStore?: RolesConfig['provider'];
-  /** Which transactions of `b` are not in `a`; undefined where one of the texts cannot be read. */
+  /** The transactions of `b` that are not in `a`; undefined if either set cannot be parsed. */
   readonly lacks?: (a: string, b: string) => readonly string[] | undefined;
-  /** The members' tags follow the writer. */
+  /** Whether the members' tags are updated when the primary changes. */
   readonly tags?: boolean;
   readonly actions?: readonly DrillAction[];
-  /** Phases of hooks that are configured because a maintenance may stop them. */
+  /** The hook phases that are configured only so that a maintenance can veto them. */
   readonly vetoes?: readonly string[];
-  /** The option by which the arbiter would not recover a writer at this address; undefined when it would. */
+  /** The option that keeps Orchestrator from recovering a primary at this address; undefined if there is none. */
   readonly unrecovered?: (address: string) => string | undefined;
   /** Addresses that the arbiter may not promote. */
   readonly barred?: readonly string[];
@@ -26,7 +26,7 @@ export interface DrillAction {
   readonly user?: string;
 }
 
-/** One hook as it would be called, and what is understood of it. */
+/** One simulated call of a hook, and how the agent reads it. */
 export interface DrillHook {
   readonly phase: string;
   /** In words: `DeadMaster of 10.0.0.1:3306 → 10.0.0.2:3306`. */
@@ -40,36 +40,36 @@ export interface DrillHook {
 export interface DrillStep {
   /** ms since the arbiter named the successor, or since the loss. */
   readonly afterMs: number;
-  /** Of a decision: `create`, `acknowledge`, `wait`, … */
+  /** The kind of the decision: `create`, `acknowledge`, `wait`, … */
   readonly kind: string;
   readonly says: string;
 }
 
 export interface DrillHost extends Voter {
-  /** `lost`: that is what is rehearsed; `silent`: its agent does not answer now. */
+  /** `lost`: the host whose loss is simulated. `silent`: its agent does not answer now. */
   readonly part: 'acts' | 'lost' | 'silent';
   readonly steps: readonly DrillStep[];
 }
 
-/** Which wait is between the majority behind the claim and the opening (the lease rule in docs/roles.md). */
+/** The fence wait, from the majority's acknowledgement of the claim to the opening (the lease rule in docs/roles.md). */
 export interface DrillFence {
   readonly waitMs: number;
   readonly previousClosed: 'none' | 'ack' | 'gone' | 'lease';
-  /** Whose closing nothing proves, by name. */
+  /** Names of the hosts that are not proved closed. */
   readonly unproved: readonly string[];
 }
 
-/** What follows when the arbiter names this successor; without one the writer stays. */
+/** What happens if Orchestrator names this successor. Without a successor, the primary stays. */
 export interface DrillCase {
   readonly successor?: Place;
-  /** With exactly one open server: that of the highest epoch. */
+  /** Whether it ends with exactly one writable server, the holder of the highest epoch. */
   readonly ends: boolean;
   readonly epoch: number;
   readonly writer?: Voter;
   readonly fence?: DrillFence;
   readonly hooks: readonly DrillHook[];
   readonly hosts: readonly DrillHost[];
-  /** In their order. */
+  /** The tag changes, in order. */
   readonly tags: readonly { readonly instance: string; readonly value: string }[];
   readonly actions: readonly DrillAction[];
   readonly blocks: readonly Objection[];
@@ -78,22 +78,22 @@ export interface DrillCase {
 export interface Drill {
   readonly kind: 'drill';
   readonly what: 'loss' | 'takeover';
-  /** Who is lost, or taken over from. */
+  /** The host that is lost, or the old primary of a takeover. */
   readonly of: Voter;
-  /** That is recorded now. */
+  /** The epoch that is recorded now. */
   readonly epoch: number;
   readonly writer: Voter;
-  /** The likeliest first; the arbiter chooses, so all must end well. */
+  /** The likeliest first. Orchestrator chooses the successor, so every case must end well. */
   readonly cases: readonly DrillCase[];
-  /** What blocks every one of them. */
+  /** The problems that block every case. */
   readonly blocks: readonly Objection[];
-  /** What only makes it slower, or leaves a host behind. */
+  /** The problems that only slow the failover down, or leave a host behind. */
   readonly concerns: readonly Objection[];
 }
 
 export type DrillDecision =
   | Drill
-  /** It could not be looked. */
+  /** The cluster's state could not be read. */
   | ({ readonly kind: 'unknown' } & Objection)
   /** There is nothing to rehearse. */
   | { readonly kind: 'refuse'; readonly reasons: readonly Objection[] };

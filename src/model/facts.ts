@@ -20,14 +20,14 @@ export interface Stability {
   readonly stableForMs: number;
 }
 
-/** How a server with a role is seen, without a break. */
+/** Whether a server is writable, and since when it has been seen in that state without a gap. */
 export interface Openness {
   readonly open: boolean;
-  /** ms since boot, by this run of the agent. */
+  /** ms since boot, as seen by this agent process. */
   readonly since: number;
 }
 
-/** How the arbiter sees the cluster's living servers while one epoch is the newest that was opened. */
+/** How Orchestrator has seen the cluster's live servers since `epoch` became the newest opened epoch. */
 export interface SeenServers {
   readonly epoch: number;
   /** By host, as the arbiter names it. */
@@ -42,39 +42,37 @@ export interface Facts {
   readonly stability: Stability;
   /** The other members' agents; this host is not in it. */
   readonly peers: readonly PeerAnswer[];
-  /** When the asking of `peers` began, ms since boot: an answer proves nothing about what came later. */
+  /** When the requests to `peers` began, ms since boot. An answer proves nothing about later events. */
   readonly peersAsked?: number;
   readonly secrets: Reading<SecretBundle>;
   readonly roles: Reading<RoleRecord>;
   /** What each service's profile observed, by service name; only that profile reads its own. */
   readonly observed: { readonly [service: string]: unknown };
-  /** What each service tells the other hosts, by service name: any profile may read it, as it reads that of the peers. */
+  /** What each service publishes to the other hosts, by service name. Any profile may read it, as it reads the peers'. */
   readonly published?: { readonly [service: string]: JsonObject };
-  /** What recovers the cluster says of it, asked after `roles` was read; absent when no service here does that. */
+  /** Orchestrator's view of the cluster, requested after `roles` was read. Absent if no service here is an arbiter. */
   readonly arbiter?: Reading<ArbiterView>;
   /**
-   * Since when a majority of the voters is known to have acknowledged the highest epoch, which this instance claimed:
-   * ms since boot, anew for each start of the agent (the claim rule in docs/roles.md). Absent while that is not so.
+   * When a majority of the voters was first known to have acknowledged this instance's claim of the highest epoch (the claim
+   * rule in docs/roles.md). ms since boot, taken again after each start of the agent. Absent without such a claim or
+   * majority.
    */
   readonly claimed?: { readonly epoch: number; readonly mono: number; readonly lastProof?: number };
-  /** By service; one that could not be seen in this pass is not in it. */
+  /** By service. A server that could not be observed in this pass is left out. */
   readonly openness?: { readonly [service: string]: Openness };
-  /** Absent while the arbiter is not known. */
+  /** Absent while Orchestrator's view is unknown. */
   readonly servers?: SeenServers;
-  /** Of this host's server; absent where no daemon keeps leases (the lease rule in docs/roles.md). */
+  /** The lease of this host's server. Absent if no daemon keeps leases (the lease rule in docs/roles.md). */
   readonly lease?: LeaseView;
-  /**
-   * Epoch of the writer from whom a switchover that was asked for here failed a moment ago (the reopening rule in
-   * docs/roles.md).
-   */
+  /** The primary's epoch, if a switchover requested on this host has just failed (the reopening rule in docs/roles.md). */
   readonly failedSwitchover?: number;
   /** A person wants this host's server promoted (docs/failover.md). */
   readonly promotion?: PromotionOrder;
-  /** A person wants this host's server to begin anew with the data of the others, or asks what that would do. */
+  /** An operator wants this host's server rebuilt from the others' data, or asks what that would do. */
   readonly rebuild?: RebuildOrder;
-  /** What a copy of this host's server takes, measured by the daemon now and then. */
+  /** The size of a copy of this host's data. The daemon measures it from time to time. */
   readonly dataBytes?: number;
-  /** Given by this agent while it coordinates the restarts, and not yet back. */
+  /** The outstanding ticket that this agent gave as the coordinator of restarts. */
   readonly ticket?: RestartTicket;
   readonly state: AgentState;
 }

@@ -1,4 +1,4 @@
-/** Files as they are to be, and as they are. */
+/** The wanted content of a file, and the observed state of one. */
 import type { Text } from './secret.ts';
 
 export interface NewFile {
@@ -20,9 +20,9 @@ export interface FileState {
   readonly size?: number;
   /** ms since the epoch. */
   readonly changedAt?: number;
-  /** Content, where it was asked for; only of files of up to 4 MiB that are text. */
+  /** The content, if it was requested. Only for text files of up to 4 MiB. */
   readonly text?: string;
 }
 
-/** What a directory itself says of a file in it. */
+/** One entry of a directory listing. */
 export type Entry = Pick<FileState, 'path' | 'type'>;

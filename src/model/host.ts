@@ -1,4 +1,4 @@
-/** What this machine is. */
+/** Facts about this machine. */
 export interface HostFacts {
   readonly machineId: string;
   readonly bootId: string;

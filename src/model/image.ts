@@ -1,4 +1,4 @@
-/** What an image is made of, and what was found in one. */
+/** The specification of a machine image, and the findings from checking an image. */
 
 /** Whose content it is; a package's own directory may be changed by it. */
 export interface Place {
@@ -8,12 +8,12 @@ export interface Place {
   readonly mode: number;
 }
 
-/** Says which archive a directory was unpacked from, by its sha256. */
+/** The file that holds the sha256 of the archive from which a directory was unpacked. */
 export const archiveMarker = (path: string): string => `${path}/.hostkeel-archive`;
 
-/** Which version, and where it comes from when no repository of the host has it. */
+/** A package's exact version, and where to get it if no repository of the host has it. */
 export interface ExactPackage {
-  /** As the package manager says it; a `*` at the end stands for any rest. */
+  /** In the package manager's format. A `*` at the end matches any rest. */
   readonly version: string;
   readonly url?: string | undefined;
   readonly sha256?: string | undefined;
@@ -22,7 +22,7 @@ export interface ExactPackage {
 export interface Archive {
   readonly url: string;
   readonly sha256: string;
-  /** Its first folder is left out. */
+  /** Where the archive is unpacked, without its top folder. */
   readonly path: string;
 }
 
@@ -30,7 +30,7 @@ export interface KernelSpec {
   readonly sysctl: { readonly [key: string]: string };
   readonly hugepages?: 'always' | 'madvise' | 'never';
   readonly openFiles?: number;
-  /** Mount points of volumes of their own. */
+  /** Mount points of separate volumes. */
   readonly noatime: readonly string[];
 }
 
@@ -41,7 +41,7 @@ export interface ImageSpec {
   readonly archives: readonly Archive[];
   readonly users: readonly { readonly name: string; readonly home: string }[];
   readonly directories: readonly Place[];
-  /** Directories of services' data: there and empty in the image, the services' own once it runs. */
+  /** The services' data directories. They exist and are empty in the image, and belong to the services once it runs. */
   readonly data: readonly Place[];
   readonly files: readonly (Place & { readonly content: string })[];
   /** Files of packages that somebody else changed on purpose, before the image was made. */
@@ -50,10 +50,10 @@ export interface ImageSpec {
   readonly kernel: KernelSpec;
 }
 
-/** Installed packages: name → version and a digest of what it brought. */
+/** Installed packages: name → version and a digest of the package's contents. */
 export type Inventory = ReadonlyMap<string, { readonly version: string; readonly digest: string }>;
 
-/** What came of the specification: kept in the image beside it. */
+/** The result of applying the specification. It is kept in the image, beside the specification. */
 export interface ImageRecord {
   readonly v: 1;
   readonly packages: { readonly [name: string]: { readonly version: string; readonly digest: string } };

@@ -1,53 +1,53 @@
 /**
- * The lease on which this host's server takes writes, and how that server is closed (the closing and lease rules in
- * docs/roles.md).
+ * The types of the lease under which this host's server takes writes, and of closing that server (the closing and lease
+ * rules in docs/roles.md).
  */
 import type { JsonObject } from './json.ts';
 
-/** How to try whether an open server still commits. Statements without secrets. */
+/** A probe that tests whether a writable server still commits. Its statements contain no secrets. */
 export interface WriteProbe {
-  /** They write nothing unless the server takes writes at that very moment. */
+  /** They write nothing unless the server is writable at that very moment. */
   readonly statements: readonly string[];
   readonly intervalMs: number;
-  /** Of one try. */
+  /** The timeout of one probe. */
   readonly timeoutMs: number;
-  /** So many in a row, and the server is closed. */
+  /** After this many failures in a row, the server is closed. */
   readonly failures: number;
 }
 
-/** An own server that takes writes, or may take some from one moment to the next: the record's writer. */
+/** A local server that the guard watches. It is writable, or as the recorded primary may become so at any moment. */
 export interface Guarded {
   readonly service: string;
   /** The epoch that it holds; 0 when it is open and holds none. */
   readonly epoch: number;
-  /** Of one that holds none, ms since boot: closed then, and no proof gives it longer (the closing rule in docs/roles.md). */
+  /** When a server without an epoch is closed, ms since boot. No proof delays it (the closing rule in docs/roles.md). */
   readonly until?: number;
-  /** Which start of the server: the invocation of its unit. */
+  /** Identifies this start of the server: the invocation id of its unit. */
   readonly start: string;
-  /** Seen open. */
+  /** The server was seen writable. */
   readonly open: boolean;
   readonly unit: string;
   /** The server's local socket. */
   readonly socket: string;
-  /** Statements by rungs of the ladder, without secrets: whoever closes runs one rung after the other. */
+  /** The statements that close the server, one list per step of the ladder, to be run in order. They contain no secrets. */
   readonly closing: readonly (readonly string[])[];
   readonly note: ClosedNote;
-  /** Absent where nobody asked for it. */
+  /** Absent unless a probe is configured. */
   readonly probe?: WriteProbe;
 }
 
-/** What a pass saw of it: undefined when nobody can write there; `unknown` when that was not seen. */
+/** What a pass saw: undefined if the server cannot take writes, `unknown` if the pass could not tell. */
 export type GuardedView = Guarded | 'unknown' | undefined;
 
-/** What the state notes when the agent itself closed a server: a later look tells that from a person's decision. */
+/** The note saved when the agent itself closes a server, so that a later pass can tell that from an operator's decision. */
 export interface ClosedNote {
   readonly key: string;
-  /** Only in the place of this note: whatever else stands there is newer. */
+  /** `value` replaces only this note. Any other note under the key is newer. */
   readonly instead: JsonObject;
   readonly value: JsonObject;
 }
 
-/** Persisted for who closes when the agent is dead. */
+/** Persisted for the process that closes the server when the agent is dead. */
 export interface LeaseRecord {
   readonly guarded: Guarded;
   /** ms since boot (CLOCK_BOOTTIME). */
@@ -67,7 +67,7 @@ export interface ClosedRecord {
 
 /** What a pass knows of the lease. */
 export type LeaseView =
-  /** `end` in ms since boot. */
+  /** `end` is in ms since boot. */
   | {
       readonly kind: 'held';
       readonly epoch: number;
@@ -75,5 +75,5 @@ export type LeaseView =
       readonly end: number;
       readonly because: string;
     }
-  /** `closed`: the agent itself closed the server, and it did not open since. */
+  /** `closed`: the agent itself closed the server, which has not opened since. */
   | { readonly kind: 'none' | 'closed'; readonly because: string };

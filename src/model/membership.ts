@@ -1,8 +1,8 @@
-/** Who belongs to the cluster, as the cloud says it. */
+/** The members of the cluster, as the cloud reports them. */
 
 /**
- * A lifecycle by meaning. `reserve` is a warm pool's instance; `unknown` is a state this version does
- * not know, and is never treated as gone.
+ * An instance's lifecycle state, grouped by meaning. `reserve` is an instance in a warm pool. `unknown` is a state that this
+ * version does not know, and is never treated as gone.
  */
 export type Lifecycle = 'joining' | 'active' | 'standby' | 'leaving' | 'reserve' | 'gone' | 'unknown';
 
@@ -11,35 +11,38 @@ export interface Member {
   /** Private IPv4. Absent while the cloud has not given one. */
   readonly address?: string;
   readonly lifecycle: Lifecycle;
-  /** The cloud's own words, for people: "Pending:Wait, running". */
+  /** The cloud's own state names, for messages: "Pending:Wait, running". */
   readonly because: string;
   readonly zone?: string;
   readonly tags: { readonly [key: string]: string };
   /**
-   * Its machine does not run, by the cloud's own word: `terminated` for ever, `stopped` until somebody starts it. Absent
-   * where it runs, ends just now, or nobody says. With `forgottenSince`, `terminated` is only concluded: nobody waits for such a
-   * machine, and it may write.
+   * The cloud reports that the machine does not run: `terminated` forever, or `stopped` until somebody starts it. Absent if
+   * it runs, is shutting down, or its state is unknown. With `forgottenSince`, `terminated` is only inferred: nobody waits
+   * for such a machine, but it may still take writes.
    */
   readonly machine?: 'stopped' | 'terminated';
-  /** The cloud lists it and says nothing of its machine, which is new or in a disrupted zone: address and tags are those of earlier lists. */
+  /**
+   * The group lists the instance but the cloud does not describe it, because it is new or in a disrupted zone. Its address
+   * and tags are from earlier lists.
+   */
   readonly undescribed?: true;
-  /** Set by the agent: the tags that it had before its group took them away, as it does from one that leaves. */
+  /** Set by the agent: the instance's tags from before its group removed them, as it does for a leaving instance. */
   readonly formerTags?: Member['tags'];
-  /** It leaves, and the cloud waits for somebody's word before it takes the machine away. */
+  /** The instance is leaving, and a lifecycle hook holds back its termination. */
   readonly held?: true;
   /**
-   * It begins to leave and runs on: a load balancer may send its last clients away for minutes before the cloud waits for somebody's
-   * word, if it does at all.
+   * The instance is starting to leave and still runs. A load balancer may drain its connections for minutes before a
+   * lifecycle hook holds it, if one does at all.
    */
   readonly draining?: true;
-  /** It is new, and the cloud waits for somebody's word before it counts it as in service. */
+  /** The instance is new, and a lifecycle hook holds it back from going into service. */
   readonly launching?: true;
   /**
    * Set by the agent, never by a cloud: when a complete reading first lacked this member, ms of the monotonic
    * clock. It stays listed as `unknown`, then as `gone` (docs/roles.md, members and voters).
    */
   readonly absentSince?: number;
-  /** Set by the agent: since when each complete reading said that the cloud does not know it any more, ms likewise. */
+  /** Set by the agent: since when the cloud has not known the instance in any complete reading, monotonic ms. */
   readonly forgottenSince?: number;
 }
 
@@ -51,9 +54,9 @@ export interface MemberList {
   /** How many members the group wants (DesiredCapacity, or the number of static members). */
   readonly desired: number;
   readonly members: readonly Member[];
-  /** Ids of earlier lists that the cloud was asked for and does not know. Absent: none. */
+  /** Ids from earlier lists that the cloud was asked about and does not know. Absent: none. */
   readonly forgotten?: readonly string[];
-  /** Such ids that are in the group no more, and for whose machines the cloud does not answer. Absent: none. */
+  /** Ids from earlier lists that have left the group, and about whose machines the cloud does not answer. Absent: none. */
   readonly unanswered?: readonly string[];
 }
 

@@ -1,26 +1,26 @@
-/** What one agent tells the others on /peer. */
+/** The status that an agent publishes to the other agents on /peer. */
 import type { JsonObject } from './json.ts';
 import type { Holder } from './roles.ts';
 import type { EffectsRecord } from './state.ts';
 import type { Serving } from './verdict.ts';
 
-/** The one host that may restart the one unit now. */
+/** Permits one host to restart one unit now. */
 export interface RestartTicket {
   readonly instance: string;
   readonly unit: string;
 }
 
-/** What restarts are governed by. */
+/** The part of a status by which restarts are coordinated. */
 export interface GovernorStatus {
-  /** Nothing failed, was waited for or was changed in the last pass; a pending restart is no ailment. */
+  /** Nothing failed, waited or changed in the last pass. A pending restart does not count against this. */
   readonly well: boolean;
   /** Units whose restart waits for its turn. */
   readonly wants: readonly string[];
-  /** Given by this agent, while it coordinates. */
+  /** The ticket that this agent has given as the coordinator. */
   readonly ticket?: RestartTicket;
 }
 
-/** A check that did not pass. Level and outcome are texts: a newer agent may have other words. */
+/** A check that did not pass. Level and outcome are plain strings, because a newer agent may use other values. */
 export interface AilingCheck {
   readonly service: string;
   readonly check: string;
@@ -34,16 +34,16 @@ export interface About {
   /** Age of `checks` and `stages`, ms; absent until the first cycle has ended. */
   readonly checkedMs?: number;
   readonly checks: readonly AilingCheck[];
-  /** Those that failed or wait. */
+  /** The stages that failed or are waiting. */
   readonly stages: readonly { readonly name: string; readonly result: string; readonly waitsFor?: string }[];
-  /** Its newest cycle did not come to its end. */
+  /** The agent's latest cycle did not finish. */
   readonly failing?: true;
-  /** It runs with an older configuration than that on its disk. */
+  /** The agent runs with an older configuration than the one on its disk. */
   readonly refused?: true;
-  /** Nothing would close its server after the end of its agent, so that server gets no lease. */
+  /** Nothing would close the server if its agent died, so the server gets no lease. */
   readonly unfenced?: true;
   readonly lease?: 'held' | 'lost';
-  /** Instance to which a switchover that was asked for here moves the writes. */
+  /** The target instance of a switchover that was requested on this host. */
   readonly switchesTo?: string;
 }
 
@@ -54,48 +54,45 @@ export interface PeerStatus {
   readonly cluster: string;
   readonly incarnation: string;
   /**
-   * How old what is told of its server is, ms: 0 at rest, else since the newest look of the cycle that is under way, or of
-   * the guard that found the server as it is told. Absent: an older agent.
+   * The age of the report about the server, ms. 0 between cycles. During a cycle, the time since it last observed the
+   * server, or since the guard last found the server as reported. Absent: an older agent.
    */
   readonly ageMs?: number;
   /** Digest of the member list this agent sees; empty while it has none. */
   readonly digest: string;
   /** How long that digest has been the same, ms, monotonic. */
   readonly stableForMs: number;
-  /** `new`: this agent has not read the store since its state was new or lost: it answers unknown. */
+  /** `new`: the agent has not read the role store since its state was new or lost, so its answers count as unknown. */
   readonly record: 'new' | 'read';
   /** Highest valid writer epoch that it has persisted: its acknowledgement. 0 when none. */
   readonly acknowledged: number;
   /** Number of the voter list under which it acknowledged. */
   readonly voters: number;
   /**
-   * How long ago it last answered a writer of an epoch below the acknowledged one, who asked to prolong a lease, ms; since its
-   * start when none asked. Absent: an older agent.
+   * ms since the agent last answered a request to renew the lease of an epoch below its acknowledged one. Without such a
+   * request, ms since the agent started. Absent: an older agent.
    */
   readonly lastProofMs?: number;
-  /** Epochs whose opening it knows of on its own host: closed and will not be opened again. */
+  /** Epochs of this host that the agent has closed and will not open again. */
   readonly closedEpochs: readonly number[];
   readonly holder?: Holder;
-  /** A person paused it: its server may not be promoted (the pause rule in docs/roles.md). */
+  /** An operator paused this agent, so its server may not be promoted (the pause rule in docs/roles.md). */
   readonly paused?: true;
-  /**
-   * Epoch of the writer from whom a switchover that was asked for here failed a moment ago (the reopening rule in
-   * docs/roles.md).
-   */
+  /** The primary's epoch, if a switchover requested on this host has just failed (the reopening rule in docs/roles.md). */
   readonly failedSwitchover?: number;
-  /** What it did after the newest epochs, without what was said of it. Absent: nothing, or an older agent. */
+  /** The agent's follow-up actions for the newest epochs, without their details. Absent: none, or an older agent. */
   readonly effects?: EffectsRecord['epochs'];
   /** Absent in the first cycle of an agent. */
   readonly governor?: GovernorStatus;
   /** Absent: an older agent. */
   readonly about?: About;
-  /** What its server does at this moment; only for who asked for a look. */
+  /** What the server is serving at this moment. Included only on request. */
   readonly serving?: Omit<Serving, 'because'>;
   /** Per service, what its profile publishes (`mysql`: blank, gtid, …). */
   readonly services: { readonly [service: string]: JsonObject };
 }
 
-/** One asked peer. */
+/** The result of asking one peer. */
 export interface PeerAnswer {
   readonly instance: string;
   readonly address: string;

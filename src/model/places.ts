@@ -1,7 +1,7 @@
-/** Fixed places of the agent, below the root. */
+/** The agent's fixed paths, relative to the root. */
 export const stateDirectory = '/var/lib/hostkeel';
 /** Written by Orchestrator's user, emptied by the agent. */
 export const inboxDirectory = `${stateDirectory}/inbox`;
 export const runtimeDirectory = '/run/hostkeel';
-/** Says which takeovers and recoveries a declared maintenance stops; written by the agent, read by the hook. */
+/** Declares a maintenance, which vetoes takeovers and recoveries. The agent writes it, and the hook reads it. */
 export const vetoPath = `${runtimeDirectory}/veto.json`;

@@ -1,4 +1,4 @@
-/** What is to be done, as data. */
+/** The plan of a pass as data: the stages with their steps, and the results of running them. */
 import type { Exit } from './errors.ts';
 import type { Trial } from './state.ts';
 import type { Step } from './step.ts';
@@ -12,14 +12,14 @@ export interface Skip {
 /** Why a stage stops short of its end. */
 export type Stop =
   | WaitWant
-  /** `attempt`: it was a failed one, not a finding: the next waits longer. */
+  /** `attempt`: an attempt failed, as opposed to a refusal up front. The next attempt waits longer. */
   | (RefuseWant & { readonly attempt?: true })
   | { readonly kind: 'backoff'; readonly until: number; readonly because: string };
 
-/** Says of a stage that its services run with the files from before, because they do not run with the wanted ones. */
+/** Names the stage which reports that a stage's services keep their previous files, because the wanted ones fail. */
 export const settingsStage = (stage: string): string => `${stage}/settings`;
 
-/** Under which note of the state a stage's settings and the server's word on them are kept. */
+/** The key of the state note that holds a stage's settings and the server's verdict on them. */
 export const judgedNote = (stage: string): string => `${stage}.judged`;
 
 export interface PlannedStage {
@@ -32,15 +32,15 @@ export interface PlannedStage {
   readonly skip?: string;
   readonly steps: readonly Step[];
   readonly skips: readonly Skip[];
-  /** What is not done now and why: a held restart, for instance. Does not stop the stage. */
+  /** What is postponed and why, such as a held restart. It does not stop the stage. */
   readonly pending: readonly Skip[];
   /** Units among the pending whose restart waits for this host's turn. */
   readonly awaitsTurn?: readonly string[];
   /** After the steps, or instead of them. Absent: the stage is as desired once the steps are done. */
   readonly stop?: Stop;
-  /** Of a stage that waits for its own services. */
+  /** Set for a stage that waits for its own services to come up. */
   readonly trial?: Trial;
-  /** Its services keep files that are not the wanted ones. */
+  /** The stage's services keep their previous files instead of the wanted ones. */
   readonly keepsPrevious?: true;
   /** Unified diff per file that would be written; secrets redacted. */
   readonly diffs: readonly { readonly path: string; readonly diff: string }[];
@@ -64,13 +64,13 @@ export interface StageResult {
   readonly durationMs: number;
   readonly done: readonly string[];
   readonly waitingFor: readonly string[];
-  /** Since when it waits for the same reason, ms since the epoch, and how long by now, ms; absent where it does not wait. */
+  /** Since when (ms since the epoch) and how long (ms) the stage has waited for one reason. Absent unless it waits. */
   readonly waitingSince?: number;
   readonly waitedMs?: number;
   readonly pending: readonly Skip[];
 }
 
-/** In `waitingFor` of a stage that depends on one that waits. */
+/** The entry in `waitingFor` of a stage that depends on a waiting stage. */
 export const awaitedStage = (name: string): string => `stage ${name}`;
 
 /** The stages that wait for something of their own, not for another stage. */
@@ -80,7 +80,7 @@ export const waitingStages = (stages: readonly StageResult[]): readonly StageRes
       result === 'waiting' && !stages.some(({ name }) => waitingFor.includes(awaitedStage(name))),
   );
 
-/** One cycle's result: the sentence comes from `report`. */
+/** One cycle's result. `report` turns it into a sentence. */
 export interface Outcome {
   readonly stages: readonly StageResult[];
   readonly changed: boolean;

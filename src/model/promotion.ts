@@ -1,27 +1,27 @@
-/** The last resort: a person promotes this host, because the writer is gone and nobody names a successor (docs/failover.md). */
+/** Manual promotion, the last resort when the primary is gone and nothing names a successor (docs/failover.md). */
 import type { Voter } from './roles.ts';
 import type { Objection } from './switchover.ts';
 
 /**
- * Asked for on this host, and not yet claimed. In memory only: an agent that was started anew has to be asked again,
- * and no forgotten order comes true hours later.
+ * A promotion that was requested on this host and is not yet claimed. It is kept in memory only, so that a forgotten order
+ * cannot take effect hours later. After a restart of the agent it must be requested again.
  */
 export interface PromotionOrder {
-  /** The highest epoch when it was asked for: only the next one is claimed by it. */
+  /** The highest epoch at the time of the request. The order claims only the next one. */
   readonly epoch: number;
-  /** GTID sets, as they were told then, of which this server may lack something. */
+  /** The GTID sets, as reported at that time, whose transactions this server is allowed to lack. */
   readonly givesUp: readonly string[];
 }
 
 export interface PromotionWish {
-  /** Instance or address; no other than this host's. */
+  /** Instance id or address. It must be this host's. */
   readonly target?: string;
   readonly givesUp: 'all' | PromotionOrder['givesUp'];
 }
 
 /** Transactions that are given up, or would have to be. */
 export interface Lacked {
-  /** By name, as far as the sets tell. */
+  /** The GTIDs, as far as the sets show them. */
   readonly gtids: string;
   /** Who has them, or had: "i-3 (10.0.0.3) has". */
   readonly whose: string;
@@ -32,31 +32,31 @@ export interface Lacked {
 /** What a promotion would do. */
 export interface PromotionPlan {
   readonly kind: 'plan';
-  /** That is to be claimed. */
+  /** The epoch to claim. */
   readonly epoch: number;
-  /** Who may have written, or claimed without ever writing. */
+  /** The hosts that may have taken writes, or that claimed without ever opening. */
   readonly from: readonly Voter[];
   readonly to: Voter;
   readonly givesUp: readonly Lacked[];
-  /** In words, in order. */
+  /** What will happen, as sentences in order. */
   readonly sentences: readonly string[];
 }
 
 export type PromotionDecision =
   | PromotionPlan
-  /** The highest epoch is this server's already: it goes on by itself. */
+  /** This server already holds the highest epoch, and goes on by itself. */
   | { readonly kind: 'held'; readonly epoch: number; readonly to: Voter }
-  /** It could not be looked. */
+  /** The cluster's state could not be read. */
   | ({ readonly kind: 'unknown' } & Objection)
-  /** Everything that is missing, at once. */
+  /** All unmet conditions at once. */
   | { readonly kind: 'refuse'; readonly reasons: readonly Objection[] };
 
-/** What is seen of a promotion, in this order. */
+/** The observable steps of a promotion, in order. */
 export const promotionSteps = ['claimed', 'acknowledged', 'closed', 'opened'] as const;
 export type PromotionStep = (typeof promotionSteps)[number];
 
 export interface PromotionProgress {
   readonly steps: readonly PromotionStep[];
-  /** `overtaken`: another one claimed. Absent while it goes on. */
+  /** `overtaken`: another host claimed. Absent while the promotion is in progress. */
   readonly result?: 'done' | 'overtaken';
 }

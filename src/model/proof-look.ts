@@ -1,29 +1,32 @@
-/** What this host last saw of the proofs of backups: left by its timed run, for the agent, whose loop asks no target. */
+/**
+ * What this host last saw of the proofs (test restores) of backups. A scheduled run writes it for the agent, whose loop
+ * never reads the target.
+ */
 
 export interface ProofLook {
   readonly v: 1;
-  /** Since when the cluster wants its backups proved: ms since 1970 by this host's clock, as all times of it. */
+  /** Since when test restores are wanted for the cluster. Like all times here, ms since 1970 on this host's clock. */
   readonly since: number;
-  /** When the target was last seen. */
+  /** When the target was last read. */
   readonly at: number;
   /** The last backup that was restored and checked, on whichever host. */
   readonly proved?: { readonly id: string; readonly at: number };
-  /** What is restored here, and where; still there after a run that was killed. */
+  /** The backup that this host is restoring, and where. It stays set if the run was killed. */
   readonly proving?: { readonly id: string; readonly at: number; readonly scratch: string };
-  /** The last one that could not be proved here, if none was proved since. */
+  /** The last backup whose test restore failed on this host, if none has succeeded since. */
   readonly failed?: { readonly id: string; readonly at: number; readonly because: string };
-  /** The last look failed. */
+  /** The last check of the target failed. */
   readonly unseen?: { readonly at: number; readonly because: string };
-  /** Until then it is for other hosts to prove one. */
+  /** This host leaves test restores to other hosts until this time. */
   readonly rests?: number;
-  /** Why this host proves none. */
+  /** Why this host runs no test restores. */
   readonly idle?: string;
 }
 
 /** Below the agent's state directory. */
 export const proofLookFile = 'backup-proofs.json';
 
-/** Undefined where no run has looked yet. */
+/** Undefined if no run has checked the target yet. */
 export const decodeProofLook = (text: string | undefined): ProofLook | undefined => {
   try {
     const value = JSON.parse(text ?? '') as ProofLook | null;

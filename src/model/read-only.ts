@@ -1,2 +1,5 @@
-/** Whether a server's `read_only` lets clients write: a number, and from MariaDB 12 on a text. A server that does not say is not open. */
+/**
+ * Whether a value of `read_only` lets clients write. It is a number, or a string from MariaDB 12 on. A missing value does
+ * not count as writable.
+ */
 export const meansOpen = (readOnly: unknown): boolean => /^(0|OFF)$/.test(String(readOnly));

@@ -1,4 +1,4 @@
-/** What was learned from the outside, where "could not look" is a value of its own. */
+/** The result of reading an outside system. "Could not be read" is a value of its own. */
 import type { Instant } from './time.ts';
 
 export interface Known<T> {
@@ -7,11 +7,11 @@ export interface Known<T> {
   readonly at: Instant;
 }
 
-/** Could not look. `lastGood` is the newest complete answer, kept so that nobody acts on an empty one. */
+/** The read failed. `lastGood` is the newest complete answer, kept so that nobody acts on an empty one. */
 export interface Unknown<T> {
   readonly kind: 'unknown';
   readonly because: string;
-  /** It was asked and answered, but not whoever logs in so. */
+  /** The service answered, but refused this login. */
   readonly denied?: true;
   readonly lastGood?: Known<T>;
 }

@@ -1,42 +1,42 @@
-/** A server gives its data up for that of the others, because a person asked for it (docs/failover.md). */
+/** The types of a rebuild, in which an operator has a server's data replaced with that of the others (docs/failover.md). */
 import type { Voter } from './roles.ts';
 import type { Objection } from './switchover.ts';
 
 /**
- * What each pass is told of a person's order. In memory only: an agent that dies before the old data is put aside leaves a server
- * that runs on with it.
+ * The operator's order, as each pass gets it. It is kept in memory only: if the agent dies before the old data is moved
+ * aside, the server keeps running on that data.
  */
 export type RebuildOrder =
-  /** Nothing is to happen: it is looked for what the others could give. */
+  /** Changes nothing, and only finds out what the other hosts could provide. */
   | { readonly kind: 'look' }
   | {
       readonly kind: 'go';
-      /** Whose data it is for, by the marker: no other data is touched by it. */
+      /** The server identity in the marker of the data to replace. The order touches no other data. */
       readonly server: string;
       readonly discards: boolean;
-      /** Since when every other agent that asks hears of it, ms since boot: two hosts must not begin at once. */
+      /** Since when the order is published to the other agents, ms since boot. Two hosts must not start at once. */
       readonly toldSince?: number;
     }
-  /** What earlier ones have kept is removed: these directories, and none that came since a person saw them. */
+  /** Removes data that earlier rebuilds kept: only these directories, and none created since the operator saw the list. */
   | { readonly kind: 'forget'; readonly kept: readonly string[] };
 
 export interface RebuildPlan {
   readonly kind: 'plan';
-  /** Of the data that is given up. */
+  /** The server identity of the data that is given up. */
   readonly server: string;
   readonly datadir: string;
   readonly writer: Voter;
-  /** Who gives a copy; absent where the writer's binary logs hold everything. */
+  /** The source of the copy. Absent if the primary's binary logs hold everything. */
   readonly from?: Voter;
-  /** Transactions that the writer lacks, by name; absent where nobody can tell. */
+  /** The transactions that the primary lacks; absent if that cannot be determined. */
   readonly errant?: readonly string[];
   /** When they were first seen, ms since the epoch. */
   readonly since?: number;
-  /** Shows one of them, in the data as it is now. */
+  /** A command that shows one of them in the current data. */
   readonly show?: string;
-  /** Bytes a second that a copy is held to. */
+  /** The rate limit of the copy, in bytes per second. */
   readonly bytesPerSecond?: number;
-  /** What the new data takes, by the agent of who gives it; absent while that does not tell. */
+  /** The size of the new data, as the source's agent reports it. Absent until it does. */
   readonly comingBytes?: number;
   readonly freeBytes: number;
   readonly totalBytes: number;
@@ -44,38 +44,38 @@ export interface RebuildPlan {
 
 export type RebuildDecision =
   | RebuildPlan
-  /** It follows the writer, and has nothing that this lacks. */
+  /** The server replicates from the primary, and has nothing that the primary lacks. */
   | { readonly kind: 'well'; readonly plan: RebuildPlan }
   | ({ readonly kind: 'unknown' } & Objection)
-  /** Everything that speaks against it, at once. */
+  /** All objections at once. */
   | { readonly kind: 'refuse'; readonly reasons: readonly Objection[] };
 
-/** What is seen of it, in this order. */
+/** The observable steps of a rebuild, in order. */
 export const rebuildSteps = ['aside', 'filled', 'follows'] as const;
 export type RebuildStep = (typeof rebuildSteps)[number];
 
-/** What one reading of this host tells. */
+/** The state of a rebuild, from one reading of this host. */
 export interface RebuildView {
   readonly decision: RebuildDecision;
   /** The data directory could be read. */
   readonly seen: boolean;
-  /** Whose data is here now; absent while there is none. */
+  /** The server identity of the data that is here now; absent while there is none. */
   readonly server?: string;
-  /** From when the old data was put aside until the new server follows. `at`: ms since the epoch. */
+  /** Set from when the old data is moved aside until the new server replicates. `at`: ms since the epoch. */
   readonly going?: {
     readonly of: string;
     readonly at: number;
     readonly steps: readonly RebuildStep[];
-    /** The new server has its data, and something that no waiting mends: it may begin anew. */
+    /** The new server has its data, but also a problem that waiting will not fix. The rebuild may start over. */
     readonly broken?: true;
   };
-  /** Why it cannot follow by itself, where the configuration wants it rebuilt for that without a person. */
+  /** Why the server cannot replicate, if the configuration asks for an automatic rebuild in that case. */
   readonly cause?: string;
   readonly datadir: string;
-  /** It is the open writer, or follows that and has nothing that it lacks: nobody needs older data for it. */
+  /** The server is the writable primary, or its replica without errant transactions. Older data is then not needed. */
   readonly whole: boolean;
-  /** Directories with data that was kept. */
+  /** Directories with old data that rebuilds have kept. */
   readonly kept: readonly string[];
-  /** These are being removed. */
+  /** Whether those directories are being removed. */
   readonly removing: boolean;
 }

@@ -1,4 +1,4 @@
-/** What many remedies name: the pages of the documentation, and commands that work as they are typed on a host. */
+/** Texts that many remedies share: the paths of documentation pages, and commands that work as typed on a host. */
 
 /** Where the package installs docs/. Not below /usr/share/doc, which small images leave out. */
 export const docsFolder = '/usr/share/hostkeel/docs';
@@ -12,5 +12,5 @@ export const docPage = (name: string): string => `${docsFolder}/${name}.md`;
  */
 export const startAgent = 'agent config validate && systemctl start --no-block hostkeel';
 
-/** Until its host has converged once, the unit counts as starting, and `systemctl reload` would only wait for that. */
+/** Until the host has converged once, the unit counts as starting, and `systemctl reload` would only wait for that. */
 export const reloadAgent = 'systemctl kill --kill-who=main --signal=HUP hostkeel';

@@ -1,4 +1,4 @@
-/** Who may write: the record of epochs (the record rule in docs/roles.md). */
+/** The types of the role record, whose epochs say which server may take writes (the record rule in docs/roles.md). */
 
 /** A holder is an instance and the server's own identity, never an address. */
 export interface Holder {
@@ -7,17 +7,17 @@ export interface Holder {
   readonly server: string;
 }
 
-/** By which a server is closed once nothing proves its epoch any more, ms: L, W, F and C of the lease rule in docs/roles.md. */
+/** The times within which a server is closed once its proofs stop, ms: L, W, F and C of the lease rule in docs/roles.md. */
 export interface HolderTerms {
   /** L: how long a proof holds, from the instant before it was asked for. */
   readonly leaseMs: number;
-  /** W: until a dead or hung agent is noticed, so that something else closes. */
+  /** W: the time until a dead or hung agent is noticed, so that another process closes the server. */
   readonly noticeMs: number;
-  /** F: bound of closing, from its first step. */
+  /** F: the longest time that closing takes, from its first step. */
   readonly closeMs: number;
-  /** C: by how much a proof may be behind. */
+  /** C: how stale a proof may be. */
   readonly staleMs: number;
-  /** Whoever is asked to prove its lease hears for which epoch. */
+  /** The holder names its epoch when it asks for a proof of its lease. */
   readonly named?: true;
 }
 
@@ -29,11 +29,11 @@ export interface WriterEntry {
   /** UIDs that the raft leader listed as ended when this was claimed. */
   readonly recoveries: readonly string[];
   readonly reason: string;
-  /** It comes of a takeover, which may have opened the holder before that one claimed. Release f010111 wrote it into `reason` alone. */
+  /** The claim follows a takeover, which may have opened the holder first. Release f010111 records that only in `reason`. */
   readonly takeover?: boolean;
-  /** The cluster begins with data that is older: whatever binary logs say, they do not hold all of it. */
+  /** The cluster began with existing data. The binary logs do not hold all of it, even if they look complete. */
   readonly adopted?: boolean;
-  /** How its holder keeps its lease: its successor waits by that. Release f010111 wrote none. */
+  /** The terms of the holder's lease, by which its successor waits. Release f010111 wrote none. */
   readonly terms?: HolderTerms;
   /** The claimant's executed GTID set. */
   readonly baseGtid: string;
@@ -66,13 +66,13 @@ export interface Ticket {
   readonly number: number;
   readonly instance: string;
   readonly unit: string;
-  /** `done` by its holder, or `void` because the holder is gone for good. Absent: it is out. */
+  /** `done` by its holder, or `void` because the holder is gone for good. Absent: the ticket is still outstanding. */
   readonly ended?: 'done' | 'void';
 }
 
 /**
- * Which server of an ensemble an instance is: the number that its configuration and its data carry. The highest epoch
- * of a slot counts; only the holder of that one may run.
+ * A claim of a slot: a server's number in an ensemble, which its configuration and its data carry. Only the holder of a
+ * slot's highest epoch may run.
  */
 export interface SlotEntry {
   readonly v: 1;
@@ -82,14 +82,14 @@ export interface SlotEntry {
   readonly epoch: number;
   readonly instance: string;
   readonly address: string;
-  /** Identity of the data volume: a slot goes with its data. */
+  /** The identity of the data volume. A slot stays with its data. */
   readonly volume: string;
-  /** One of the first slots, which nobody had before: its empty data is the beginning and not a loss. */
+  /** The first claim of one of the initial slots. Its empty data is a fresh start, not a loss. */
   readonly founding: boolean;
   readonly at: string;
 }
 
-/** Who does what must be done once for the whole cluster. The highest epoch counts; the next one follows a holder that is gone. */
+/** A claim of a task that runs once per cluster. The highest epoch counts. The next is claimed when the holder is gone. */
 export interface OnceEntry {
   readonly v: 1;
   readonly service: string;
@@ -98,17 +98,17 @@ export interface OnceEntry {
   readonly at: string;
 }
 
-/** A person's word that the arbiter is to recover nothing for a while. The newest number counts; numbers go up by one. */
+/** An operator's order that Orchestrator recover nothing for a while. Numbers go up by one, and the newest counts. */
 export interface ClusterPause {
   readonly number: number;
   readonly by: string;
   readonly reason: string;
-  /** Where it was said. */
+  /** The host on which the pause was ordered. */
   readonly instance: string;
   readonly at: string;
-  /** Over from then on; one that ends the pause before it says the present time. */
+  /** When the pause ends. An entry that ends the previous pause has the current time here. */
   readonly until: string;
-  /** It was over, and the arbiter was seen to recover again: what stops it afterwards is somebody else's decision. */
+  /** The pause ended, and recoveries were seen enabled again. If they are disabled after that, somebody else meant it. */
   readonly lifted?: true;
 }
 
@@ -127,7 +127,7 @@ export interface RoleRecord {
   readonly slots?: readonly SlotEntry[];
   /** By epoch. Absent when there never was one. */
   readonly once?: readonly OnceEntry[];
-  /** Entries of a version this agent does not know: it keeps its state and claims or opens nothing. */
+  /** Keys of entries in a version that this agent does not know. It then keeps its state, and claims and opens nothing. */
   readonly foreign: readonly string[];
 }
 

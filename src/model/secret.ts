@@ -1,4 +1,4 @@
-/** A value that prints as its name. Only `host/reveal.ts` may open it (held by the architecture test). */
+/** A secret value that prints as its name. Only `host/reveal.ts` may reveal it, which the architecture test enforces. */
 
 import { createHmac } from 'node:crypto';
 
@@ -43,14 +43,14 @@ const encoders = {
 
 export type Encoding = keyof typeof encoders;
 
-/** Clear text for one place: what surrounds it cannot be broken out of. */
+/** Escapes a value so that it cannot break out of a quoted string of that language. */
 export const encodeText = (value: string, encoding: Encoding): string => encoders[encoding](value);
 
-/** The same secret, written so that it may stand in a quoted string of that language. */
+/** The same secret, escaped for a quoted string of that language. */
 export const encodeSecret = (secret: Secret, encoding: Encoding): Secret =>
   new Secret(secret.name, secret.version, encodeText(openSecret(secret), encoding));
 
-/** Another secret made from this one, the same on every host; it does not lead back to the first. */
+/** Derives another secret from this one. It is the same on every host, and does not reveal the original. */
 export const deriveSecret = (secret: Secret, purpose: string): Secret =>
   new Secret(
     `${purpose} from ${secret.name}`,
@@ -65,10 +65,10 @@ export const deriveSecret = (secret: Secret, purpose: string): Secret =>
 export const secretTag = (secret: Secret): string =>
   createHmac('sha256', secret.name).update(openSecret(secret)).digest('hex').slice(0, 6);
 
-/** Whether the value has a form that its reader would misunderstand; the answer is all that is learned. */
+/** Tests the value for a form that its reader would misunderstand. Only the answer is revealed. */
 export const secretMatches = (secret: Secret, form: RegExp): boolean => form.test(openSecret(secret));
 
-/** Text with secrets in it: parts are joined without a separator when it is opened at the very end. */
+/** Text with secrets in it. The parts are joined without a separator when it is finally revealed. */
 export type Text = readonly (string | Secret)[];
 
 /** How a text is shown to people: secrets by their names. */
@@ -87,14 +87,14 @@ export interface SecretBundle {
   readonly name: string;
   readonly version: string;
   readonly credentials: { readonly [purpose: string]: Credential };
-  /** What is probably a mistake in it, by names of keys alone. */
+  /** Probable mistakes in the secret. They name only keys, never values. */
   readonly doubts?: readonly string[];
-  /** Each key that stands twice in it, with both places. The last one counts. Absent when there is none. */
+  /** Each key that occurs twice, with both places. The last one counts. Absent if there is none. */
   readonly duplicates?: readonly string[];
 }
 
 export const keepOne = 'delete one of the two; a cluster that runs uses the last one';
 
-/** What to do for want of a key, with what is probably a mistake in the others. */
+/** The remedy for a missing key, followed by the probable mistakes in the other keys. */
 export const withDoubts = (remedy: string, { doubts = [] }: Pick<SecretBundle, 'doubts'>): string =>
   [remedy, ...doubts].join('; ');

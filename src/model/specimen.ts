@@ -1,4 +1,4 @@
-/** A made-up host with everything known: what a configuration is rendered for where there is no host. Pure. */
+/** A placeholder host with all its facts, for rendering a configuration when there is no real host. Pure. */
 import type { AgentConfig } from './config.ts';
 import type { HostFacts } from './host.ts';
 import type { Identity } from './membership.ts';
@@ -14,10 +14,10 @@ export interface Specimen {
   readonly secrets: SecretBundle;
 }
 
-/** A common size; less where the configuration says so. */
+/** A typical memory size. The configuration may set a smaller one. */
 const typicalBytes = 16 * 1024 ** 3;
 
-/** `keys`: those of its secret. Addresses are those reserved for documentation. */
+/** `keys`: the keys of the service's secret. The addresses are from the range reserved for documentation. */
 export const specimenOf = ({ cluster, host }: AgentConfig, keys: readonly string[] = []): Specimen => {
   const count = cluster.expected === 'auto' ? 3 : cluster.expected;
   const members = Array.from({ length: count }, (_, i) => ({

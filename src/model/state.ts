@@ -8,29 +8,29 @@ import type { Instant } from './time.ts';
 
 /** What a running unit has loaded: recorded at the start or reload that loaded it. */
 export interface LoadedRecord {
-  /** Fingerprint of what only a restart takes up. */
+  /** Fingerprint of the settings that need a restart. */
   readonly cold: string;
-  /** Fingerprint of what a reload takes up. */
+  /** Fingerprint of the settings that a reload applies. */
   readonly hot: string;
   readonly invocation: string;
 }
 
-/** What is wanted of a unit, while nobody knows yet whether it lives with it. */
+/** A unit's wanted settings, while it is not yet known whether the unit runs with them. */
 export interface UnitTrial {
   readonly cold: string;
   readonly hot: string;
-  /** A start has taken it up. */
+  /** The unit has been started with these settings. */
   readonly started: boolean;
   /** systemd's count of its restarts when the trial began. */
   readonly restarts: number;
 }
 
-/** One try of a stage's own services. Other files, and the start that takes them up, each begin another one. */
+/** One attempt to bring up a stage's services. Changed files begin a new trial, and so does the start that loads them. */
 export interface Trial {
   /** ms since boot. */
   readonly since: number;
   readonly units: { readonly [unit: string]: UnitTrial };
-  /** Others are waited for: its time begins anew after that. */
+  /** The stage waits for others. The trial's time starts again after that. */
   readonly rests?: true;
 }
 
@@ -40,38 +40,38 @@ export interface StageRecord {
   /** ms since the epoch. */
   readonly at: number;
   readonly failures: number;
-  /** Of a failure. */
+  /** Set after a failure. */
   readonly exit?: Exit;
   readonly remedy?: string;
-  /** Not before this wall time, ms; a person can reset it. */
+  /** No retry before this wall time, ms. An operator can reset it. */
   readonly retryAt?: number;
-  /** Paths whose previous version was kept in the running attempt, for roll back. */
+  /** Paths whose previous version was kept during the current attempt, for a rollback. */
   readonly changed: readonly string[];
-  /** A service in use had to wait with its restart for the changed files: until then it runs with the previous ones. */
+  /** A service in use had to wait with its restart for the changed files. Until then it runs with the previous ones. */
   readonly awaited?: true;
-  /** Since the stage waits for this host's own services, until they are known to live. */
+  /** Set from when the stage waits for this host's own services until they are known to be up. */
   readonly trial?: Trial;
 }
 
-/** Files with which a service in use did not come to life. They are kept from it until they are other ones. */
+/** Files with which a service in use did not come up. They are not written again until the wanted content changes. */
 export interface RejectedRecord {
   /** By path, the sha256 of the wanted content; empty: the file was not wanted. */
   readonly files: { readonly [path: string]: string };
-  /** Those of them that were new. */
+  /** The paths among them that had changed. */
   readonly changed: readonly string[];
   readonly because: string;
   /** ms since the epoch. */
   readonly at: number;
   /**
-   * Failures of the stage by then. Absent once the stage was well with the previous files, which proves that it was for the
-   * new ones; another failure before that speaks for another reason.
+   * The stage's count of failures at that time. Absent once the stage succeeded with the previous files, which proves that
+   * the new ones were the cause. Another failure before that suggests a different cause.
    */
   readonly failures?: number;
-  /** The last time the previous files did not help either, so the new ones get another chance. */
+  /** Last time the previous files did not help either, so the new ones get another chance. */
   readonly doubtful?: true;
 }
 
-/** One thing that follows from an opened epoch. */
+/** Identifies one follow-up action of an opened epoch. */
 export interface EffectRef {
   readonly incarnation: string;
   readonly epoch: number;
@@ -80,12 +80,12 @@ export interface EffectRef {
 }
 
 export interface EffectRecord {
-  /** ms since the epoch: when it ended, for the last time. */
+  /** When the action last ended, ms since the epoch. */
   readonly at: number;
   readonly result: 'done' | 'failed';
-  /** Of a failure: when it failed first, ms since the epoch. */
+  /** After a failure: when the action first failed, ms since the epoch. */
   readonly since?: number;
-  /** Why it failed, or the last words of what was run. */
+  /** Why the action failed, or the last output of its command. */
   readonly detail?: string;
 }
 
@@ -101,14 +101,14 @@ export interface PauseRecord {
   /** ms since the epoch. */
   readonly since: number;
   readonly until?: number;
-  /** Of a pause of the whole cluster: its number in the role store. A higher one ends it. */
+  /** For a pause of the whole cluster: its number in the role store. A higher number ends it. */
   readonly word?: number;
 }
 
-/** This host gives away what its services hold; what is not done by then is given up, and they keep it. */
+/** A drain, in which this host hands off what its services hold. At `until` it is given up, and they keep what is left. */
 export type DrainRecord = PauseRecord & { readonly until: number };
 
-/** The pause in force; one whose time is over is none. */
+/** The pause, unless it has expired. */
 export const pauseInForce = (pause: PauseRecord | undefined, at: Instant): PauseRecord | undefined =>
   pause === undefined || (pause.until !== undefined && pause.until <= at.wall) ? undefined : pause;
 
@@ -124,14 +124,14 @@ export interface AgentState {
   readonly recordRead?: { readonly incarnation: string };
   /** Highest epoch seen, persisted: the acknowledgement. */
   readonly acknowledged?: { readonly incarnation: string; readonly epoch: number; readonly voters: number };
-  /** Epochs of this instance whose server it closed for good, ascending. */
+  /** The epochs of this instance that the agent has closed for good, ascending. */
   readonly closed?: { readonly incarnation: string; readonly epochs: readonly number[] };
-  /** The newest list of voters that was read, for a start while the role store is silent. */
+  /** The newest list of voters that was read, for a start while the role store is unreachable. */
   readonly voters?: { readonly incarnation: string; readonly entry: VotersEntry };
-  /** Instances to which the role store gives what one host has at a time. */
+  /** The instances that hold a slot or a once-only task in the role store. */
   readonly holders?: readonly string[];
   readonly pause?: PauseRecord;
-  /** The last one that was asked for, also when it is over. */
+  /** The last drain that was requested, even if it is over. */
   readonly drain?: DrainRecord;
   readonly effects?: EffectsRecord;
   /** Free notes of profiles, by "<service>.<name>": e.g. which epoch was opened for which start of mysqld. */
@@ -140,14 +140,14 @@ export interface AgentState {
 
 export const emptyState: AgentState = { v: 1, loaded: {}, stages: {}, notes: {} };
 
-/** Whether it was done in this epoch of this incarnation, and when. */
+/** The record of a follow-up action, if it ran in this epoch and incarnation. */
 export const effectOf = (
   { effects }: Pick<AgentState, 'effects'>,
   { incarnation, epoch, name }: EffectRef,
 ): EffectRecord | undefined =>
   effects?.incarnation === incarnation ? effects.epochs[epoch]?.[name] : undefined;
 
-/** Instances that the role store names: voters, and who has what it gives to one host at a time. */
+/** The instances that the role store names: voters, and holders of slots and once-only tasks. */
 export const recordedIn = ({
   voters,
   holders,
@@ -157,9 +157,9 @@ export const recordedIn = ({
 ];
 
 /**
- * Whom to ask the cloud for: instances that belonged to the cluster as far as this host knows. Recorded ones too: a host that came
- * after one of them was lost never saw it in a list, and learns only by asking for it that it is gone for good. That is asked once:
- * the record names ever more of them, and a machine that has ended never runs again.
+ * The instances to ask the cloud about: all that this host knows to have been members, and those that the role store names.
+ * A host that joined after one of those was lost never saw it listed, and learns that it is gone only by asking. Terminated
+ * instances are not asked about again: they never run again, and the record names more and more of them.
  */
 export const instancesIn = (state: AgentState): readonly string[] => {
   const members = state.members?.value.members ?? [];
@@ -167,7 +167,7 @@ export const instancesIn = (state: AgentState): readonly string[] => {
   return [...members.map((m) => m.id), ...recordedIn(state)].filter((id) => !ended.has(id));
 };
 
-/** An instance's tags in the last list of members; undefined where that has none. */
+/** An instance's tags from the last member list; undefined if that list has none. */
 export const tagsIn = (state: AgentState, instance: string): Member['tags'] | undefined => {
   const member = state.members?.value.members.find(({ id }) => id === instance);
   const tags = member?.formerTags ?? member?.tags ?? {};

@@ -1,21 +1,21 @@
-/** The kinds of steps: one map, from which the type of a step and of every executor is derived. */
+/** The kinds of steps, in one map from which the types of all steps and executors are derived. */
 
 import type { NewFile } from './files.ts';
 import type { Archive, ExactPackage } from './image.ts';
 import type { Text } from './secret.ts';
 import type { AgentState, EffectRef, RejectedRecord } from './state.ts';
 
-/** Where a SQL step connects. The local socket is root's; nothing else is used for changes. */
+/** Where a SQL step connects. Changes are made only as root, over the local socket. */
 export interface SqlTarget {
   readonly socket: string;
 }
 
 export interface StepKinds {
-  /** The first that the repositories know is installed. */
+  /** Installs the first of `anyOf` that the repositories have. */
   'package.install': {
     readonly anyOf: readonly string[];
     readonly exact?: ExactPackage;
-    /** In the version in which one of these is installed. */
+    /** Install the same version as whichever of these packages is installed. */
     readonly beside?: readonly string[];
     /** For people: which repository has it. */
     readonly source?: string;
@@ -29,7 +29,7 @@ export interface StepKinds {
     readonly group: string;
   };
   'file.write': NewFile & {
-    /** Never put back by a roll back: it tells what is so (an identity, a phase), or keeps a service closed. */
+    /** A rollback never undoes this file. It records a fact (an identity, a phase), or keeps a service closed. */
     readonly lasting?: true;
   };
   'file.remove': { readonly path: string; readonly lasting?: true };
@@ -39,8 +39,8 @@ export interface StepKinds {
   'unit.enable': { readonly unit: string };
   'unit.disable': { readonly unit: string };
   /**
-   * Both fingerprints are recorded with the invocation that the start made. Without them nothing is: the unit starts
-   * with its files as they stand, and a later reading judges by their age what it has loaded.
+   * Both fingerprints are recorded with the new invocation. Without them nothing is recorded: the unit starts with its files
+   * as they are, and a later reading infers from their age what it has loaded.
    */
   'unit.start': { readonly unit: string; readonly cold?: string; readonly hot?: string };
   'unit.stop': { readonly unit: string };
@@ -53,11 +53,11 @@ export interface StepKinds {
     readonly hot: string;
     readonly invocation: string;
   };
-  /** Only records that a service in use did not come to life with these files; `ask`: units whose last words tell why. */
+  /** Only records that a service in use did not come up with these files. `ask`: the units whose last log lines say why. */
   'files.reject': { readonly record: RejectedRecord; readonly ask: readonly string[] };
   /**
-   * Asks a program what it makes of settings, and the running server which of them it knows; notes both, and changes nothing
-   * else. The data directories are empty to the program.
+   * Asks a program whether it accepts some settings, and the running server which of them it knows. Notes both answers, and
+   * changes nothing else. The program sees the data directories as empty.
    */
   'settings.judge': {
     readonly argv: readonly string[];
@@ -82,27 +82,27 @@ export interface StepKinds {
     readonly key: string;
     readonly value: string;
   };
-  /** The cloud waits for this instance once more as long as its hook says. */
+  /** Sends a lifecycle hook's heartbeat, which restarts the hook's timeout for this instance. */
   'cloud.prolong': {
     readonly instance: string;
     readonly region?: string;
     readonly group?: string;
     readonly hook: string;
-    /** It was completed before, and the cloud may wait by another one. */
+    /** The hook was completed before, and the instance may now be held by another hook. */
     readonly again?: true;
   };
-  /** The cloud need not wait for this instance any longer. */
+  /** Completes a lifecycle hook for this instance. */
   'cloud.release': {
     readonly instance: string;
     readonly region?: string;
     readonly group?: string;
     readonly hook: string;
-    /** It was completed before, and the cloud may wait by another one. */
+    /** The hook was completed before, and the instance may now be held by another hook. */
     readonly again?: true;
   };
   /**
-   * Statements in order, on one connection; the first error ends it. `notAfter`: ms since boot; from then on none is
-   * begun, and none is waited for (the closing rule in docs/roles.md).
+   * Runs statements in order on one connection, and stops at the first error. `notAfter`: ms since boot. From then on no
+   * statement is started or waited for (the closing rule in docs/roles.md).
    */
   'sql.run': {
     readonly target: SqlTarget;
@@ -116,12 +116,12 @@ export interface StepKinds {
     /** `user:password` for HTTP basic. */
     readonly auth?: Text;
     readonly timeoutMs: number;
-    /** Answers that mean "already so". */
+    /** Answers which mean that the wanted state already holds. */
     readonly accept: readonly { readonly status: number; readonly bodyIncludes: string }[];
   };
   /**
-   * Create-only entry in the role store; `exists` with the same claim is success (the record rule in docs/roles.md).
-   * `contested`: with any value, because another host's entry is as good.
+   * Creates a create-only entry in the role store. `exists` with the same claim is success (the record rule in
+   * docs/roles.md). With `contested`, any existing value is success, because another host's entry serves as well.
    */
   'store.create': { readonly key: string; readonly value: string; readonly contested?: true };
   /** Writes to the agent's own state before the next step runs. */
@@ -138,13 +138,13 @@ interface StepBase {
   readonly id: string;
   readonly because: string;
   /**
-   * Also while the agent is paused or the stage rests after a failure: closing, acknowledging an epoch, saying whom not
-   * to promote, pausing the cluster (the pause rule in docs/roles.md).
+   * Runs even while the agent is paused or the stage backs off after a failure. For closing, acknowledging an epoch, marking
+   * a host as not to be promoted, and pausing the cluster (the pause rule in docs/roles.md).
    */
   readonly evenPaused?: true;
-  /** Also while the agent cannot write its state: it makes room, and whoever forgets it does it again. */
+  /** Runs even while the agent cannot write its state. The step frees disk space, and is repeated if it was not recorded. */
   readonly evenFull?: true;
-  /** It follows from an opened epoch: what came of it is noted with its time (the follow-up rule in docs/roles.md). */
+  /** The step follows up on an opened epoch. Its result and time are noted (the follow-up rule in docs/roles.md). */
   readonly effect?: EffectRef;
 }
 

@@ -1,4 +1,4 @@
-/** A planned move of the writes from one voter to another, which a person asked for. */
+/** The types of a switchover: a planned change of the primary that an operator requested. */
 import type { Holder } from './roles.ts';
 
 /** A voter's server. */
@@ -14,50 +14,50 @@ export interface Objection {
 }
 
 /**
- * What a server executed that the writer neither has nor made, by name (the rejoin rule in docs/roles.md). Undefined where
- * one of the texts cannot be read.
+ * Finds a server's errant transactions, which the primary neither has nor wrote (the rejoin rule in docs/roles.md).
+ * Undefined if either GTID set cannot be parsed.
  */
 export type FindErrant = (writer: Holder, own: string, writers: string) => readonly string[] | undefined;
 
 /** What a switchover would do. */
 export interface SwitchoverPlan {
   readonly kind: 'plan';
-  /** That the present writer holds. */
+  /** The current primary's epoch. */
   readonly epoch: number;
   readonly from: Place;
   readonly to: Place;
-  /** In words, in order. */
+  /** What will happen, as sentences in order. */
   readonly sentences: readonly string[];
 }
 
 export type SwitchoverDecision =
   | SwitchoverPlan
-  /** It could not be looked. */
+  /** The cluster's state could not be read. */
   | ({ readonly kind: 'unknown' } & Objection)
   | { readonly kind: 'refuse'; readonly reasons: readonly Objection[] };
 
-/** What came of asking the arbiter for a takeover. */
+/** The outcome of asking Orchestrator for a takeover. */
 export type TakeoverAnswer =
   | { readonly kind: 'done' }
-  /** The arbiter says that it ended with an error: nothing of it goes on. */
+  /** Orchestrator reports that the takeover ended with an error, so no part of it is still running. */
   | { readonly kind: 'failed'; readonly because: string; readonly remedy?: string }
-  /** No answer that says so: it may go on. */
+  /** There was no clear answer, so the takeover may still be running. */
   | { readonly kind: 'doubt'; readonly because: string; readonly by?: ArbiterProcess };
 
-/** Who carries a takeover out: another start has another token. */
+/** The Orchestrator process that runs a takeover. Its token changes with each start. */
 export interface ArbiterProcess {
-  /** The arbiter's, in the configuration. */
+  /** The name of Orchestrator's service in the configuration. */
   readonly service: string;
   readonly address: string;
   readonly token: string;
 }
 
-/** What is seen of a switchover, in this order when it goes well; `undone`: the old writer is open again after a failure. */
+/** The observable steps of a switchover, in their normal order. `undone`: the old primary reopened after a failure. */
 export const switchoverSteps = ['answered', 'claimed', 'opened', 'closed', 'follows', 'undone'] as const;
 export type SwitchoverStep = (typeof switchoverSteps)[number];
 
 export interface SwitchoverProgress {
   readonly steps: readonly SwitchoverStep[];
-  /** `overtaken`: the writes went to another one. Absent while it goes on. */
+  /** `overtaken`: another host became the primary. Absent while the switchover is in progress. */
   readonly result?: 'done' | 'failed' | 'overtaken';
 }

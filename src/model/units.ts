@@ -1,4 +1,4 @@
-/** systemd units as they are. */
+/** The observed state of systemd units. */
 
 export type ActiveState = 'active' | 'reloading' | 'inactive' | 'failed' | 'activating' | 'deactivating';
 export type LoadState = 'loaded' | 'not-found' | 'masked' | 'error' | 'bad-setting';
@@ -30,6 +30,6 @@ export interface UnitCommands {
   readonly stopPost: readonly string[];
 }
 
-/** A process of it lives and is not ready yet: slow, for all that anybody knows. Between two tries of systemd there is none. */
+/** The unit has a running process that is not ready yet, and may just be slow. False between two of systemd's attempts. */
 export const isStarting = (unit: Pick<UnitState, 'active' | 'sub'> | undefined): boolean =>
   unit?.active === 'activating' && !unit.sub.startsWith('auto-restart');

@@ -1,4 +1,4 @@
-/** What a check says. */
+/** The result of a health check, and the answer given to load balancers. */
 
 export type Outcome = 'pass' | 'degraded' | 'fail' | 'unknown';
 
@@ -16,17 +16,17 @@ export interface Verdict {
   /** What a pass does not prove: one line. */
   readonly doesNotProve: string;
   readonly durationMs: number;
-  /** The number that was judged, where it has a metric of its own. */
+  /** The measured value, if the check has a metric of its own. */
   readonly measure?: { readonly name: string; readonly help: string; readonly value: number };
 }
 
-/** What a replica may be behind where its reader does not say, s. */
+/** The default limit for a replica's lag, if the client names none, s. */
 export const maxLagSeconds = 30;
 
-/** What load balancers ask: is this host the one open writer, or a replica of it. */
+/** What load balancers ask: whether this host is the one writable primary, or a replica of it. */
 export interface Serving {
   readonly primary: boolean;
-  /** However far behind: how old its rows may be is the reader's to say. */
+  /** True at any lag. The client decides how stale the rows may be. */
   readonly replica: boolean;
   /** Replication lag, s; absent when it is not a replica or could not be seen. */
   readonly lagSeconds?: number;

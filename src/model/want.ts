@@ -1,4 +1,7 @@
-/** What a stage should look like. A profile's pure `desired` makes these; `plan` compares them with what is. */
+/**
+ * The wants, which describe the desired state of a stage. A profile's pure `desired` makes them, and `plan` compares them
+ * with the current state.
+ */
 import type { Exit } from './errors.ts';
 import type { NewFile } from './files.ts';
 import type { Archive, ExactPackage } from './image.ts';
@@ -6,18 +9,18 @@ import type { Step, StepKinds } from './step.ts';
 
 export interface PackageWant {
   readonly kind: 'package';
-  /** The first that the host's repositories know is taken; any one that is installed satisfies. */
+  /** Any of these satisfies the want. If none is installed, the first that the repositories have is taken. */
   readonly anyOf: readonly string[];
-  /** Images pin what they are made of; a service takes what the repositories have. */
+  /** Images pin their versions. A service takes what the repositories have. */
   readonly exact?: ExactPackage;
-  /** Of the very version that one of these has here: a newer one would bring a newer server, and restart it. */
+  /** Match the installed version of one of these packages. A newer version would pull in a newer server, and restart it. */
   readonly beside?: readonly string[];
-  /** For people: which repository has it, where distributions do not. */
+  /** For messages: which repository has the package, if the distributions do not. */
   readonly source?: string;
   readonly because: string;
 }
 
-/** Software that comes as an archive; which one lies there is told by a file beside it. */
+/** Software that comes as an archive. A marker file records which archive was unpacked. */
 export interface ArchiveWant extends Archive {
   readonly kind: 'archive';
   readonly because: string;
@@ -41,7 +44,7 @@ export interface DirectoryWant {
 
 export interface FileWant extends NewFile {
   readonly kind: 'file';
-  /** No way back removes or restores it: the service must never start without it. */
+  /** No rollback removes or restores this file, because the service must never start without it. */
   readonly lasting?: true;
   readonly because: string;
 }
@@ -66,38 +69,38 @@ export interface UnitWant {
   /** Files whose change the fingerprints stand for: the running unit loaded them if it started after them. */
   readonly reads: readonly string[];
   readonly reload: 'signal' | 'none';
-  /** `free`: at once. `governed`: one host of the cluster at a time; `held`: not now, shown as pending. */
+  /** `free`: at once. `governed`: one host of the cluster at a time. `held`: not now; it is shown as pending. */
   readonly restart: 'free' | 'governed' | 'held';
   readonly restartBecause: string;
   /** Before a governed restart: leadership is yielded first, for instance. */
   readonly beforeRestart?: readonly Step[];
-  /** It hangs, and is to be restarted although it has loaded what is wanted: why, and by which rule. */
+  /** Restart a hung unit although it has loaded the wanted settings. Gives the reason, and how the restart is governed. */
   readonly again?: Pick<UnitWant, 'restart' | 'restartBecause' | 'beforeRestart' | 'because'>;
   readonly because: string;
 }
 
-/** One of a program's settings, as it stands in its file. */
+/** One of a program's settings, as written in its file. */
 export interface JudgedSetting {
-  /** Where it stands in the configuration. */
+  /** The setting's place in the configuration. */
   readonly place: string;
   readonly line: string;
-  /** The same for the program's command line. */
+  /** The same setting as a command-line argument. */
   readonly argument: string;
-  /** Absent: the program was not asked. `refused`: its own words. */
+  /** Absent: the program was not asked. `refused`: its error message. */
   readonly answer?: { readonly refused?: string };
 }
 
 /**
- * Settings that are new in a file are shown to the program before the file is written. While it refuses one, everything that
- * the services of the stage read stays as it is.
+ * Has the program check a file's new settings before the file is written. While it refuses one, all files that the stage's
+ * services read stay as they are.
  */
 export interface JudgeWant {
   readonly kind: 'judge';
-  /** One that never ran here has nothing to lose. */
+  /** The program's unit. One that never ran on this host has nothing to lose. */
   readonly unit: string;
   readonly path: string;
   readonly settings: readonly JudgedSetting[];
-  /** Asks the program; the arguments of the settings follow. */
+  /** The step that asks the program. The settings' arguments are appended. */
   readonly ask: Omit<StepKinds['settings.judge'], 'lines'>;
   readonly because: string;
 }
@@ -108,22 +111,22 @@ export interface DoWant {
   readonly step: Step;
 }
 
-/** Nothing after this happens before it is over. Said, not polled: the next pass reads again. */
+/** No later want is acted on until this wait is over. Nothing polls: the next pass reads again. */
 export interface WaitWant {
   readonly kind: 'wait';
-  /** `local`: this host's own service comes up; `barrier`: others are needed. */
+  /** `local`: waits for this host's own service to come up. `barrier`: waits for others. */
   readonly scope: 'local' | 'barrier';
   readonly until: string;
   /** For whom or what, in full: member ids with addresses, unit names. */
   readonly for: readonly string[];
   readonly because: string;
-  /** It may be over at this monotonic instant, ms: the next look is not later. */
+  /** The wait may end at this monotonic instant, ms. The next pass runs no later. */
   readonly due?: number;
-  /** Nothing of the service is needed here yet, or a restart elsewhere may end it: nobody has to wait with one until it is over. */
+  /** The service is not needed here yet, or a restart elsewhere may end the wait. So it delays no other host's restart. */
   readonly idle?: true;
-  /** Other services that depend on this one go on: what it waits for may need them. */
+  /** Services that depend on this one go ahead, because the awaited event may need them. */
   readonly apart?: true;
-  /** Of a barrier behind which this host's own service may end again and again: that goes on counting, and time does not. */
+  /** For a barrier during which this host's service may crash repeatedly. The crashes still count, but time does not. */
   readonly onTrial?: true;
 }
 
@@ -148,16 +151,16 @@ export type Want =
   | WaitWant
   | RefuseWant;
 
-/** A service's turn. Wants are brought about in this order. */
+/** One stage of a service. Its wants are applied in order. */
 export interface DesiredStage {
   readonly name: string;
   readonly service: string;
   readonly dependsOn: readonly string[];
   readonly required: boolean;
-  /** For all local waits of the stage together, ms. */
+  /** The timeout for all `local` waits of the stage together, ms. */
   readonly timeoutMs: number;
   readonly shouldRun: { readonly run: boolean; readonly because: string };
-  /** What must be there before the first step; not empty means failed, with this list. */
+  /** The missing prerequisites of the first step. If there are any, the stage fails with this list. */
   readonly prerequisites: readonly {
     readonly missing: string;
     readonly remedy: string;
