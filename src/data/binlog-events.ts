@@ -1,6 +1,6 @@
 /**
- * The events of a binary log, as its bytes pass. Each has a header: 4 bytes of time, 1 of type, 4 of server, 4 of length, and 6 that are
- * of no use here; all numbers are little-endian.
+ * Splits a binary log into events while it streams. Each event has a header: 4 bytes of time, 1 of type, 4 of server id, 4
+ * of length, and 6 that are not used here. All numbers are little-endian.
  */
 import { OperatorError } from '../model/errors.ts';
 
@@ -12,16 +12,16 @@ export const failedAt = (because: string, remedy: string): never => {
 };
 
 export interface EventReader {
-  /** How much of such an event is read, its header included; the rest only passes. */
+  /** How many bytes of such an event to read, header included. The rest is skipped. */
   readonly needs: (type: number, length: number) => number;
-  /** `start`: of the event in the log; `opened`: when the log was begun, by the clock of its server: s since 1970. */
+  /** `start`: the event's offset in the log. `opened`: when the log was begun, by its server's clock, in s since 1970. */
   readonly take: (type: number, event: Buffer, start: number, opened: number) => void;
 }
 
 export class BinlogEvents {
   readonly #reader: EventReader;
   #opened = 0;
-  /** Of the present event. */
+  /** Offset of the current event. */
   #start = 0;
   #passed = 0;
   #held: Buffer = Buffer.alloc(0);
@@ -70,7 +70,7 @@ export class BinlogEvents {
     try {
       this.#reader.take(type, event, this.#start, this.#opened);
     } catch (error) {
-      // It says of itself that it is longer than it is.
+      // The event's content claims more bytes than the event has.
       if (error instanceof RangeError) this.#refuse();
       throw error;
     }

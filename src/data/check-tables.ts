@@ -1,16 +1,18 @@
-/** Reads every table of a server and says which are damaged. */
+/** Runs CHECK TABLE on every table of a server and reports the damaged ones. */
 import type { Row, Sql } from '../host/sql/port.ts';
 
 const all = `SELECT table_schema AS s, table_name AS t FROM information_schema.tables
   WHERE table_type = 'BASE TABLE' AND table_schema NOT IN ('information_schema', 'performance_schema')
   ORDER BY table_schema, table_name`;
 
-/** For one table, ms. */
+/** Timeout for one table, ms. */
 const tableMs = 24 * 3_600_000;
 
 const quoted = (name: unknown): string => `\`${String(name).replaceAll('`', '``')}\``;
 
-/** A table ends with a status; one whose engine cannot check it has a note before it, or instead. */
+/**
+ * Each table's result ends with a status row. If its engine cannot check it, a note comes before that row or replaces it.
+ */
 const complaintsOf = (rows: readonly Row[]): readonly string[] =>
   rows
     .filter((row) => /^error$/i.test(String(row['Msg_type'])) || /corrupt/i.test(String(row['Msg_text'])))

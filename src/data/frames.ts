@@ -1,6 +1,6 @@
 /**
- * What goes over the connection of a copy: data, and messages about it. The end of the connection says nothing about the data:
- * only the giver's last message does.
+ * The framing used to copy data between hosts: data frames and JSON messages. A closed connection does not show that the
+ * data is complete; only the donor's last message does.
  */
 import { type Fields, isFields, parseJson } from '../lib/json.ts';
 
@@ -22,7 +22,7 @@ const headOf = (kind: number, length: number): Buffer => {
 
 export const dataHead = (length: number): Buffer => headOf(kinds.data, length);
 
-/** An empty one only shows that the sender lives. */
+/** An empty message is a heartbeat. */
 export const encodeMessage = (message: Fields): Buffer => {
   const body = Buffer.from(JSON.stringify(message));
   return Buffer.concat([headOf(kinds.message, body.length), body]);
@@ -36,7 +36,7 @@ const messageIn = (body: Buffer): Fields => {
   return message;
 };
 
-/** Data is passed on as it comes; nothing but heads and messages is kept until it is complete. */
+/** Yields data as it arrives. Only frame headers and messages are buffered until they are complete. */
 export async function* framesIn(input: AsyncIterable<Buffer>): AsyncGenerator<Frame, void> {
   let rest: Buffer = Buffer.alloc(0);
   let left = 0;

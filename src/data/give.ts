@@ -1,4 +1,7 @@
-/** The giving end of a copy: one connection, one run of the tool, and a last word that is said only when both were whole. */
+/**
+ * The donor's side of a MariaDB data copy: streams one run of the backup tool over one connection. The final message is sent
+ * only if both the run and the transfer succeeded.
+ */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,9 +14,9 @@ import { backUpMariadb } from './mariadb/back-up.ts';
 import type { MariadbPrograms } from './mariadb/programs.ts';
 import { sizeOfData } from './mariadb/size.ts';
 
-/** ms between two signs of life; a tool that waits for a lock sends nothing. */
+/** Heartbeat interval, ms. The backup tool sends nothing while it waits for a lock. */
 const aliveMs = 5_000;
-/** ms. */
+/** Query timeout, ms. */
 const questionMs = 10_000;
 
 export interface GiveInput {
@@ -21,7 +24,7 @@ export interface GiveInput {
   /** The server's local socket. */
   readonly socket: string;
   readonly sql: Sql;
-  /** At most; absent or 0: as fast as it goes. */
+  /** Rate limit; absent or 0 for none. */
   readonly bytesPerSecond?: number;
   readonly signal: AbortSignal;
   readonly programs?: MariadbPrograms;
@@ -41,7 +44,7 @@ const ask = async ({ sql, socket, signal }: GiveInput) => {
   };
 };
 
-/** What the asker has to know before it takes anything. */
+/** What the recipient must know before it accepts the copy. */
 const offer = async (input: GiveInput) => {
   const { version, state, datadir } = await ask(input);
   const { sent, needed } = await sizeOfData(datadir);
@@ -58,7 +61,7 @@ const roomIn = (to: Duplex): Promise<void> => {
   return promise;
 };
 
-/** Resolves when so many more bytes may go; a rate of 0 is none. What was not used for a while is not made up for. */
+/** A rate limiter: resolves when `bytes` more may be sent. A rate of 0 means no limit. Idle time earns no burst. */
 const pacer = (bytesPerSecond: number): ((bytes: number) => Promise<void>) => {
   let free = 0;
   return async (bytes) => {
@@ -70,7 +73,7 @@ const pacer = (bytesPerSecond: number): ((bytes: number) => Promise<void>) => {
   };
 };
 
-/** Answers how much it was. Back-pressure of the connection holds the tool. */
+/** Returns the number of bytes sent. Back-pressure from the connection slows the backup tool. */
 const send = async (data: Readable, to: Duplex, bytesPerSecond: number): Promise<number> => {
   const pace = pacer(bytesPerSecond);
   let bytes = 0;
@@ -108,15 +111,15 @@ const isWanted = async (to: Duplex): Promise<boolean> => {
   const frames = framesIn(to.iterator({ destroyOnReturn: false }));
   const { value } = await frames.next();
   await frames.return();
-  // Nothing more comes but its end, which nobody would notice otherwise.
+  // The recipient sends nothing more, but a paused stream would not notice the end of the connection.
   to.resume();
   return value?.kind === 'message' && value.message['take'] === true;
 };
 
-/** Rejects when the copy is worth nothing; the asker was told then, if it still listens. */
+/** Rejects when the copy is unusable. The recipient is then sent the reason, if it is still connected. */
 export const giveCopy = async (input: GiveInput): Promise<void> => {
   const { to } = input;
-  // Whoever reads or writes next sees it; between the two it must not end the process.
+  // The next read or write sees the error. Until then it must not crash the process.
   to.on('error', () => undefined);
   const alive = setInterval(() => to.write(encodeMessage({})), aliveMs);
   const scratch = await mkdtemp(join(tmpdir(), 'hostkeel-copy-'));

@@ -1,4 +1,4 @@
-/** A database server that nobody but this process reaches, and that ends with this process, however that ends. */
+/** Runs a private database server. Only this process can reach it, and it ends with this process, even after a crash. */
 import { stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runChild } from '../host/processes/child.ts';
@@ -8,36 +8,39 @@ import { OperatorError } from '../model/errors.ts';
 
 export interface OwnServer {
   readonly socket: string;
-  /** Ends with the process gone. */
+  /** Resolves when the server's process is gone. */
   stop(): Promise<void>;
-  /** Once it was shut down by a statement, or died. */
+  /** Resolves when the server has been shut down by a statement, or has died. */
   readonly ended: Promise<void>;
 }
 
 export interface OwnServerInput {
-  /** Its program and arguments, this socket among them. */
+  /** The server's program and arguments, which must name `socket`. */
   readonly argv: readonly string[];
   readonly socket: string;
   readonly sql: Sql;
   readonly signal: AbortSignal;
-  /** What it is to a person who reads that it did not start. */
+  /** Builds the error that the operator sees when the server does not start. */
   readonly failed: (why: string) => OperatorError;
 }
 
-/** Bytes of a path that the kernel takes for a socket. */
+/** The kernel's limit for the path of a socket, bytes. */
 const maxSocket = 107;
-/** It may have to recover; ms. */
+/** Start timeout, ms. The server may have to run crash recovery. */
 export const startMs = 600_000;
 const lookMs = 100;
 
-/** Runs what follows as whoever owns the directory. The kernel forgets whom a process ends with when it changes its user itself. */
+/**
+ * A command prefix that runs a program as the directory's owner. If the program changed its user itself, the kernel would
+ * clear its parent-death signal.
+ */
 export const asOwnerOf = async (directory: string): Promise<readonly string[]> => {
   const { uid, gid } = await stat(directory);
   const user = uid === 0 ? [] : [`--reuid=${uid}`, `--regid=${gid}`, '--clear-groups'];
   return ['setpriv', ...user, '--pdeathsig=KILL', '--'];
 };
 
-/** Resolves when it answers. */
+/** Resolves when the server answers a query. */
 export const startOwnServer = async (input: OwnServerInput): Promise<OwnServer> => {
   const { argv, socket, sql, signal, failed } = input;
   if (Buffer.byteLength(socket) > maxSocket)

@@ -1,4 +1,4 @@
-/** Tells each second how far a copy is, and sees to it that the disk is never filled to its end. */
+/** Writes a copy's progress to a file every second, and aborts the copy before the disk fills up. */
 import { rename, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '../lib/message.ts';
@@ -22,7 +22,7 @@ export const spaceOf = async (path: string): Promise<Space> => {
 
 export const reserveOf = ({ total }: Space): number => copyReserve(total);
 
-/** Undefined when there is room for so many bytes. */
+/** The error for a disk without room for `bytes` plus the reserve; undefined if there is room. */
 export const tooFull = (path: string, space: Space, bytes: number): OperatorError | undefined => {
   const needed = bytes + reserveOf(space);
   return space.free >= needed
@@ -42,7 +42,7 @@ export class Progress {
   #writing: Promise<void> = Promise.resolve();
   #timer: NodeJS.Timeout;
 
-  /** `fail`: told when the disk is about to be full. */
+  /** `fail`: called when the disk is about to be full. */
   constructor(directory: string, from: string, fail: (error: Error) => void) {
     this.#directory = directory;
     this.#fail = fail;
@@ -55,7 +55,7 @@ export class Progress {
     this.#now = { ...this.#now, bytes: this.#now.bytes + bytes };
   }
 
-  /** Resolves when it can be read. */
+  /** Resolves when the change is in the progress file. */
   async say(change: Partial<CopyProgress>): Promise<void> {
     this.#now = { ...this.#now, ...change };
     await this.#write();
@@ -78,7 +78,7 @@ export class Progress {
     if (full !== undefined) this.#fail(full);
   }
 
-  /** One after the other: a later word must not be replaced by an earlier one. */
+  /** Writes are serialized, so that an older state cannot overwrite a newer one. */
   #write(): Promise<void> {
     const next = this.#writing
       .catch(() => undefined)
@@ -92,7 +92,10 @@ export class Progress {
   }
 }
 
-/** Tells how it is and how it ended; `taking` answers what is said at the end, `done` unless it names another phase. */
+/**
+ * Runs `taking` and records its progress and outcome. Its result is the final state, with phase `done` unless it names
+ * another.
+ */
 export const whileTold = async (
   directory: string,
   from: string,

@@ -1,4 +1,4 @@
-/** What has to be known of a server before its data is read. */
+/** Checks the state of a server before a backup reads its data. */
 
 import type { Sql } from '../host/sql/port.ts';
 import type { CallContext } from '../model/call.ts';
@@ -9,15 +9,15 @@ import type { DialectName } from './backup/manifest.ts';
 export interface SourceServer {
   readonly dialect: DialectName;
   readonly version: string;
-  /** What it has of each server: gtid_binlog_state, or MySQL's gtid_executed. */
+  /** The transactions it has from each server: gtid_binlog_state, or MySQL's gtid_executed. */
   readonly state: string;
   /** lower_case_table_names. */
   readonly nameCase: number;
-  /** It takes writes. */
+  /** The server is writable. */
   readonly open: boolean;
   /** How many replicas read from it. */
   readonly followers: number;
-  /** MySQL: another host copies its data, and it gives one copy at a time. */
+  /** MySQL: another host is cloning this server, which serves only one clone at a time. */
   readonly isCopied?: true;
 }
 
@@ -48,7 +48,7 @@ export const lookAtSource = async (sql: Sql, socket: string, ctx: CallContext): 
   };
 };
 
-/** A backup costs the server a part of its disk's time, which a replica has to spare. */
+/** Refuses to back up a primary that has replicas. A backup costs disk I/O, which a replica can spare. */
 export const refuseWriter = ({ open: takesWrites, followers }: SourceServer, here: boolean): void => {
   if (!takesWrites || followers === 0 || here) return;
   throw new OperatorError(
@@ -58,16 +58,16 @@ export const refuseWriter = ({ open: takesWrites, followers }: SourceServer, her
   );
 };
 
-/** Whether a schedule may read this server. `idle`: not now, and why. */
+/** Whether a scheduled backup may read this server. `idle`: not now, with the reason. */
 export type Part =
   | { readonly is: 'replica' }
-  /** `hasReaders`: of its binary log: replicas, or others who only look like some. */
+  /** `hasReaders`: its binary log is being read, by replicas or by other clients that look like replicas. */
   | { readonly is: 'writer'; readonly hasReaders: boolean }
   | { readonly is: 'idle'; readonly because: string };
 
 const idle = (because: string): Part => ({ is: 'idle', because });
 
-/** How each names what it says of its replication. */
+/** Each dialect's statement and column names for the replication status. */
 const replication = {
   mariadb: {
     question: 'SHOW SLAVE STATUS',
@@ -81,7 +81,10 @@ const replication = {
   },
 } as const;
 
-/** The writer may be the only one left to read: whose turn it is depends on what the others say. `maxLagMs`: how far a replica may be behind. */
+/**
+ * The primary may be the only server left to back up; whose turn it is depends on what the other hosts report. `maxLagMs`:
+ * the highest acceptable replica lag.
+ */
 export const partOf = async (
   sql: Sql,
   socket: string,
@@ -97,7 +100,10 @@ export const partOf = async (
   return lag * 1_000 <= maxLagMs ? { is: 'replica' } : idle(`this server is ${lag} s behind the writer`);
 };
 
-/** The newest backup is what one goes back to, and what puts off the next one: old data would pass for today's. */
+/**
+ * Refuses a server whose data may be stale. The newest backup is the one that gets restored, and it postpones the next one,
+ * so old data would pass for current.
+ */
 export const refuseStale = (part: Part): void => {
   if (part.is !== 'idle') return;
   throw new OperatorError(
@@ -107,7 +113,7 @@ export const refuseStale = (part: Part): void => {
   );
 };
 
-/** Whether a backup waits for a lock that somebody holds. */
+/** Whether a backup has been waiting for a lock for 60 s or more. */
 export const isHeldUp = async (sql: Sql, socket: string, ctx: CallContext): Promise<boolean> => {
   const waiting = `SELECT COUNT(*) AS waiting FROM information_schema.processlist
     WHERE (info LIKE 'BACKUP STAGE %' OR info LIKE 'CLONE LOCAL %') AND state LIKE 'Waiting %' AND time >= 60`;

@@ -1,6 +1,6 @@
 /**
- * The taking end of a copy: fills `data` in a directory of its own, and says `done` only when that is whole, knows up to where it
- * goes, and is on disk. However it ends before, nobody opens what is there.
+ * The recipient's side of a MariaDB data copy: fills `data` in a separate directory. It reports `done` only when the data is
+ * complete, has its GTID position set, and is on disk. If it ends earlier, no server is started on that data.
  */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -18,10 +18,10 @@ import { runTool } from './tool.ts';
 
 export interface TakeInput {
   readonly from: TLSSocket;
-  /** The giver, for people. */
+  /** The donor's name, for messages. */
   readonly name: string;
   readonly directory: string;
-  /** Whom the data will belong to. */
+  /** The user who will own the data. */
   readonly user: string;
   readonly progress: Progress;
   readonly signal: AbortSignal;
@@ -33,7 +33,7 @@ const failed = (because: string): OperatorError =>
 
 type Frames = AsyncGenerator<Frame, void>;
 
-/** The next message that says something. */
+/** The next message that is not a heartbeat. */
 const messageFrom = async (frames: Frames, name: string): Promise<Fields> => {
   for (;;) {
     const { value, done } = await frames.next();
@@ -44,7 +44,7 @@ const messageFrom = async (frames: Frames, name: string): Promise<Fields> => {
   }
 };
 
-/** Ends only after the giver has said that all was sent, and that much came. `trailer` is that word. */
+/** Ends only when the donor's final message (`trailer`) says that all was sent, and the byte counts match. */
 async function* dataIn(
   frames: Frames,
   { name, progress }: TakeInput,
@@ -68,7 +68,7 @@ async function* dataIn(
   throw failed(`the connection to ${name} ended in the middle of the copy`);
 }
 
-/** Answers up to where the data goes, and what the giver had of each server when all was read. */
+/** Returns the copy's GTID position, and the donor's GTID state after all data was read. */
 const receive = async (input: TakeInput, frames: Frames, to: string) => {
   const { name, signal, programs } = input;
   let trailer: Fields = {};
@@ -82,7 +82,7 @@ const receive = async (input: TakeInput, frames: Frames, to: string) => {
   throw failed(`${name} says that the copy goes up to ${trailer['position']}, and the copy says ${position}`);
 };
 
-/** Answers what the copy has by then: its position, and what the giver had of each server before. */
+/** Returns what `receive` does, and the donor's GTID state from before the copy. */
 const received = async (input: TakeInput, data: string) => {
   const { from, name, directory, progress, signal, programs = mariadbPrograms } = input;
   const frames = framesIn(from);

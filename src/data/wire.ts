@@ -1,18 +1,18 @@
 /**
- * The connection of a copy: asked for at the port where agents listen anyway, then TLS by a key that only the cluster has.
- * Who lacks it gets no process, learns nothing, and cannot listen.
+ * The connection for a data copy. It starts as an HTTP upgrade on the agent's usual port, then switches to TLS with the
+ * cluster's pre-shared key. A client without the key starts no process, learns nothing and cannot eavesdrop.
  */
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, createServer, type TLSSocket } from 'node:tls';
 import { copyBegins, copyNonceHeader, copyProof, copyProtocol } from '../model/copy.ts';
 import { OperatorError } from '../model/errors.ts';
 
-/** No certificates, and the quicker of the ciphers. */
+/** No certificates, and the faster cipher. */
 const terms = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
 const identity = 'hostkeel-copy';
-/** ms without a byte, in which the other side says several times that it lives. */
+/** Idle timeout, ms. The other side sends several heartbeats in this time. */
 export const silentMs = 60_000;
-/** ms until the copy's process on the other host says that it begins. */
+/** Timeout for the copy process on the other host to report that it has started, ms. */
 const beginMs = 30_000;
 const MAX_ANSWER = 8_192;
 
@@ -21,7 +21,7 @@ const watched = (socket: Socket): Socket =>
     socket.destroy(new Error(`the other host was silent for ${silentMs / 1_000} s`));
   });
 
-/** The giver's side, on a connection whose asker has proved that it has the key. */
+/** The donor's side of the TLS handshake. The recipient has already proved that it has the key. */
 export const secured = (socket: Socket, key: string): Promise<TLSSocket> => {
   const { promise, resolve, reject } = Promise.withResolvers<TLSSocket>();
   const options = { ...terms, handshakeTimeout: beginMs, pskCallback: () => Buffer.from(key, 'hex') };
@@ -31,7 +31,7 @@ export const secured = (socket: Socket, key: string): Promise<TLSSocket> => {
   return promise;
 };
 
-/** Reads up to `end` and not beyond it: what follows is for somebody else. The other side sends nothing more by itself. */
+/** Reads up to `end` and no further: later bytes are for the next reader. The other side sends nothing more unasked. */
 const readUntil = async (socket: Socket, end: string): Promise<string> => {
   let text = '';
   while (!text.endsWith(end)) {
@@ -59,7 +59,7 @@ export interface Giver {
   readonly address: string;
   readonly port: number;
   readonly service: string;
-  /** For people. */
+  /** For messages. */
   readonly name: string;
 }
 
@@ -82,10 +82,10 @@ const agreeOn = async (socket: Socket, giver: Giver, key: string): Promise<void>
   if (answer !== copyBegins) throw noCopy(giver, answer);
 };
 
-/** The asker's side; resolves when both have shown that they have the key. */
+/** The recipient's side. Resolves when both sides have proved that they have the key. */
 export const askForCopy = async (giver: Giver, key: string): Promise<TLSSocket> => {
   const socket = watched(connect(giver.port, giver.address));
-  // It stays: an error that comes between two reads must not end the process.
+  // This listener is never removed: an error between two reads must not crash the process.
   socket.on('error', () => undefined);
   const late = setTimeout(() => socket.destroy(new Error('it does not answer')), beginMs);
   try {

@@ -1,4 +1,4 @@
-/** With which backup, and which binary logs behind it, a new cluster begins: all that is stored, whichever life it is of. */
+/** Chooses the backup, and the binary logs after it, that a new cluster starts from. Backups of any incarnation qualify. */
 import { showMoment } from '../../lib/moment.ts';
 import type { Begin } from '../../model/backup.ts';
 import type { JoiningBackup } from '../../model/copy.ts';
@@ -17,11 +17,11 @@ import type { Standing } from './standing.ts';
 
 /** What is restored, in this order. */
 export interface Start {
-  /** What is written from this second on is left out: ms since 1970, infinite for nothing. */
+  /** Transactions from this second on are left out: ms since 1970, or infinite to leave out none. */
   readonly moment: number;
   readonly manifest: Manifest;
   readonly steps: readonly Step[];
-  /** A binary log was never stored: what the later ones have cannot be had. */
+  /** A binary log was never stored, so the later ones cannot be replayed. */
   readonly isCut: boolean;
 }
 
@@ -32,7 +32,7 @@ interface Whole extends Shelved {
 const isWhole = (shelved: Shelved): shelved is Whole =>
   shelved.manifest !== undefined && shelved.problem === undefined;
 
-/** A log that has nothing before the moment is not even fetched: it may be the one that is damaged. */
+/** A log with no transaction before `moment` is not even fetched: it may be the damaged one. */
 const startOf = ({ manifest }: Whole, { steps, reach, logs }: Way, moment: number): Start => {
   const end = steps.findIndex(({ log }) => Date.parse(log.first) >= moment);
   const wanted = end < 0 ? steps : steps.slice(0, end);
@@ -42,10 +42,10 @@ const startOf = ({ manifest }: Whole, { steps, reach, logs }: Way, moment: numbe
   return { manifest, moment, steps: wanted, isCut };
 };
 
-/** How many backups before the newest one are tried: each may have thousands of logs behind it. */
+/** How many backups older than the newest are tried. Each may have thousands of logs after it. */
 const mostOlder = 2;
 
-/** Of a backup that has what only a lost server wrote, no log goes on: one that was made before leads further. */
+/** No log continues a backup with transactions that only a lost server had. An older backup then reaches further. */
 const furthest = async (
   shelf: Shelf,
   whole: readonly Whole[],
@@ -68,10 +68,10 @@ const furthest = async (
 
 const endOf = ({ manifest }: Whole): number => Date.parse(manifest.ended);
 
-/** A second is the least that one can name. */
+/** Rounded up, because a restore time is given in whole seconds. */
 const showEnd = (one: Whole): string => showMoment(Math.ceil(endOf(one) / 1_000) * 1_000);
 
-/** The newest that has nothing of the moment or later. */
+/** The newest backup that contains nothing from `moment` or later. */
 const newestBefore = (whole: readonly Whole[], moment: number): Whole | undefined => {
   const found = whole.findLast((one) => endOf(one) <= moment);
   const [oldest] = whole;
@@ -83,7 +83,7 @@ const newestBefore = (whole: readonly Whole[], moment: number): Whole | undefine
   );
 };
 
-/** Undefined where no backup was ever made: the cluster is the first of its name. */
+/** Undefined if no backup was ever made: the cluster is the first with its name. */
 export const chooseStart = async (
   shelf: Shelf,
   shelved: readonly Shelved[],
@@ -110,8 +110,8 @@ export const chooseStart = async (
 };
 
 /**
- * What to ask for instead of a start that fails at `at`, ms since 1970: all that was written before. A transaction of the second in
- * which the backup ended cannot be told from it by a moment.
+ * The `backup.begin` value to suggest when a replay fails at `at` (ms since 1970): everything written earlier. If `at` is in
+ * the second in which the backup ended, no time separates the two, so the backup alone is suggested.
  */
 const beginBefore = ({ manifest: { id, ended } }: Start, at: number): string => {
   const second = Math.floor(at / 1_000) * 1_000;
@@ -119,8 +119,8 @@ const beginBefore = ({ manifest: { id, ended } }: Start, at: number): string => 
 };
 
 /**
- * Names what the cluster can begin with where binary logs cannot be replayed: no attempt would get further. Whatever else fails may
- * succeed the next time, and is no reason to give up what was written.
+ * If the binary logs cannot be replayed, adds to the error what the cluster can start from instead: no retry would get
+ * further. Any other failure may pass on a retry, and is no reason to give up data.
  */
 export const orBefore = async <T>(start: Start, run: () => Promise<T>): Promise<T> => {
   try {
@@ -136,7 +136,10 @@ export const orBefore = async <T>(start: Start, run: () => Promise<T>): Promise<
   }
 };
 
-/** Whether this host may list and read the binary logs behind the newest backup: the first to need that is a cluster without data. */
+/**
+ * Checks that this host may list and read the binary logs after the newest backup. Otherwise the first to find out would be
+ * a cluster that has no data.
+ */
 export const tryLogs = async (
   { store }: Shelf,
   shelved: readonly Shelved[],
@@ -148,7 +151,7 @@ export const tryLogs = async (
   await readLogs(shelf, (await listLogs(shelf, signal)).slice(-1), signal);
 };
 
-/** Of each server that wrote meanwhile the last transaction up to `end`, which was replayed last. */
+/** For each server that wrote in this step, its last transaction up to `end`, the last one replayed. */
 const writtenIn = ({ log, upTo }: Step, end: Point): readonly Point[] =>
   lastOfEach(log.runs, Math.min(upTo.number, end.number));
 
@@ -161,17 +164,17 @@ export const standingAfter = ({ manifest, steps }: Start, { last }: Replayed): S
   };
 };
 
-/** What the agent compares with the writer. `began`: when this host began to fetch it, ms since 1970. */
+/** What the agent compares with the primary. `began`: when this host began to fetch the backup, ms since 1970. */
 export const joiningWith = (manifest: Manifest, began: number, spareBytes: number): JoiningBackup => ({
   position: manifest.position,
   before: manifest.stateBefore,
-  // Its data may end long before the last of it is stored.
+  // The backup's data may end long before its upload does.
   made: Date.parse(manifest.began),
   began,
   spareBytes,
 });
 
-/** For the record, and whoever asks what is lost. */
+/** Describes what was restored, for the record and for an operator who asks what was lost. */
 export const describeStart = ({ manifest, isCut }: Start, { last, next }: Replayed): string => {
   const { id, position, ended } = manifest;
   const all =

@@ -1,18 +1,18 @@
-/** Names of backups: when they began, and on which host, so that a host knows its own leftovers. */
+/** Backup ids. An id holds the start time and a mark of the host, so that a host recognizes its own leftovers. */
 import { createHash } from 'node:crypto';
 import { isBackupId } from '../../model/backup.ts';
 
 export interface Host {
   readonly instance: string;
-  /** Instances of one image may share it, as static members of two clusters may share an id. */
+  /** Instances of one image may share a machine id, just as static members of two clusters may share an instance id. */
   readonly machineId: string;
 }
 
-/** Tells hosts apart where they share a place. */
+/** A short hash that tells apart hosts that write to the same place. */
 export const markOf = ({ instance, machineId }: Host): string =>
   createHash('sha256').update(`${instance}\n${machineId}`).digest('hex').slice(0, 8);
 
-/** `20261224-034100-3fa9c2d1`: they sort by time. */
+/** For example `20261224-034100-3fa9c2d1`. Ids sort by time. */
 export const newId = (host: Host, at: Date): string => {
   const digits = at.toISOString().replaceAll(/[-:]/g, '');
   return `${digits.slice(0, 8)}-${digits.slice(9, 15)}-${markOf(host)}`;

@@ -1,4 +1,4 @@
-/** What a backup asks of a kind of server: its data as a stream, and a data directory out of that. */
+/** The interface that backups need from MariaDB and MySQL: stream the data, and build a data directory from that stream. */
 import type { Readable } from 'node:stream';
 import type { Sql } from '../../host/sql/port.ts';
 import type { Packed } from '../codec/packed.ts';
@@ -9,22 +9,25 @@ import type { DialectName, Manifest } from './manifest.ts';
 import type { Standing } from './standing.ts';
 
 export interface Source extends Packed {
-  /** Once it has ended. */
+  /** The GTID position, available once the stream has ended. */
   readonly position: () => string;
-  /** For who stops early, too: resolves once nothing is left of what was made on the way. */
+  /** Resolves when all temporary files are gone. Call it after an early stop, too. */
   readonly close?: () => Promise<void>;
 }
 
 export interface ReadInput {
   readonly sql: Sql;
   readonly server: { readonly socket: string; readonly datadir: string };
-  /** An own directory that is empty, for little. */
+  /** An empty private directory for small files. */
   readonly scratch: string;
-  /** For a kind that needs a whole copy of the data: where that may be made, this host's mark there, and the file that says so to whoever removes what was left behind. */
+  /**
+   * For a server kind that needs a full local copy of the data. `top`: where it may be made. `mark`: this host's mark there.
+   * `note`: the file that records the place, for cleaning up leftovers.
+   */
   readonly copy: { readonly top: string; readonly mark: string; readonly note: string };
   readonly zstd: Zstd;
   readonly signal: AbortSignal;
-  /** Told what of the data is read, or copied before that: bytes so far. */
+  /** Called with the bytes read so far, or copied so far before the reading starts. */
   readonly onBytes: (bytes: number) => void;
 }
 
@@ -34,38 +37,38 @@ export interface FillInput {
   readonly doing: (words: string) => void;
 }
 
-/** Restored data that a cluster begins with, or a new member of it. */
+/** Restored data that a new cluster, or a new member, starts from. */
 export interface SettleInput extends Standing {
   readonly directory: string;
-  /** An own directory beside it. Both are the server's user's. */
+  /** A private directory next to `directory`. The server's user owns both. */
   readonly scratch: string;
   readonly user: string;
-  /** A member: whose data it is stays in it, as in all that the others have. */
+  /** For a new member: the data keeps its cluster identity (hostkeel.identity), as on all other members. */
   readonly joining?: boolean;
   readonly sql: Sql;
   readonly signal: AbortSignal;
 }
 
 export interface ServerKind {
-  /** What makes the stream, as the manifest tells it. */
+  /** The tool that produces the stream, as named in the manifest. */
   readonly tool: string;
-  /** Programs that this host must have, and what brings them. */
+  /** Programs that this host must have, and how to install them. */
   readonly needs: { readonly programs: readonly string[]; readonly remedy: string };
-  /** Refuses what cannot be backed up, before anything is begun; answers what reads the data. */
+  /** Returns the data stream. Refuses first if the server cannot be backed up. */
   readonly open: (input: ReadInput) => Promise<Source>;
-  /** Refuses what the server of this host could not open, before anything is fetched. */
+  /** Refuses a backup that this host's server could not open, before anything is fetched. */
   readonly accept: (manifest: Manifest, signal: AbortSignal) => Promise<void>;
-  /** Makes a data directory of an empty one; fails unless all of it came. */
+  /** Turns an empty directory into a data directory. Fails unless all data arrived. */
   readonly fill: (directory: string, data: Readable, input: FillInput) => Promise<void>;
-  /** On that directory: closed, without network, following nobody. Fails when its position is another one than the manifest's. */
+  /** Starts a server there: read-only, no network, no replication. Fails if its position differs from the manifest's. */
   readonly start: (
     directory: string,
     input: { readonly manifest: Manifest; readonly sql: Sql; readonly signal: AbortSignal },
   ) => Promise<OwnServer>;
   readonly logs: LogKind;
-  /** Refuses data that a server of this host could not go on with as that of its cluster, before anything is fetched. */
+  /** Refuses a backup that this host's server could not use as its cluster's data, before anything is fetched. */
   readonly acceptFirst: (manifest: Manifest, signal: AbortSignal) => Promise<void>;
-  /** Has a server go on from there that follows nobody yet, and is not the old one. */
+  /** Prepares the data for a server that does not replicate yet and does not keep the old server's identity. */
   readonly settle: (input: SettleInput) => Promise<void>;
 }
 

@@ -1,4 +1,4 @@
-/** The servers that are backed up. */
+/** The backup implementation for each kind of server. */
 import { mariadbKind } from '../mariadb/kind.ts';
 import { mysqlKind } from '../mysql/kind.ts';
 import type { ServerKinds } from './kind.ts';

@@ -1,4 +1,4 @@
-/** One look at the target: this host says what it could do, hears the others, and notes what it saw. */
+/** One poll of the backup target: this host publishes its state, reads the other hosts' states, and notes the result. */
 import type { BackupLook } from '../../model/backup-look.ts';
 import type { Part } from '../source.ts';
 import { aloneSince, isAloneForLong, seenFrom } from './notes.ts';
@@ -10,7 +10,7 @@ export interface Notes {
   write(next: BackupLook): Promise<void>;
 }
 
-/** Why the server here is not read, as people are told. */
+/** Why this server is not backed up now, in words for the operator. */
 const idleReason = (part: Part, isTurn: boolean): string | undefined => {
   if (part.is === 'idle') return part.because;
   return part.is === 'writer' && !isTurn
@@ -25,7 +25,7 @@ export const lookAround = async (
   part: Part,
   signal: AbortSignal,
 ): Promise<Seen> => {
-  // On a full or read-only disk no backup succeeds: a host that cannot note falls silent, and the next one takes over.
+  // No backup succeeds on a full or read-only disk. If this write fails, the host goes silent and the next one takes over.
   await notes.write(notes.now);
   const seen = await callRoll(shelf, speaker, part.is, signal);
   const now = Date.now();

@@ -1,4 +1,4 @@
-/** What stands beside the data of a backup. It is written last: data without it is no backup. */
+/** The manifest stored next to a backup's data. It is written last: data without a manifest is not a backup. */
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
@@ -11,7 +11,7 @@ const volume = z.object({
   sha256: hex(64),
 });
 
-/** Later releases may add keys; what they store differently gets another `v`. */
+/** Later releases may add keys. An incompatible format gets a new `v`. */
 const schema = z.object({
   v: z.literal(1),
   id: z.string(),
@@ -21,17 +21,17 @@ const schema = z.object({
   host: z.string(),
   dialect: z.enum(['mariadb', 'mysql']),
   serverVersion: z.string(),
-  /** Up to where the data goes, as a replica would be told. */
+  /** The GTID position of the data, in the form that a replica is given. */
   position: z.string(),
-  /** gtid_binlog_state or gtid_executed before it began. */
+  /** gtid_binlog_state or gtid_executed before the backup began. */
   stateBefore: z.string(),
-  /** The server's lower_case_table_names: with another value its statements do not find their tables. */
+  /** The server's lower_case_table_names. With another value, its statements would not find their tables. */
   nameCase: z.int().min(0).max(2).optional(),
   /** Whether the server took writes. */
   fromWriter: z.boolean(),
   began: z.iso.datetime(),
   ended: z.iso.datetime(),
-  /** Of the data before it was compressed: what a restore needs. */
+  /** Uncompressed size: the space that a restore needs. */
   dataBytes: z.int().min(0),
   tool: z.string(),
   compression: z.literal('zstd'),
@@ -43,13 +43,13 @@ export type Manifest = z.output<typeof schema>;
 export type DialectName = Manifest['dialect'];
 export type Volume = z.output<typeof volume>;
 
-/** One life of a cluster. Another group may take up its name, and its folder with it, and begin with no data. */
+/** One incarnation of a cluster. A new group may reuse the cluster's name, and so its folder, and start with no data. */
 export type Life = Pick<Manifest, 'cluster' | 'incarnation'>;
 
 export const isOfLife = (manifest: Manifest, { cluster, incarnation }: Life): boolean =>
   manifest.cluster === cluster && manifest.incarnation === incarnation;
 
-/** In the name of a folder: an incarnation is any text, and may be long. */
+/** A short hash for folder names: an incarnation can be any text, and may be long. */
 export const markOfLife = ({ incarnation }: Pick<Life, 'incarnation'>): string =>
   createHash('sha256').update(incarnation).digest('hex').slice(0, 8);
 
@@ -59,7 +59,7 @@ export const manifestName = 'manifest.json';
 
 export const encodeManifest = (manifest: Manifest): string => `${JSON.stringify(manifest, null, 2)}\n`;
 
-/** Or what is wrong with it, as text: it may come from a later release, or from nobody of ours. */
+/** Returns the manifest, or a text that says what is wrong: the file may be from a later release or another program. */
 export const decodeManifest = (text: string, id: string): Manifest | string => {
   const parsed = schema.safeParse(parseJson(text));
   if (!parsed.success) {

@@ -1,16 +1,16 @@
-/** Others wait for a backup only while it moves, and one that stands still is ended. */
+/** Watches a running backup. Other hosts wait for it only while it makes progress, and a stalled backup is aborted. */
 import { OperatorError } from '../../model/errors.ts';
 import { lookEveryMs } from './turn.ts';
 
-/** Others hear a word for longer than this, so one may be lost, ms. */
+/** Heartbeat interval, ms. Other hosts trust a heartbeat for longer than this, so one may be lost. */
 const tellEveryMs = lookEveryMs / 3;
-/** A server lets the tool wait for a lock for a day, ms. */
+/** How long a backup may stall, ms. The server itself would let the tool wait for a lock for a day. */
 const patienceMs = 4 * lookEveryMs;
 
 export interface Moving {
-  /** Tells the others that one is being made. */
+  /** Tells the other hosts that a backup is running. */
   readonly tell: () => Promise<void>;
-  /** Whether the tool waits for a lock: what the server writes meanwhile goes on to come as its log. */
+  /** Whether the tool waits for a lock. Bytes still arrive then: the log of what the server writes meanwhile. */
   readonly isHeld: () => Promise<boolean>;
   readonly signal: AbortSignal;
 }

@@ -1,14 +1,17 @@
-/** What a timed run notes for the daemon and for the run after it. Pure; `now`: by this host's clock, ms since 1970. */
+/**
+ * The state that a scheduled backup run saves for the daemon and for the next run. Pure. `now` is by this host's clock, in
+ * ms since 1970.
+ */
 import type { Schedule } from '../../model/backup.ts';
 import type { BackupLook } from '../../model/backup-look.ts';
 import { lookEveryMs, type Seen, silentMs } from './turn.ts';
 
-/** Others have time to hear of it and to make it instead, and a disk or a link that is full is not filled again at once, ms. */
+/** The pause after a failure, ms. Other hosts get time to take over, and a full disk or link is not refilled at once. */
 const restOf = ({ every }: Schedule): number => Math.max(every / 8, 2 * lookEveryMs);
 
 export const firstNotes = (now: number): BackupLook => ({ v: 1, since: now, at: now });
 
-/** An end that is further off than any rest was set by a clock that has been put right since. */
+/** Ignores a pause that ends further ahead than any pause lasts: the clock was wrong when it was set. */
 export const isResting = ({ rests = 0 }: BackupLook, schedule: Schedule, now: number): boolean =>
   now < rests && rests - now <= restOf(schedule);
 
@@ -17,7 +20,7 @@ export const failedLooking = (look: BackupLook, because: string, now: number): B
   unseen: { at: now, because },
 });
 
-/** The next one is for others. */
+/** Records the failure and pauses this host, so that another host makes the next backup. */
 export const failedMaking = (
   { making: _, ...look }: BackupLook,
   schedule: Schedule,
@@ -25,14 +28,14 @@ export const failedMaking = (
   now: number,
 ): BackupLook => ({ ...look, failed: { at: now, because }, rests: now + restOf(schedule) });
 
-/** The server was busy with something else: nothing failed, and this host tries again at its next look. */
+/** The server was busy with something else. This is no failure, and this host tries again at its next poll. */
 export const putOff = ({ making: _, ...look }: BackupLook): BackupLook => look;
 
-/** What is still being made when a run begins was killed, or its host was. */
+/** A backup still marked as running when a run begins was killed, or its host was. */
 export const begun = (look: BackupLook, schedule: Schedule, now: number): BackupLook =>
   look.making === undefined ? look : failedMaking(look, schedule, 'it was interrupted', now);
 
-/** Times of the target become those of this host's clock. `idle`: why the server here is not read. */
+/** Converts times from the target's clock to this host's. `idle`: why this server is not backed up now. */
 export const seenFrom = (
   { since, failed: last, rests }: BackupLook,
   { newest, now: there }: Pick<Seen, 'newest' | 'now'>,
@@ -51,11 +54,11 @@ export const seenFrom = (
   };
 };
 
-/** Since when the writer hears of no replica that could be read: anew after a time in which nobody here listened. */
+/** Since when the primary has seen no replica that could be backed up. Starts again after a gap in this host's polls. */
 export const aloneSince = ({ alone, at }: BackupLook, now: number): number =>
   alone !== undefined && alone <= now && now - at < silentMs ? alone : now;
 
-/** Each replica that is there has had time to speak. */
+/** Whether every existing replica has had time to report. */
 export const isAloneForLong = (alone: number, now: number): boolean => now - alone >= silentMs;
 
 export const made = ({ since }: BackupLook, id: string, now: number): BackupLook => ({

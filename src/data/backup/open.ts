@@ -1,4 +1,4 @@
-/** The data of a backup or of a binary log, as the server or its tool gave it. */
+/** Reads a stored backup or binary log, decrypted and decompressed, as the server or its tool produced it. */
 import { type Keys, keyFor } from '../codec/key.ts';
 import { decrypted } from '../codec/records.ts';
 import { decompressed, type Zstd } from '../codec/zstd.ts';

@@ -1,13 +1,16 @@
-/** What a timed proof notes for the daemon and for the run after it. Pure; `now`: by this host's clock, ms since 1970. */
+/**
+ * The state that a scheduled proof (a test restore) saves for the daemon and for the next run. Pure. `now` is by this host's
+ * clock, in ms since 1970.
+ */
 import type { ProofLook } from '../../model/proof-look.ts';
 import type { Proofs } from './proofs.ts';
 
-/** Each other host has had a look or more to do it instead, ms. */
+/** The pause after a failure, ms. Every other host gets at least one poll in which to take over. */
 const restMs = 24 * 3_600_000;
 
 export const firstProofNotes = (now: number): ProofLook => ({ v: 1, since: now, at: now });
 
-/** An end that is further off than any rest was set by a clock that has been put right since. */
+/** Ignores a pause that ends further ahead than any pause lasts: the clock was wrong when it was set. */
 export const isResting = ({ rests = 0 }: ProofLook, now: number): boolean =>
   now < rests && rests - now <= restMs;
 
@@ -16,21 +19,21 @@ export const unseen = (look: ProofLook, because: string, now: number): ProofLook
   unseen: { at: now, because },
 });
 
-/** Nobody failed: it is left to a later look. */
+/** Not a failure: the proof is left to a later poll. */
 export const leftProof = ({ proving: _, ...look }: ProofLook): ProofLook => look;
 
-/** The next one is for others. */
+/** Records the failure and pauses this host, so that another host runs the next proof. */
 export const failedProof = (look: ProofLook, because: string, now: number): ProofLook => ({
   ...leftProof(look),
   failed: { id: look.proving?.id ?? '', at: now, because },
   rests: now + restMs,
 });
 
-/** What is still being proved when a run begins was killed, or its host was. */
+/** A proof still marked as running when a run begins was killed, or its host was. */
 export const interrupted = (look: ProofLook, now: number): ProofLook =>
   look.proving === undefined ? look : failedProof(look, 'it was interrupted', now);
 
-/** Times of the target become those of this host's clock. `idle`: why this host proves none. */
+/** Converts times from the target's clock to this host's. `idle`: why this host runs no proof. */
 export const seenProofs = (
   { since, failed, rests }: ProofLook,
   { wanted, proved: last }: Proofs,

@@ -1,21 +1,21 @@
 /**
- * What the hosts tell each other of proofs, at the target: since when they are wanted, which backup was last proved, and who could do
- * the next one. Each life of a cluster has a folder of its own for that, among the backups but none of them.
+ * Coordinates proofs (test restores) through files at the backup target: since when proofs are wanted, which backup was
+ * proved last, and which host could run the next. Each incarnation has its own folder for this, next to the backups.
  */
 import { isFields, parseJson } from '../../lib/json.ts';
 import { type Life, markOfLife } from './manifest.ts';
 import type { Shelf } from './shelf.ts';
 import { isTurnNow, type Speaker } from './turn.ts';
 
-/** Between two looks of a host (its timer), ms. */
+/** The interval of a host's proof timer, ms. */
 export const proofLookMs = 3_600_000;
-/** Then it is the next host's turn: one that cannot prove any must not keep the others from it, ms. */
+/** After this time the turn passes to the next host, ms. A host that cannot run proofs must not block the others. */
 const turnMs = 24 * 3_600_000;
 
 export interface Proofs {
-  /** Since when; by the target's clock, ms since 1970, as all times here. */
+  /** Since when proofs are wanted. All times here are by the target's clock, in ms since 1970. */
   readonly wanted?: number;
-  /** Absent: none of this life of the cluster was. */
+  /** Absent if no backup of this incarnation has been proved. */
   readonly proved?: { readonly id: string; readonly at: number };
 }
 
@@ -28,7 +28,7 @@ const nameOf = ({ folder }: Shelf, what: keyof Proofs): string => `${folder}/${w
 
 const textOf = (said: object): string => `${JSON.stringify({ v: 1, ...said })}\n`;
 
-/** Notes that proofs are wanted, if nobody did. `shelf`: that of proofs, here and below. */
+/** Also records that proofs are wanted, if no host has yet. Here and below, `shelf` is the folder of proofs. */
 export const readProofs = async (shelf: Shelf, signal: AbortSignal): Promise<Proofs> => {
   const { store, folder } = shelf;
   const look = async () => {
@@ -50,7 +50,7 @@ export const readProofs = async (shelf: Shelf, signal: AbortSignal): Promise<Pro
   };
 };
 
-/** For all hosts. */
+/** Tells all hosts that this backup was proved. */
 export const noteProved = async (shelf: Shelf, id: string, signal: AbortSignal): Promise<void> => {
   const body = (async function* () {
     yield Buffer.from(textOf({ id }));
@@ -58,7 +58,7 @@ export const noteProved = async (shelf: Shelf, id: string, signal: AbortSignal):
   await shelf.store.put(nameOf(shelf, 'proved'), body, signal);
 };
 
-/** Half a look early is on time, else each would be a look later than the last. */
+/** Half a poll interval early counts as due. Otherwise each proof would run one interval later than the last. */
 export const isProofDue = ({ proved }: Proofs, verify: number, now: number): boolean =>
   proved === undefined || now - proved.at >= verify - proofLookMs / 2;
 

@@ -1,10 +1,10 @@
-/** Whether a target lets this host do what backups need, before one is made. */
+/** Checks that this host has the permissions that backups need at the target, before any backup is made. */
 import type { Shelf } from './shelf.ts';
 
-/** No backup has such a name. */
+/** The test file's name, which no backup can have. */
 const name = 'doctor';
 
-/** `removes`: old backups are this host's to remove. Else the file stays, and is found there the next time. */
+/** `removes`: this host is to remove old backups. If not, the test file stays, and the next check finds it there. */
 export const rehearse = async (
   { store, folder }: Shelf,
   removes: boolean,

@@ -1,4 +1,4 @@
-/** A backup as a data directory that a server may open. */
+/** Restores a backup into a data directory that a server can start on. */
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { Readable } from 'node:stream';
@@ -18,14 +18,14 @@ export interface RestoreOptions extends Keys {
   readonly shelf: Shelf;
   readonly manifest: Manifest;
   readonly zstd: Zstd;
-  /** Whose owner gets the data, so that a server runs as that user: root where this is not there. */
+  /** A path whose owner gets the data, so that a server runs as that user. Root if the path does not exist. */
   readonly like: string;
   readonly signal: AbortSignal;
   readonly kinds?: ServerKinds;
   readonly doing: (words: string) => void;
-  /** What is done to the data before it counts. */
+  /** A last step on the data before the restore counts as complete. */
   readonly finish?: {
-    /** Room that it takes, bytes. */
+    /** The disk space that the step needs. */
     readonly bytes: number;
     readonly run: (directory: string, room: Room) => Promise<void>;
   };
@@ -36,7 +36,7 @@ export const kindOf = ({
   kinds = serverKinds,
 }: Pick<RestoreOptions, 'manifest' | 'kinds'>): ServerKind => kinds[manifest.dialect];
 
-/** Into a directory that is empty. When it fails, what is there is nothing to open. */
+/** `directory` must be empty. After a failure, no server must be started on its content. */
 export const restoreInto = async (directory: string, room: Room, options: RestoreOptions): Promise<void> => {
   const { manifest, like, signal, doing } = options;
   const kind = kindOf(options);
@@ -48,7 +48,7 @@ export const restoreInto = async (directory: string, room: Room, options: Restor
   await runTool(['chown', '-R', `${uid}:${gid}`, directory], signal);
 };
 
-/** Names the backup in what went wrong with it. */
+/** Adds the backup's id to an error from `run`. */
 export const named = async <T>({ id }: Manifest, signal: AbortSignal, run: () => Promise<T>): Promise<T> => {
   try {
     return await run();
@@ -63,9 +63,9 @@ const refuse = (because: string): never => {
   throw new OperatorError('refused', because, 'name a directory that is not there yet: --into DIR');
 };
 
-/** Before hours are spent on it. */
+/** Checks the destination before hours are spent on the restore. */
 const checkPlace = async (directory: string): Promise<void> => {
-  // With a slash at its end, a file in that place is no directory either.
+  // The trailing slash makes this fail for a regular file, too.
   const above = await stat(`${dirname(directory)}/`).catch(() =>
     refuse(`there is no directory ${dirname(directory)}`),
   );
@@ -85,7 +85,7 @@ type Sized = Pick<RestoreOptions, 'manifest' | 'finish'>;
 
 export const sizeOf = ({ manifest, finish }: Sized): number => manifest.dataBytes + (finish?.bytes ?? 0);
 
-/** What it will take. Refuses a directory that it cannot be. */
+/** The space that the restore needs, and the free space. Refuses an unusable directory. */
 export const measureRestore = async (directory: string, options: Sized) => {
   await checkPlace(directory);
   const { neededBytes, freeBytes } = await measureRoom(sizeOf(options), roomFor(directory));
@@ -98,7 +98,7 @@ export const checkRestore = async (directory: string, options: Sized): Promise<v
   await checkRoom({ id: options.manifest.id, dataBytes: sizeOf(options) }, roomFor(directory));
 };
 
-/** The directory is there only once it is whole; what was interrupted stands beside it, and goes when this is run again. */
+/** The directory appears only when it is complete. An interrupted restore stays next to it until the next run removes it. */
 export const restoreTo = async (directory: string, options: RestoreOptions): Promise<void> => {
   const { manifest, signal, finish } = options;
   await checkPlace(directory);

@@ -1,23 +1,23 @@
-/** A restore beside a live server, on its disk as like as not, leaves that server the room it needs. */
+/** Checks free disk space. A restore often shares its disk with a live server, and must leave that server room. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { showSize } from '../../lib/quantity.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { reserveOf, type Space, spaceOf } from '../progress.ts';
 import type { Manifest } from './manifest.ts';
 
-/** The log that is applied, and what the server makes itself when it starts. */
+/** Extra bytes for the log that is applied, and for the files that the server creates at its start. */
 const besides = 1024 ** 3;
-/** Between two looks, bytes. */
+/** Bytes between two checks of the free space. */
 const stride = 64 * 1024 ** 2;
 
 export interface Room {
   readonly directory: string;
-  /** How the caller is told another directory. */
+  /** Tells the operator how to choose another directory. */
   readonly remedy: string;
   readonly space?: (path: string) => Promise<Space>;
 }
 
-/** What a restore of so much data takes, and what there is. */
+/** The space that a restore of `dataBytes` needs, and the free space. */
 export const measureRoom = async (
   dataBytes: number,
   { directory, remedy, space = spaceOf }: Room,
@@ -41,7 +41,7 @@ export const checkRoom = async (
   );
 };
 
-/** Refuses once the reserve is touched. */
+/** Throws if the free space is below the reserve. */
 export const keepReserve = async ({ directory, remedy, space = spaceOf }: Room): Promise<void> => {
   const found = await space(directory);
   if (found.free >= reserveOf(found)) return;
@@ -54,7 +54,7 @@ export const keepReserve = async ({ directory, remedy, space = spaceOf }: Room):
 
 const lookMs = 1_000;
 
-/** Rejects as soon as the reserve is touched. */
+/** Rejects as soon as the free space falls below the reserve. */
 export const watchRoom = async (room: Room, over: AbortSignal): Promise<void> => {
   while (!over.aborted) {
     await keepReserve(room);
@@ -62,7 +62,7 @@ export const watchRoom = async (room: Room, over: AbortSignal): Promise<void> =>
   }
 };
 
-/** Ends `work` before the disk is full, whoever fills it, and whether data still comes or not. */
+/** Aborts `work` before the disk is full, whatever fills it, and even while no data arrives. */
 export const whileSpared = async <T>(
   room: Room,
   signal: AbortSignal,
@@ -81,7 +81,7 @@ export const whileSpared = async <T>(
   }
 };
 
-/** `data` as long as there is room: others write there, too, and a restore takes hours. */
+/** Passes `data` on while there is free space. Other processes write to the disk too, and a restore takes hours. */
 export async function* whileRoom(data: AsyncIterable<Buffer>, room: Room): AsyncGenerator<Buffer> {
   let since = stride;
   for await (const piece of data) {

@@ -1,4 +1,4 @@
-/** What lies at a target: backups, and what is none. */
+/** Lists and picks the backups at a target, including unfinished and damaged ones. */
 import { OperatorError } from '../../model/errors.ts';
 import type { Store, StoredFile } from '../store/port.ts';
 import { isId } from './id.ts';
@@ -6,22 +6,22 @@ import { decodeManifest, isOfLife, type Life, type Manifest, manifestName, showL
 
 export interface Shelf {
   readonly store: Store;
-  /** Of one cluster. */
+  /** The folder of one cluster. */
   readonly folder: string;
 }
 
 export interface Shelved {
   readonly id: string;
-  /** When its manifest was stored, or without one its last file: ms since 1970, by the store's own clock. */
+  /** When its manifest was stored, or its last file if it has none: ms since 1970, by the store's clock. */
   readonly at: number;
   readonly manifest?: Manifest;
-  /** It runs, or was interrupted. */
+  /** The backup is still running, or was interrupted. */
   readonly unfinished?: true;
   /** Why it cannot be restored. */
   readonly problem?: string;
 }
 
-/** Without a look at the data: what is missing, or has another length. */
+/** Names a volume that is missing or has the wrong size. Does not read the data. */
 export const problemOf = (
   { volumes }: Pick<Manifest, 'volumes'>,
   files: readonly StoredFile[],
@@ -55,17 +55,17 @@ const grouped = ({ folder }: Shelf, files: readonly StoredFile[]) => {
   return [...Map.groupBy(files, ({ key }) => idOf(key))].filter(([id]) => isId(id));
 };
 
-/** The newest last, by the store's clock: an id has the time of the host that made it, which may be wrong. */
+/** Lists the backups, newest last. Sorts by the store's clock, because the host's time in an id may be wrong. */
 export const lookAt = async (shelf: Shelf, signal: AbortSignal): Promise<readonly Shelved[]> => {
   const files = await shelf.store.list(shelf.folder, signal);
   const found: Shelved[] = [];
-  // One after another: hundreds of questions at once would be throttled.
+  // One at a time: hundreds of parallel requests would be throttled.
   for (const [id, own] of grouped(shelf, files).toSorted(([a], [b]) => (a < b ? -1 : 1)))
     found.push(await look(shelf, id, own, signal));
   return found.toSorted((a, b) => a.at - b.at || (a.id < b.id ? -1 : 1));
 };
 
-/** The newest of this life that can be restored, with as few readings as it takes; `files`: all of the shelf. */
+/** This incarnation's newest restorable backup, found with as few reads as possible. `files`: all files in the folder. */
 export const lastWhole = async (
   shelf: Shelf,
   files: readonly StoredFile[],
@@ -84,7 +84,7 @@ export const lastWhole = async (
 
 const remedy = 'agent backup list shows what is there';
 
-/** The manifests of what can be restored, of this life of the cluster and of others. */
+/** The manifests of the restorable backups, split into this incarnation's and the others'. */
 export const wholeOf = (shelved: readonly Shelved[], life: Life) => {
   const whole = shelved.flatMap(({ manifest, problem }) =>
     manifest === undefined || problem !== undefined ? [] : [manifest],
@@ -93,7 +93,7 @@ export const wholeOf = (shelved: readonly Shelved[], life: Life) => {
   return { own, others };
 };
 
-/** The newest that can be restored. Never that of another life: its data is not what this cluster had. */
+/** The newest restorable backup. Never one of another incarnation: that is not this cluster's data. */
 export const newest = (shelved: readonly Shelved[], life: Life, where: string): Manifest => {
   const { own, others } = wholeOf(shelved, life);
   const [found, other] = [own.at(-1), others.at(-1)];
@@ -107,7 +107,7 @@ export const newest = (shelved: readonly Shelved[], life: Life, where: string): 
   );
 };
 
-/** By its id or the beginning of it. */
+/** Finds a backup by its id or a prefix of it. */
 export const pick = (shelved: readonly Shelved[], id: string, where: string): Manifest => {
   const fits = shelved.filter((s) => s.id.startsWith(id));
   const found = fits.at(-1);

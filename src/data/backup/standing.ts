@@ -1,7 +1,10 @@
-/** Where restored data stands, as a server has to be told that goes on from it. */
+/** The GTID position and state of restored data, which a server needs in order to continue from it. */
 export interface Standing {
   readonly position: string;
-  /** What the server whose backup it was had of each server before, and what the data has at most. MySQL's position says that itself. */
+  /**
+   * GTID states, one entry for each server. `before`: the source's state before the backup. `after`: the most that the data
+   * can contain. MySQL's position already includes this.
+   */
   readonly before: string;
   readonly after: string;
 }

@@ -1,4 +1,4 @@
-/** One backup: from a server's data, compressed, to files that count. */
+/** Takes one backup: stores a server's compressed data as volumes, then the manifest that makes them valid. */
 import { OperatorError } from '../../model/errors.ts';
 import type { Secret } from '../../model/secret.ts';
 import { newKey } from '../codec/key.ts';
@@ -15,14 +15,14 @@ export interface TakeOptions {
     Manifest,
     'v' | 'position' | 'began' | 'ended' | 'dataBytes' | 'compression' | 'encryption' | 'volumes'
   >;
-  /** Without one it is stored as it is. */
+  /** Without a secret, the backup is not encrypted. */
   readonly secret: Secret | undefined;
   readonly now: () => Date;
   readonly signal: AbortSignal;
   readonly volumeBytes?: number;
 }
 
-/** For what is taken away again after a failure, ms. */
+/** Timeout for the cleanup after a failure, ms. */
 const cleaningMs = 60_000;
 
 const store = async (options: TakeOptions): Promise<Manifest> => {
@@ -45,7 +45,7 @@ const store = async (options: TakeOptions): Promise<Manifest> => {
   };
 };
 
-/** After a clock was set back. What is there must neither be written over nor be removed with this one. */
+/** An id can repeat after the clock was set back. The existing backup must not be overwritten, or removed by a cleanup. */
 const refuseTaken = async ({ shelf, about, signal }: TakeOptions): Promise<void> => {
   if ((await shelf.store.list(`${shelf.folder}/${about.id}`, signal)).length === 0) return;
   throw new OperatorError(
@@ -60,7 +60,7 @@ const storeWhole = async (options: TakeOptions): Promise<Manifest> => {
   const folder = `${shelf.folder}/${about.id}`;
   try {
     const manifest = await store(options);
-    // Hours have passed since the first of them: whoever may write there may have removed it.
+    // The first volume may be hours old, and anyone with write access could have removed it.
     const problem = problemOf(manifest, await shelf.store.list(folder, signal));
     if (problem !== undefined)
       throw new OperatorError(
@@ -73,13 +73,13 @@ const storeWhole = async (options: TakeOptions): Promise<Manifest> => {
     return manifest;
   } catch (error) {
     await shelf.store.discard(folder, AbortSignal.timeout(cleaningMs)).catch(() => undefined);
-    // What a stopped tool says is not why.
+    // After an abort, the stopped tool's error is not the real cause.
     signal.throwIfAborted();
     throw error;
   }
 };
 
-/** Leaves nothing behind when it fails, as far as the store answers then. */
+/** Removes its files after a failure, if the store is still reachable. */
 export const takeBackup = async (options: TakeOptions): Promise<Manifest> => {
   try {
     await refuseTaken(options);

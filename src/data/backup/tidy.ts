@@ -1,13 +1,13 @@
-/** What is removed from a target: backups that were interrupted, and those that are too many or too old. */
+/** Removes backups from a target: interrupted ones, and those beyond the retention count or age. */
 import type { Retention } from '../../model/backup.ts';
 import { type Host, isId, isOf } from './id.ts';
 import { isOfLife, type Life, manifestName } from './manifest.ts';
 import { lookAt, type Shelf, type Shelved } from './shelf.ts';
 
-/** After so long nobody writes to a backup any more, ms: the longest of its files takes hours. */
+/** An unfinished backup with no write for this long is abandoned, ms. Its longest file takes hours. */
 const abandonedMs = 2 * 24 * 3_600_000;
 
-/** Own leftovers go at once: who asks holds the lock under which this host makes its backups. */
+/** This host's own leftovers count at once: the caller holds the lock under which this host makes backups. */
 export const isAbandoned = ({ id, at }: Pick<Shelved, 'id' | 'at'>, host: Host, now: number): boolean =>
   isOf(id, host) || now - at > abandonedMs;
 
@@ -15,20 +15,21 @@ export interface Keeping {
   readonly keep: Retention;
   readonly life: Life;
   readonly now: number;
-  /** The one just made stays, whatever time it seems to be of. */
+  /** The id of the backup just made. It is kept, whatever its timestamp. */
   readonly made?: string;
 }
 
-/** A clock that runs ahead must not make others' backups old: no more time has passed than the store itself has seen. */
+/** Caps `now` at the store's newest timestamp, so that a fast clock cannot make other hosts' backups look old. */
 const seen = (now: number, entries: readonly { readonly at: number }[]): number =>
   Math.min(now, Math.max(...entries.map(({ at }) => at)));
 
 /**
- * Whatever is newer than the last one to keep stays, and so does the newest that is whole, however old it is. So does all of
- * another life: after the loss of every host it is what is left of the data, and backups of an empty successor must not push it out.
+ * The backups to remove. Everything newer than the oldest one to keep stays, and so does the newest complete backup, however
+ * old. Backups of other incarnations stay too: after the loss of every host they are all that is left of the data, and an
+ * empty successor's backups must not push them out.
  */
 export const outdated = (all: readonly Shelved[], { keep, life, now, made }: Keeping): readonly Shelved[] => {
-  // Of a later release, or not ended yet: not this one's to judge.
+  // Leaves alone backups of a later release, and unfinished ones.
   const shelved = all.filter(({ manifest }) => manifest !== undefined && isOfLife(manifest, life));
   const whole = shelved.filter(({ problem }) => problem === undefined);
   const first = 'count' in keep ? whole.at(-keep.count) : whole.at(-1);
@@ -38,7 +39,7 @@ export const outdated = (all: readonly Shelved[], { keep, life, now, made }: Kee
   return shelved.slice(0, shelved.indexOf(first)).filter(isOld);
 };
 
-/** Drafts of a backup that never got as far as its first file. Others may have folders of their own beside those of backups. */
+/** Drafts of backups that never completed their first file. Other folders may exist next to those of backups. */
 const hidden = async ({ store, folder }: Shelf, signal: AbortSignal): Promise<readonly Shelved[]> =>
   (await store.drafts(folder, signal))
     .map(({ key, at }) => ({ id: key.slice(folder.length + 1).split('/')[0] ?? '', at }))
@@ -46,11 +47,11 @@ const hidden = async ({ store, folder }: Shelf, signal: AbortSignal): Promise<re
 
 export interface TidyOptions extends Omit<Keeping, 'keep'> {
   readonly host: Host;
-  /** Absent: only what was interrupted goes. */
+  /** If absent, only interrupted backups are removed. */
   readonly keep: Retention | undefined;
 }
 
-/** Answers the ids of old backups that it removed. */
+/** Returns the ids of the old backups that it removed. */
 export const tidy = async (
   shelf: Shelf,
   options: TidyOptions,
@@ -68,7 +69,7 @@ export const tidy = async (
     if (isAbandoned({ id, at }, host, time)) await store.discard(`${folder}/${id}`, signal);
   const old = keep === undefined ? [] : outdated(shelved, { ...options, keep });
   for (const { id } of old) {
-    // First what makes it count: half of one would look whole to nobody, and is found as a leftover.
+    // The manifest goes first, so that a half-removed backup never looks complete and is later found as a leftover.
     await store.remove(`${folder}/${id}/${manifestName}`, signal);
     await store.discard(`${folder}/${id}`, signal);
   }

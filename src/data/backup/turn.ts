@@ -1,6 +1,6 @@
 /**
- * Whose turn it is to make the next backup. Each host leaves a small file beside the backups whenever it looks, so they all
- * decide by the same files and the same clock, that of the target.
+ * Decides which host makes the next backup. At each poll, every host writes a small status file next to the backups. All
+ * hosts therefore decide from the same files and by the same clock, the target's.
  */
 import { nextAfter } from '../../lib/cron.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
@@ -10,13 +10,13 @@ import { type Host, markOf } from './id.ts';
 import type { Life, Manifest } from './manifest.ts';
 import { lastWhole, type Shelf } from './shelf.ts';
 
-/** Between two looks of a host (its timer), ms. */
+/** The interval of a host's backup timer, ms. */
 export const lookEveryMs = 15 * 60_000;
-/** Whoever has left no word for so long is gone, ms: two looks, and some time for a busy host. */
+/** A host with no status for this long counts as gone, ms: two polls, plus some time for a busy host. */
 const silentFor = (everyMs: number): number => 2.5 * everyMs;
 export const silentMs = silentFor(lookEveryMs);
 
-/** `making`: one is being made there. `idle`: its server is not to be read now. */
+/** `making`: the host is making a backup. `idle`: its server must not be backed up now. */
 export type Doing = 'replica' | 'writer' | 'making' | 'idle';
 
 export interface Word {
@@ -26,7 +26,10 @@ export interface Word {
   readonly at: number;
 }
 
-/** `began`: when the newest one was begun; half a look early is on time, else each would be a look later than the last. */
+/**
+ * `began`: when the newest backup began. Half a poll interval early counts as due. Otherwise each backup would run one
+ * interval later than the last.
+ */
 export const isDue = ({ every, at, cron }: Schedule, began: number | undefined, now: number): boolean => {
   if (began === undefined) return true;
   if (cron !== undefined) return nextAfter(cron, began) <= now;
@@ -36,8 +39,8 @@ export const isDue = ({ every, at, cron }: Schedule, began: number | undefined, 
 };
 
 /**
- * The first replica in an order that is the same for all; the writer only where no replica is left. `turnMs`: after so long it is the
- * next one's.
+ * The turn goes to the first replica in an order that all hosts share, and to the primary only if no replica is left.
+ * `turnMs`: after this time the turn passes to the next host.
  */
 export const isTurn = (
   own: string,
@@ -81,11 +84,11 @@ export interface Seen {
 }
 
 interface Heard extends Pick<Seen, 'isTurn' | 'now'> {
-  /** Somebody else could do it, too. */
+  /** Another host could do the job, too. */
   readonly hasOthers: boolean;
 }
 
-/** `files`: at least those in which hosts speak. */
+/** `files` must include the hosts' status files. */
 const hear = async (
   shelf: Shelf,
   { host, life }: Speaker,
@@ -101,7 +104,7 @@ const hear = async (
   for (const { key, at } of told) {
     if (now - at >= silentFor(everyMs)) continue;
     const said = parseJson((await shelf.store.read(key, signal)) ?? '');
-    // Another life of the cluster may have hosts that still run.
+    // Hosts of another incarnation may still be running.
     if (!isFields(said) || said['incarnation'] !== life.incarnation) continue;
     words.push({ host: hostOf(key), is: said['is'] as Doing, at });
   }
@@ -111,7 +114,7 @@ const hear = async (
   return { isTurn: isTurn(own, words, now, everyMs, turnMs), hasOthers, now };
 };
 
-/** Says what this host could do, and hears the others. */
+/** Writes this host's status file, and reads those of the other hosts. */
 export const callRoll = async (
   shelf: Shelf,
   speaker: Speaker,
@@ -125,7 +128,7 @@ export const callRoll = async (
   return { ...heard, ...(newest === undefined ? {} : { newest }) };
 };
 
-/** The same rule for what is done more often or less, by words of its own. `shelf`: where they are left. */
+/** The same rule for a job with another interval and its own status files. `shelf`: where those files are kept. */
 export const isTurnNow = async (
   shelf: Shelf,
   speaker: Speaker,
@@ -139,6 +142,6 @@ export const isTurnNow = async (
   return hear(shelf, speaker, files, [everyMs, turnMs], signal);
 };
 
-/** When it was begun, by the target's clock: its host's tells how long it took, whatever the time is there. */
+/** When the backup began, by the target's clock. The host's clock supplies only the duration, so it may be set wrong. */
 export const begunAt = ({ at, manifest }: NonNullable<Seen['newest']>): number =>
   at - Math.max(0, Date.parse(manifest.ended) - Date.parse(manifest.began));

@@ -1,4 +1,4 @@
-/** Whether a backup is one: it is restored, a server starts on it, and what that finds is compared with what was promised. */
+/** Verifies a backup: restores it, starts a server on it, compares the position with the manifest, and checks the tables. */
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Sql } from '../../host/sql/port.ts';
@@ -9,11 +9,11 @@ import { kindOf, named, type RestoreOptions, restoreInto, sizeOf } from './resto
 import { checkRoom, whileSpared } from './room.ts';
 
 export interface VerifyOptions extends RestoreOptions {
-  /** Where a directory for the restored data is made, and removed. */
+  /** Where a temporary directory for the restored data is made. */
   readonly scratch: string;
-  /** How the caller is told another directory. */
+  /** Tells the operator how to choose another directory. */
   readonly remedy: string;
-  /** Tells apart what runs beside each other on one host. */
+  /** Keeps a manual and a scheduled run on the same host apart. */
   readonly by: 'person' | 'timer';
   readonly cluster: string;
   readonly host: Host;
@@ -31,11 +31,11 @@ const prefixOf = ({ host, by }: Whose): string =>
   `hostkeel-${by === 'timer' ? 'proof' : 'verify'}-${markOf(host)}-`;
 
 /**
- * Takes away what a run that was killed left behind: nobody else of this host and kind is at work, because who asks holds the lock.
- * Others may be.
+ * Removes the leftovers of a killed run. The caller holds the lock, so no other run of this host and kind is active. Runs of
+ * other hosts or of the other kind may be.
  */
 export const clearLeft = async (scratch: string, whose: Whose): Promise<void> => {
-  // Whether there is such a place is asked afterwards.
+  // A missing `scratch` is reported later.
   const names = (await readdir(scratch).catch(() => [])).filter((name) => name.startsWith(prefixOf(whose)));
   for (const name of names) await rm(join(scratch, name), { recursive: true, force: true });
 };
@@ -57,7 +57,7 @@ const examine = async (options: VerifyOptions, directory: string): Promise<numbe
   }
 };
 
-/** Names the backup in every error. Whatever was made for it is gone afterwards; after a kill, after the next run. */
+/** Every error names the backup. Temporary files are removed at the end, or by the next run after a kill. */
 export const verifyBackup = async (options: VerifyOptions): Promise<Proof> => {
   const { manifest, scratch, remedy, cluster, signal } = options;
   if (manifest.cluster !== cluster)

@@ -1,6 +1,6 @@
 /**
- * The data of a backup as a row of files. One alone would meet the greatest number of parts that S3 takes, and with it a
- * greatest size, which nobody can compare with the data's ahead.
+ * Splits a backup's data into a series of files (volumes). A single file would be capped by S3's limit on parts, and the
+ * size of the data is not known in advance.
  */
 import { createHash } from 'node:crypto';
 import { OperatorError } from '../../model/errors.ts';
@@ -8,12 +8,12 @@ import { type ByteReader, byteReader } from '../codec/bytes.ts';
 import type { Store } from '../store/port.ts';
 import type { Volume } from './manifest.ts';
 
-/** 6,554 parts of 5 MiB, where S3 takes 10,000. */
+/** 6,554 parts of 5 MiB; S3 allows 10,000. */
 export const volumeBytes = 32 * 1024 ** 3;
 
 export interface Place {
   readonly store: Store;
-  /** Of this backup alone. */
+  /** The folder of this one backup. */
   readonly folder: string;
   readonly signal: AbortSignal;
 }
@@ -34,7 +34,7 @@ const storeOne = async (reader: ByteReader, first: Buffer, name: string, place: 
   return { name, bytes, sha256: hash.digest('hex') };
 };
 
-/** Rejects with what the data failed with. */
+/** If `data` fails, rejects with that error. */
 export const storeVolumes = async (
   data: AsyncIterable<Buffer>,
   place: Place,
@@ -54,7 +54,7 @@ export const storeVolumes = async (
   }
 };
 
-/** Fails at the end of a file that is not the one that was stored. */
+/** Fails at the end of a volume whose size or checksum differs from what was stored. */
 export async function* readVolumes(
   volumes: readonly Volume[],
   { store, folder, signal }: Place,

@@ -1,11 +1,11 @@
-/** Streams of bytes, cut where somebody needs it and not where they came in pieces. */
+/** Reads a byte stream in sizes that the caller chooses, regardless of how its chunks arrive. */
 
 export interface ByteReader {
-  /** So many bytes; fewer only at the end of the stream, where the next reading has none. */
+  /** Exactly `size` bytes. Fewer only at the end of the stream, after which a read returns none. */
   read(size: number): Promise<Buffer>;
-  /** As many as there are without a copy, at most so many; none at the end. */
+  /** As many bytes as are available without copying, up to `most`. Empty at the end of the stream. */
   some(most: number): Promise<Buffer>;
-  /** For who stops early: whatever feeds the stream ends, too. */
+  /** For a caller that stops early: also ends the stream's source. */
   close(): Promise<void>;
 }
 

@@ -1,4 +1,7 @@
-/** The key of one backup, made from the secret's own: no two backups share one, and none leads back to the secret. */
+/**
+ * Derives each backup's encryption key from the key in the secret. No two backups share a key, and no derived key reveals
+ * the secret.
+ */
 import { createHmac, randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
 import { promisify } from 'node:util';
 import { reveal } from '../../host/reveal.ts';
@@ -10,16 +13,16 @@ export interface Encryption {
   readonly cipher: 'aes-256-gcm';
   /** Hex. */
   readonly salt: string;
-  /** Tells a wrong key before anything is read. */
+  /** Detects a wrong key before any data is read. */
   readonly check: string;
 }
 
-// Whoever has the bucket may try passwords for years: each try costs 32 MiB and a tenth of a second.
+// Anyone who has the bucket can guess passwords for years, so each guess costs 32 MiB and a tenth of a second.
 const cost = { N: 32_768, r: 8, p: 1, maxmem: 64 * 1024 ** 2 };
 
 const derive = promisify<string, string, number, typeof cost, Buffer>(scrypt);
 
-/** `id`: the data of one backup under the name of another is foreign. */
+/** `id` is part of the key, so a backup's data cannot be decrypted under another backup's name. */
 const keyOf = (secret: Secret, id: string, salt: string): Promise<Buffer> =>
   derive(reveal([secret]), `hostkeel backup 1 ${id} ${salt}`, 32, cost);
 
@@ -34,18 +37,18 @@ export const newKey = async (
   return { key, encryption: { cipher: 'aes-256-gcm', salt, check: checkOf(key) } };
 };
 
-/** What the secret has to open backups and binary logs with. */
+/** The keys in the secret that decrypt backups and binary logs. */
 export interface Keys {
-  /** Whatever is stored now is encrypted with it. */
+  /** The current key, which encrypts everything new. */
   readonly secret: Secret | undefined;
-  /** The one before it, which older ones still need. */
+  /** The previous key, which older backups and logs still need. */
   readonly former?: Secret | undefined;
 }
 
-/** Of thousands of logs in a row nearly all have the same: each other try costs as much as the right one. */
+/** Tried first. Thousands of consecutive logs nearly all use one key, and a wrong try costs as much as the right one. */
 let fittedLast: Secret | undefined;
 
-/** Undefined where none of them fits. `make`: to count the tries. */
+/** Undefined if neither key fits. `make` can be replaced to count the tries. */
 export const findKey = async (
   { salt, check }: Encryption,
   id: string,
@@ -63,7 +66,7 @@ export const findKey = async (
   return undefined;
 };
 
-/** Throws where the secret has no key, or not the one. */
+/** Throws if the secret has no key, or not the right one. */
 export const keyFor = async (
   encryption: Encryption,
   id: string,

@@ -1,30 +1,33 @@
-/** What a tool writes, compressed. With a program of the host that tells its size, none of it passes through this process. */
+/**
+ * Compresses a tool's output. If the host has a zstd program that reports the input size, the uncompressed data bypasses
+ * this process.
+ */
 import { type Piped, producePiped } from '../../host/processes/piped.ts';
 import { produce } from '../../host/processes/stream.ts';
 import { compressed, sizeIn, telling, type Zstd } from './zstd.ts';
 
 export interface Packed {
-  /** Ends only when the tool and the compression have ended well. Who stops reading ends both. */
+  /** Ends only when both the tool and the compression have succeeded. If the reader stops, both are stopped. */
   readonly output: AsyncIterable<Buffer>;
-  /** Of the data before it was compressed; once the output has ended. */
+  /** The uncompressed size, available once the output has ended. */
   readonly dataBytes: () => number;
 }
 
 export interface PackedTool extends Packed {
-  /** The tool's last words; complete once the output has ended. */
+  /** The tool's last messages; complete once the output has ended. */
   readonly said: () => string;
-  /** For who reads no further, or never came to: resolves once nothing of it runs any more. */
+  /** For a caller that stops reading, or never starts: resolves when all processes have ended. */
   readonly end: () => Promise<void>;
 }
 
 export interface PackOptions {
   readonly zstd: Zstd;
   readonly signal: AbortSignal;
-  /** Told how much of the data is through. */
+  /** Called with the bytes processed so far. */
   readonly onBytes: (bytes: number) => void;
 }
 
-/** Data that is in this process already. */
+/** Compresses data that is already in this process. */
 export const packStream = (
   data: AsyncIterable<Buffer>,
   { zstd, onBytes }: Omit<PackOptions, 'signal'>,
@@ -45,7 +48,7 @@ const lookMs = 1_000;
 const watched = ({ output, told, taken }: Piped, onBytes: PackOptions['onBytes']): Packed => {
   let [seen, stored] = [0, 0];
   const look = async (): Promise<void> => {
-    // Where the kernel does not count, what comes out shows at least that something moves.
+    // If the kernel does not count the input, the output size at least shows progress.
     seen = Math.max(seen, stored, (await taken()) ?? 0);
     onBytes(seen);
   };
@@ -63,7 +66,7 @@ const watched = ({ output, told, taken }: Piped, onBytes: PackOptions['onBytes']
   return { output: all(), dataBytes: () => sizeIn(told()) ?? Math.max(seen, stored) };
 };
 
-/** Starts the tool. */
+/** Starts the tool and compresses its output. */
 export const packTool = (argv: readonly string[], { zstd, signal, onBytes }: PackOptions): PackedTool => {
   if (zstd.program === undefined || zstd.tellsSize !== true) {
     const { output, said, end } = produce(argv, { signal });

@@ -1,8 +1,8 @@
 /**
- * AES-256-GCM in records, because one nonce may cover 64 GiB at most and because a record is checked before a byte of it is used.
- * A record is: 4 bytes (its length, the highest bit set on the last), the encrypted bytes, 16 bytes of tag. The nonce is the
- * record's number, and the first 4 bytes are authenticated, too: what is cut off, exchanged or comes from elsewhere is seen.
- * A key is for one stream only.
+ * Encrypts a stream with AES-256-GCM in records: one nonce may cover at most 64 GiB, and each record is authenticated before
+ * any of it is used. A record is 4 bytes of length (highest bit set on the last record), the ciphertext, and a 16-byte tag.
+ * The nonce is the record's number, and the length is authenticated too, so truncated, reordered or foreign records are
+ * detected. Use a key for one stream only.
  */
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { OperatorError } from '../../model/errors.ts';
@@ -57,7 +57,7 @@ const opened = (key: Buffer, record: number, head: Buffer, rest: Buffer): Buffer
   return plain;
 };
 
-/** Answers nothing of a record that is not as it was written, and does not end before the last one. */
+/** Yields only authenticated records, and throws if the stream ends before the last one. */
 export async function* decrypted(source: AsyncIterable<Buffer>, key: Buffer): AsyncGenerator<Buffer> {
   const reader = byteReader(source);
   try {
@@ -66,7 +66,7 @@ export async function* decrypted(source: AsyncIterable<Buffer>, key: Buffer): As
       if (head.length < 4) throw broken(record, 'is missing: the end was cut off');
       const marked = head.readUInt32BE();
       const size = (marked & ~lastMark) >>> 0;
-      // Before it decides how much is read.
+      // Checked before it is used as a read size.
       if (size > recordBytes) throw broken(record, 'has no length that was ever written');
       const rest = await reader.read(size + tagBytes);
       if (rest.length < size + tagBytes) throw broken(record, 'is not whole: the end was cut off');

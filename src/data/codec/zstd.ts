@@ -1,4 +1,4 @@
-/** Compression by zstd: a program of the host where it is installed, which takes a processor of its own, else Node's. */
+/** zstd compression. Uses the host's zstd program if it is installed, which runs on a CPU of its own; otherwise Node's. */
 import { access, constants } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -9,16 +9,18 @@ import { messageOf } from '../../lib/message.ts';
 import { OperatorError } from '../../model/errors.ts';
 
 export interface Zstd {
-  /** Of the host; undefined for Node's own. */
+  /** The path of the host's program; undefined for Node's built-in zstd. */
   readonly program: string | undefined;
-  /** The program says at its end how much it has read, which 1.4.8 to 1.5.2 do not. */
+  /** The program reports its input size at the end. Versions 1.4.8 to 1.5.2 do not. */
   readonly tellsSize?: boolean;
 }
 
-/** One below zstd's default: on InnoDB's pages some percent larger, for a third less of a processor that a replica needs itself. */
+/**
+ * One below zstd's default. InnoDB pages come out a few percent larger, for a third less CPU, which a replica needs itself.
+ */
 const level = 2;
 
-/** As `/*stdin*\ : 44.19% (986841088 B => 436104811 B, /*stdout*\)`: in bytes as long as it is told to be this verbose. */
+/** With `-vv`, zstd reports sizes in bytes: `/*stdin*\ : 44.19% (986841088 B => 436104811 B, /*stdout*\)`. */
 export const telling: readonly string[] = ['-vv', '--no-progress', `-${level}`, '-c'];
 
 export const sizeIn = (told: string): number | undefined => {
@@ -38,11 +40,11 @@ export const hostZstd = async (program = '/usr/bin/zstd'): Promise<Zstd> => {
   return { program, tellsSize: sizeIn(stderr) === 0 };
 };
 
-/** Threads of its own would break Node's compressor (nodejs/node issue 59899). The program writes a checksum unasked. */
+/** Worker threads would break Node's compressor (nodejs/node issue 59899). The zstd program writes a checksum by default. */
 const params = { [zlib.ZSTD_c_compressionLevel]: level, [zlib.ZSTD_c_checksumFlag]: 1 };
 
 async function* through(input: AsyncIterable<Buffer>, own: ZstdCompress): AsyncGenerator<Buffer> {
-  // What it fails with destroys `own`, and is thrown to whoever reads.
+  // An error in the pipeline destroys `own`, and so reaches the reader.
   void pipeline(Readable.from(input, { objectMode: false }), own).catch(() => undefined);
   try {
     yield* own as AsyncIterable<Buffer>;

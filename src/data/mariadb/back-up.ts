@@ -1,4 +1,4 @@
-/** All data of a running MariaDB server as one stream, of a single moment. */
+/** Streams a consistent snapshot of all data of a running MariaDB server, with mariadb-backup. */
 import type { Readable } from 'node:stream';
 import { produce } from '../../host/processes/stream.ts';
 import { OperatorError } from '../../model/errors.ts';
@@ -7,22 +7,22 @@ import { type PackOptions, packTool } from '../codec/packed.ts';
 import { type MariadbPrograms, mariadbPrograms } from './programs.ts';
 
 export interface BackUpOptions {
-  /** The server's local socket, where root is let in. An absolute path: the tool changes its directory. */
+  /** The server's local socket, on which root can log in. Must be absolute, because the tool changes its directory. */
   readonly socket: string;
-  /** An empty directory or none yet, for what the tool keeps while it runs. */
+  /** An empty or missing directory for the tool's temporary files. */
   readonly scratch: string;
   readonly signal: AbortSignal;
   readonly programs?: MariadbPrograms;
 }
 
 export interface MariadbBackup {
-  /** mbstream's format. Ends only after the tool has exited with 0; else it fails, and what came of it is worthless. */
+  /** In mbstream's format. Ends only after the tool has exited with 0. Otherwise it fails, and the data is unusable. */
   readonly output: Readable;
   /** The GTID position of the data; once the stream has ended. Empty when the server never wrote a transaction. */
   readonly position: () => string;
 }
 
-/** The tool says it as people read it: `…, GTID of the last change '0-1-565'`. */
+/** Parses the tool's log message: `…, GTID of the last change '0-1-565'`. */
 const positionIn = (said: string): string => {
   const position = /GTID of the last change '([^']*)'/.exec(said)?.[1];
   if (position === undefined) {
@@ -44,7 +44,7 @@ const argvOf = ({ socket, scratch, programs = mariadbPrograms }: BackUpOptions):
   `--socket=${socket}`,
 ];
 
-/** Needs a user who may read the data directory. Nothing waits for it but DDL and, at its end for a moment, commits. */
+/** Must run as a user who can read the data directory. Blocks only DDL and, briefly at the end, commits. */
 export const backUpMariadb = (options: BackUpOptions): MariadbBackup => {
   const { output, said } = produce(argvOf(options), options);
   return { output, position: () => positionIn(said()) };

@@ -1,4 +1,4 @@
-/** Reads which transactions a binary log of MariaDB has, and where they begin, from its bytes as they pass. */
+/** Scans a MariaDB binary log while it streams, and reports each transaction's GTID and offset. */
 import type { Each, LogScan } from '../backup/logs/kind.ts';
 import { BinlogEvents, failedAt, headerBytes } from '../binlog-events.ts';
 import { type Gtid, showGtid } from './gtid.ts';
@@ -44,14 +44,14 @@ export class BinlogScan implements LogScan {
     this.#each({ ...gtid, at: event.readUInt32LE(0), offset }, opened);
   }
 
-  /** The last of a domain stands last. */
+  /** A domain's newest GTID comes last in the list. */
   #readList(event: Buffer): void {
     const count = event.readUInt32LE(headerBytes) & 0x0fff_ffff;
     for (let n = 0; n < count; n += 1) this.before = this.#own(gtidAt(event, headerBytes + 4 + 16 * n));
     this.isBegun = true;
   }
 
-  /** Several domains have no common order, so no place in a log would be a moment. */
+  /** Refuses a second domain. Domains have no common order, so no position in the log would be a point in time. */
   #own(gtid: Gtid): Gtid {
     this.#domain ??= gtid.domain;
     if (gtid.domain !== this.#domain)

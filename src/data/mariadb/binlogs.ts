@@ -1,4 +1,4 @@
-/** The binary logs of a MariaDB server of this host. */
+/** Reads the list of binary logs and the GTID state of the local MariaDB server. */
 
 import { OperatorError } from '../../model/errors.ts';
 import { meansOpen } from '../../model/read-only.ts';

@@ -1,4 +1,6 @@
-/** MariaDB's names of transactions: domain, server, number. Numbers go up by one in a domain, whoever writes. */
+/**
+ * MariaDB's GTIDs: domain, server id, sequence number. Within a domain, the number grows by one, whichever server writes.
+ */
 
 export interface Gtid {
   readonly domain: number;
@@ -6,7 +8,7 @@ export interface Gtid {
   readonly number: number;
 }
 
-/** Undefined for whatever is no single one: an empty position, or one of several domains. */
+/** Undefined if the text is not a single GTID: an empty position, or one with several domains. */
 export const parseGtid = (text: string): Gtid | undefined => {
   const [, domain, server, number] = /^(\d+)-(\d+)-(\d+)$/.exec(text.trim()) ?? [];
   if (domain === undefined) return undefined;
@@ -16,8 +18,8 @@ export const parseGtid = (text: string): Gtid | undefined => {
 export const showGtid = ({ domain, server, number }: Gtid): string => `${domain}-${server}-${number}`;
 
 /**
- * Where a server's own history leaves the one up to `reached`: a server that was lost may have written something that nobody else has.
- * `state`: the last that it has of each server.
+ * The last GTID that a server's history shares with the history of `reached`. A lost server may have written transactions
+ * that no other has. `state`: the server's last GTID from each server.
  */
 export const lastShared = (state: readonly Gtid[], reached: Gtid): Gtid | undefined => {
   const own = state.find(({ domain, server }) => domain === reached.domain && server === reached.server);

@@ -1,4 +1,4 @@
-/** MariaDB for backups: mariadb-backup reads the files of the running server, and makes them ready after a restore. */
+/** Backups of MariaDB: mariadb-backup reads the running server's files, and prepares them after a restore. */
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
@@ -23,7 +23,7 @@ const fill: ServerKind['fill'] = async (directory, data, { manifest, signal, doi
     );
   doing('preparing it');
   await prepareMariadb(directory, signal);
-  // What every server on this data reads; mariadb-backup writes there only what InnoDB needs.
+  // Every server on this data reads backup-my.cnf, where mariadb-backup writes only InnoDB's settings.
   if (manifest.nameCase === undefined) return;
   const line = `lower_case_table_names=${manifest.nameCase}`;
   await appendFile(join(directory, 'backup-my.cnf'), `\n[mysqld]\n${line}\n`);
@@ -36,13 +36,13 @@ export const mariadbKind: ServerKind = {
     remedy: 'apt-get install mariadb-backup',
   },
   open: async ({ server: { socket }, ...input }) => packMariadb({ socket, ...input }),
-  // Its servers open what earlier ones wrote.
+  // MariaDB opens data that earlier versions wrote.
   accept: async () => undefined,
   fill,
   start: (directory, { sql, signal }) => startScratch(directory, { sql, signal }),
   acceptFirst: ({ serverVersion }, signal) => assertSameSeries(serverVersion, mariadbPrograms, signal),
   settle: async ({ sql: _, joining, ...input }) => {
-    // Data of no cluster has none, and the statement may not fail. Whoever opens the server makes it anew.
+    // Data from outside a cluster has no such table, and the statement must not fail. Opening for writes recreates it.
     await setPosition({ ...input, first: joining ? [] : ['DROP TABLE IF EXISTS hostkeel.identity'] });
     await tidyMariadb(input.directory);
   },

@@ -1,6 +1,6 @@
 /**
- * Says in copied data up to where it goes. Left out, a copy of a writer begins to replicate at the first binary log that there
- * is, and loses rows without an error.
+ * Sets the GTID position in copied data. Without it, a copy of a primary starts replicating from the oldest binary log, and
+ * loses rows without an error.
  */
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -26,15 +26,15 @@ const serverOf = (part: string): string => part.slice(0, part.lastIndexOf('-'));
 const domainOf = (part: string): string => part.slice(0, part.indexOf('-'));
 const numberOf = (part: string): number => Number(part.slice(part.lastIndexOf('-') + 1));
 
-/** gtid_binlog_state of the source. The writes may have moved while its data was read. */
+/** gtid_binlog_state of the source. The primary may have changed while the data was read. */
 export interface SourceStates {
   /** Before the copy began: all of it is in the copy. */
   readonly before: string;
-  /** After it was made: numbers go up by one in each domain, so what is not above the position is in the copy. */
+  /** After the copy. Numbers grow by one in each domain, so every GTID not above the position is in the copy. */
   readonly after: string;
 }
 
-/** What the data has of each server. The last of a domain counts as its newest, and that is what `position` says. */
+/** The gtid_binlog_state of the copied data. A domain's last entry counts as its newest, so `position` goes last. */
 export const stateAt = ({ before, after }: SourceStates, position: string): string => {
   const newest = partsOf(position);
   const reached = new Map(newest.map((part) => [domainOf(part), numberOf(part)]));
@@ -48,18 +48,18 @@ export const stateAt = ({ before, after }: SourceStates, position: string): stri
 };
 
 export interface PositionInput extends SourceStates {
-  /** Prepared, and nobody's yet. */
+  /** Prepared data that no server uses yet. */
   readonly directory: string;
-  /** An own directory beside it, which the server may write to. */
+  /** A private directory next to it, writable by the server. */
   readonly scratch: string;
   readonly position: string;
-  /** Statements before that, of which nothing is left in a binary log. */
+  /** Statements to run first. They leave no trace in a binary log. */
   readonly first?: readonly string[];
-  /** Whom the server runs as; the directories are this user's. */
+  /** The user that the server runs as, and that owns both directories. */
   readonly user: string;
   readonly signal: AbortSignal;
   readonly programs?: MariadbPrograms;
-  /** For the server, from its start to its end. */
+  /** Timeout for the server's whole run. */
   readonly limitMs?: number;
 }
 
@@ -67,8 +67,8 @@ const isSame = (a: string, b: string): boolean =>
   a.split(',').toSorted().join(',') === b.split(',').toSorted().join(',');
 
 /**
- * The server itself writes it, started without network, closed, and following nobody; it ends with the last statement. It reads none
- * behind one that fails, and runs on until it is ended. What it says at the end is what counts.
+ * Starts a server that writes the position: no network, read-only, no replication. The last statement shuts it down. After a
+ * failed statement it skips the rest, and runs until it is stopped. Success is judged by the position that it reports.
  */
 export const setPosition = async (input: PositionInput): Promise<void> => {
   const { directory, scratch, position, user, signal } = input;

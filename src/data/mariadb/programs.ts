@@ -1,4 +1,4 @@
-/** MariaDB's programs by which data is copied; all but the server come with Debian's package mariadb-backup. */
+/** The MariaDB programs that copy data. All but the server come from Debian's package mariadb-backup. */
 export interface MariadbPrograms {
   readonly backup: string;
   readonly stream: string;

@@ -1,4 +1,4 @@
-/** How MariaDB applies binary logs that lie in restored data. */
+/** Replays binary logs on restored MariaDB data, as relay logs. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -13,9 +13,9 @@ import type { LogKind } from '../backup/logs/kind.ts';
 import { showPoint } from '../backup/logs/point.ts';
 import { startScratch } from './scratch-server.ts';
 
-/** It is lost with a crash like all that is written here, so nothing waits for the disk before the end. */
+/** A crash loses the whole restore anyway, so nothing waits for the disk before the end. */
 const settings = [
-  // A table with a directory of its own would be made there, beside or instead of the living server's: it ends the replay.
+  // A table with its own DATA DIRECTORY would be created there, next to or over the live server's. This ends the replay.
   '--sql-mode=NO_DIR_IN_CREATE',
   ...[`--relay-log=${replayName}`, '--replicate-same-server-id'],
   ...['--innodb-flush-log-at-trx-commit=0', '--event-scheduler=OFF'],
@@ -24,7 +24,7 @@ const settings = [
 export const mariadbApplier: Applier = {
   begin: [
     `CHANGE MASTER TO master_host = 'none', relay_log_file = '${replayName}.000001', relay_log_pos = 4`,
-    // They make room for what they bring.
+    // Deleting the applied logs frees space for the data that they add.
     'SET GLOBAL relay_log_purge = ON',
     'START SLAVE SQL_THREAD',
   ],
@@ -46,7 +46,7 @@ export const replay: LogKind['replay'] = async (directory, { count, last }, opti
   } finally {
     await server.stop();
   }
-  // All else of it goes with RESET.
+  // RESET removes all other replication state.
   await rm(join(directory, 'multi-master.info'), { force: true });
   await checkReached(mariadbApplier, await startScratch(directory, { sql, signal }), last, options);
 };

@@ -1,6 +1,6 @@
 /**
- * A stream of `backUpMariadb` becomes a data directory. Whoever is interrupted begins anew with an empty directory: no tool
- * can resume. What has resolved is whole; it is on disk only after a sync.
+ * Turns a stream from `backUpMariadb` into a data directory. No tool can resume, so an interrupted restore starts again in
+ * an empty directory. A step that has resolved is complete, but its data is on disk only after a sync.
  */
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { OperatorError } from '../../model/errors.ts';
 import { runTool } from '../tool.ts';
 import { type MariadbPrograms, mariadbPrograms } from './programs.ts';
 
-/** Later series call their files after the tool's present name. */
+/** Later release series name these files after the tool's current name. */
 const prefixes = ['mariadb_backup_', 'xtrabackup_'] as const;
 
 const isOfTool = (name: string): boolean =>
@@ -28,7 +28,7 @@ const readOwn = async (directory: string, name: string): Promise<string> => {
   );
 };
 
-/** Unpacks into a directory that is empty or not there; answers the GTID position. The data cannot be opened yet. */
+/** Unpacks into an empty or missing directory, and returns the GTID position. The data still has to be prepared. */
 export const unpackMariadb = async (
   input: Readable,
   directory: string,
@@ -36,27 +36,27 @@ export const unpackMariadb = async (
   { stream }: MariadbPrograms = mariadbPrograms,
 ): Promise<string> => {
   await mkdir(directory, { recursive: true, mode: 0o700 });
-  // mbstream stops at the first file that is there already, and calls that a success.
+  // mbstream stops at the first file that already exists, and reports success.
   if ((await readdir(directory)).length > 0)
     throw new OperatorError('refused', `${directory} is not empty`, 'name an empty directory');
   await consume([stream, '-x', '-C', directory], input, { signal });
-  // Sent last: an empty stream, and one that ends between two files, are a success to mbstream, too.
+  // This file is sent last. mbstream also reports success for an empty stream, or one cut off between two files.
   await readOwn(directory, 'info');
   const [, , position = ''] = (await readOwn(directory, 'binlog_info')).replaceAll('\n', '').split('\t');
   return position;
 };
 
-/** Makes what was unpacked a data directory that a server may open. */
+/** Prepares the unpacked files, so that a server can start on them. */
 export const prepareMariadb = (
   directory: string,
   signal: AbortSignal,
   { backup }: MariadbPrograms = mariadbPrograms,
 ): Promise<void> => runTool([backup, '--no-defaults', '--prepare', `--target-dir=${directory}`], signal);
 
-/** Removes what only the tools need. */
+/** Removes the files that only the backup tools need. */
 export const tidyMariadb = async (directory: string): Promise<void> => {
   const entries = await readdir(directory, { withFileTypes: true });
-  // A directory of such a name is somebody's database.
+  // A directory with such a name is a user's database.
   const files = entries.filter((entry) => entry.isFile() && isOfTool(entry.name));
   await Promise.all(files.map(({ name }) => rm(join(directory, name))));
 };

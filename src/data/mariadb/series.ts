@@ -1,11 +1,11 @@
-/** Whose data a MariaDB server goes on with. */
+/** Checks that copied data comes from the same MariaDB release series as this host's server. */
 import { runChild } from '../../host/processes/child.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { MariadbPrograms } from './programs.ts';
 
 const seriesOf = (version: string): string => /\d+\.\d+/.exec(version)?.[0] ?? version;
 
-/** A server opens only data of its own series, and upgrades it when somebody asks for that. */
+/** A server uses only data of its own series, and upgrades data only on request. */
 export const assertSameSeries = async (theirs: string, { server }: MariadbPrograms, signal: AbortSignal) => {
   const { stdout } = await runChild([server, '--version'], { signal, deadlineMs: 30_000 });
   const own = seriesOf(stdout.replace(/^.*?Ver /, ''));

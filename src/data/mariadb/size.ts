@@ -1,19 +1,19 @@
-/** How much a copy of a data directory takes at most. */
+/** Estimates an upper bound for the size of a copy of a data directory. */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Logs stay with their server: files beside the databases, which may have any name. */
+/** Logs are not copied. Matches only top-level files, because a database may have any name. */
 const isLog = /^(binlog|mysql-bin|[\w-]*relay|ib_buffer_pool|ibtmp)[^/]*$/;
 
-/** `path` in the data directory. What begins with a dot is the agent's, and data that was given up lies in lost+found. */
+/** Whether `path` in the data directory is left out. Dot files are the agent's, and lost+found holds abandoned data. */
 const stays = (path: string): boolean => /^(\.|lost\+found\/)/.test(path) || isLog.test(path);
 
-/** Of the redo log only the end is sent; the server that opens the copy makes all of it anew. */
+/** Only the end of the redo log is sent. The server that opens the copy recreates it at full size. */
 const isRedo = (name: string): boolean => name.startsWith('ib_logfile');
 
 export interface DataSize {
   readonly sent: number;
-  /** On the disk that it comes to. */
+  /** Bytes needed on the recipient's disk. */
   readonly needed: number;
 }
 
@@ -23,7 +23,7 @@ export const sizeOfData = async (directory: string): Promise<DataSize> => {
   for (const entry of entries) {
     const path = join(entry.parentPath, entry.name);
     if (!entry.isFile() || stays(path.slice(directory.length + 1))) continue;
-    // Dropped since the directory was read.
+    // The file may have been dropped since the directory was read.
     const { size = 0 } = (await stat(path).catch(() => undefined)) ?? {};
     needed += size;
     if (!isRedo(entry.name)) sent += size;

@@ -1,4 +1,4 @@
-/** All data of a running MySQL server as one stream, of a single moment: copied beside it, opened once, and packed. */
+/** Streams a consistent snapshot of a running MySQL server: clones its data locally, opens the clone once, and packs it. */
 import { chown, mkdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Sql } from '../../host/sql/port.ts';
@@ -19,9 +19,9 @@ import { whileFree } from './while-free.ts';
 
 const ms = 60_000;
 
-/** Everything in the stream lies below it. */
+/** The top directory in the archive. */
 export const packed = 'data';
-/** What a server on this data has to read, whoever starts it. */
+/** The settings that any server started on this data must read. */
 export const settingsFile = 'backup-my.cnf';
 
 const settingsOf = ({ layout }: Donor): string =>
@@ -59,10 +59,10 @@ const refuseUncopied = async (sql: Sql, socket: string, signal: AbortSignal): Pr
     );
 };
 
-/** Of all tablespaces but the temporary ones, wherever they lie. Only the other table knows the system's, in whole MiB. */
+/** The size of all tablespaces except temporary ones, wherever they are. Only `files` has the system's, in whole MiB. */
 const size = `SELECT (SELECT SUM(file_size) FROM information_schema.innodb_tablespaces WHERE space_type <> 'System') +
   (SELECT SUM(total_extents * extent_size) FROM information_schema.files WHERE tablespace_name = 'innodb_system') AS bytes`;
-/** The log of what is written meanwhile, and what the server makes itself when it opens the copy. */
+/** Extra bytes for the log of writes during the clone, and for the files that the server creates when it opens the copy. */
 const besides = 1024 ** 3;
 
 const checkRoom = async (sql: Sql, socket: string, { directory, remedy }: Room, signal: AbortSignal) => {
@@ -79,7 +79,7 @@ const checkRoom = async (sql: Sql, socket: string, { directory, remedy }: Room, 
   );
 };
 
-/** Fails before anything is touched where the data cannot be had. */
+/** If the data cannot be backed up, fails before the clone starts. */
 export const backUpMysql = async (input: ReadInput, programs: MysqlPrograms): Promise<Source> => {
   const { sql, server, copy, zstd, onBytes } = input;
   const end = new AbortController();
@@ -103,7 +103,7 @@ export const backUpMysql = async (input: ReadInput, programs: MysqlPrograms): Pr
     position = await openOnce({ data, scratch, donor, signal, programs });
     await rm(scratch, { recursive: true });
     await writeForServer(join(data, settingsFile), settingsOf(donor));
-    // Each file goes once it is packed: storing takes longer than copying, and others want the room.
+    // Each file is deleted once it is packed: the upload takes longer than the clone, and other processes need the space.
     const pack = ['tar', '--create', '--sparse', '--remove-files', `--directory=${directory}`, packed];
     const archive = packTool(pack, { zstd, signal, onBytes });
     try {

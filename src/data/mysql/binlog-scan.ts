@@ -1,4 +1,4 @@
-/** Reads which transactions a binary log of MySQL has, and where they begin, from its bytes as they pass. */
+/** Scans a MySQL binary log while it streams, and reports each transaction's GTID and offset. */
 import type { Each, LogScan } from '../backup/logs/kind.ts';
 import { isExecuted, type Point } from '../backup/logs/point.ts';
 import { BinlogEvents, failedAt } from '../binlog-events.ts';
@@ -19,7 +19,7 @@ export class MysqlScan implements LogScan {
   before: Executed | undefined;
   isBegun = false;
 
-  /** `known`: what the log may leave out of what came before it: a server whose data was copied has that in no log. */
+  /** `known`: earlier transactions that the log may not list. A cloned server has the cloned ones in no log. */
   constructor(each: Each, known: Point | undefined) {
     this.#each = each;
     this.before = known !== undefined && isExecuted(known) ? known : undefined;

@@ -1,10 +1,10 @@
-/** The binary logs of a MySQL server of this host. */
+/** Reads the list of binary logs and the GTID state of the local MySQL server. */
 import { meansOpen } from '../../model/read-only.ts';
 import type { LogKind } from '../backup/logs/kind.ts';
 import { listBinlogs } from '../backup/logs/local.ts';
 import { parseExecuted } from './executed.ts';
 
-/** A log says only which transactions are in the ones before it: what was purged, or came with copied data, is in none. */
+/** A log lists only the transactions of earlier logs. Purged or cloned transactions are in none. */
 const question = `SELECT @@global.log_bin_basename AS base, @@global.gtid_purged AS purged,
   @@global.gtid_executed AS position, @@global.server_uuid AS server,
   @@global.read_only AS closed`;

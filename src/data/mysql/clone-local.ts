@@ -1,4 +1,4 @@
-/** Has the running server copy its own data into a directory beside it: CLONE knows no stream. */
+/** Makes the running server clone its data into a local directory, because CLONE cannot write to a stream. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Row, Sql } from '../../host/sql/port.ts';
 import { messageOf } from '../../lib/message.ts';
@@ -9,21 +9,21 @@ import { encodeText } from '../../model/secret.ts';
 export interface CloneLocalInput {
   readonly sql: Sql;
   readonly socket: string;
-  /** Does not exist yet; in a directory that the server may write to. */
+  /** Must not exist yet. The server must be able to write to its parent. */
   readonly data: string;
   readonly signal: AbortSignal;
   readonly onBytes: (bytes: number) => void;
 }
 
 const lookMs = 1_000;
-/** The longest that a timer takes, 24 days. */
+/** The longest delay that a timer accepts, 24 days. */
 const longestMs = 2 ** 31 - 1;
-/** After so long a statement that was killed is left to itself, ms: it ends within seconds. */
+/** How long to wait for a killed statement, ms. It normally ends within seconds. */
 const endMs = 60_000;
 
 const ask = { signal: new AbortController().signal, deadlineMs: 5_000 };
 
-/** Undefined while that is not known. */
+/** The server's sessions that clone into `directory`; undefined if that cannot be found out. */
 const workOn = async (sql: Sql, socket: string, directory: string): Promise<readonly Row[] | undefined> => {
   try {
     const [rows = []] = await sql.query({ socket }, [[copyingTo(directory)]], ask);
@@ -34,8 +34,8 @@ const workOn = async (sql: Sql, socket: string, directory: string): Promise<read
 };
 
 /**
- * Ends the server's own work there, which nobody else ends: a server does not notice that the one who asked is gone. False when it may
- * go on: what is removed then, the server makes anew.
+ * Kills the server's clone into `directory`; the server does not notice by itself that its client is gone. False if the
+ * clone may still run. The server would then recreate any files that are removed.
  */
 export const endClone = async (sql: Sql, socket: string, directory: string): Promise<boolean> => {
   const until = performance.now() + endMs;
@@ -51,7 +51,7 @@ export const endClone = async (sql: Sql, socket: string, directory: string): Pro
 
 const question = 'SELECT SUM(data) AS data FROM performance_schema.clone_progress';
 
-/** Tells how far it is until `over`. */
+/** Reports progress until `over` is aborted. */
 const watch = async ({ sql, socket, onBytes }: CloneLocalInput, over: AbortSignal): Promise<void> => {
   while (!over.aborted) {
     const [[row] = []] = await sql.query({ socket }, [[question]], ask).catch(() => []);
@@ -75,7 +75,7 @@ const refusal = (data: string, said: string, cause: unknown): OperatorError =>
         { cause },
       );
 
-/** Whoever calls it ends the server's work after a failure. */
+/** After a failure, the caller must stop the server's clone with `endClone`. */
 export const cloneLocal = async (input: CloneLocalInput): Promise<void> => {
   const { sql, socket, data, signal } = input;
   const over = new AbortController();

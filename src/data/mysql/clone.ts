@@ -1,6 +1,6 @@
 /**
- * Has MySQL copy the data of another server into a directory of its own. CLONE needs a server that runs here: a blank one beside the
- * copy, which nobody else reaches, and which is gone afterwards. The other server keeps nothing of it on its disk.
+ * Clones another MySQL server's data into a separate directory. CLONE needs a running local server, so a blank private one
+ * is started next to the copy and is gone afterwards. The donor stores nothing on its own disk.
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -18,11 +18,11 @@ export interface CloneInput {
   readonly from: DonorEndpoint;
   /** Does not exist yet. */
   readonly data: string;
-  /** An own directory on the same disk, of the user whom the data will belong to. */
+  /** A private directory on the same disk, owned by the user who will own the data. */
   readonly scratch: string;
-  /** Arguments without which the other's data cannot be opened. */
+  /** Server arguments that are needed to open the donor's data. */
   readonly layout: readonly string[];
-  /** At most; 0: as fast as it goes. */
+  /** Rate limit; 0 for none. */
   readonly bytesPerSecond: number;
   readonly progress: Progress;
   readonly sql: Sql;
@@ -32,7 +32,7 @@ export interface CloneInput {
 
 const mib = 1024 * 1024;
 const lookMs = 1_000;
-/** The longest that a timer takes, 24 days. */
+/** The longest delay that a timer accepts, 24 days. */
 const longestMs = 2 ** 31 - 1;
 
 const startBlank = async (input: CloneInput): Promise<OwnServer> => {
@@ -53,7 +53,7 @@ const startBlank = async (input: CloneInput): Promise<OwnServer> => {
     '--secure-file-priv=NULL',
     '--plugin-load-add=mysql_clone.so',
     `--loose-clone-valid-donor-list=${from.host}:${from.port}`,
-    // One reader at a time: the other server has its own work to do.
+    // One thread only: the donor has its own work to do.
     '--loose-clone-autotune-concurrency=OFF',
     '--loose-clone-max-concurrency=1',
     `--loose-clone-max-network-bandwidth=${rate}`,
@@ -72,7 +72,7 @@ const statement = ({ from: { host, port, credential }, data }: CloneInput): Text
 
 const question = `SELECT SUM(data) AS data, SUM(estimate) AS estimate FROM performance_schema.clone_progress`;
 
-/** Tells how far it is until `over`; rejects when the copy would not fit. */
+/** Reports progress until `over` is aborted. Rejects if the copy would not fit on the disk. */
 const watch = async (
   { sql, data, progress }: CloneInput,
   socket: string,
@@ -81,7 +81,7 @@ const watch = async (
   let [bytes, total] = [0, 0];
   while (!over.aborted) {
     await sleep(lookMs, undefined, { signal: over }).catch(() => undefined);
-    // A server that does not answer ends the copy itself.
+    // Errors are ignored here: if the server stops answering, the clone itself fails.
     const limits = { signal: AbortSignal.timeout(lookMs * 5), deadlineMs: lookMs * 5 };
     const [[row] = []]: readonly (readonly Row[])[] = await sql
       .query({ socket }, [[question]], limits)
@@ -99,7 +99,7 @@ const watch = async (
 
 const complaint = 'SELECT error_no AS code, error_message AS said FROM performance_schema.clone_status';
 
-/** What the server says of it: the error of a statement with a password in it tells only its number. */
+/** Asks the server why the clone failed. The error of a statement that contains a password gives only its number. */
 const reasonOf = async ({ sql, from }: CloneInput, socket: string, error: unknown): Promise<unknown> => {
   const limits = { signal: AbortSignal.timeout(5_000), deadlineMs: 5_000 };
   const [[row] = []] = await sql.query({ socket }, [[complaint]], limits).catch(() => []);

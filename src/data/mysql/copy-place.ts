@@ -1,4 +1,7 @@
-/** A directory for a whole copy of the server's data. Whoever dies in between leaves a note by which the next one, or the daemon, removes it. */
+/**
+ * Manages the temporary directory for a full copy of the server's data. A note file records it, so that the next backup or
+ * the daemon can remove it after a crash.
+ */
 import { randomBytes } from 'node:crypto';
 import { chown, mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,7 +13,7 @@ import { endClone } from './clone-local.ts';
 
 export interface CopyPlace {
   readonly top: string;
-  /** Tells this host's copies from those of others that have the same disk. */
+  /** Tells this host's copies from those of other hosts on a shared disk. */
   readonly mark: string;
   readonly note: string;
 }
@@ -23,10 +26,10 @@ export interface Copied {
 
 const prefixOf = ({ mark }: CopyPlace): string => `hostkeel-backup-${mark}-`;
 
-/** Also one that no note names any more: its disk may have been away when the next backup was made. */
+/** Includes copies that the note no longer names: their disk may have been unmounted during the next backup. */
 const leftIn = async (place: CopyPlace): Promise<ReadonlySet<string>> => {
   const noted = decodeCopyNote(await readFile(place.note, 'utf8').catch(() => undefined));
-  // Whether there is such a place is asked afterwards.
+  // A missing directory is reported later.
   const names = (await readdir(place.top).catch(() => [])).filter((name) => name.startsWith(prefixOf(place)));
   return new Set([
     ...(noted === undefined ? [] : [noted.directory]),
@@ -34,7 +37,7 @@ const leftIn = async (place: CopyPlace): Promise<ReadonlySet<string>> => {
   ]);
 };
 
-/** Who asks makes the only backup of this host: what is there is a dead one's. */
+/** Removes leftover copies. The caller is this host's only running backup, so any copy there is from a dead one. */
 export const clearCopy = async (
   { sql, socket }: Omit<Copied, 'datadir'>,
   place: CopyPlace,
@@ -51,7 +54,7 @@ export const clearCopy = async (
   await rm(place.note, { force: true });
 };
 
-/** `use` gets a directory that belongs to the user of the data, and to nobody else. */
+/** `use` gets a directory that only the owner of the data directory can access. */
 export async function* withCopy(
   { sql, socket, datadir }: Copied,
   place: CopyPlace,
@@ -67,7 +70,7 @@ export async function* withCopy(
     await chown(directory, uid, gid);
     yield* use(directory);
   } finally {
-    // Where the server may still write there, the daemon removes it by the note, once this process is gone.
+    // If the server may still be writing there, the daemon removes the directory later, using the note.
     if (await endClone(sql, socket, directory)) {
       await rm(directory, { recursive: true, force: true });
       await rm(place.note, { force: true });

@@ -1,12 +1,12 @@
-/** The server whose data is copied, by its own word. */
+/** Reads the version, GTID set and data layout of the server that is cloned (the donor). */
 import type { Sql, SqlEndpoint } from '../../host/sql/port.ts';
 import { OperatorError } from '../../model/errors.ts';
 
 export interface Donor {
   readonly version: string;
-  /** What it had executed before the copy began: all of it has to be there. */
+  /** gtid_executed before the clone began. The copy must contain all of it. */
   readonly executed: string;
-  /** How its data is laid out; a server with other ones cannot open it. */
+  /** Server arguments for the data's layout. A server with other values cannot open the data. */
   readonly layout: readonly string[];
 }
 

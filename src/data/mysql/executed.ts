@@ -1,4 +1,6 @@
-/** gtid_executed at some time of a server's history: MySQL names no last transaction, only the set of all that there were. Pure. */
+/**
+ * A point in a MySQL server's history, as a gtid_executed set. MySQL names no last transaction, only the whole set. Pure.
+ */
 import {
   countSet,
   formatSet,
@@ -9,14 +11,14 @@ import {
 } from '../../lib/gtid-set.ts';
 
 export interface Executed {
-  /** How many there were. */
+  /** The number of transactions in the set. */
   readonly number: number;
   readonly set: GtidSet;
 }
 
 export const executedOf = (set: GtidSet): Executed => ({ number: countSet(set), set });
 
-/** Undefined for the empty set, and for whatever is none. */
+/** Undefined for the empty set, and for text that is not a GTID set. */
 export const parseExecuted = (text: string): Executed | undefined => {
   const set = parseGtidSet(text);
   return set === undefined || set.size === 0 ? undefined : executedOf(set);
@@ -35,7 +37,7 @@ export const sharedBy = (a: Executed, b: Executed): Executed | undefined => {
 export const joined = (a: Executed | undefined, b: Executed | undefined): Executed | undefined =>
   a === undefined || b === undefined ? (a ?? b) : parseExecuted(`${showExecuted(a)},${showExecuted(b)}`);
 
-/** With one more. `source`: `uuid` or `uuid:tag`. Called for each transaction of a log. */
+/** Adds one transaction. `source`: `uuid` or `uuid:tag`. Called for each transaction of a log. */
 export const withNext = (before: Executed | undefined, source: string, number: number): Executed => {
   const known = before?.set.get(source) ?? [];
   const grown = withNumber(known, number);

@@ -1,4 +1,6 @@
-/** What the events of MySQL's binary logs say of GTIDs. Each begins behind its header; all fixed numbers are little-endian. Pure. */
+/**
+ * Parses the GTID events of MySQL's binary logs. Fields start after the header; fixed-size numbers are little-endian. Pure.
+ */
 import type { GtidSet } from '../../lib/gtid-set.ts';
 import { headerBytes } from '../binlog-events.ts';
 import { VarintReader } from './varint.ts';
@@ -22,12 +24,12 @@ const sourceOf = (uuid: string, tag: string): string => {
 
 const secondsOf = (microseconds: number): number => Math.floor(microseconds / 1_000_000);
 
-/** Flags, UUID, number, a type, and two numbers for replicas with several threads come before the times. */
+/** The timestamps follow the flags, UUID, number, a type, and two numbers for multi-threaded replicas. */
 const timesAt = headerBytes + 1 + 16 + 8 + 1 + 8 + 8;
 const timeBytes = 7;
 /** How much of the event is read. */
 export const gtidBytes = timesAt + 2 * timeBytes;
-/** Of the highest byte of the first time: that of the server that wrote it follows. */
+/** A bit in the first timestamp's highest byte: the original server's commit timestamp follows. */
 const hasOriginal = 0x80;
 
 const timeAt = (event: Buffer, at: number): number =>
@@ -42,7 +44,9 @@ export const readGtid = (event: Buffer): OwnGtid => {
   };
 };
 
-/** Fields of a GTID with a tag. Each comes behind its number, and only in this order; one that has its usual value is left out. */
+/**
+ * The fields of a tagged GTID event. Each follows its field number, in this order. One with its default value is left out.
+ */
 const fields = { flags: 0, uuid: 1, number: 2, tag: 3, committed: 4, sequence: 5, time: 6, original: 7 };
 
 export const readTagged = (event: Buffer): OwnGtid => {
@@ -57,14 +61,14 @@ export const readTagged = (event: Buffer): OwnGtid => {
     else if (field === fields.tag) tag = reader.text(reader.next());
     else if (field === fields.time || field === fields.original) at = secondsOf(reader.next());
     else if (field < fields.time) reader.next();
-    // What follows is of no use here, and neither is the checksum.
+    // Later fields and the checksum are not needed.
     if (field >= fields.original) break;
   }
   if (uuid === '' || number === 0) throw new RangeError('that is no GTID');
   return { source: sourceOf(uuid, tag), number, at };
 };
 
-/** All that is in the logs before this one. The highest byte of the first number says whether there are tags. */
+/** The GTIDs of all earlier logs. The highest byte of the first number says whether there are tags. */
 export const readPrevious = (event: Buffer): GtidSet => {
   const head = event.readBigUInt64LE(headerBytes);
   const hasTags = head >> 56n === 1n;
@@ -81,7 +85,7 @@ export const readPrevious = (event: Buffer): GtidSet => {
     reader.at += 16;
     const tag = hasTags ? reader.text(reader.next()) : '';
     const intervals: (readonly [number, number])[] = [];
-    // The end of each is the first that is not in it.
+    // An interval's end is exclusive.
     for (let left = long(); left > 0; left -= 1) {
       const [from, to] = [long(), long() - 1];
       if (from <= (intervals.at(-1)?.[1] ?? 0) || to < from) throw new RangeError('those are no intervals');

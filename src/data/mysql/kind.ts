@@ -1,4 +1,4 @@
-/** MySQL for backups: the server copies itself, and what is packed is a data directory as it is. */
+/** Backups of MySQL: the server clones itself, and the archive is a plain data directory. */
 import { consume } from '../../host/processes/stream.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { ServerKind } from '../backup/kind.ts';
@@ -22,7 +22,7 @@ export const mysqlKind = (programs: MysqlPrograms = mysqlPrograms): ServerKind =
     if (refusal !== undefined) throw refusal;
   },
   fill: async (directory, data, { signal }) => {
-    // Reads on behind the archive's end: what comes last is compared with its manifest only then.
+    // tar must read past the archive's end: the last volume is checked against the manifest only when fully read.
     const unpack = ['tar', '--extract', '--ignore-zeros', '--strip-components=1', `--directory=${directory}`];
     await consume(unpack, data, { signal });
   },
@@ -45,7 +45,7 @@ export const mysqlKind = (programs: MysqlPrograms = mysqlPrograms): ServerKind =
       throw error;
     }
   },
-  // As every server that opens it.
+  // The check in `accept` is enough.
   acceptFirst: async () => undefined,
   settle: (input) => settleMysql(input, programs),
   logs: {

@@ -1,6 +1,6 @@
 /**
- * Opens copied data once, closed and without network. The server puts it in order then, and forgets whom the other one followed and
- * by which password: it would go on with that at its first start.
+ * Starts a server once on cloned data, read-only and without network. The server recovers the data and drops the donor's
+ * replication source and password. Otherwise its first real start would replicate with them.
  */
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -14,14 +14,14 @@ import { writeForServer } from './server-file.ts';
 
 export interface OpenInput {
   readonly data: string;
-  /** An own directory of the data's user. */
+  /** A private directory, owned by the data's user. */
   readonly scratch: string;
   readonly donor: Donor;
   readonly signal: AbortSignal;
   readonly programs: MysqlPrograms;
 }
 
-/** Who a server is, and what somebody set on it for good: neither is for another one. */
+/** The donor's UUID and its persisted settings. Neither may pass to another server. */
 const notShared = ['auto.cnf', 'mysqld-auto.cnf'];
 
 /** NULL, as MySQL writes it into a file. */
@@ -30,7 +30,7 @@ const nothing = '\\N';
 const lacks = (what: string, remedy: string): OperatorError =>
   new OperatorError('failed', `the copy lacks ${what}`, remedy);
 
-/** Answers gtid_executed of the copy. */
+/** Returns the copy's gtid_executed. */
 export const openOnce = async ({ data, scratch, donor, signal, programs }: OpenInput): Promise<string> => {
   const [statements, answer] = [join(scratch, 'open.sql'), join(scratch, 'position.txt')];
   await rm(answer, { force: true });

@@ -1,8 +1,8 @@
-/** MySQL's program by which data is copied: the server itself. */
+/** The MySQL program that copies data: the server itself. */
 import { runChild } from '../../host/processes/child.ts';
 
 export interface MysqlPrograms {
-  /** What to run for these arguments of mysqld; the first says which files it reads. */
+  /** The command line for these mysqld arguments. The first argument says which option files are read. */
   readonly server: (args: readonly string[]) => readonly string[];
 }
 

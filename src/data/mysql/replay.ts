@@ -1,4 +1,4 @@
-/** How MySQL applies binary logs that lie in restored data. */
+/** Replays binary logs on restored MySQL data, as relay logs. */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -14,19 +14,19 @@ import { isUpTo, parsePoint } from '../backup/logs/point.ts';
 import type { MysqlPrograms } from './programs.ts';
 import { startClosed } from './scratch-server.ts';
 
-/** It is lost with a crash like all that is written here, so nothing waits for the disk before the end. */
+/** A crash loses the whole restore anyway, so nothing waits for the disk before the end. */
 const settings = [
-  // A table with a directory of its own would be made there, beside or instead of the living server's.
+  // A table with its own DATA DIRECTORY would be created there, next to or over the live server's.
   '--sql-mode=NO_DIR_IN_CREATE',
   ...[`--relay-log=${replayName}`, `--relay-log-index=${replayName}.index`, '--relay-log-recovery=OFF'],
-  // With several threads an error would leave transactions out before the last one that is there.
+  // With parallel workers, an error could leave gaps before the last applied transaction.
   ...['--replicate-same-server-id', '--loose-replica-parallel-workers=0'],
   '--innodb-flush-log-at-trx-commit=0',
-  // No account is made or changed whose way to log in the server does not know, and with --skip-grant-tables it loads no plugins that
-  // are installed. One whose library is missing it does without.
+  // The server cannot create or alter an account whose authentication plugin it lacks, and --skip-grant-tables keeps it from
+  // loading installed plugins. A plugin whose library is missing is skipped.
   ...['--loose-mysql-native-password=ON', '--plugin-load-add=auth_socket.so'],
-  // Components it loads all the same. This one, without the settings that its own server had, would refuse the account that replays, and
-  // any other without a password. The least length is the sum of the counts.
+  // Components are still loaded. Without the original server's settings, validate_password would refuse the replay account
+  // and any other without a password. The minimum length is the sum of the counts.
   ...['policy', 'mixed-case-count', 'number-count', 'special-char-count', 'length'].map(
     (name) => `--loose-validate-password.${name}=0`,
   ),
@@ -35,7 +35,7 @@ const settings = [
 const applier: Applier = {
   begin: [
     `CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'none', RELAY_LOG_FILE = '${replayName}.000001', RELAY_LOG_POS = 4`,
-    // They make room for what they bring.
+    // Deleting the applied logs frees space for the data that they add.
     'SET GLOBAL relay_log_purge = ON',
     'START REPLICA SQL_THREAD',
   ],
@@ -49,7 +49,7 @@ const applier: Applier = {
   },
 };
 
-/** Of a server that did this: the end of its relay log, and who it was, since whoever opens the data is another one. */
+/** Removes the replay server's remaining relay log and its UUID: the next server on this data is a different one. */
 const removeTraces = async (directory: string): Promise<void> => {
   const names = await readdir(directory);
   const own = names.filter((name) => name === 'auto.cnf' || name.startsWith(`${replayName}.`));

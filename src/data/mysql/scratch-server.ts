@@ -1,4 +1,4 @@
-/** A server on restored data: without network, closed, following nobody, with its socket in a directory that is ours. */
+/** Starts a private MySQL server on restored data: no network, read-only, no replication, its socket in that directory. */
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Sql } from '../../host/sql/port.ts';

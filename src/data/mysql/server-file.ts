@@ -1,4 +1,4 @@
-/** Files that a server started on a copy has to read. It runs as whoever owns the copy, which root's umask would keep out. */
+/** Writes files that a server started on a copy must read. It runs as the copy's owner, whom root's umask would lock out. */
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { replaceFile } from '../../host/files/atomic.ts';

@@ -1,4 +1,6 @@
-/** Restored data becomes that of a new cluster's first server, or of a new member. MySQL keeps in it which transactions it has. */
+/**
+ * Prepares restored MySQL data for a new cluster's first server, or for a new member. The data already holds its GTID set.
+ */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,11 +15,11 @@ import { startClosed } from './scratch-server.ts';
 
 const ms = 60_000;
 
-/** Data of no cluster has none. */
+/** Data from outside a cluster has no identity table. */
 const question = `SELECT REPLACE(@@global.gtid_executed, '\\n', '') AS executed,
   (SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'hostkeel' AND table_name = 'identity') AS known`;
 
-/** Whatever keeps it from writing all to the disk, nobody waits for ever. */
+/** Waits for the server's shutdown, with a timeout in case it cannot flush to disk. */
 export const endOf = async ({ ended }: Pick<OwnServer, 'ended'>, limitMs: number): Promise<void> => {
   const late = new AbortController();
   const isLate = sleep(limitMs, true, { signal: late.signal }).catch(() => false);
@@ -53,12 +55,12 @@ export const settleMysql = async (
         'nothing is to be done: it is fetched anew',
       );
     const forget = !joining && Number(row['known']) > 0 ? ['DELETE FROM hostkeel.identity'] : [];
-    // Whoever was followed, nothing begins by itself. A server that is asked to end writes all to the disk.
+    // No old replication source may start by itself. A clean shutdown flushes everything to disk.
     await ask([...forget, 'RESET REPLICA ALL', 'SHUTDOWN']);
     await endOf(server, limitMs);
   } finally {
     await server.stop();
   }
-  // Who it was, and what only a server beside its cluster's own reads.
+  // The old server's UUID, and the settings that only a temporary server reads.
   for (const name of ['auto.cnf', settingsFile]) await rm(join(directory, name), { force: true });
 };

@@ -1,6 +1,6 @@
 /**
- * The whole way of a copy of MySQL, in a directory of its own: `data` in it counts when this has resolved, and not before. However
- * it ends before, nobody opens what is there, and the next attempt begins with an empty directory.
+ * Runs a whole MySQL clone in a separate directory. `data` in it is valid only once `takeClone` has resolved. After an
+ * earlier end no server is started on it, and the next attempt begins with an empty directory.
  */
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -16,9 +16,9 @@ import { cloneRefusal } from './versions.ts';
 export interface TakeCloneInput {
   readonly from: DonorEndpoint;
   readonly directory: string;
-  /** Whom the data will belong to. */
+  /** The user who will own the data. */
   readonly user: string;
-  /** At most; 0: as fast as it goes. */
+  /** Rate limit; 0 for none. */
   readonly bytesPerSecond: number;
   readonly progress: Progress;
   readonly sql: Sql;
@@ -26,7 +26,7 @@ export interface TakeCloneInput {
   readonly programs?: MysqlPrograms;
 }
 
-/** What a blank server takes; MySQL's programs wait for ever on a full disk. */
+/** The space that a blank server needs. MySQL's programs hang on a full disk. */
 const blankBytes = 256 * 1024 * 1024;
 
 export const takeClone = async (input: TakeCloneInput): Promise<void> => {

@@ -1,4 +1,6 @@
-/** Whole numbers as MySQL's newer events have them: the first byte ends with as many ones as bytes follow it. */
+/**
+ * Reads the variable-length integers of MySQL's newer events. The first byte's trailing 1 bits count the bytes that follow.
+ */
 
 const one = 1n;
 
@@ -22,7 +24,7 @@ export class VarintReader {
     return Number(value >> (more === 8 ? 8n : BigInt(more) + one));
   }
 
-  /** The lowest bit is the sign, and nothing that is read here is less than 0. */
+  /** The lowest bit is the sign. No value read here is negative. */
   nextSigned(): number {
     return Math.floor(this.next() / 2);
   }

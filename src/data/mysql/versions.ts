@@ -1,4 +1,4 @@
-/** Whose data a MySQL server can take and open, by the makers' rules for CLONE and for going back to an earlier release. Pure. */
+/** Decides which versions' data a MySQL server can clone and open, by MySQL's rules for CLONE and for downgrades. Pure. */
 import { OperatorError } from '../../model/errors.ts';
 
 const numbersIn = (version: string): readonly [number, number, number] => {
@@ -6,10 +6,10 @@ const numbersIn = (version: string): readonly [number, number, number] => {
   return [Number(major), Number(minor), Number(patch)];
 };
 
-/** From this release of 8.0 on CLONE takes data of another release of the series. */
+/** From this release of 8.0 on, CLONE accepts data from another release of the series. */
 const firstTolerant = 37;
 
-/** `theirs` and `own` as the servers say them; undefined when the copy can be taken. */
+/** `theirs` and `own`: versions as the servers report them. Undefined if the clone is allowed. */
 export const cloneRefusal = (theirs: string, own: string): OperatorError | undefined => {
   const [major, minor, from] = numbersIn(theirs);
   const [ownMajor, ownMinor, to] = numbersIn(own);
@@ -29,7 +29,7 @@ export const cloneRefusal = (theirs: string, own: string): OperatorError | undef
     : undefined;
 };
 
-/** `theirs`: the server's whose data it is, `own`: the one's that is to open it. Undefined when it can. */
+/** `theirs`: the version that wrote the data. `own`: the version that is to open it. Undefined if it can. */
 export const openRefusal = (theirs: string, own: string): OperatorError | undefined => {
   const [major, minor, from] = numbersIn(theirs);
   const [ownMajor, ownMinor, to] = numbersIn(own);

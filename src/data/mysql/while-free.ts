@@ -1,7 +1,7 @@
-/** Ends work on a disk before that is full, for others write there, too: also while a slow target leaves what was made unread. */
+/** Aborts work before it fills a disk that other processes use, too. This also works while a slow target is not reading. */
 import { type Room, watchRoom } from '../backup/room.ts';
 
-/** What `make` has on the disk is gone once its generator has returned. */
+/** The files of `make` must be gone once its generator has returned. */
 export async function* whileFree(
   room: Room,
   signal: AbortSignal,
@@ -11,7 +11,7 @@ export async function* whileFree(
   const data = make(AbortSignal.any([signal, full.signal]));
   const watching = watchRoom(room, over.signal).catch(async (error: unknown) => {
     full.abort(error);
-    // Not when somebody reads on: that may take hours.
+    // Cleans up now: the reader's next read may be hours away.
     await data.return(undefined).catch(() => undefined);
   });
   try {
@@ -23,6 +23,6 @@ export async function* whileFree(
     over.abort();
     await watching;
   }
-  // To who reads, data that was returned looks like data that has ended.
+  // To the reader, a generator that was stopped looks like one that has finished.
   full.signal.throwIfAborted();
 }

@@ -1,4 +1,4 @@
-/** Backups in a directory of this host: another disk of it, or one that is mounted from elsewhere. */
+/** Stores backups in a directory on this host, such as a second disk or a network mount. */
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, link, mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
@@ -8,13 +8,15 @@ import { OperatorError } from '../../model/errors.ts';
 import type { Store, StoredFile } from './port.ts';
 import { freeBytes } from './room.ts';
 
-/** Never the beginning of a key's last name. */
+/** The prefix of unfinished files. No key's file name starts with it. */
 const draftMark = '.draft-';
-/** So much is written before it is brought to the disk and the disk is looked at: other programs want its time, too. */
+/** Bytes written between two syncs and free-space checks. Other programs need the disk's time, too. */
 const stride = 64 * 1024 ** 2;
-/** Left free: the database may lie on the same disk. */
+/** Bytes left free, because the database may be on the same disk. */
 const reserve = 512 * 1024 ** 2;
-/** So little is written all the same: hosts agree by such files on who makes a backup, which first removes leftovers. */
+/**
+ * Files this small skip the free-space check. Hosts use them to agree on who makes a backup, which first removes leftovers.
+ */
 const small = 4_096;
 
 const checkRoom = async (path: string, space: typeof freeBytes): Promise<void> => {
@@ -42,14 +44,14 @@ export const fill = async (
       await checkRoom(dirname(path), space);
       since = 0;
     }
-    // One write may take less than all of it.
+    // A write may be partial.
     for (let at = 0; at < chunk.length; ) at += (await file.write(chunk, at)).bytesWritten;
     since += chunk.length;
   }
   await file.sync();
 };
 
-/** Writes a draft beside `path`, lets `place` give it its name, and leaves nothing else behind. */
+/** Writes a draft next to `path`, and has `place` give it its final name. The draft itself is always removed. */
 const draw = async <T>(
   path: string,
   body: AsyncIterable<Buffer>,
@@ -72,13 +74,13 @@ const draw = async <T>(
 
 const isDraft = (key: string): boolean => (key.split('/').at(-1) ?? '').startsWith(draftMark);
 
-/** Not made where it is missing: it may be a disk that is not mounted, and the one below it is the system's. */
+/** A missing directory is not created: its disk may be unmounted, and backups would then land on the system disk. */
 const needTop = async (top: string): Promise<void> => {
   if ((await stat(top).catch(() => undefined))?.isDirectory()) return;
   throw new OperatorError('unavailable', `there is no directory ${top}`, `mount or create ${top}`);
 };
 
-/** Drafts, too. */
+/** Includes drafts. */
 const filesBelow = async (top: string, folder: string): Promise<readonly StoredFile[]> => {
   await needTop(top);
   const found = await readdir(join(top, folder), { recursive: true, withFileTypes: true }).catch((error) => {
@@ -87,7 +89,7 @@ const filesBelow = async (top: string, folder: string): Promise<readonly StoredF
   });
   const files = found.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
   const looked = files.map(async (path): Promise<readonly StoredFile[]> => {
-    // Whoever writes there may take it away between the two looks.
+    // Another writer may remove the file between the listing and the stat.
     const info = await stat(path).catch(() => undefined);
     return info === undefined ? [] : [{ key: relative(top, path), bytes: info.size, at: info.mtimeMs }];
   });
@@ -110,7 +112,7 @@ export const directoryStore = (top: string): Store => {
         if (codeOf(error) !== 'ENOENT') throw error;
         throw new OperatorError('failed', `${at(key)} is missing`, 'agent backup list shows what is whole');
       });
-      // Its errors name no file.
+      // The stream's errors do not name the file.
       yield* file.createReadStream({ highWaterMark: 256 * 1024 }) as AsyncIterable<Buffer>;
     },
     list: async (folder) =>

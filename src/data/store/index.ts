@@ -1,4 +1,4 @@
-/** The store that a target names. */
+/** Opens the store for a backup target: a directory or an S3 bucket. */
 import { join } from 'node:path';
 import type { BackupTarget } from '../../model/backup.ts';
 import type { Environment } from '../../providers/aws/endpoint.ts';
@@ -7,7 +7,7 @@ import { checkMounted } from './mounts.ts';
 import type { Store } from './port.ts';
 
 export interface StorePlace {
-  /** Directories are below it. */
+  /** Directory targets are resolved below this path. */
   readonly root: string;
   readonly region: string | undefined;
   readonly env: Environment;

@@ -1,4 +1,4 @@
-/** Which disk a directory lies on, and whether it is the one that it should. */
+/** Finds the mount that holds a directory, and checks that the disk that /etc/fstab names for it is mounted. */
 import { readFile, realpath } from 'node:fs/promises';
 import { OperatorError } from '../../model/errors.ts';
 
@@ -16,22 +16,22 @@ const column = (table: string, at: number): readonly string[] =>
 const isBelow = (path: string, point: string): boolean =>
   `${path}/`.startsWith(point.endsWith('/') ? point : `${point}/`);
 
-/** The mount point below which `path` lies, by /proc/self/mountinfo. */
+/** The mount point that holds `path`, according to /proc/self/mountinfo. */
 export const mountOf = (path: string, mountinfo: string): string =>
   column(mountinfo, 4)
     .filter((point) => isBelow(path, point))
     .reduce((longest, point) => (point.length > longest.length ? point : longest), '/');
 
-/** Of /etc/fstab: where `path` should lie, and nothing is mounted. */
+/** A mount point in /etc/fstab that should hold `path` but is not mounted. */
 export const notMounted = (path: string, fstab: string, mountinfo: string): string | undefined => {
   const mounted = new Set(column(mountinfo, 4));
   return column(fstab, 1).find((point) => point !== '/' && isBelow(path, point) && !mounted.has(point));
 };
 
-/** Of this process: what is below `--root` is looked at by its full path. */
+/** This process's mounts. A path below `--root` is checked by its full path. */
 const mounts = (): Promise<string> => readFile('/proc/self/mountinfo', 'utf8');
 
-/** An empty mount point is a directory like any other: what is stored there fills the disk of the system, and is lost with it. */
+/** An empty mount point looks like any directory. Backups stored there would fill the system disk, and be lost with it. */
 export const checkMounted = async (directory: string): Promise<void> => {
   const path = await realpath(directory).catch(() => directory);
   const fstab = await readFile('/etc/fstab', 'utf8').catch(() => '');

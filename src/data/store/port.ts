@@ -1,32 +1,33 @@
+/** The interface of a backup store, implemented for a directory and for S3. */
 export interface StoredFile {
-  /** Names separated by slashes, below the place that the store was made for. */
+  /** A slash-separated path, relative to the store's root. */
   readonly key: string;
   readonly bytes: number;
-  /** When its last byte came, ms since 1970, by the store's own clock. */
+  /** When its last byte was written: ms since 1970, by the store's clock. */
   readonly at: number;
 }
 
 /**
- * Where backups lie. A file is there whole or not at all. Errors are OperatorErrors that name the place; a caller that gave up
- * gets its own reason.
+ * The storage for backups. A file exists completely or not at all. Errors are OperatorErrors that name the location. A
+ * caller that aborts gets its own abort reason.
  */
 export interface Store {
-  /** How people name the place. */
+  /** The location, for messages. */
   readonly where: string;
-  /** Stores what comes until its end; when `body` throws, nothing stays of it. Memory does not grow with the length. */
+  /** Stores the whole stream. If `body` throws, nothing is kept. Memory use does not grow with the length. */
   put(key: string, body: AsyncIterable<Buffer>, signal: AbortSignal): Promise<void>;
-  /** The whole file; goes on after a broken connection. Throws where there is none, or where it is exchanged meanwhile. */
+  /** Streams the whole file, and resumes after a broken connection. Throws if it is missing, or is replaced meanwhile. */
   get(key: string, signal: AbortSignal): AsyncIterable<Buffer>;
-  /** Everything below a folder, by key. */
+  /** All files below a folder, sorted by key. */
   list(folder: string, signal: AbortSignal): Promise<readonly StoredFile[]>;
-  /** A small text; undefined where there is none. */
+  /** Reads a small text file; undefined if it does not exist. */
   read(key: string, signal: AbortSignal): Promise<string | undefined>;
-  /** A small text where nothing stands yet. Answers false, and changes nothing, where something does. */
+  /** Creates a small text file. If the key exists, returns false and changes nothing. */
   create(key: string, text: string, signal: AbortSignal): Promise<boolean>;
-  /** Nothing is there afterwards; also where nothing was. */
+  /** Removes a file. A missing file is no error. */
   remove(key: string, signal: AbortSignal): Promise<void>;
-  /** Drafts below a folder that were never ended, by their key: they take up room and are no files. */
+  /** The unfinished uploads below a folder, by key. They use space, but are not files. */
   drafts(folder: string, signal: AbortSignal): Promise<readonly Omit<StoredFile, 'bytes'>[]>;
-  /** Takes away every file and every draft below a folder. */
+  /** Removes every file and every draft below a folder. */
   discard(folder: string, signal: AbortSignal): Promise<void>;
 }

@@ -1,7 +1,7 @@
-/** How much a file system still takes. */
+/** Reads the free space of a file system. */
 import { statfs } from 'node:fs/promises';
 
-/** For anybody but root, whose reserve is the host's last. */
+/** The bytes available to users other than root. Root's reserve is the host's last resort. */
 export const freeBytes = async (path: string): Promise<number> => {
   const { bavail, bsize } = await statfs(path);
   return bavail * bsize;

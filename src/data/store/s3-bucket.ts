@@ -1,4 +1,4 @@
-/** One bucket with its prefix: what lies there, and what was begun there and never ended. */
+/** Lists the objects below a bucket's prefix, and lists and aborts its unfinished multipart uploads. */
 import { describeTarget } from '../../model/backup.ts';
 import { allPages } from '../../providers/aws/pages.ts';
 import type { StoredFile } from './port.ts';
@@ -8,7 +8,7 @@ export interface Draft extends Omit<StoredFile, 'bytes'> {
   readonly id: string | undefined;
 }
 
-/** A client that speaks of one place in one bucket. */
+/** A client bound to one prefix in one bucket. */
 export const bucketOf = async (options: S3Options) => {
   const connection = await connect(options);
   const { bucket: name, prefix } = options.target;
@@ -73,7 +73,7 @@ const abort = async (bucket: Bucket, drafts: readonly Draft[], abortSignal: Abor
 export const abortIn = async (bucket: Bucket, folder: string, signal: AbortSignal): Promise<void> =>
   abort(bucket, await draftsIn(bucket, folder, signal), signal);
 
-/** Of one file. */
+/** Aborts the unfinished uploads of one file. */
 export const abortOf = async (bucket: Bucket, key: string, signal: AbortSignal): Promise<void> => {
   const { Bucket, Key } = bucket.at(key);
   const drafts = await draftsAt(bucket, { Bucket, Prefix: Key }, signal);

@@ -1,4 +1,4 @@
-/** The client of one bucket: patient with a network that breaks, and loaded only when a backup needs it. */
+/** Creates the S3 client for one bucket. It retries through network failures, and is loaded only when a backup needs it. */
 import { isFields } from '../../lib/json.ts';
 import type { BackupTarget } from '../../model/backup.ts';
 import { OperatorError, ProviderError } from '../../model/errors.ts';
@@ -10,7 +10,7 @@ import { isAnswer, type Patience, patientRetries, usual } from './s3-patience.ts
 
 export interface S3Options {
   readonly target: Extract<BackupTarget, { readonly kind: 's3' }>;
-  /** Of the host; the bucket may be in another one. */
+  /** The host's region; the bucket may be in another. */
   readonly region: string | undefined;
   readonly env: Environment;
   readonly patience?: Patience;
@@ -18,7 +18,7 @@ export interface S3Options {
 
 const silent = { trace() {}, debug() {}, info() {}, warn() {}, error() {} };
 
-/** ms. An upload has no bound but that something moves; S3 takes its time to put many parts together. */
+/** ms. An upload has only an idle timeout. S3 can take long to assemble many parts. */
 const timeouts = { connectionTimeout: 5_000, socketTimeout: 120_000 } as const;
 
 const isLate = ({ reason }: AbortSignal): boolean =>
@@ -32,8 +32,8 @@ const errorFor = (error: unknown, action: IamAction, endpoint: string): Provider
 };
 
 /**
- * A part's checksum is signed with its headers, and the manifest has the SHA-256 of the whole file. A signature over the part itself would
- * hash all data once more, here and in the server.
+ * Leaves a part's payload unsigned. Its checksum is signed with the headers, and the manifest has the whole file's SHA-256.
+ * A payload signature would hash all data once more, here and on the server.
  */
 const signByChecksum = (request: unknown): void => {
   if (!isFields(request) || !isFields(request['headers'])) return;
@@ -53,7 +53,7 @@ export const connect = async ({ target, region, env, patience = usual }: S3Optio
     retryStrategy: retries,
     logger: silent,
     requestHandler: { ...timeouts, ...agentsFor(env), logger: silent },
-    // Others have no name in the DNS for each bucket.
+    // Other S3 servers have no DNS name for each bucket.
     ...(other === undefined ? {} : { endpoint: other, forcePathStyle: true }),
   });
   client.middlewareStack.add(
@@ -65,8 +65,8 @@ export const connect = async ({ target, region, env, patience = usual }: S3Optio
     { step: 'build', priority: 'low' },
   );
   /**
-   * Rejects with an OperatorError that names the action and the bucket's address, or with the caller's reason. Whose time is up hears
-   * what the server said until then.
+   * Rejects with an OperatorError that names the action and the bucket's address, or with the caller's abort reason. After a
+   * timeout, the error is the last one that the server gave.
    */
   const call = async <T>(action: IamAction, signal: AbortSignal, run: () => Promise<T>): Promise<T> => {
     signal.throwIfAborted();

@@ -1,11 +1,11 @@
-/** How long a bucket is asked again: what took hours is worth minutes of waiting. */
+/** The retry policy for S3 requests. An upload that has taken hours is worth minutes of waiting. */
 
 export interface Patience {
-  /** While no answer of any kind came, ms: the address may be wrong. */
+  /** How long to retry while the server has never answered, ms. The address may be wrong. */
   readonly silentMs: number;
-  /** Once the server has answered, if only that it is busy. */
+  /** How long to retry once the server has answered, even if only that it is busy. */
   readonly knownMs: number;
-  /** The first pause, ms. The next ones grow, and all are ten times as long where the server asks for fewer requests. */
+  /** The first pause, ms. Later pauses grow, and all are ten times as long when the server throttles. */
   readonly restMs: number;
 }
 
@@ -13,7 +13,7 @@ export const usual: Patience = { silentMs: 5_000, knownMs: 180_000, restMs: 100 
 
 const longestRestMs = 10_000;
 
-/** One call's attempts, as the SDK carries them from one to the next. */
+/** The SDK's retry token: the state of one call's attempts. */
 class Attempts {
   readonly count: number;
   readonly restMs: number;
@@ -39,28 +39,28 @@ interface Failure {
   readonly error?: unknown;
 }
 
-/** Whether the server itself said something, be it only an error. */
+/** Whether the error is an HTTP response from the server. */
 export const isAnswer = (error: unknown): boolean =>
   (error as { $metadata?: { httpStatusCode?: number } } | undefined)?.$metadata?.httpStatusCode !== undefined;
 
 /**
- * In place of the SDK's own strategy, which counts attempts, and has all calls of a client share a stock of them: one in four that
- * fails uses it up, and ends an upload of hours though each part would get through.
+ * Replaces the SDK's retry strategy, which counts attempts and shares one retry budget among all calls of a client. If one
+ * call in four fails, that budget runs out and ends an upload of hours, although each part would get through.
  */
 export const patientRetries = ({ silentMs, knownMs, restMs }: Patience, now = () => performance.now()) => {
   let isKnown = false;
   let last: unknown;
   return {
-    /** What a call failed with, if none has got through since. */
+    /** The last error, if no call has succeeded since. */
     last: () => last,
     acquireInitialRetryToken: async () => new Attempts(0, 0, undefined),
-    /** Whatever it rejects with, the SDK then throws the call's own error. */
+    /** If this rejects, the SDK throws the call's own error instead. */
     refreshRetryTokenForRetry: async (token: object, { errorType, error }: Failure) => {
       if (!(token instanceof Attempts)) throw new Error('these attempts are of another strategy');
       isKnown ||= isAnswer(error);
       const since = token.failingSince ?? now();
       const mayPass = errorType === 'THROTTLING' || errorType === 'TRANSIENT';
-      // Not that the caller gave up.
+      // An abort by the caller is not recorded.
       if (mayPass) last = error;
       if (!mayPass || now() - since >= (isKnown ? knownMs : silentMs)) throw new Error('asked often enough');
       const first = errorType === 'THROTTLING' ? 10 * restMs : restMs;

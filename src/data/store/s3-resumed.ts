@@ -1,4 +1,4 @@
-/** A long answer that goes on where the connection broke. */
+/** Resumes a long download where the connection broke. */
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../lib/message.ts';
@@ -6,16 +6,16 @@ import { OperatorError } from '../../model/errors.ts';
 
 export interface Answer {
   readonly body: Readable;
-  /** Of the whole, however much of it this answer has. */
+  /** The size of the whole object, even if this response has only a part. */
   readonly size: number;
   readonly version: string | undefined;
 }
 
-/** In a row without a byte in between. */
+/** The limit for consecutive breaks with no byte received in between. */
 const maxBreaks = 5;
 const restMs = 500;
 
-/** `ask` answers from a byte on, of the version that began; what it rejects with ends it, because it has tried again itself. */
+/** `ask` requests the object from a byte on, in the version first seen. It retries by itself, so a rejection is final. */
 export async function* resumed(
   ask: (from: number, version: string | undefined) => Promise<Answer>,
   signal: AbortSignal,

@@ -1,17 +1,17 @@
-/** Stores a stream whose length nobody knows, by the SDK's own uploader. */
+/** Uploads a stream of unknown length to S3 with the SDK's multipart uploader. */
 import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { abortOf, type Bucket } from './s3-bucket.ts';
 
-/** The least that S3 takes. Volumes are short enough for its 10,000 parts, so memory does not grow with the data. */
+/** The smallest part that S3 allows. A volume fits in 10,000 such parts, so memory use does not grow with the data. */
 const partSize = 5 * 1024 ** 2;
-/** Parts on their way at once; each is in memory about twice. */
+/** Parts in flight at once. Each takes about twice its size in memory. */
 const queueSize = 3;
 
-/** For what follows a failure, ms: nobody waits longer for a server that has failed already. */
+/** Timeout for the calls after a failure, ms. A server that has already failed is not worth a longer wait. */
 const afterwardsMs = 30_000;
 
-/** A file says which upload it is from. */
+/** The metadata key that says which upload wrote an object. */
 const mark = 'hostkeel-upload';
 
 interface Upload {
@@ -21,7 +21,7 @@ interface Upload {
   readonly signal: AbortSignal;
 }
 
-/** After an error: the server may have put the parts together, and its answer was lost. */
+/** Whether the upload succeeded despite an error: the server may have completed it, and its response was lost. */
 const isStored = async ({ bucket, key, id, signal }: Upload): Promise<boolean> => {
   const { sdk, client, at } = bucket;
   const command = new sdk.HeadObjectCommand(at(key));
@@ -30,11 +30,11 @@ const isStored = async ({ bucket, key, id, signal }: Upload): Promise<boolean> =
   return found?.Metadata?.[mark] === id;
 };
 
-/** What the uploader sends its calls with. It knows what failed first. */
+/** Wraps the uploader's client and body, to record which error came first. */
 const watched = (upload: Upload) => {
   const { sdk, client: own } = upload.bucket;
   let first: { readonly error: unknown; readonly ofData: boolean } | undefined;
-  /** An answer to the beginning was lost: there may be an upload whose id nobody has heard. */
+  /** A response to CreateMultipartUpload was lost, so an upload with an unknown id may exist. */
   let mayLinger = false;
   const note = (error: unknown, ofData: boolean): never => {
     first ??= { error, ofData };
@@ -67,7 +67,7 @@ const watched = (upload: Upload) => {
   return { body, client, first: () => first, mayLinger: () => mayLinger };
 };
 
-/** Rejects with what failed first. Nothing stays of a body that fails. */
+/** Rejects with the first error. If `body` fails, nothing is kept. */
 export const uploadTo = async (
   bucket: Bucket,
   key: string,
@@ -77,7 +77,7 @@ export const uploadTo = async (
   const { sdk, call, at } = bucket;
   const id = randomUUID();
   const seen = watched({ bucket, key, id, signal });
-  // Its own way to abort leaves parts behind: it does not wait until they are taken away. A body or a call that fails does.
+  // The uploader's own abort does not wait until the parts are removed. After a failed body or call, it does wait.
   const params = { ...at(key), Metadata: { [mark]: id }, Body: Readable.from(seen.body(body)) };
   const upload = new sdk.Upload({ client: seen.client, partSize, queueSize, params });
   try {

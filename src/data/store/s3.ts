@@ -1,4 +1,4 @@
-/** Backups in a bucket of S3, or of any server that speaks like it. */
+/** Stores backups in an S3 bucket, or on any S3-compatible server. */
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { OperatorError } from '../../model/errors.ts';
@@ -10,7 +10,7 @@ import { resumed } from './s3-resumed.ts';
 import { uploadTo } from './s3-upload.ts';
 
 const isAbsent = (error: unknown): boolean => ['NoSuchKey', 'NotFound'].includes(nameOf(error));
-/** Somebody else was first, or is writing there at this moment. */
+/** Another client wrote the key first, or is writing it now. */
 const isTaken = (error: unknown): boolean =>
   ['PreconditionFailed', 'ConditionalRequestConflict'].includes(nameOf(error));
 
@@ -53,7 +53,7 @@ const creating =
         return true;
       } catch (error) {
         if (!isTaken(error)) throw error;
-        // An attempt whose answer was lost may have been the first.
+        // The first writer may have been an earlier attempt of this call, whose response was lost.
         return (await read(key, signal)) === content;
       }
     });

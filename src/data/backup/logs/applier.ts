@@ -1,6 +1,6 @@
 /**
- * What binary logs have is done once more, on restored data that nobody else reaches. The server applies them itself, as a replica
- * does: statements that failed in part, and transactions between the two ends of another, make any client stop.
+ * Replays binary logs on restored data in a private server. The server applies them as relay logs, like a replica. A client
+ * would stop at statements that failed in part, and at transactions that lie between the two ends of another.
  */
 import { chown, stat, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -10,14 +10,14 @@ import type { OwnServer } from '../../own-server.ts';
 import { ReplayEnded, type ReplayOptions } from './kind.ts';
 import { type Point, showPoint } from './point.ts';
 
-/** Of the relay log, of the account that replays it, and of nothing that a person has. */
+/** The name of the relay log and of the replay account, chosen so that it clashes with none of the user's. */
 export const replayName = 'hostkeel-replay';
 
-/** Where the server looks for the log that is the `n`th, from 1 on. */
+/** The path of the `n`th relay log, counted from 1. */
 export const relayLog = (directory: string, n: number): string =>
   join(directory, `${replayName}.${String(n).padStart(6, '0')}`);
 
-/** Hands the logs that lie there to the server's user. */
+/** Writes the relay log index, and gives it and the logs to the server's user. */
 export const layRelayLogs = async (directory: string, count: number): Promise<void> => {
   const { uid, gid } = await stat(directory);
   const logs = Array.from({ length: count }, (_, n) => relayLog(directory, n + 1));
@@ -26,31 +26,31 @@ export const layRelayLogs = async (directory: string, count: number): Promise<vo
   for (const path of [index, ...logs]) await chown(path, uid, gid);
 };
 
-/** With the default of 128 MiB nearly each change of a large table waits for the disk. */
+/** With the default buffer pool of 128 MiB, nearly every change to a large table waits for the disk. */
 export const poolSetting = ({ poolBytes }: Pick<ReplayOptions, 'poolBytes'>): readonly string[] =>
   poolBytes === undefined ? [] : [`--innodb-buffer-pool-size=${poolBytes}`];
 
-/** How a kind of server says it. */
+/** The statements and column names that one kind of server uses for a replay. */
 export interface Applier {
   readonly begin: readonly string[];
   readonly end: readonly string[];
-  /** Of the replication. */
+  /** The statement for the replication status. */
   readonly status: string;
-  /** Columns of that. */
+  /** Columns in the result of `status`. */
   readonly columns: { readonly runs: string; readonly state: string; readonly error: string };
-  /** Answers `position`. */
+  /** A query that returns a column `position`. */
   readonly position: string;
   readonly isReached: (position: string, last: Point) => boolean;
 }
 
 export const askMs = 60_000;
-/** Thousands of logs are removed one by one, ms. */
+/** Timeout for the closing statements, ms. Thousands of logs are removed one by one. */
 const endMs = 600_000;
 const lookMs = 200;
-/** Between two words to a person, ms. */
+/** Interval between progress messages, ms. */
 const tellMs = 30_000;
 
-/** Says why when the server has come to an end elsewhere than at `last`. */
+/** Whether the server has reached `last`. Throws with the reason if it has stopped anywhere else. */
 const isDone = (
   { columns: { runs, state, error }, isReached }: Applier,
   status: Row,
@@ -68,7 +68,10 @@ const isDone = (
   return false;
 };
 
-/** The server has read no accounts, and refuses GRANT until it has. From then on one has to log in, with an account that is there. */
+/**
+ * The server starts without its grant tables, and refuses GRANT until it has loaded them. After that, a login needs an
+ * existing account.
+ */
 export const apply = async (
   applier: Applier,
   { socket }: Pick<OwnServer, 'socket'>,
@@ -107,7 +110,7 @@ export const apply = async (
   );
 };
 
-/** On a server that was started anew: what it says then is what the data has. */
+/** Checks the position on a restarted server, which reports what the data really contains. */
 export const checkReached = async (
   { position, isReached }: Applier,
   server: OwnServer,

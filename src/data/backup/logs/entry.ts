@@ -1,4 +1,4 @@
-/** What stands beside a stored binary log. It is written last: without it the log does not count. */
+/** The manifest of a stored binary log. It is written last: a log without a manifest does not count. */
 import * as z from 'zod';
 import { parseJson } from '../../../lib/json.ts';
 import type { Transaction } from './kind.ts';
@@ -14,7 +14,7 @@ const point = z.string().transform((text, ctx): Point => {
 
 const run = z.object({ first: point, last: point });
 
-/** Later releases may add keys; what they store differently gets another `v`. */
+/** Later releases may add keys. An incompatible format gets a new `v`. */
 const schema = z.object({
   v: z.literal(1),
   id: z.string(),
@@ -22,19 +22,19 @@ const schema = z.object({
   incarnation: z.string(),
   /** The instance whose log it is. */
   host: z.string(),
-  /** The name of the log there. */
+  /** The log's file name on that instance. */
   file: z.string(),
-  /** The last transaction before it; absent where nothing was written before. */
+  /** The last transaction before this log; absent if there was none. */
   before: point.optional(),
   runs: z.array(run).min(1),
-  /** The least and the greatest time of a transaction in it, by the clock of who wrote it. */
+  /** The earliest and latest transaction time in the log, by the clock of the server that wrote the transaction. */
   first: z.iso.datetime(),
   last: z.iso.datetime(),
-  /** When it ended, by the clock of the host whose log it is: what came later is in another one. */
+  /** When the log was closed, by its host's clock. Later transactions are in another log. */
   closed: z.iso.datetime().optional(),
-  /** Of `LogsEnd`. */
+  /** See `LogsEnd.since`. */
   since: z.number().optional(),
-  /** Before it was compressed. */
+  /** Uncompressed size. */
   dataBytes: z.int().min(0),
   compression: z.literal('zstd'),
   encryption: z.object({ cipher: z.literal('aes-256-gcm'), salt: hex(32), check: hex(16) }).optional(),
@@ -51,7 +51,7 @@ export const encodeLog = (log: StoredLog): string => {
   return `${JSON.stringify({ ...rest, ...(before && { before: showPoint(before) }), runs: texts }, null, 2)}\n`;
 };
 
-/** Undefined for what is damaged or of a later release: whatever it covers is missing then. */
+/** Undefined for a manifest that is damaged or from a later release. The log's transactions then count as missing. */
 export const decodeLog = (text: string | undefined, id: string): StoredLog | undefined => {
   const parsed = schema.safeParse(parseJson(text ?? ''));
   return parsed.success && parsed.data.id === id ? parsed.data : undefined;
@@ -63,14 +63,15 @@ export interface Covered {
   readonly last: number;
 }
 
-/** Clocks of two hosts may differ by so much, s. */
+/** The tolerated difference between two hosts' clocks, s. */
 const skew = 60;
-/** A replica that is further behind is not read by a timed run, s. */
+/** A scheduled run does not read a replica that lags more than this, s. */
 const mostBehind = 3_600;
 
 /**
- * Any session may set its own time, as a replayed dump of old logs does: a transaction that cannot be of the time of its log counts
- * with the one before it, and the first with the beginning of the log. Times: s since 1970.
+ * Corrects implausible transaction times. Any session may set its own timestamp, as a replayed dump of old logs does. A
+ * transaction whose time does not fit its log gets the time of the one before it, and the first gets the log's start time.
+ * Times are in s since 1970.
  */
 export const believed = (
   closed: number | undefined,
@@ -78,7 +79,7 @@ export const believed = (
 ): ((transaction: Transaction, opened: number) => void) => {
   let at: number | undefined;
   return (transaction, opened) => {
-    // A log that such a session begins has its time, too.
+    // A log that is begun by such a session carries that session's time, too.
     const [begun, end] = [Math.min(opened, closed ?? opened), closed ?? Number.POSITIVE_INFINITY];
     const isOfLog = transaction.at >= begun - mostBehind && transaction.at <= end + skew;
     at = isOfLog ? transaction.at : (at ?? begun);
@@ -86,7 +87,7 @@ export const believed = (
   };
 };
 
-/** With one more transaction at its end. Times: s since 1970. */
+/** Extends `covered` by one transaction. Times are in s since 1970. */
 export const covering = (
   covered: Covered | undefined,
   { at, offset: _, gtid: __, ...next }: Transaction,
@@ -106,7 +107,7 @@ export const covering = (
 
 export const endOf = ({ runs }: Pick<StoredLog, 'runs'>): Point | undefined => runs.at(-1)?.last;
 
-/** Whether the history that it is of has this very transaction at its beginning or in it: a server that was lost may have had others. */
+/** Whether exactly this transaction is in the log or directly before it. A lost server may have had different ones. */
 export const holds = (
   { before, runs }: Pick<StoredLog, 'before' | 'runs'>,
   point: Point | undefined,

@@ -1,4 +1,6 @@
-/** Which backups are of one history: after a RESET of the binary logs the same GTIDs stand for other transactions. */
+/**
+ * Finds the backups that share one GTID history. After a RESET of the binary logs, the same GTIDs mean other transactions.
+ */
 import type { Store } from '../../store/port.ts';
 import type { Life, Manifest } from '../manifest.ts';
 import { newest, type Shelved, wholeOf } from '../shelf.ts';
@@ -12,27 +14,27 @@ interface Found {
   readonly manifest: Manifest;
 }
 
-/** When its first backup was stored; 0 for the first history. */
+/** When the first backup of the history of `last` was stored; 0 for the first history. */
 const beginOf = async (store: Store, last: Found, signal: AbortSignal): Promise<number> => {
   const logs = logShelf(store, last.manifest);
   const end = await readEnd(logs, signal);
   if (end === undefined) return 0;
   const position = parsePoint(last.manifest.position);
   const newestLog = (await listLogs(logs, signal)).at(-1);
-  // Whoever stores the next logs notes a RESET: until then it is known by what the writer lacks.
+  // The next run that stores logs records a RESET. Until then, it shows in transactions that the primary lacks.
   const isAnew =
     last.manifest.fromWriter &&
     begunAt(last) > (newestLog?.at ?? 0) &&
     position !== undefined &&
     !isUpTo(end.position, position);
-  // That history's own backups may all be damaged.
+  // All backups of that history may be damaged.
   return isAnew ? last.at : Math.min(last.at, end.since ?? 0);
 };
 
 export interface History {
-  /** Of this life, and the history of its newest backup; the newest first. */
+  /** The restorable backups of this incarnation that share the history of its newest one, newest first. */
   readonly whole: readonly Manifest[];
-  /** The newest of those that are older than that. */
+  /** The newest backup from before that history. */
   readonly before: Manifest | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** What binary logs ask of a kind of server: which it has, what is in them, and that they are done once more on restored data. */
+/** The interface that binary log backups need from MariaDB and MySQL: list the logs, scan them, and replay them. */
 import type { Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { OperatorError } from '../../../model/errors.ts';
@@ -7,31 +7,31 @@ import { type Point, showPoint } from './point.ts';
 export type Transaction = Point & {
   /** By the clock of the server that wrote it: s since 1970. MariaDB: when its last statement began; MySQL: when it was committed. */
   readonly at: number;
-  /** Of its first byte in the log. */
+  /** The offset of its first byte in the log. */
   readonly offset: number;
-  /** Its own GTID, where the place behind it says more than that. */
+  /** Its own GTID, if the position after it includes more than that GTID. */
   readonly gtid?: string;
 };
 
-/** For people. */
+/** The transaction's name in messages. */
 export const nameOf = (transaction: Transaction): string => transaction.gtid ?? showPoint(transaction);
 
 /** `opened`: when the log was begun, by the clock of its server: s since 1970. */
 export type Each = (transaction: Transaction, opened: number) => void;
 
-/** Reads a log as its bytes pass. */
+/** Parses a log while it streams. */
 export interface LogScan {
   feed(chunk: Buffer): void;
-  /** The last transaction before this log, once its beginning was read; undefined where nothing was written before. */
+  /** The last transaction before this log, once `isBegun`; undefined if there was none. */
   readonly before: Point | undefined;
-  /** Whether that was read. */
+  /** Whether the start of the log, which gives `before`, has been read. */
   readonly isBegun: boolean;
 }
 
 export interface LocalLog {
   readonly name: string;
   readonly path: string;
-  /** What the server had before the first log that it still has: MySQL's logs may leave that out. */
+  /** The server's position before its oldest remaining log. MySQL's logs may leave that out. */
   readonly known?: Point;
 }
 
@@ -40,27 +40,27 @@ export interface Binlogs {
   readonly logs: readonly LocalLog[];
   /** The newest transaction; undefined where nothing was ever written. */
   readonly position: Point | undefined;
-  /** The last that this server's history has of each server. */
+  /** The last transaction from each server in this server's history. */
   readonly state: readonly Point[];
-  /** By which its own transactions are known: server_uuid, of MariaDB server_id. */
+  /** The id in this server's own GTIDs: server_uuid, or MariaDB's server_id. */
   readonly server: string;
-  /** It takes writes. */
+  /** The server is writable. */
   readonly isOpen: boolean;
 }
 
 export interface ReplayOptions {
-  /** Of memory, for the pages of tables; absent: the server's own default, which leaves the rest to the server beside it. */
+  /** The buffer pool size. If absent, the server's default, which leaves the memory to the live server on this host. */
   readonly poolBytes?: number | undefined;
   readonly sql: Sql;
   readonly signal: AbortSignal;
   readonly doing: (words: string) => void;
-  /** Asked again and again while the server works: the replay ends when it fails. */
+  /** Called repeatedly during the replay. If it rejects, the replay ends. */
   readonly whileDoing: () => Promise<void>;
 }
 
-/** The server has come to an end before the last transaction. */
+/** The replay stopped before the last wanted transaction. */
 export class ReplayEnded extends OperatorError {
-  /** The last one that it has. */
+  /** The last transaction that was applied. */
   readonly position: string;
 
   constructor(position: string, because: string) {
@@ -71,9 +71,9 @@ export class ReplayEnded extends OperatorError {
 
 export interface LogKind {
   readonly look: (sql: Sql, socket: string, ctx: CallContext) => Promise<Binlogs>;
-  /** `known`: of `LocalLog`, or what was before a stored one. */
+  /** `known`: `LocalLog.known`, or the position before a stored log. */
   readonly scan: (each: Each, known: Point | undefined) => LogScan;
-  /** `directory`: prepared data, and in it `count` logs. `last`: the last transaction of them. */
+  /** `directory` holds prepared data and `count` logs. `last`: the last transaction in those logs. */
   readonly replay: (
     directory: string,
     wanted: { readonly count: number; readonly last: Transaction },

@@ -1,4 +1,4 @@
-/** The binary logs of a server of this host: which there are, and which have something new. */
+/** Lists the local server's binary logs, and finds those with transactions that are not stored yet. */
 import { createReadStream } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Row, Sql } from '../../../host/sql/port.ts';
@@ -7,7 +7,7 @@ import { OperatorError } from '../../../model/errors.ts';
 import type { LocalLog, LogKind } from './kind.ts';
 import { isSamePoint, type Point } from './point.ts';
 
-/** `question`: answers `base`, the place and the beginning of their names, and more that is handed on. */
+/** `question`: a query that returns `base`, the logs' path and base name. Its whole row is returned too. */
 export const listBinlogs = async (
   sql: Sql,
   socket: string,
@@ -29,11 +29,11 @@ export const listBinlogs = async (
   return { row, logs };
 };
 
-/** Not written to the log itself: on a replica that would be a transaction which nobody else has. */
+/** LOCAL keeps the statement out of the binary log. On a replica it would be an errant transaction. */
 export const closeBinlog = async (sql: Sql, socket: string, ctx: CallContext): Promise<void> =>
   void (await sql.query({ socket }, [['FLUSH LOCAL BINARY LOGS']], ctx));
 
-/** Read at once. The list of what came before is mostly far shorter; that of a server with thousands of gaps is longer. */
+/** The read size. A log's list of previous GTIDs is usually far shorter, but longer on a server with thousands of gaps. */
 const pieceBytes = 64 * 1024;
 
 /** The last transaction before a log. */
@@ -50,7 +50,7 @@ export const beforeLog = async (
   throw new OperatorError('failed', `${path} does not say what came before it`, 'see whether it is damaged');
 };
 
-/** The closed logs with what came after `reached`, the first one being that which holds it; none that are empty. */
+/** The closed logs with transactions after `reached`, starting with the log that contains it. Skips empty logs. */
 export const logsSince = async (
   logs: readonly LocalLog[],
   reached: Point | undefined,

@@ -1,23 +1,23 @@
 /**
- * Tables of the engine MEMORY: a backup has them without their rows, so the first change of such a row ends a replay of binary logs.
- * Asked rarely and for a short time: a server may have a hundred thousand tables.
+ * Finds MEMORY tables. A backup has them without rows, so the first change to such a row stops a binary log replay. The
+ * query runs rarely and with a short timeout, because a server may have a hundred thousand tables.
  */
 import type { Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { LogsLook } from '../../../model/logs-look.ts';
 import { lookAtSource } from '../../source.ts';
 
-/** ms. */
+/** Interval between queries, ms. */
 const everyMs = 3_600_000;
 
-/** More are not named. */
+/** At most this many tables are named. */
 const most = 3;
 
 const question = `CONCAT(table_schema, '.', table_name) AS name FROM information_schema.tables
  WHERE engine = 'MEMORY' AND table_type = 'BASE TABLE'
  AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') LIMIT ${most + 1}`;
 
-/** Each server ends the question itself after ten seconds. */
+/** The server itself aborts the query after ten seconds. */
 const questions = {
   mariadb: `SET STATEMENT max_statement_time = 10 FOR SELECT ${question}`,
   mysql: `SELECT /*+ MAX_EXECUTION_TIME(10000) */ ${question}`,
@@ -34,7 +34,7 @@ export const memoryTables = async (
   return names.length > most ? [...names.slice(0, most), 'others'] : names;
 };
 
-/** Undefined while what was noted is new enough. A server that does not answer is asked again as late as any other. */
+/** Undefined while the saved result is recent enough. A failed query is not retried before the usual interval. */
 export const lookForMemoryTables = async (
   { memory }: LogsLook,
   now: number,

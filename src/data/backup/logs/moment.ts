@@ -1,24 +1,24 @@
-/** Which part of a log comes before a moment, or up to a transaction. Pure. */
+/** Finds the part of a binary log that comes before a given time, or up to a given transaction. Pure. */
 import { believed } from './entry.ts';
 import { nameOf, type Transaction } from './kind.ts';
 import { isUpTo } from './point.ts';
 import type { Step } from './route.ts';
 
-/** Offsets in the log; `from` is absent where nothing of it is wanted. */
+/** Offsets in the log. `from` is absent if no part of the log is wanted. */
 export interface Cut {
-  /** Where the first transaction begins, wanted or not: what is before it tells how to read the rest. */
+  /** Where the first transaction begins, wanted or not. The events before it are needed to read the rest. */
   head?: number;
   from?: number;
   to?: number;
-  /** The last one that is wanted. */
+  /** The last wanted transaction. */
   last?: Transaction;
-  /** The first one that is not wanted: it ends the way, whatever later logs have. */
+  /** The first unwanted transaction. The replay ends there, whatever later logs contain. */
   end?: Transaction;
 }
 
 /**
- * Is told of the transactions of a log in order. `moment`: ms since 1970, before which a transaction has to be. `through`: the GTID of
- * the last one that is wanted.
+ * Call `each` with a log's transactions in order, and it fills `cut`. `moment`: only transactions before this time are
+ * wanted, ms since 1970. `through`: the GTID of the last wanted transaction.
  */
 export const cutter = ({ log, after, upTo }: Step, moment: number, through?: string) => {
   const cut: Cut = {};

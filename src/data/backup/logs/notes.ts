@@ -1,12 +1,15 @@
-/** What a timed run notes of binary logs, for the daemon and for the run after it. Pure; `now`: by this host's clock, ms since 1970. */
+/**
+ * The state that a scheduled binary log upload saves for the daemon and for the next run. Pure. `now` is by this host's
+ * clock, in ms since 1970.
+ */
 import type { LogsLook } from '../../../model/logs-look.ts';
 import { type Point, parsePoint, showPoint } from './point.ts';
 import { hasAllOf, type LogsEnd } from './shelf.ts';
 
-/** Each of the others looks at least once meanwhile, and hears that this one rests. */
+/** The length of a pause. Every other host polls at least once in this time, and sees that this host is pausing. */
 const restOf = (every: number): number => 3 * every;
 
-/** An end that is further off than any rest was set by a clock that has been put right since. */
+/** Ignores a pause that ends further ahead than any pause lasts: the clock was wrong when it was set. */
 export const isResting = ({ rests = 0 }: LogsLook, every: number, now: number): boolean =>
   now < rests && rests - now <= restOf(every);
 
@@ -16,8 +19,8 @@ export const resting = (look: LogsLook, every: number, now: number): LogsLook =>
 });
 
 /**
- * `end`: of what is stored, the newest backup included; undefined while there is none. `own`: the server's last transaction, asked for
- * at `now` or later.
+ * `end`: how far the stored data goes, including the newest backup; undefined while there is no backup. `own`: the server's
+ * last transaction, queried at `now` or later.
  */
 export const looked = (
   { unbacked, ...look }: LogsLook,
@@ -30,19 +33,19 @@ export const looked = (
   if (own === undefined || hasAllOf(end, own)) return { ...rest, at: now, upTo: now };
   const awaited = parsePoint(waiting?.position ?? '');
   if (awaited !== undefined && !hasAllOf(end, awaited)) return { ...look, at: now };
-  // While others store them a server that is written to is never seen without something new.
+  // While other hosts store the logs, a busy server has something new at every poll.
   const upTo = awaited === undefined ? {} : { upTo: waiting?.since ?? now };
   return { ...rest, at: now, ...upTo, waiting: { position: showPoint(own), since: now } };
 };
 
-/** Something may wait that could not be seen. */
+/** After a failure, there may be unstored transactions that the run could not see. */
 export const failed = (look: LogsLook, because: string, now: number): LogsLook => ({
   ...look,
   waiting: look.waiting ?? { position: '', since: now },
   failed: { at: now, because },
 });
 
-/** All is stored that the server had when the run began, which may be hours ago. */
+/** Everything that the server had when the run began is stored. That may be hours ago. */
 export const stored = (
   { waiting: _, failed: __, left: ___, ...look }: LogsLook,
   hole: { readonly from: string; readonly to: string } | undefined,

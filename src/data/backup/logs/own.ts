@@ -1,11 +1,11 @@
-/** What a server wrote itself. Pure. */
+/** Finds the transactions that originated on a given server. Pure. */
 import { formatSet, subtractSets } from '../../../lib/gtid-set.ts';
 import { showGtid } from '../../mariadb/gtid.ts';
 import { isExecuted, type Point } from './point.ts';
 
 /**
- * Of what the server wrote itself, what is in `some` and not in `others`, for people; empty when there is nothing. `server`: its
- * server_uuid, of MariaDB its server_id.
+ * The server's own transactions that are in `some` and not in `others`, as text for messages; empty if there are none.
+ * `server`: its server_uuid, or MariaDB's server_id.
  */
 export const ownBeyond = (server: string, some: readonly Point[], others: readonly Point[]): string =>
   some

@@ -1,4 +1,4 @@
-/** What a restore takes, wherever it is to go. What cannot be had is refused here, before it is begun. */
+/** Plans a restore to `latest`, a GTID or a time. An unreachable target is refused here, before the restore begins. */
 import { OperatorError } from '../../../model/errors.ts';
 import { chooseStart } from '../begin.ts';
 import { isOfLife, type Life, type Manifest } from '../manifest.ts';
@@ -11,12 +11,12 @@ import type { Step } from './route.ts';
 import type { To } from './to.ts';
 
 interface Wish {
-  /** Of a backup, or its beginning; undefined for the newest that leads there. */
+  /** A backup's id or a prefix of it; undefined for the newest backup that leads to the target. */
   readonly id: string | undefined;
   readonly life: Life;
 }
 
-/** Nothing is left out: `begin: latest` has the same. */
+/** Plans to restore everything that is stored, as `begin: latest` does. */
 const planLatest = async (
   shelf: Shelf,
   shelved: readonly Shelved[],
@@ -29,7 +29,7 @@ const planLatest = async (
   const start = await chooseStart(
     shelf,
     manifest === undefined ? shelved : own,
-    // A person's "latest" would be the newest of any life there.
+    // An id of "latest" given by the user would select the newest backup of any incarnation.
     { which: id === undefined ? 'latest' : pick(shelved, id, where).id },
     signal,
   );
@@ -42,7 +42,7 @@ const planLatest = async (
 const isIn = ({ log, after, upTo }: Step, wanted: Point): boolean =>
   isUpTo(wanted, upTo) &&
   !(after !== undefined && isUpTo(wanted, after)) &&
-  // MariaDB's numbers alone do not say whose transaction it is.
+  // In MariaDB, the sequence number alone does not say which server wrote the transaction.
   (isExecuted(wanted) || holds({ runs: log.runs }, wanted));
 
 interface Tried {
@@ -54,7 +54,7 @@ const refuse = (because: string, remedy: string): never => {
   throw new OperatorError('refused', because, remedy);
 };
 
-/** Nobody but a person knows which of two transactions with one GTID is meant. */
+/** Only the operator knows which of two transactions with the same GTID is meant. */
 const orBefore = ({ before }: History): string =>
   before === undefined
     ? ''

@@ -1,4 +1,7 @@
-/** What a restore to a moment takes: a backup, and the logs behind it. What cannot be had is refused here, before it is begun. */
+/**
+ * Plans a point-in-time restore: a backup and the binary logs after it. An unreachable time is refused here, before the
+ * restore begins.
+ */
 import { showMoment } from '../../../lib/moment.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { Store } from '../../store/port.ts';
@@ -10,32 +13,35 @@ import { parsePoint, showPoint } from './point.ts';
 import { beyondHole, type Reach, reachOf, routeFrom, type Step } from './route.ts';
 import { listLogs, logShelf, readLogs } from './shelf.ts';
 
-/** A replica may be an hour behind when it is read, and the log that its position is in was stored before; ms. */
+/**
+ * How long before a replica's backup to look for logs, ms. The replica may lag by an hour, so the log with its position was
+ * stored earlier.
+ */
 const earlierMs = 6 * 3_600_000;
 
 export interface Way {
   readonly steps: readonly Step[];
-  /** Undefined where no log goes on from the backup. */
+  /** Undefined if no log continues the backup. */
   readonly reach: Reach | undefined;
   readonly logs: readonly StoredLog[];
 }
 
-/** Those of the history that a backup is of which was stored then. */
+/** The logs of the same GTID history as a backup that was stored at `at`. */
 const ofHistory = (at: number, logs: readonly StoredLog[]): readonly StoredLog[] => {
   const own = Math.max(0, ...logs.map(({ since = 0 }) => since).filter((since) => since <= at));
   return logs.filter(({ since = 0 }) => since === own);
 };
 
-/** How far one gets from a backup. `at`: when it was stored, by the target's clock. */
+/** How far the stored logs lead from a backup. `at`: when the backup was stored, by the target's clock. */
 export const wayFrom = async (
   store: Store,
   { at, manifest }: { readonly at: number; readonly manifest: Manifest },
   signal: AbortSignal,
 ): Promise<Way> => {
   const position = parsePoint(manifest.position);
-  // Of several domains: none of their logs is stored.
+  // A position in several GTID domains: no logs are stored for it.
   if (position === undefined && manifest.position !== '') return { steps: [], reach: undefined, logs: [] };
-  // What was stored before the writer was read is in the backup, or of a history that it does not have.
+  // Logs stored before the primary was backed up are in the backup, or belong to another history.
   const since = begunAt({ at, manifest }) - (manifest.fromWriter ? 0 : earlierMs);
   const shelf = logShelf(store, manifest);
   const found = (await listLogs(shelf, signal)).filter((log) => log.at >= since);
@@ -63,7 +69,7 @@ const choose = (
       `${where} has no backup of this cluster to begin with`,
       'agent backup list shows what is there',
     );
-  // A second is the least that one can name.
+  // Rounded up, because a restore time is given in whole seconds.
   const earliest = showMoment(Math.ceil(endedAt(first) / 1_000) * 1_000);
   return refuse(
     `${showMoment(moment)} is before the end of ${id === undefined ? 'the oldest backup' : 'backup'} ${first.id}`,
@@ -71,21 +77,21 @@ const choose = (
   );
 };
 
-/** What is missing behind the last log that leads on. */
+/** Describes the gap after the last usable log; empty if there is none. */
 export const holeText = ({ position }: Manifest, { reach, logs }: Way): string => {
   const next = beyondHole(reach?.position ?? parsePoint(position), logs);
   return next?.before === undefined ? '' : `; what came then, up to ${showPoint(next.before)}, is missing`;
 };
 
 export interface Wish {
-  /** Of a backup; undefined for the newest that ended before the moment. */
+  /** A backup's id; undefined for the newest backup that ended before `moment`. */
   readonly id: string | undefined;
   /** ms since 1970. */
   readonly moment: number;
   readonly life: Life;
 }
 
-/** With the first that has nothing before the moment: there the replay ends. */
+/** Includes the first log that has nothing before `moment`: the replay ends there. */
 const stepsUntil = (steps: readonly Step[], moment: number): readonly Step[] => {
   const end = steps.findIndex(({ log }) => Date.parse(log.first) >= moment);
   return end < 0 ? steps : steps.slice(0, end + 1);
@@ -95,9 +101,9 @@ export interface Plan {
   readonly manifest: Manifest;
   /** The binary logs that are replayed on it. */
   readonly steps: readonly Step[];
-  /** ms since 1970: everything before it is there. Infinite where no moment ends the replay. */
+  /** Everything before this time is restored: ms since 1970. Infinite if no time ends the replay. */
   readonly whole: number;
-  /** Behind the last one a log was never stored. */
+  /** A log after the last step was never stored. */
   readonly isCut?: boolean;
 }
 
@@ -106,10 +112,10 @@ const planBy = (manifest: Manifest, { steps, reach }: Way, moment: number): Plan
     ? undefined
     : { manifest, steps: stepsUntil(steps, moment), whole: Math.min(moment, reach.at) };
 
-/** How many backups before the newest one are tried: each may have thousands of logs behind it. */
+/** How many backups older than the newest are tried. Each may have thousands of logs after it. */
 export const mostOlder = 2;
 
-/** Of a backup that has what only a lost server wrote, no log goes on: one that was made before leads further. */
+/** No log continues a backup with transactions that only a lost server had. An older backup then reaches further. */
 const planByOlder = async (
   newest: Manifest,
   { logs }: Way,
@@ -150,7 +156,7 @@ export const planFor = async (
   if (plan !== undefined) return plan;
   const [{ reach }, asked] = [way, showMoment(wish.moment)];
   const hole = holeText(manifest, way);
-  // What was written last may only not be stored yet: whoever does without it loses it.
+  // The latest writes may just not be stored yet. A restore without them would lose them.
   const first =
     hole === ''
       ? 'while the cluster lives, run agent backup logs on a replica and then this again; else '

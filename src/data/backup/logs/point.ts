@@ -1,6 +1,6 @@
 /**
- * A place in the history of a cluster's data: behind one of its transactions. MariaDB names that transaction, MySQL all up to it. Their
- * `number` goes up by one with each transaction, whoever writes. Pure.
+ * A point in a cluster's history: the position just after one transaction. MariaDB names that transaction's GTID, MySQL the
+ * set of all GTIDs up to it. `number` grows by one with each transaction, whichever server writes it. Pure.
  */
 import { type Gtid, lastShared, parseGtid, showGtid } from '../../mariadb/gtid.ts';
 import { type Executed, isWithin, parseExecuted, sharedBy, showExecuted } from '../../mysql/executed.ts';
@@ -9,7 +9,7 @@ export type Point = Gtid | Executed;
 
 export const isExecuted = (point: Point): point is Executed => 'set' in point;
 
-/** Undefined for whatever is no single place: where nothing was written, or MariaDB's position in several domains. */
+/** Undefined if the text is not a single point: an empty position, or a MariaDB position in several domains. */
 export const parsePoint = (text: string): Point | undefined => parseGtid(text) ?? parseExecuted(text);
 
 export const showPoint = (point: Point): string =>
@@ -18,11 +18,11 @@ export const showPoint = (point: Point): string =>
 export const isSamePoint = (a: Point | undefined, b: Point | undefined): boolean =>
   a === b || (a !== undefined && b !== undefined && a.number === b.number && showPoint(a) === showPoint(b));
 
-/** Of two places in one history: whether all before `earlier` is before `later`, too. */
+/** For two points in one history: whether `later` includes every transaction of `earlier`. */
 export const isUpTo = (earlier: Point, later: Point): boolean =>
   isExecuted(earlier) && isExecuted(later) ? isWithin(earlier, later) : earlier.number <= later.number;
 
-/** Transactions in a row: of MariaDB those of one server. */
+/** Consecutive transactions. In MariaDB, all from one server. */
 export interface Run {
   readonly first: Point;
   readonly last: Point;
@@ -38,13 +38,16 @@ export const isInRun = ({ first, last }: Run, point: Point): boolean => {
 export const goesOn = ({ last }: Run, next: Point): boolean =>
   last.number + 1 === next.number && (isExecuted(last) || isExecuted(next) || last.server === next.server);
 
-/** Of each server in these runs the last transaction up to the one with this number. MySQL's places say that themselves. */
+/** Each server's last transaction in these runs, up to the number `most`. MySQL's points already include this. */
 export const lastOfEach = (runs: readonly Run[], most: number): readonly Point[] =>
   runs
     .filter(({ first, last }) => !isExecuted(last) && first.number <= most)
     .map(({ last }) => ({ ...last, number: Math.min(last.number, most) }));
 
-/** Up to where a server's own history is the one that leads to `reached`. `state`: the last that it has of each server, or all. */
+/**
+ * The last point that a server's history shares with the history of `reached`. `state`: its last transaction from each
+ * server, or its whole GTID set.
+ */
 export const sharedWith = (state: readonly Point[], reached: Point): Point | undefined => {
   if (!isExecuted(reached))
     return lastShared(
@@ -55,7 +58,7 @@ export const sharedWith = (state: readonly Point[], reached: Point): Point | und
   return own && sharedBy(own, reached);
 };
 
-/** Whether `own` is in the history that leads to `position`, with the last of each server in `state`. */
+/** Whether `own` is in the history that leads to `position`. `state`: that history's last transaction from each server. */
 export const isInHistory = (own: Point, position: Point, state: readonly Point[]): boolean =>
   isUpTo(own, position) &&
   (isExecuted(own) ||

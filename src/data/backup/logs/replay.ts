@@ -1,4 +1,4 @@
-/** Stored logs, one after another, onto restored data. */
+/** Fetches stored binary logs and replays them in order on restored data. */
 import { createReadStream, createWriteStream } from 'node:fs';
 import { rename, rm, truncate } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
@@ -16,16 +16,16 @@ import type { Step } from './route.ts';
 import { type Laid, orDamaged, timeBehind, UnreplayableError } from './unreplayable.ts';
 
 export interface ReplayLogsOptions extends Keys {
-  /** Of the server whose logs they are. */
+  /** The kind of server that wrote the logs. */
   readonly kind: LogKind;
   readonly shelf: Shelf;
   readonly steps: readonly Step[];
-  /** ms since 1970: what was written from this second on is left out. */
+  /** Transactions from this second on are left out: ms since 1970. */
   readonly moment: number;
   /** The GTID of the last transaction, which is in the last step. */
   readonly through?: string | undefined;
   readonly room: Room;
-  /** Of `ReplayOptions`. */
+  /** See `ReplayOptions.poolBytes`. */
   readonly poolBytes?: number | undefined;
   readonly zstd: Zstd;
   readonly sql: Sql;
@@ -34,9 +34,9 @@ export interface ReplayLogsOptions extends Keys {
 }
 
 export interface Replayed {
-  /** Undefined where the backup is all that there was until then. */
+  /** The last transaction replayed; undefined if nothing came between the backup and the target. */
   readonly last?: Transaction;
-  /** The first one that is left out. */
+  /** The first transaction left out. */
   readonly next?: Transaction;
 }
 
@@ -54,7 +54,7 @@ const fetchLog = async (step: Step, path: string, options: ReplayLogsOptions): P
   return cut;
 };
 
-/** Leaves in a log what is wanted of it. */
+/** Cuts a log file down to its header and the wanted transactions. */
 const trim = async (path: string, { head = 0, from = head, to }: Cut, room: Room): Promise<void> => {
   if (to !== undefined) await truncate(path, to);
   if (from === head) return;
@@ -70,7 +70,7 @@ const trim = async (path: string, { head = 0, from = head, to }: Cut, room: Room
 
 const nothing: Cut = {};
 
-/** A log that only ends the way tells what is left out. Damaged, it ends the way all the same. */
+/** A log past `moment` is fetched only to name the first transaction left out. If it is damaged, the replay just ends. */
 const fetchStep = async (step: Step, path: string, options: ReplayLogsOptions) => {
   const isBeyond = Date.parse(step.log.first) >= options.moment;
   try {
@@ -82,7 +82,7 @@ const fetchStep = async (step: Step, path: string, options: ReplayLogsOptions) =
   }
 };
 
-/** `directory`: prepared data; in it logs are left behind when this fails. */
+/** `directory` holds prepared data. After a failure, logs are left behind in it. */
 export const replayLogs = async (directory: string, options: ReplayLogsOptions): Promise<Replayed> => {
   const { steps, doing, room, kind } = options;
   const done: { last?: Transaction; next?: Transaction } = {};
@@ -103,7 +103,7 @@ export const replayLogs = async (directory: string, options: ReplayLogsOptions):
   }
   if (done.last === undefined) return done;
   doing(`replaying them up to ${showPoint(done.last)}`);
-  // Statements such as ALTER TABLE may write far more than the logs have.
+  // Statements such as ALTER TABLE may write far more than the size of the logs.
   const wanted = { count: laid.length, last: done.last };
   try {
     await kind.replay(directory, wanted, { ...options, whileDoing: () => keepReserve(room) });

@@ -2,7 +2,7 @@
 import { endOf, holds, type StoredLog } from './entry.ts';
 import { isSamePoint, type Point, showPoint } from './point.ts';
 
-/** What of a log is replayed: from the transaction behind `after` to `upTo`. */
+/** The part of a log that is replayed: from the transaction that follows `after`, up to `upTo`. */
 export interface Step {
   readonly log: StoredLog;
   readonly after: Point | undefined;
@@ -11,7 +11,7 @@ export interface Step {
 
 const isIn = (log: StoredLog, point: Point): boolean => holds({ runs: log.runs }, point);
 
-/** The log that the one before `log` is, or that overlaps with it. Each begins earlier, so that this comes to an end. */
+/** Finds a log's predecessor: one that ends where it begins, or overlaps it. Each begins earlier, so the walk ends. */
 const finder = (logs: readonly StoredLog[]) => {
   const byEnd = new Map(logs.map((log) => [textOf(endOf(log)), log]));
   return ({ before }: StoredLog): StoredLog | undefined =>
@@ -20,7 +20,7 @@ const finder = (logs: readonly StoredLog[]) => {
 
 const textOf = (point: Point | undefined): string => (point === undefined ? '' : showPoint(point));
 
-/** `dead`: logs from which no way leads back to the backup. */
+/** `dead`: logs already known not to lead back to the backup. */
 const walkBack = (
   end: StoredLog,
   position: Point | undefined,
@@ -43,7 +43,7 @@ const walkBack = (
   return undefined;
 };
 
-/** A server that was behind may have stored the newest log: others go on from its end. */
+/** The newest log may come from a lagging server. Other logs then continue from its end. */
 const onwards = (upTo: Point, logs: readonly StoredLog[]): readonly Step[] => {
   const steps: Step[] = [];
   for (let after = upTo; ; ) {
@@ -56,8 +56,9 @@ const onwards = (upTo: Point, logs: readonly StoredLog[]): readonly Step[] => {
 };
 
 /**
- * From the newest log back to `position`: so it is the history that the cluster went on with. What a lost server alone had written
- * leads nowhere. Ends before a hole; empty where no log goes on from `position`. `logs`: the newest last.
+ * Walks back from the newest log to `position`, which gives the history that the cluster really continued with. Transactions
+ * that only a lost server had are a dead end. The route stops before a gap, and is empty if no log continues from
+ * `position`. `logs`: newest last.
  */
 export const routeFrom = (position: Point | undefined, logs: readonly StoredLog[]): readonly Step[] => {
   const [previous, dead] = [finder(logs), new Set<StoredLog>()];
@@ -73,7 +74,7 @@ export const routeFrom = (position: Point | undefined, logs: readonly StoredLog[
 export interface Reach {
   /** ms since 1970: everything before this second can be restored. */
   readonly at: number;
-  /** The first second after all that is stored: of the one before it more may have been written than there is. */
+  /** The first second after all stored transactions. The second before it may be stored only in part. */
   readonly end: number;
   readonly position: Point;
 }
@@ -82,10 +83,10 @@ export const reachOf = (steps: readonly Step[]): Reach | undefined => {
   const last = steps.at(-1);
   if (last === undefined) return undefined;
   const end = Date.parse(last.log.last) + 1_000;
-  // However late the log was closed: a replica that was behind may have lacked a part of that second.
+  // This holds however late the log was closed: a lagging replica may have lacked part of that second.
   return { at: end - 1_000, end, position: last.upTo };
 };
 
-/** The first log behind a hole: it goes on later than `reached`. */
+/** The first log after a gap: it starts later than `reached`. */
 export const beyondHole = (reached: Point | undefined, logs: readonly StoredLog[]): StoredLog | undefined =>
   logs.find(({ before }) => (before?.number ?? 0) > (reached?.number ?? 0));

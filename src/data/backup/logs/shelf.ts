@@ -1,4 +1,4 @@
-/** Binary logs at a target: a folder for each life of a cluster, and in it one for each log, as backups have. */
+/** The layout of binary logs at a target: a folder for each incarnation, and in it one for each log, as for backups. */
 import { isFields, parseJson } from '../../../lib/json.ts';
 import { logFolderOf } from '../../../model/backup.ts';
 import type { Store, StoredFile } from '../../store/port.ts';
@@ -14,7 +14,7 @@ export const logShelf = (store: Store, life: Life): Shelf => ({
 
 export interface LogFolder {
   readonly id: string;
-  /** When it was ended, or without an end its last file came: ms since 1970, by the store's own clock. */
+  /** When its manifest was stored, or its last file if it has none: ms since 1970, by the store's clock. */
   readonly at: number;
   readonly isEnded: boolean;
   readonly files: readonly StoredFile[];
@@ -38,10 +38,10 @@ export const listLogs = async (
     .toSorted((a, b) => a.at - b.at || (a.id < b.id ? -1 : 1));
 };
 
-/** Questions at once: a day has 1,440 logs, and one after another they would take a minute. */
+/** Parallel requests. A day has 1,440 logs, and reading them one by one would take a minute. */
 const atOnce = 16;
 
-/** Those that are whole. */
+/** Reads the manifests, and returns only the complete logs. */
 export const readLogs = async (
   { store, folder }: Shelf,
   found: readonly LogFolder[],
@@ -60,24 +60,24 @@ export const readLogs = async (
   return logs;
 };
 
-/** How far the logs go that are stored: whoever stores the next ones goes on from there, on whichever host. */
+/** How far the stored logs go. The next upload continues from there, on whichever host it runs. */
 export interface LogsEnd {
   readonly position: Point;
   /** The last transaction of each server up to there. */
   readonly state: readonly Point[];
   readonly isEncrypted: boolean;
   /**
-   * When the backup was stored that this history begins with, by the target's clock: ms since 1970. Absent for the first one. In
-   * another one the same numbers stand for other transactions.
+   * When the first backup of this GTID history was stored, by the target's clock, in ms since 1970. Absent for the first
+   * history. In another history, the same GTIDs mean other transactions.
    */
   readonly since?: number;
 }
 
-/** Whether all is stored that a server has whose last transaction is `own`: one that is behind has nothing to add. */
+/** Whether everything up to `own`, a server's last transaction, is stored. A lagging server has nothing to add. */
 export const hasAllOf = ({ position, state }: LogsEnd, own: Point | undefined): boolean =>
   own === undefined || isInHistory(own, position, state);
 
-/** Where the first logs begin. */
+/** The end of a backup, where the first logs begin. */
 export const endOfBackup = ({ position, stateBefore }: Manifest): LogsEnd => ({
   position: parsePoint(position) ?? { domain: 0, server: 0, number: 0 },
   state: stateBefore.split(',').flatMap((text) => parsePoint(text) ?? []),
@@ -86,7 +86,7 @@ export const endOfBackup = ({ position, stateBefore }: Manifest): LogsEnd => ({
 
 const endKey = ({ folder }: Shelf): string => `${folder}/end.json`;
 
-/** Undefined also where it is not to be read: what is stored once more does no harm. */
+/** Also undefined if the file cannot be parsed: storing a log twice does no harm. */
 export const readEnd = async (shelf: Shelf, signal: AbortSignal): Promise<LogsEnd | undefined> => {
   const said = parseJson((await shelf.store.read(endKey(shelf), signal)) ?? '');
   if (!isFields(said)) return undefined;

@@ -1,4 +1,4 @@
-/** One closed binary log: from the server's disk to files that count. */
+/** Uploads one closed binary log from the server's disk, then the manifest that makes it valid. */
 import { createReadStream } from 'node:fs';
 import type { Secret } from '../../../model/secret.ts';
 import { newKey } from '../../codec/key.ts';
@@ -13,9 +13,9 @@ import type { LocalLog, LogKind } from './kind.ts';
 
 export interface StoreLogOptions {
   readonly kind: Pick<LogKind, 'scan'>;
-  /** When the last one was closed at the latest. */
+  /** The latest time at which the last log can have been closed. */
   readonly closed: Date;
-  /** Of `LogsEnd`. */
+  /** See `LogsEnd.since`. */
   readonly since?: number | undefined;
   readonly shelf: Shelf;
   readonly life: Life;
@@ -26,7 +26,7 @@ export interface StoreLogOptions {
   readonly signal: AbortSignal;
 }
 
-/** For what is taken away again after a failure, ms. */
+/** Timeout for the cleanup after a failure, ms. */
 const cleaningMs = 10_000;
 
 const isoOf = (seconds: number): string => new Date(seconds * 1_000).toISOString();
@@ -62,7 +62,10 @@ const upload = async (log: LocalLog, id: string, options: StoreLogOptions): Prom
   };
 };
 
-/** A log may be stored again in a second that this clock has shown before. What is there must neither be written over nor be removed. */
+/**
+ * Finds an unused id. A log may be stored again at a time that the clock has shown before, and the existing files must not
+ * be overwritten or removed.
+ */
 const freeId = async ({ name }: LocalLog, { shelf, host, now, signal }: StoreLogOptions): Promise<string> => {
   for (let at = now().getTime(); ; at += 1_000) {
     const id = `${newId(host, new Date(at))}-${/\d+$/.exec(name)?.[0] ?? '0'}`;
@@ -70,7 +73,7 @@ const freeId = async ({ name }: LocalLog, { shelf, host, now, signal }: StoreLog
   }
 };
 
-/** The log has at least one transaction. Leaves nothing behind when it fails, as far as the store answers then. */
+/** The log must have at least one transaction. Removes its files after a failure, if the store is still reachable. */
 export const storeLog = async (log: LocalLog, options: StoreLogOptions): Promise<StoredLog> => {
   const { shelf, signal } = options;
   const id = await freeId(log, options);

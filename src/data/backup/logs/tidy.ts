@@ -1,4 +1,4 @@
-/** Logs go when the oldest backup that is kept does not need them any more; those of another life of the cluster stay with its backups. */
+/** Removes the binary logs that the oldest kept backup does not need. Logs of other incarnations stay with their backups. */
 import type { Life, Manifest } from '../manifest.ts';
 import { manifestName } from '../manifest.ts';
 import { lookAt, type Shelf, wholeOf } from '../shelf.ts';
@@ -6,22 +6,22 @@ import { endOf, type StoredLog } from './entry.ts';
 import { parsePoint } from './point.ts';
 import { isLogId, type LogFolder, listLogs, logShelf, readLogs } from './shelf.ts';
 
-/** After so long nobody writes to a log any more, ms. */
+/** An unfinished log with no write for this long is abandoned, ms. */
 const abandonedMs = 24 * 3_600_000;
 
-/** All that it has is in the backup. */
+/** False if the backup already contains all of the log's transactions. */
 export const isNeeded = (log: StoredLog, { position }: Pick<Manifest, 'position'>): boolean => {
   const [end, start] = [endOf(log), parsePoint(position)];
   return start === undefined || end === undefined || end.number > start.number;
 };
 
-/** Uploads that were killed before their first file was there. */
+/** Uploads that were killed before their first file was complete. */
 const hidden = async ({ store, folder }: Shelf, signal: AbortSignal) =>
   (await store.drafts(folder, signal))
     .map(({ key, at }) => ({ id: key.slice(folder.length + 1).split('/')[0] ?? '', at, isEnded: false }))
     .filter(({ id }) => isLogId(id));
 
-/** `shelf`: of the backups. Answers how many went. */
+/** `shelf`: the folder of the backups. Returns how many complete logs it removed. */
 export const tidyLogs = async (shelf: Shelf, life: Life, signal: AbortSignal): Promise<number> => {
   const shelved = await lookAt(shelf, signal);
   const [oldest] = wholeOf(shelved, life).own;
@@ -32,7 +32,7 @@ export const tidyLogs = async (shelf: Shelf, life: Life, signal: AbortSignal): P
   const found = await listLogs(logs, signal);
   const now = found.at(-1)?.at ?? 0;
   const remove = async ({ id }: Pick<LogFolder, 'id'>): Promise<void> => {
-    // First what makes it count.
+    // The manifest goes first, because it makes the log count as stored.
     await store.remove(`${folder}/${id}/${manifestName}`, signal);
     await store.discard(`${folder}/${id}`, signal);
   };

@@ -1,4 +1,4 @@
-/** Where the way that stored logs lead comes to an end before its time: at a damaged log, or at a transaction that no server applies. */
+/** Reports a replay that ends early: at a damaged log, or at a transaction that no server can apply. */
 import { createReadStream } from 'node:fs';
 import { OperatorError } from '../../../model/errors.ts';
 import type { StoredLog } from './entry.ts';
@@ -16,7 +16,7 @@ export class UnreplayableError extends OperatorError {
   }
 }
 
-/** A log whose data is damaged ends the way; a target that does not answer, or a full disk, does not. */
+/** Turns the error of a damaged log into an `UnreplayableError`. An unreachable target or a full disk is not one. */
 export const orDamaged = async <T>({ id, first }: StoredLog, run: () => Promise<T>): Promise<T> => {
   try {
     return await run();
@@ -35,7 +35,7 @@ export interface Laid {
   readonly log: Pick<StoredLog, 'closed' | 'before'>;
 }
 
-/** When the transaction behind `position` was written, ms since 1970. The server has removed what it is done with. */
+/** When the transaction after `position` was written, ms since 1970. The server has deleted the logs it has finished. */
 export const timeBehind = async (
   position: string,
   logs: readonly Laid[],
