@@ -1,4 +1,4 @@
-/** Asks this host's server and has the answers judged. */
+/** The ZooKeeper health checks: queries this host's server, and evaluates the answers. */
 import { known, lastKnown, type Reading } from '../../model/reading.ts';
 import { type Judgement, timed } from '../common/judgement.ts';
 import { judgeProcess } from '../common/verdicts.ts';
@@ -16,10 +16,10 @@ import { askWrite, judgeWrite } from './write-probe.ts';
 
 type Input = ProfileInput<ZookeeperOptions>;
 
-/** As long as brokers and bookies wait for a slow disk without a word. */
+/** The write probe's timeout: as long as brokers and bookies silently wait for a slow disk. */
 const writeMs = 3_000;
 
-/** As its settings have it now. */
+/** The identity that the server should have, according to its current settings. */
 const identityOf = (
   { options }: Input,
   base: BaseFacts,
@@ -36,7 +36,7 @@ const identityOf = (
 const spaceOf = ({ data }: Observed): Reading<{ freeBytes: number; totalBytes: number }> =>
   data.kind === 'unknown' ? data : known(data.value, data.at);
 
-/** What holds for the whole ensemble, whoever asks. Pure. */
+/** The ensemble-wide checks, which are the same on every host. Pure. */
 export const judgeCluster = (
   { service }: Input,
   base: BaseFacts,

@@ -1,4 +1,7 @@
-/** The data volume: whose it is, which slot it has, and when empty data is the beginning. Nothing is ever deleted. */
+/**
+ * Decides who owns the data volume, which slot (server id) it has, and whether the server may start with empty data. Nothing
+ * is ever deleted.
+ */
 import { encode } from '../../failover/record/entries.ts';
 import { assignedBy } from '../../membership/slot-assigned.ts';
 import { nameOfSlot } from '../../membership/slot-claim.ts';
@@ -27,18 +30,18 @@ export interface DataInput {
   readonly self: Identity;
   readonly founders: VotersEntry;
   readonly slotTag: string | undefined;
-  /** How many servers the configuration asks for; 0 where it names no number. */
+  /** The configured number of servers; 0 if the configuration gives no number. */
   readonly wanted: number;
 }
 
-/** `held`: this host is that server. Otherwise `wants` end with what it waits for or why it is refused. */
+/** `held`: this host holds the slot. Otherwise `wants` ends with a wait or a refusal. */
 export type DataTurn =
   | { readonly kind: 'held'; readonly entry: SlotEntry; readonly wants: readonly Want[] }
   | { readonly kind: 'not'; readonly superseded: boolean; readonly wants: readonly Want[] };
 
 const not = (wants: readonly Want[], superseded = false): DataTurn => ({ kind: 'not', superseded, wants });
 
-/** The data's volume, and the log's where that is another one. */
+/** The data volume, and the transaction log's volume if that is separate. */
 const volumesOf = ({ data, places }: DataInput): Volumes => ({
   main: { path: places.data, marker: data.marker, entries: data.entries },
   others:
@@ -80,7 +83,7 @@ const slotOf = (input: DataInput, marker: Marker): SlotDecision => {
   });
 };
 
-/** The number goes onto the data before it goes into the store: a reading that is older cannot mislead it. */
+/** Writes the slot number to the data's marker before the role store, so that a stale read cannot mislead this host. */
 const claim = (input: DataInput, marker: Marker, entry: SlotEntry, because: string): readonly Want[] => {
   const { slot, epoch, instance } = entry;
   const isNoted =
@@ -95,7 +98,7 @@ const claim = (input: DataInput, marker: Marker, entry: SlotEntry, because: stri
   ];
 };
 
-/** `myid` comes last: the unit starts on nothing without it. */
+/** `myid` is written last, because the unit does not start without it. */
 const held = (input: DataInput, entry: SlotEntry): DataTurn => {
   const { service, data, places } = input;
   if (data.myid !== undefined && data.myid !== String(entry.slot)) {

@@ -1,4 +1,4 @@
-/** The server's settings, its memory and its unit, as text. */
+/** Renders the ZooKeeper server's configuration, memory settings and systemd unit. */
 import type { FileWant } from '../../model/want.ts';
 import { shareOf, unitFile } from '../common/desired-files.ts';
 import { mib } from '../common/options.ts';
@@ -23,11 +23,13 @@ export interface Peer {
 export interface FilesInput {
   readonly options: ZookeeperOptions;
   readonly memoryBytes: number;
-  /** By slot. */
+  /** In slot order. */
   readonly peers: readonly Peer[];
 }
 
-/** Its data is a tree in memory, written to disk as a whole: beyond 4 GiB it stops longer than a session lives. */
+/**
+ * ZooKeeper keeps its tree in memory and writes it to disk whole. Beyond 4 GiB, it pauses for longer than a session lives.
+ */
 export const heapOf = ({ heap }: Pick<ZookeeperOptions, 'heap'>, memoryBytes: number): number =>
   heap ?? shareOf(memoryBytes, 8, 128 * mib, 4096 * mib);
 
@@ -64,7 +66,7 @@ const configFile = ({ options, peers }: FilesInput, places: Places): FileWant =>
     `an ensemble of ${peers.length}, each server by its slot`,
   );
 
-/** Java properties: what zoo.cfg cannot say, and where the distribution's logging writes. */
+/** Java properties: settings that zoo.cfg cannot hold, and where the distribution's logging writes. */
 const properties = ({ options }: FilesInput, { home }: Places): readonly string[] => [
   '-Dzookeeper.db.autocreate=false',
   largeNodes,
@@ -75,7 +77,7 @@ const properties = ({ options }: FilesInput, { home }: Places): readonly string[
     : [`-Dzookeeper.log.dir=/var/log/${unit.logDirectory}`]),
 ];
 
-/** Everything that a server is configured with; a restart takes all of it up. */
+/** All configuration files of a server. A restart applies all of them. */
 export const renderFiles = (input: FilesInput): readonly FileWant[] => {
   const places = placesOf(input.options);
   const command = commandOf({

@@ -1,10 +1,10 @@
-/** An ensemble has a server on each member of its cluster: whoever has none to run would be waited for in vain. Pure. */
+/** Checks that every member of the cluster runs ZooKeeper. The ensemble would wait for ever for one that does not. Pure. */
 import { nameOfVoter } from '../../membership/digest.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { RefuseWant } from '../../model/want.ts';
 import { refuse } from '../common/desired-steps.ts';
 
-/** By the word of their agents; undefined where none of `instances` is known to lack the service. */
+/** Goes by what their agents report. Undefined if none of `instances` is known to lack the service. */
 export const withoutServer = (
   service: string,
   { peers }: Pick<Facts, 'peers'>,

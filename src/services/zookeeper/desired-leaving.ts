@@ -1,6 +1,7 @@
 /**
- * A server whose host leaves: the cloud may have it once all others carry the ensemble, so that a quorum keeps the data whatever
- * happens next. Two that leave at once would each count on the other, so the record says whose turn it is. Pure.
+ * Decides when a leaving host's ZooKeeper server may go: once all other servers are in the quorum, so that a quorum keeps
+ * the data whatever happens next. Two hosts that leave at once would each rely on the other, so the role record gives them
+ * turns. Pure.
  */
 import { encode } from '../../failover/record/entries.ts';
 import { leavingBecause } from '../../membership/leaving.ts';
@@ -17,12 +18,12 @@ import type { Observed } from './observed.ts';
 
 const until = 'the others carry the ensemble without this server';
 
-/** The others may restart meanwhile: some of them have to. */
+/** An idle wait, so that the other servers may restart meanwhile. Some of them have to. */
 const wait = (whom: readonly string[], because: string): readonly Want[] => [
   { ...waitFor('barrier', until, whom, because), idle: true },
 ];
 
-/** Those that may not find each other when they have to elect: an address has changed since they were started. */
+/** The servers that may not find each other in an election, because an address has changed since they started. */
 const behind = (ensemble: Ensemble, self: string): readonly string[] => {
   const wanted = wantedEnsemble(ensemble);
   return ensemble.members
@@ -30,7 +31,7 @@ const behind = (ensemble: Ensemble, self: string): readonly string[] => {
     .map(({ holder }) => nameOfHolder(holder));
 };
 
-/** Only the cloud's word is final: who is drained by a person may stay, and would keep the turn. */
+/** Only a host that the cloud is terminating takes a turn. One drained by an operator may stay, and would keep the turn. */
 const turn = (service: string, { at, roles, members }: Facts, self: Identity): readonly Want[] => {
   const member = lastKnown(members)?.value.members.find(({ id }) => id === self.instance);
   if (member?.held !== true) return [];
@@ -41,7 +42,7 @@ const turn = (service: string, { at, roles, members }: Facts, self: Identity): r
     : create(service, encode.once(decision.entry), `it leaves next: ${decision.because}`);
 };
 
-/** What has to come before this host may go; nothing where it may. */
+/** What must happen before this host may leave; empty if it may. */
 const leavingWants = (service: string, facts: Facts, observed: Observed): readonly Want[] => {
   const self = lastKnown(facts.identity)?.value;
   if (self === undefined || facts.roles.kind === 'unknown')
@@ -54,7 +55,7 @@ const leavingWants = (service: string, facts: Facts, observed: Observed): readon
     return wait(['a server for each slot'], `${members.length} of ${size} are there`);
   const trouble = othersTrouble(facts, observed, ensemble);
   if (trouble !== undefined) return wait(['the other servers'], trouble);
-  // It serves nobody, so nobody can count on it.
+  // This server is not serving, so no other can be relying on it.
   if (observed.srvr.kind === 'refused' || observed.srvr.kind === 'not-serving') return [];
   const old = behind(ensemble, self.instance);
   return old.length > 0 ? wait(old, 'they run with an older ensemble') : turn(service, facts, self);
@@ -63,7 +64,7 @@ const leavingWants = (service: string, facts: Facts, observed: Observed): readon
 export const mayLeave = (service: string, facts: Facts, observed: Observed): boolean =>
   leavingWants(service, facts, observed).length === 0;
 
-/** Only while it leaves and may not go yet. */
+/** This stage exists only while the host is leaving and may not go yet. */
 export const neededStages = (service: string, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const self = lastKnown(facts.identity)?.value;
   const because = self && leavingBecause(facts, self);

@@ -1,4 +1,4 @@
-/** The unit, and when it may be restarted: followers first, the leader last. */
+/** Declares the ZooKeeper unit, and when it may be restarted: followers first, the leader last. */
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { SlotEntry } from '../../model/roles.ts';
@@ -12,7 +12,7 @@ import { unitName } from './places.ts';
 
 const leads = ({ srvr }: Observed): boolean => srvr.kind === 'said' && srvr.value.mode === 'leader';
 
-/** Instances of the others that have a restart before them, by what they have loaded and by what they say. */
+/** The other instances that still need a restart: they run with an older ensemble, or their agent asks for one. */
 const othersBefore = ({ peers }: Facts, ensemble: Ensemble): readonly string[] => {
   const wanted = wantedEnsemble(ensemble);
   const older = ensemble.members
@@ -25,7 +25,7 @@ const othersBefore = ({ peers }: Facts, ensemble: Ensemble): readonly string[] =
   return [...new Set([...older, ...wanting])].filter((instance) => others.has(instance)).toSorted();
 };
 
-/** The others that have a slot and take no part: with one more away they might all wait for a quorum that cannot be. */
+/** The other slot holders that are not in the quorum. With one more server down, a quorum might be impossible. */
 const absentIn = ({ identity }: Facts, { others }: Observed, { members }: Ensemble): readonly string[] => {
   const self = lastKnown(identity)?.value.instance;
   const isAway = ({ slot }: SlotEntry): boolean => {
@@ -37,7 +37,10 @@ const absentIn = ({ identity }: Facts, { others }: Observed, { members }: Ensemb
     .map(({ holder }) => nameOfHolder(holder));
 };
 
-/** By the leader's word, whoever it is, else by that of its agent, which may be a cycle old; undefined where neither is heard. */
+/**
+ * The number of synced followers, from the leader, or else from its agent, whose report may be a cycle old. Undefined if
+ * neither answers.
+ */
 const syncedIn = ({ mntr, others }: Observed, { members }: Ensemble): number | undefined =>
   [
     ...[mntr, ...Object.values(others)].map((said) =>
@@ -46,11 +49,11 @@ const syncedIn = ({ mntr, others }: Observed, { members }: Ensemble): number | u
     ...members.map(({ told }) => told?.synced ?? undefined),
   ].find((synced) => synced !== undefined);
 
-/** Why the others do not carry the ensemble; undefined when each takes part and, as far as is heard, is synchronised. */
+/** Why the others cannot do without this server. Undefined if all are in the quorum and, as far as is known, synced. */
 export const othersTrouble = (facts: Facts, observed: Observed, ensemble: Ensemble): string | undefined => {
   const absent = absentIn(facts, observed, ensemble);
   if (absent.length > 0) return `${absent.join(', ')} must take part in the quorum first`;
-  // One that hangs is no follower, and is to be restarted for just that.
+  // If this server hangs it is no follower, which is the very reason to restart it.
   const all = ensemble.members.length - (isServing(observed) ? 1 : 2);
   const synced = syncedIn(observed, ensemble);
   return synced !== undefined && synced < all
@@ -58,7 +61,7 @@ export const othersTrouble = (facts: Facts, observed: Observed, ensemble: Ensemb
     : undefined;
 };
 
-/** Why its restart takes nothing from anybody; undefined where it may. */
+/** Why a restart of this server can harm nobody; undefined if it could. */
 const unmissed = (service: string, facts: Facts, observed: Observed): string | undefined => {
   if (lastKnown(observed.data)?.value.myid === undefined) return 'it was never part of the ensemble';
   return isStray(service, facts, observed)
@@ -87,8 +90,8 @@ type Rule = Pick<UnitWant, 'restart' | 'restartBecause'>;
 const hourMs = 3_600_000;
 
 /**
- * It read its settings while they were changed, and runs with other servers than they name. Once an hour for each ensemble: where a
- * restart does not help, another would not either.
+ * Restarts a server that read its configuration during a change, and so runs with a different server list. At most once an
+ * hour for each list: if one restart does not help, another would not either.
  */
 const again = (
   service: string,
@@ -126,7 +129,7 @@ export const unitWant = (
   };
 };
 
-/** Another has its slot: two servers with one number would each count for the quorum. */
+/** For a server whose slot another has taken. Two servers with one id would both count for the quorum. */
 export const stopped: UnitWant = {
   kind: 'unit',
   name: unitName,
@@ -141,14 +144,14 @@ export const stopped: UnitWant = {
   because: 'another server has its slot',
 };
 
-/** Others whose servers ran with that number too: only the record tells whose it is by now. */
+/** The other hosts whose servers have run with this slot too. Only the role record says who holds it now. */
 const rivalsFor = (service: string, { peers }: Pick<Facts, 'peers'>, slot: number): readonly string[] =>
   peers.flatMap(({ instance, address, status }) => {
     const told = readTold(status?.services[service]);
     return told?.slot === slot && told.follower_port !== null ? [`${instance} (${address})`] : [];
   });
 
-/** After a reboot while the store is silent: with the files as they are, and nothing is recorded as loaded. */
+/** After a reboot while the role store is unreachable: starts with the existing files, and records nothing as loaded. */
 export const startAsItStands = (
   service: string,
   facts: Pick<Facts, 'peers'>,

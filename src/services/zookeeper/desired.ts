@@ -1,4 +1,7 @@
-/** What a server's stage should look like: level-triggered, written up to what is not observable yet. Pure. */
+/**
+ * The desired state of a ZooKeeper server. It is level-triggered, and stops at the first thing that cannot be observed yet.
+ * Pure.
+ */
 import { countedMembers } from '../../membership/digest.ts';
 import { foreignVoters } from '../../membership/listed.ts';
 import { decideVoters } from '../../membership/voters.ts';
@@ -27,7 +30,7 @@ import { portsRefusal } from './ports.ts';
 
 type Input = ProfileInput<ZookeeperOptions>;
 
-/** Once it runs: first its own port, then the others. */
+/** After the start: waits until the server's port answers, then until it is in a quorum. */
 const afterStart = (observed: Observed, ensemble: Ensemble): readonly Want[] => {
   const { srvr, ports } = observed;
   if (isServing(observed)) return [];
@@ -42,7 +45,7 @@ const afterStart = (observed: Observed, ensemble: Ensemble): readonly Want[] => 
     others.map(({ holder }) => nameOfHolder(holder)),
     'it runs, and does not serve without a majority of the ensemble',
   );
-  // One that ends after its port is open comes by here in each of its lives.
+  // A server that keeps crashing after it has opened its port reaches this wait on every start.
   return [{ ...wait, onTrial: true }];
 };
 
@@ -109,7 +112,7 @@ const withFounders = (input: Input, facts: Facts, observed: Observed, at: Known)
   ];
 };
 
-/** The barrier of the first members, as for any cluster; undefined once they are agreed. */
+/** Waits for agreement on the first members, as in any cluster. Empty once they are agreed. */
 const untilFounders = (input: Input, facts: Facts, observed: Observed): readonly Want[] => {
   const decision = decideVoters(facts, input.config);
   switch (decision.kind) {
@@ -152,7 +155,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
   ...neededStages(input.service, facts, observed),
 ];
 
-/** The files of such a server on a made-up host. */
+/** Renders the server's files for a sample host. */
 export const render = ({ options }: Input, { host, voters }: Specimen): readonly FileWant[] =>
   renderFiles({
     options,

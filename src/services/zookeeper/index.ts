@@ -1,4 +1,4 @@
-/** Profile `zookeeper`: one server of an ensemble, by a slot that goes with its data. */
+/** Profile `zookeeper`: one server of an ensemble. Its slot (server id) stays with its data. */
 import type { Profile } from '../profile.ts';
 import { check, cluster } from './check.ts';
 import { desired, render } from './desired.ts';

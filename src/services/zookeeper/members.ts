@@ -1,4 +1,4 @@
-/** The ensemble as its record and the agents of its members tell it. Pure. */
+/** Builds a view of the ensemble from the role record and the reports of its members' agents. Pure. */
 import { holdersOf, slotCount } from '../../membership/slot-claim.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
@@ -7,29 +7,29 @@ import type { RoleRecord, SlotEntry, VotersEntry } from '../../model/roles.ts';
 import { isServing, type Observed } from './observed.ts';
 import type { Ports } from './ports.ts';
 
-/** What an agent tells of its server. */
+/** What an agent reports about its ZooKeeper server. */
 export interface Told {
   readonly slot: number | null;
   readonly mode: string | null;
-  /** In a quorum, by its own word. */
+  /** The server says that it is in a quorum. */
   readonly serving: boolean;
-  /** Epoch of the leader that it last followed or was. */
+  /** The ZooKeeper epoch of the last leader that it followed or was. */
   readonly epoch: number | null;
-  /** Of a leader. */
+  /** The number of synced followers. Only a leader reports it. */
   readonly synced: number | null;
   readonly version: string | null;
-  /** Where its clients come. */
+  /** The client port. */
   readonly port: number | null;
-  /** Where the others come, once it has settings. */
+  /** The ports for the other servers, once it has a configuration. */
   readonly follower_port: number | null;
   readonly election_port: number | null;
   /** The servers that it has loaded: "1=10.0.0.1 2=10.0.0.2". */
   readonly ensemble: string | null;
-  /** The slots that its settings name: "1 2". */
+  /** The slots in its configuration file: "1 2". */
   readonly written: string | null;
 }
 
-/** One text for the same servers, whatever their order. `peers`: slot → address. */
+/** A canonical text for a set of servers, whatever their order. `peers`: slot → address. */
 export const ensembleText = (peers: { readonly [slot: string]: string }): string =>
   Object.entries(peers)
     .toSorted(([a], [b]) => Number(a) - Number(b))
@@ -58,7 +58,7 @@ export const tellOf = (observed: Observed): Told => {
 const numberIn = (value: unknown): number | null => (typeof value === 'number' ? value : null);
 const textIn = (value: unknown): string | null => (typeof value === 'string' ? value : null);
 
-/** What another agent said; undefined when it said nothing of such a server. */
+/** Parses another agent's report; undefined if it has none for such a server. */
 export const readTold = (said: JsonObject | undefined): Told | undefined =>
   typeof said?.serving === 'boolean'
     ? {
@@ -76,7 +76,7 @@ export const readTold = (said: JsonObject | undefined): Told | undefined =>
       }
     : undefined;
 
-/** With which the ensemble runs, or is to run: by a server that takes part, else by one that has settings. */
+/** The ports that the ensemble uses or will use: from a server in the quorum, or else from one that has a configuration. */
 export const portsTold = (service: string, { peers }: Pick<Facts, 'peers'>): Ports | undefined => {
   const told = peers.flatMap(({ status }) => {
     const { serving, port, follower_port, election_port } = readTold(status?.services[service]) ?? {};
@@ -87,7 +87,7 @@ export const portsTold = (service: string, { peers }: Pick<Facts, 'peers'>): Por
   return (told.find(({ serving }) => serving) ?? told[0])?.ports;
 };
 
-/** The first members: the list by which the ensemble was formed, whatever came after it. */
+/** The first members: the voter list with which the ensemble was formed, regardless of later lists. */
 export const foundersOf = (record: RoleRecord | undefined): VotersEntry | undefined =>
   record?.voters.reduce<VotersEntry | undefined>(
     (first, entry) => (first === undefined || entry.number < first.number ? entry : first),
@@ -96,18 +96,18 @@ export const foundersOf = (record: RoleRecord | undefined): VotersEntry | undefi
 
 export interface EnsembleMember {
   readonly holder: SlotEntry;
-  /** Undefined when its agent did not answer, or has not looked yet. */
+  /** Undefined if its agent did not answer, or has not observed the server yet. */
   readonly told: Told | undefined;
   /** Its instance is proved gone. */
   readonly gone: boolean;
 }
 
 export interface Ensemble {
-  /** How many servers it is made of, silent ones and unclaimed slots included. */
+  /** The number of servers, including unreachable ones and unclaimed slots. */
   readonly size: number;
   /** How many slots the first members had. */
   readonly first: number;
-  /** By slot. */
+  /** In slot order. */
   readonly members: readonly EnsembleMember[];
 }
 
@@ -134,15 +134,15 @@ export const ensembleOf = (service: string, facts: Seen, observed: Observed): En
   };
 };
 
-/** By settings that an earlier pass wrote. */
+/** The slots in a configuration that an earlier pass wrote. */
 export const slotsIn = (settings: string): readonly number[] =>
   [...settings.matchAll(/^server\.(\d+)=/gm)].map(([, slot]) => Number(slot));
 
-/** The servers as every one of them should know them. */
+/** The server list that every member should have loaded. */
 export const wantedEnsemble = ({ members }: Ensemble): string =>
   ensembleText(Object.fromEntries(members.map(({ holder: h }) => [h.slot, h.address])));
 
-/** Each of them takes part, and runs with the ensemble as it is recorded. */
+/** Whether every server is in the quorum and runs with the recorded server list. */
 export const isSettled = (ensemble: Ensemble): boolean => {
   const wanted = wantedEnsemble(ensemble);
   return (
@@ -151,12 +151,12 @@ export const isSettled = (ensemble: Ensemble): boolean => {
   );
 };
 
-/** The others go on without it, by their leader's word: a server that is only slow to answer still follows. */
+/** Whether the leader reports a missing follower. A server that is merely slow to answer still counts as a follower. */
 const isLeftBehind = ({ size, members }: Ensemble): boolean =>
   size === 1 ||
   members.some(({ told }) => told?.mode === 'leader' && told.synced !== null && told.synced < size - 1);
 
-/** Its port takes each question and says nothing, and the others have lost it. */
+/** Whether the server is hung: its port accepts each command but never answers, and the others have dropped it. */
 export const isLost = ({ srvr, mntr, conf }: Observed, ensemble: Ensemble | undefined): boolean =>
   [srvr, mntr, conf].every(({ kind }) => kind === 'half-open') &&
   ensemble !== undefined &&

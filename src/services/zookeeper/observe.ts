@@ -1,4 +1,4 @@
-/** Looks at this host's server: its unit, its data volume, and what it says to its words. */
+/** Observes this host's ZooKeeper server: its unit, its data volume, and its answers to four-letter commands. */
 import type { Files } from '../../host/files/port.ts';
 import type { LineAnswer, Lines } from '../../host/line/port.ts';
 import { holdersOf } from '../../membership/slot-claim.ts';
@@ -14,9 +14,9 @@ import { type Places, placesOf, unitName } from './places.ts';
 import { type Ports, portsIn, portsOf } from './ports.ts';
 import { readConf, readMntr, readSrvr, type Word } from './words.ts';
 
-/** Shorter than what a profile is given: a server that stands still must not hide what else is seen, ms. */
+/** Timeout, ms. Shorter than the profile's own, so that a hung server does not hide the other observations. */
 const wordMs = 900;
-/** A leader tells of each of its followers and of each kind of request. */
+/** A leader's answer is long: it covers each follower and each kind of request. */
 const maxBytes = 1024 * 1024;
 
 const epochIn = (text: string | undefined): number | undefined =>
@@ -37,7 +37,7 @@ const observeData = async (files: Files, places: Places): Promise<DataState> => 
   ]);
   const [space] = spaces.toSorted((a, b) => a.freeBytes / a.totalBytes - b.freeBytes / b.totalBytes);
   const currentEpoch = epochIn(epoch);
-  // They were written before the number was.
+  // The agent's configuration is written before `myid`.
   const ports = myid === undefined ? undefined : portsIn(settings ?? '');
   return {
     marker: parseMarker(marker),
@@ -54,11 +54,11 @@ const observeData = async (files: Files, places: Places): Promise<DataState> => 
 
 const isEverywhere = ({ bind }: Pick<ZookeeperOptions, 'bind'>): boolean => /^(0\.0\.0\.0|::)$/.test(bind);
 
-/** Where clients find the server of this host; undefined while nobody knows the host's address. */
+/** Where clients reach this host's server; undefined while the host's address is unknown. */
 export const clientHost = ({ bind }: ZookeeperOptions, { identity }: BaseFacts): string | undefined =>
   isEverywhere({ bind }) ? lastKnown(identity)?.value.address : bind;
 
-/** Whoever takes no connection may be behind a firewall, which lets servers talk only on their own ports. */
+/** A server that accepts no connection may be behind a firewall that opens only the quorum ports between servers. */
 const isHeard = ({ kind }: LineAnswer): boolean => kind !== 'unreachable' && kind !== 'unconnected';
 
 const askOthers = async (
@@ -70,7 +70,7 @@ const askOthers = async (
 ): Promise<Observed['others']> => {
   const record = lastKnown(roles)?.value;
   const self = lastKnown(identity)?.value.instance;
-  // Where each has an address of its own for clients, the record does not tell it.
+  // If each server binds its own address for clients, the role record does not have that address.
   if (record === undefined || !isEverywhere(options)) return {};
   const others = [...holdersOf(record, service).values()].filter(({ instance }) => instance !== self);
   const asked = others.map(async ({ slot, address: host }) => {
@@ -80,7 +80,7 @@ const askOthers = async (
   return Object.fromEntries((await Promise.all(asked)).flat());
 };
 
-/** Asked where clients ask, each on a connection of its own and all at once. */
+/** Sends the commands to the client address and port, in parallel, each on its own connection. */
 const askWords = async (
   input: ProfileInput<ZookeeperOptions>,
   base: BaseFacts,

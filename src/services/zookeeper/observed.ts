@@ -1,4 +1,4 @@
-/** What one look at this host's server told. Everything that could not be seen is unknown with its reason. */
+/** The result of observing this host's ZooKeeper server. Anything that could not be read is unknown, with the reason. */
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { ParsedMarker } from '../common/marker.ts';
@@ -7,41 +7,41 @@ import type { Conf, Mntr, Said, Srvr } from './words.ts';
 
 export interface DataState {
   readonly marker: ParsedMarker;
-  /** On the volume of the transaction log, where that is another one. */
+  /** The marker on the transaction log's volume, if that is separate. */
   readonly logMarker: ParsedMarker;
-  /** Entries of the data directory, and those of the log's where that is another one. */
+  /** The entries of the data directory, and of the log directory if that is separate. */
   readonly entries: readonly string[];
   readonly logEntries: readonly string[];
   /** The number in `myid`; undefined when there is no such file. */
   readonly myid?: string;
-  /** By the settings of an earlier pass; absent where there are none. */
+  /** From the configuration that an earlier pass wrote; absent if there is none. */
   readonly ports?: Ports;
-  /** The servers that those settings name, by slot. */
+  /** The slots of the servers in that configuration. */
   readonly servers?: readonly number[];
-  /** Of the last leader that this server followed or was. */
+  /** The epoch of the last leader that this server followed or was. */
   readonly currentEpoch?: number;
-  /** The smaller share of its volumes. */
+  /** The space on whichever of its volumes has the smaller free share. */
   readonly freeBytes: number;
   readonly totalBytes: number;
 }
 
 export interface Observed {
-  /** What of the distribution is missing, by path. */
+  /** The paths of the distribution that are missing. */
   readonly missing: readonly string[];
   readonly unit: Reading<UnitState>;
   readonly data: Reading<DataState>;
-  /** With which it runs, or is to run. */
+  /** The ports that the server uses or will use. */
   readonly ports: Ports;
   readonly srvr: Said<Srvr>;
   readonly mntr: Said<Mntr>;
   readonly conf: Said<Conf>;
   /**
-   * The other servers of the record, by slot, as each says itself at this moment: what their agents tell may be a cycle old. Whom
-   * this host does not reach is not in it.
+   * The current answers of the other recorded servers, by slot. Their agents' reports may be a cycle old. Servers that this
+   * host cannot reach are left out.
    */
   readonly others: { readonly [slot: string]: Said<Mntr> };
 }
 
-/** Takes part in a quorum. */
+/** Whether the server is in a quorum. */
 export const isServing = ({ srvr }: Pick<Observed, 'srvr'>): boolean =>
   srvr.kind === 'said' && srvr.value.mode !== 'standalone';

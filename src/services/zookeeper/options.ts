@@ -1,4 +1,4 @@
-/** What may be said about a ZooKeeper server in the configuration. */
+/** The configuration options of a ZooKeeper server, and their validation. */
 import * as z from 'zod';
 import { needProblems, type Pair, pairProblems } from '../common/bounds.ts';
 import { absolute, memory, port, restartHung, settings } from '../common/options.ts';
@@ -6,7 +6,7 @@ import { commonProblems, distribution } from '../java/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { reservedBecause } from './reserved.ts';
 
-/** Ticks of 2 s: ten to load and follow, five to fall behind. Sessions live from 4 to 40 s with them. */
+/** Ticks of 2 s: a follower has ten to connect and sync, and may lag by five. Session timeouts then range from 4 to 40 s. */
 export const timing = { tickMs: 2_000, initTicks: 10, syncTicks: 5 } as const;
 
 export const optionsSchema = z.strictObject({
@@ -45,13 +45,13 @@ export type ZookeeperOptions = z.output<typeof optionsSchema>;
 
 type Input = ProfileInput<ZookeeperOptions>;
 
-/** Members that are written down have no tags. */
+/** Members of a static list have no tags. */
 const tagProblem = ({ options, config }: Input): readonly string[] =>
   options.slot_tag !== undefined && config.cluster.provider === 'static'
     ? ['slot_tag: members of the provider static have no tags: leave it out']
     : [];
 
-/** Without a word they are 2 and 20 ticks. */
+/** The session timeouts default to 2 and 20 ticks. */
 const sessions: Pair = {
   smaller: { key: 'minSessionTimeout', preset: 2 * timing.tickMs },
   larger: { key: 'maxSessionTimeout', preset: 20 * timing.tickMs },

@@ -1,4 +1,4 @@
-/** Where a server's files are, by the layout of its distribution. */
+/** The paths and unit name of a ZooKeeper server, depending on the layout of its distribution. */
 import { unitPlaces } from '../common/places.ts';
 import { type Distribution, distributionOf } from '../java/places.ts';
 import type { ZookeeperOptions } from './options.ts';
@@ -11,11 +11,11 @@ export interface Places extends Distribution {
   readonly data: string;
   readonly log: string;
   readonly myid: string;
-  /** Says once that empty data is the beginning; the server looks for it beside its log, and removes it. */
+  /** A file that allows one start with empty data. The server looks for it next to its log, and removes it. */
   readonly initialize: string;
 }
 
-/** Each file where the distribution's own tools look for it. */
+/** Each file is where the distribution's own tools look for it. */
 export const placesOf = (options: ZookeeperOptions): Places => {
   const { layout, data, log } = options;
   const distribution = distributionOf(options, 'zookeeper');

@@ -1,6 +1,6 @@
 /**
- * An ensemble keeps the ports that it began with: with others its servers would lose each other one by one, and so would clients
- * that know only the old one. Pure.
+ * Keeps an ensemble on the ports that it started with. After a change, its servers would lose each other one by one, and
+ * clients that know only the old port would lose them too. Pure.
  */
 import type { RefuseWant } from '../../model/want.ts';
 import { refuse } from '../common/desired-steps.ts';
@@ -17,7 +17,7 @@ export const portsOf = ({ client_port, follower_port, election_port }: Zookeeper
   election_port,
 });
 
-/** By the settings that an earlier pass wrote; undefined where there are none, or only those of a distribution. */
+/** The ports in a configuration that an earlier pass wrote. Undefined if there is none, or only the distribution's. */
 export const portsIn = (settings: string): Ports | undefined => {
   const client = /^clientPort=(\d+)$/m.exec(settings);
   const others = /^server\.\d+=.*:(\d+):(\d+)$/m.exec(settings);
@@ -29,7 +29,7 @@ export const portsIn = (settings: string): Ports | undefined => {
   };
 };
 
-/** Undefined where the options have the ports with which it runs. */
+/** Undefined if the options name the ports that are in use. */
 export const portsRefusal = (options: ZookeeperOptions, ports: Ports): RefuseWant | undefined => {
   const other = names.filter((name) => options[name] !== ports[name]);
   if (other.length === 0) return undefined;

@@ -1,4 +1,4 @@
-/** What another service sees of its ZooKeeper: who serves, and what stands in the tree. */
+/** Observes ZooKeeper on behalf of another service: which servers are serving, and the content of the wanted znodes. */
 import type { Lines } from '../../host/line/port.ts';
 import { quorumOf } from '../../membership/digest.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -6,22 +6,22 @@ import { nameOfServer, type Server } from './servers.ts';
 import { readSrvr, type Said, type Srvr } from './words.ts';
 import { askZnodes, readZnodes, type ZnodePaths, type Znodes } from './znodes.ts';
 
-/** For each question, of which there are up to three in turn: a look at a service may take 2 s in all. */
+/** Timeout for each request. There are up to three in a row, and observing a service may take 2 s in all. */
 const questionMs = 600;
-/** One that answers its words and then says nothing of the tree is no reason to take the others for down. */
+/** How many servers are tried. If one answers commands but not znode reads, the others may still be fine. */
 const triedForTree = 2;
 const maxBytes = 4 * 1024 * 1024;
 
 export interface Reached {
-  /** The server that the tree was read from; absent when none serves. */
+  /** The znodes that were read; absent if no server returned them. */
   readonly nodes?: Znodes;
-  /** Why each of the others does not serve: "10.0.0.1:2181: refused". */
+  /** Why each failing server does not serve: "10.0.0.1:2181: refused". */
   readonly troubles: readonly string[];
-  /** So many surely serve nobody that the others are no quorum. Who is not heard from here may serve everybody else. */
+  /** So many are certainly down that the rest are no quorum. A server unreachable from here may still serve others. */
   readonly lost?: true;
 }
 
-/** Of a server that answers: it must take part in a quorum, and be alone only where there is one. */
+/** A server that answers must be in a quorum. It may be standalone only if it is the only server. */
 const troubleOf = (said: Said<Srvr>, count: number): string | undefined => {
   switch (said.kind) {
     case 'said':
@@ -44,7 +44,7 @@ const troubleOf = (said: Said<Srvr>, count: number): string | undefined => {
 const isSure = ({ kind }: Said<Srvr>): boolean =>
   kind === 'said' || kind === 'not-serving' || kind === 'refused' || kind === 'strange';
 
-/** Never throws, unless the caller aborts. A server that serves proves a quorum; a port that answers does not. */
+/** Never throws, unless the caller aborts. A serving server proves a quorum; a port that merely answers does not. */
 export const reach = async (
   lines: Lines,
   servers: readonly Server[],

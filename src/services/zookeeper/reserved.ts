@@ -1,4 +1,4 @@
-/** Which settings of zoo.cfg the agent keeps to itself, and why an operator may not set them. */
+/** The settings of zoo.cfg that the agent manages, and why an operator may not set them. */
 
 const reasons: readonly { readonly pattern: RegExp; readonly because: string }[] = [
   { pattern: /^(server|group|weight)\./, because: 'the members of the ensemble come from the slots' },
@@ -18,13 +18,13 @@ const reasons: readonly { readonly pattern: RegExp; readonly because: string }[]
   { pattern: /^autopurge\.purgeinterval$/, because: 'old snapshots would fill the disk' },
 ];
 
-/** Java's properties have this prefix where zoo.cfg has none, and ZooKeeper takes both. */
+/** Java properties have this prefix and zoo.cfg keys do not, but ZooKeeper accepts both forms. */
 const bare = (key: string): string =>
   key
     .trim()
     .toLowerCase()
     .replace(/^zookeeper\./, '');
 
-/** Why the agent keeps it; undefined when an operator may set it. */
+/** Why the setting is reserved; undefined if an operator may set it. */
 export const reservedBecause = (key: string): string | undefined =>
   reasons.find(({ pattern }) => pattern.test(bare(key)))?.because;

@@ -1,4 +1,4 @@
-/** The ZooKeeper that another service uses: servers that its option names, or this cluster's own ensemble. Pure. */
+/** Finds the ZooKeeper servers for another service: those that its option names, or this cluster's own ensemble. Pure. */
 import * as z from 'zod';
 import { holdersOf, slotCount } from '../../membership/slot-claim.ts';
 import type { AgentConfig } from '../../model/config.ts';
@@ -46,7 +46,7 @@ const parse = (text: string): Server => {
   return { host, port: Number(port) };
 };
 
-/** By the settings of a service that uses them; none where the text names none. */
+/** The ZooKeeper servers in a bookie's or broker's configuration; empty if it names none. */
 export const serversIn = (settings: string): readonly Server[] => {
   const [, list = ''] =
     /^(?:metadataServiceUri|metadataStoreUrl)=zk[\w+]*:(?:\/\/)?([\w.:;,-]+)/m.exec(settings) ?? [];
@@ -59,15 +59,15 @@ export const serversIn = (settings: string): readonly Server[] => {
 const portOf = (config: AgentConfig): number =>
   optionsSchema.parse(own(config)[0]?.[1].options ?? {}).client_port;
 
-/** `missing`: slots of the ensemble that nobody has yet. */
+/** `missing`: the number of the ensemble's slots that are not claimed yet. */
 export interface Servers {
   readonly servers: readonly Server[];
   readonly missing: number;
 }
 
 /**
- * By slot, so that the text of a configuration stays the same. `written`: by the settings that were written last, for a host that
- * comes up while the role store is silent.
+ * The servers in slot order, so that the text of a configuration is stable. `written`: the servers in the last written
+ * configuration, for a host that starts while the role store is unreachable.
  */
 export const serversOf = (
   given: ServersOption,
@@ -84,7 +84,7 @@ export const serversOf = (
     const peer = facts.peers.find((p) => p.instance === instance);
     return { host, port: readTold(peer?.status?.services[service])?.port ?? undefined };
   });
-  // It keeps its ports, whatever the options say by now.
+  // An ensemble keeps its ports, even if the options have changed.
   const common = told.find(({ port }) => port !== undefined)?.port ?? portOf(config);
   const founders = foundersOf(record);
   const size = founders === undefined ? 1 : slotCount(founders, holders);
@@ -94,7 +94,7 @@ export const serversOf = (
   };
 };
 
-/** What a service waits for that has no whole ensemble to be configured with; undefined when it has. */
+/** The wait of a service whose ensemble is not complete yet; undefined if it is. */
 export const incomplete = ({ servers, missing }: Servers): WaitWant | undefined =>
   servers.length > 0 && missing === 0
     ? undefined
@@ -105,7 +105,7 @@ export const incomplete = ({ servers, missing }: Servers): WaitWant | undefined 
         `${servers.length} of its servers are recorded`,
       );
 
-/** On a made-up host: the members stand for the ensemble. */
+/** For a sample host: the cluster's members stand in for the ensemble. */
 export const specimenServers = (
   given: ServersOption,
   config: AgentConfig,

@@ -1,10 +1,10 @@
 /**
- * ZooKeeper's own protocol, as far as one question needs it: a session is opened, something is asked, and the session is closed,
- * upon which the server hangs up. Pure: what is sent, and what an answer is made of.
+ * A minimal ZooKeeper client protocol: opens a session, sends requests and closes the session, upon which the server
+ * disconnects. Pure: builds the requests and parses the response.
  */
 import type { LineAnswer, LineQuestion } from '../../host/line/port.ts';
 
-/** The shortest that servers of the usual tick grant; the session ends with the question anyway. */
+/** The shortest session timeout that servers with the usual tick grant. The session ends with the requests anyway. */
 const sessionMs = 4_000;
 const closing = -11;
 
@@ -16,7 +16,7 @@ export const int = (value: number): Buffer => {
 
 export const sized = (bytes: Buffer): Buffer => Buffer.concat([int(bytes.length), bytes]);
 
-/** Protocol 0, nothing seen so far, no session before this one, and no reading from who has lost the others. */
+/** The connect request: protocol 0, no zxid seen, no earlier session, and no read-only server accepted. */
 const opening = Buffer.concat([
   int(0),
   Buffer.alloc(8),
@@ -26,30 +26,30 @@ const opening = Buffer.concat([
   Buffer.alloc(1),
 ]);
 
-/** Each request is its operation's number and what that takes. They are numbered from 1. */
+/** Each request is an opcode followed by its arguments. Requests are numbered from 1. */
 export const askSession = (requests: readonly Buffer[]): Pick<LineQuestion, 'line' | 'encoding'> => {
   const numbered = requests.map((request, i) => Buffer.concat([int(i + 1), request]));
   const packets = [opening, ...numbered, Buffer.concat([int(requests.length + 1), int(closing)])];
   return { line: Buffer.concat(packets.map(sized)).toString('latin1'), encoding: 'latin1' };
 };
 
-/** What stands in `bytes` from `at`, with its length before it. */
+/** The length-prefixed field at offset `at`. */
 export const field = (bytes: Buffer, at: number): Buffer => {
   const length = Math.max(0, bytes.readInt32BE(at));
   if (at + 4 + length > bytes.length) throw new RangeError('cut off');
   return bytes.subarray(at + 4, at + 4 + length);
 };
 
-/** Behind the header: the question's number, the transaction's, and the error's. */
+/** A reply's header: the request number, the zxid and the error code. */
 const headerBytes = 16;
 
 export interface Reply {
-  /** 0 where it was done. */
+  /** 0 on success. */
   readonly error: number;
   readonly body: Buffer;
 }
 
-/** By the request's number. */
+/** The replies by request number. */
 const repliesIn = (bytes: Buffer): ReadonlyMap<number, Reply> => {
   const packets: Buffer[] = [];
   for (let at = 0; at < bytes.length; ) {
@@ -57,7 +57,7 @@ const repliesIn = (bytes: Buffer): ReadonlyMap<number, Reply> => {
     packets.push(packet);
     at += 4 + packet.length;
   }
-  // The first one is the session's.
+  // The first packet answers the connect request.
   return new Map(
     packets
       .slice(1)
@@ -76,7 +76,7 @@ export type SessionAnswer<T> =
   | { readonly kind: 'read'; readonly value: T }
   | { readonly kind: 'none'; readonly because: string };
 
-/** `take` gets the reply to a request by its number, and throws a RangeError where it is of no use. */
+/** `take` looks up replies by request number, and throws a RangeError if one is unusable. */
 export const readSession = <T>(
   answer: LineAnswer,
   take: (reply: (number: number) => Reply) => T,

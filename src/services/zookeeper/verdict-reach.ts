@@ -1,10 +1,10 @@
-/** Judges what another service sees of its ZooKeeper. Pure. */
+/** The check of ZooKeeper as another service sees it. Pure. */
 import { type Judgement, judge } from '../common/judgement.ts';
 import type { Reached } from './reach.ts';
 
 /**
- * Bookies and brokers themselves go on saying that all is well without it. Down is only who surely serves nobody: whom this host
- * does not hear may well serve others.
+ * Needed because bookies and brokers keep reporting good health without ZooKeeper. It fails only if ZooKeeper is certainly
+ * down: a server that this host cannot reach may still serve others.
  */
 export const judgeZookeeper = ({ nodes, troubles, lost }: Reached): Judgement => {
   const say = judge('zookeeper', 'quorum', 'each ZooKeeper server serves', 'that a write commits there');

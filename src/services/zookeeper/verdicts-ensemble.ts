@@ -1,4 +1,4 @@
-/** Judges the ensemble as its members' agents tell of it, each at its own moment. Pure. */
+/** Checks the ensemble using the reports of its members' agents, which were each made at a different time. Pure. */
 import { quorumOf } from '../../membership/digest.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
 import { type Ensemble, type EnsembleMember, nameOfHolder } from './members.ts';
@@ -9,7 +9,7 @@ const names = (members: readonly EnsembleMember[]): string =>
 const unheard = ({ told }: EnsembleMember): boolean => told === undefined;
 const leading = ({ told }: EnsembleMember): boolean => told?.mode === 'leader';
 
-/** Two leaders of one epoch cannot be; of two, one has just been another. */
+/** Two leaders in one epoch are a failure. With different epochs, one report is from before an election. */
 const judgeLeaders = (leaders: readonly EnsembleMember[], say: ReturnType<typeof judge>): Judgement => {
   const epochs = new Set(leaders.map(({ told }) => told?.epoch));
   const found = `${leaders.length} leaders`;
@@ -39,7 +39,7 @@ export const judgeEnsemble = (ensemble: Ensemble | undefined): Judgement => {
   const found = `${serving.length} of ${size} serve`;
   if (leaders.length > 1) return judgeLeaders(leaders, say);
   if (serving.length < quorumOf(size)) {
-    // Those who are not heard may well serve.
+    // Servers whose agents do not report may still be serving.
     const outcome = serving.length + silent.length < quorumOf(size) ? 'fail' : 'unknown';
     const because = silent.length === 0 ? 'each was asked' : `not heard: ${names(silent)}`;
     return say(outcome, found, `${quorumOf(size)} are a quorum; ${because}`);

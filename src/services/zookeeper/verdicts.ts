@@ -1,9 +1,12 @@
-/** Judges what the checks saw. Pure: expected, found, why it counts, and what a pass does not prove. */
+/**
+ * Turns a ZooKeeper server's observations into check results: expected, found, why it matters, and what a pass does not
+ * prove. Pure.
+ */
 import type { Reading } from '../../model/reading.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
 import type { Conf, Said, Srvr } from './words.ts';
 
-/** Whether a ZooKeeper answers at all. Each way of not answering has a cause of its own. */
+/** Whether ZooKeeper answers at all. Each kind of non-answer has a different cause. */
 export const judgeListen = (said: Said<Srvr>, port: number): Judgement => {
   const say = judge('listen', 'listen', `a ZooKeeper answers on port ${port}`, 'that it serves anybody');
   switch (said.kind) {
@@ -53,7 +56,7 @@ export const judgeServing = (said: Said<Srvr>): Judgement => {
   return say(said.kind === 'unreachable' ? 'unknown' : 'fail', 'no answer', unasked(said));
 };
 
-/** What it should run as. */
+/** The identity that the server should run with. */
 export interface Identity {
   readonly slot: number;
   readonly data: string;
@@ -66,7 +69,7 @@ const differing = (own: Identity, conf: Conf): readonly string[] => [
   ...(conf.data === own.data ? [] : [`its data is in ${conf.data} and not in ${own.data}`]),
 ];
 
-/** Another server on the port, and one that has not loaded the present ensemble. */
+/** Detects a different server on the port, and a server that has not loaded the current ensemble. */
 export const judgeIdentity = (said: Said<Conf>, own: Identity | undefined): Judgement => {
   const expected = own === undefined ? 'a server of the ensemble' : `server ${own.slot} with ${own.data}`;
   const say = judge('identity', 'self', expected, 'that the others know it by that number');
@@ -88,7 +91,7 @@ export const judgeIdentity = (said: Said<Conf>, own: Identity | undefined): Judg
   );
 };
 
-/** Free space below which snapshots and logs soon have no room. */
+/** The free share below which snapshots and logs will soon run out of space. */
 const leastShare = 0.1;
 const failShare = 0.02;
 

@@ -1,18 +1,18 @@
-/** What a server answers to its four-letter words, and the ways in which it does not answer them. Pure. */
+/** Parses a server's answers to ZooKeeper's four-letter commands, and classifies the ways it can fail to answer. Pure. */
 import type { LineAnswer } from '../../host/line/port.ts';
 
 export type Word = 'srvr' | 'mntr' | 'conf';
 
-/** Each kind has another cause: a person does something else about it. */
+/** Each kind has a different cause, and needs a different action from the operator. */
 export type Said<T> =
   | { readonly kind: 'said'; readonly value: T }
-  /** It runs without a quorum. */
+  /** The server runs without a quorum. */
   | { readonly kind: 'not-serving' }
-  /** It runs, and this word is not let in. */
+  /** The server runs, but this command is not in its whitelist. */
   | { readonly kind: 'not-listed' }
-  /** Something answers that is no ZooKeeper. */
+  /** Something other than ZooKeeper answers. */
   | { readonly kind: 'strange'; readonly text: string }
-  /** The process stands still behind its open port, or its queue is full. */
+  /** The process hangs behind its open port, or its backlog is full. */
   | { readonly kind: 'half-open'; readonly afterMs: number }
   | { readonly kind: 'refused' }
   | { readonly kind: 'unreachable'; readonly because: string };
@@ -20,14 +20,14 @@ export type Said<T> =
 export interface Srvr {
   readonly version: string;
   readonly mode: 'leader' | 'follower' | 'observer' | 'standalone';
-  /** Last transaction that it took up, as the server writes it. */
+  /** The last transaction that it processed, in the server's notation. */
   readonly zxid: string;
 }
 
-/** Numbers are read as such: 3.9 writes 2.0 where 3.8 writes 2. */
+/** Values are parsed as numbers, because 3.9 writes 2.0 where 3.8 writes 2. */
 export interface Mntr {
   readonly state: string;
-  /** The leader's alone. */
+  /** Only the leader reports this. */
   readonly syncedFollowers?: number;
 }
 
@@ -41,11 +41,11 @@ export interface Conf {
 const refusal = /^\w{4} is not executed because it is not in the whitelist\./;
 const withoutQuorum = /^This ZooKeeper instance is not currently serving requests/;
 
-/** One line of whatever it was, printable. */
+/** The start of the text's first line, made printable. */
 const excerpt = (text: string): string =>
   (text.split('\n')[0] ?? '').slice(0, 60).replaceAll(/[^\x20-\x7e]/g, '?');
 
-/** How its answers begin: one that is cut off by the deadline is still one of its own. */
+/** How ZooKeeper's answers begin. An answer that the timeout cuts off is still recognized as ZooKeeper's. */
 const beginning = /^(Zookeeper version: |zk_version\t|clientPort=)/;
 
 const unanswered = (answer: Exclude<LineAnswer, { kind: 'answer' }>): Said<never> => {
@@ -103,7 +103,7 @@ export const readMntr = (answer: LineAnswer): Said<Mntr> =>
     };
   });
 
-/** `server.1=10.0.0.1:2888:3888:participant;0.0.0.0:2181`; an older one without what follows the ports. */
+/** Parses `server.1=10.0.0.1:2888:3888:participant;0.0.0.0:2181`. Older versions omit what follows the ports. */
 const peersIn = (text: string): Conf['peers'] =>
   Object.fromEntries(
     [...text.matchAll(/^server\.(\d+)=\[?([^:\]\n]+)\]?:/gm)].map(([, slot = '', address = '']) => [

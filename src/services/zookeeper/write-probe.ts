@@ -1,11 +1,11 @@
-/** Has a server make a node that goes with the session in which it was made: a write that a majority took. Pure. */
+/** The write probe: has a server create an ephemeral znode, which proves that a majority accepted a write. Pure. */
 import type { LineAnswer, LineQuestion } from '../../host/line/port.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
 import { askSession, int, readSession, sized } from './session.ts';
 
 const create = 1;
 const everything = 31;
-/** Gone with its session, and the server numbers it: several hosts may ask at once. */
+/** The znode ends with its session. The server numbers it, so several hosts may probe at once. */
 const ephemeralSequential = 3;
 
 export const askWrite = (): Pick<LineQuestion, 'line' | 'encoding'> =>

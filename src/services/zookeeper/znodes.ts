@@ -1,14 +1,14 @@
-/** Reads nodes of ZooKeeper's tree, all in one session. Pure: what is sent, and what the answer says. */
+/** Reads several znodes in one session. Pure: builds the requests and parses the response. */
 import type { LineAnswer, LineQuestion } from '../../host/line/port.ts';
 import { askSession, field, int, readSession, sized } from './session.ts';
 
-/** Paths by what is wanted of them. */
+/** The paths whose data is wanted, and those whose children are wanted. */
 export interface ZnodePaths {
   readonly data: readonly string[];
   readonly children: readonly string[];
 }
 
-/** By path; a node that does not exist is not in it. */
+/** The results by path. A znode that does not exist is left out. */
 export interface Znodes {
   readonly data: { readonly [path: string]: string };
   readonly children: { readonly [path: string]: readonly string[] };
