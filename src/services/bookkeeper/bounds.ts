@@ -1,11 +1,11 @@
-/** At which settings a bookie ends at its start, as BookKeeper 4.14 to 4.18 looks at them. Pure. */
+/** Finds settings that would make a bookie exit at its start, by the checks of BookKeeper 4.14 to 4.18. Pure. */
 import { numberOf, type Pair, pairProblems, shareProblems, type Term } from '../common/bounds.ts';
 import type { Settings } from '../common/options.ts';
 
 const full: Term = { key: 'diskUsageThreshold', preset: 0.95 };
 const warning: Term = { key: 'diskUsageWarnThreshold', preset: 0.9 };
 const wait: Term = { key: 'gcWaitTime', preset: 600_000 };
-/** s, where the other is in ms. */
+/** These intervals are in s, while gcWaitTime is in ms. */
 const inSeconds = { unit: 1_000 };
 const minor: Term = { key: 'minorCompactionInterval', preset: 3_600, ...inSeconds };
 const major: Term = { key: 'majorCompactionInterval', preset: 86_400, ...inSeconds };
@@ -13,7 +13,7 @@ const locations: Term = { key: 'entryLocationCompactionInterval', preset: -1, ..
 const minorShare: Term = { key: 'minorCompactionThreshold', preset: 0.2 };
 const majorShare: Term = { key: 'majorCompactionThreshold', preset: 0.8 };
 
-/** The warning comes down with a limit that is given alone. */
+/** Lowers the warning threshold to fit a disk usage limit that is set without one. */
 export const fittingWarning = (settings: Settings): readonly (readonly [string, number])[] => {
   const limit = numberOf(settings, full);
   return limit < warning.preset ? [[warning.key, limit]] : [];

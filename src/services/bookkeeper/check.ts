@@ -1,4 +1,4 @@
-/** Asks this host's bookie and its ZooKeeper, and has the answers judged. */
+/** The bookie's health checks: queries this host's bookie and its ZooKeeper, and evaluates the answers. */
 import { clusterPause, pauseWords } from '../../failover/recovery/pause.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -27,10 +27,10 @@ import {
 
 type Input = ProfileInput<BookkeeperOptions>;
 
-/** One that lives answers within a few ms. */
+/** Timeout, ms. A healthy bookie answers within a few ms. */
 const clientMs = 900;
 
-/** What holds for all bookies, whoever asks. Pure. */
+/** The cluster-wide checks, which are the same on every host. Pure. */
 export const judgeCluster = (
   { service }: Input,
   base: BaseFacts,
@@ -66,7 +66,7 @@ export const judgeAll = (input: Input, base: BaseFacts, observed: Observed): rea
   ];
 };
 
-/** Where its clients come, which only a check asks. */
+/** Probes the bookie's client port. Only the checks do this. */
 const clientPort = async (
   port: number,
   { identity }: BaseFacts,

@@ -1,11 +1,11 @@
 /**
- * Asks a bookie where its clients do, in their protocol (BookkeeperProtocol.proto), how much room it has. Its HTTP port may answer
- * while nobody gets through to this one. Pure: what is sent, and what the answer says.
+ * Probes a bookie's client port with a disk space request in the client protocol (BookkeeperProtocol.proto). The HTTP port
+ * may answer while the client port is unreachable. Pure: builds the request and evaluates the response.
  */
 import type { LineAnswer, LineQuestion } from '../../host/line/port.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
 
-/** Field 1, the header: version 3, operation 8 (GET_BOOKIE_INFO), transaction 1. Field 105: total and free room. */
+/** Field 1, the header: version 3, operation 8 (GET_BOOKIE_INFO), transaction 1. Field 105: total and free space. */
 const question = [0x0a, 6, 0x08, 3, 0x10, 8, 0x18, 1, 0xca, 0x06, 2, 0x08, 3];
 
 export const askInfo = (): Pick<LineQuestion, 'line' | 'encoding' | 'packet'> => ({
@@ -17,7 +17,7 @@ export const askInfo = (): Pick<LineQuestion, 'line' | 'encoding' | 'packet'> =>
 const statusField = 2;
 const unauthorised = 502;
 
-/** The status of an answer. Throws a RangeError where the bytes are none. */
+/** The status field of a response. Throws a RangeError if the bytes are not a response. */
 const statusIn = (bytes: Buffer): number => {
   let at = 4;
   const number = (): number => {
@@ -33,7 +33,7 @@ const statusIn = (bytes: Buffer): number => {
     const tag = number();
     const value = number();
     if (tag === statusField * 8) return value;
-    // A message, of which this is the length.
+    // An embedded message; `value` is its length.
     if (tag % 8 === 2) at += value;
   }
 };

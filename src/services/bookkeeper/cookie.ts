@@ -1,20 +1,20 @@
-/** BookKeeper's own mark on a bookie's data, the same in each directory and in ZooKeeper. Pure. */
+/** Parses a cookie: BookKeeper's own mark on a bookie's data, identical in each directory and in ZooKeeper. Pure. */
 
 export interface Cookie {
   readonly bookie: string;
-  /** Directories that belong to it. */
+  /** The bookie's data directories. */
   readonly directories: readonly string[];
-  /** Which BookKeeper cluster. */
+  /** The BookKeeper cluster's instance id. */
   readonly cluster: string;
 }
 
 const fieldOf = (text: string, key: string): string | undefined =>
   new RegExp(`^${key}: "(.*)"$`, 'm').exec(text)?.[1];
 
-/** `ledgerDirs: "2\t/a\t/b"`: how many, then each. */
+/** `ledgerDirs: "2\t/a\t/b"`: the count, then each directory. */
 const listed = (text: string): readonly string[] => text.split('\\t').slice(1);
 
-/** Undefined where the text is none. */
+/** Undefined if the text is not a cookie. */
 export const parseCookie = (text: string): Cookie | undefined => {
   const bookie = fieldOf(text, 'bookieHost');
   const journal = fieldOf(text, 'journalDir');

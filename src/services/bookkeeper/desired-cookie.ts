@@ -1,4 +1,6 @@
-/** Whether a bookie may start on its data: the marks on its disks and the one in ZooKeeper must be of one bookie. Pure. */
+/**
+ * Decides whether a bookie may start on its data: the cookies on its disks and in ZooKeeper must name the same bookie. Pure.
+ */
 import type { RefuseWant } from '../../model/want.ts';
 import { refuse } from '../common/desired-steps.ts';
 import { markerName } from '../common/marker.ts';
@@ -11,7 +13,7 @@ const pathsOf = (volumes: readonly BookieVolume[]): string => volumes.map(({ pat
 const anew = (volumes: readonly BookieVolume[]): string =>
   `remove ${volumes.map(({ path }) => `${path}/${markerName}`).join(' and ')}: it then joins as a new bookie, and the others copy what they still have`;
 
-/** All directories are blank. ZooKeeper may know better. */
+/** All directories are blank. A cookie in ZooKeeper shows that the bookie had data. */
 const blank = (id: string, volumes: readonly BookieVolume[], { cookie }: Registry): RefuseWant | undefined =>
   cookie === undefined
     ? undefined
@@ -20,7 +22,7 @@ const blank = (id: string, volumes: readonly BookieVolume[], { cookie }: Registr
         `mount the volumes with its data; if they are lost, ${anew(volumes)}`,
       );
 
-/** Another bookie's data, or another cluster's. */
+/** Refuses data of another bookie, or of another cluster. */
 const strange = (
   id: string,
   marked: readonly BookieVolume[],
@@ -43,7 +45,7 @@ const strange = (
   return undefined;
 };
 
-/** Undefined when it may. Asked only while it does not run: one that runs was let in by the same marks. */
+/** Undefined if the bookie may start. Called only while it is stopped: a running bookie has passed the same cookie check. */
 export const cookieRefusal = (
   id: string,
   volumes: readonly BookieVolume[],

@@ -1,4 +1,4 @@
-/** The unit that gives other bookies copies of all that one holds, and then takes that one out of service. Pure. */
+/** Declares the unit that re-replicates all of one bookie's ledgers to the others, and then decommissions it. Pure. */
 import type { UnitWant, Want } from '../../model/want.ts';
 import { runningUnit } from '../common/desired-stage.ts';
 import type { UnitPlaces } from '../common/places.ts';

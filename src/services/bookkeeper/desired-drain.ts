@@ -1,6 +1,6 @@
 /**
- * A bookie that leaves: it takes no more writes, the others get copies of all that it holds, it is taken out of service, and
- * then it stops. Its data stays where it is. Pure.
+ * Drains a bookie that leaves: makes it read-only, copies all its ledgers to the others, decommissions it, and stops it. Its
+ * data stays on its disks. Pure.
  */
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -16,7 +16,7 @@ import { fullFrom, usedShare } from './space.ts';
 
 type Input = ProfileInput<BookkeeperOptions>;
 
-/** Others have all that it held. An ensemble that is another one, or has lost its tree, knows nothing of it either. */
+/** Whether the bookie is decommissioned. A wrong or emptied ensemble has no cookie for it either, so that is ruled out. */
 export const isOutOfService = (
   volumes: readonly BookieVolume[],
   { metadata, cluster, cookie }: Registry,
@@ -25,7 +25,10 @@ export const isOutOfService = (
   cookie === undefined &&
   volumes.every((volume) => volume.cookie === undefined || volume.cookie.cluster === cluster);
 
-/** Why it is to stop: whoever has no cookie in ZooKeeper holds nothing that others need, and was drained or never began. */
+/**
+ * Why the bookie should stop. Without a cookie in ZooKeeper it holds nothing that is needed: it was drained or never
+ * started.
+ */
 export const drainedBecause = (
   { state: { drain } }: Pick<Facts, 'state'>,
   leaving: string | undefined,
@@ -51,7 +54,7 @@ const readOnly = (service: string, listens: Listens, closed: boolean, because: s
   },
 });
 
-/** Until its cookie is gone from ZooKeeper: the copying takes it out as the last thing. */
+/** Applies until the bookie's cookie is gone from ZooKeeper. Deleting it is the last step of the copying. */
 export const drainWants = (
   input: Input,
   { state, listens, copyingEnded }: Observed,
@@ -72,7 +75,7 @@ export const drainWants = (
   ];
 };
 
-/** After a drain that was given up. A full disk keeps a bookie closed all the same. */
+/** Makes the bookie writable again after a cancelled drain. With a full disk it stays read-only. */
 export const stayWants = (
   input: Input,
   { state: { drain } }: Pick<Facts, 'state'>,

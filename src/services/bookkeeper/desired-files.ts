@@ -1,4 +1,4 @@
-/** The bookie's settings, its memory and its unit, as text. */
+/** Renders the bookie's configuration, memory settings and systemd unit. */
 import type { FileWant } from '../../model/want.ts';
 import { shareOf, unitFile } from '../common/desired-files.ts';
 import { markerName } from '../common/marker.ts';
@@ -24,13 +24,13 @@ export interface FilesInput {
   readonly memoryBytes: number;
   readonly servers: readonly Server[];
   readonly bookieId: string;
-  /** Where clients find it. */
+  /** The address that the bookie advertises to clients. */
   readonly address: string;
 }
 
-/** As Pulsar's distribution has them, where BookKeeper's own defaults are others. */
+/** The values of Pulsar's distribution, where they differ from BookKeeper's defaults. */
 const tuned: readonly (readonly [string, Settings[string]])[] = [
-  // A bookie ends when its session does.
+  // A bookie exits when its ZooKeeper session expires.
   ['zkTimeout', 30_000],
   ['nettyMaxFrameSizeBytes', 5_253_120],
   ['flushInterval', 60_000],
@@ -59,7 +59,7 @@ const configFile = ({ options, servers, bookieId, address }: FilesInput, { confi
       ['httpServerPort', options.http_port],
       ['statsProviderClass', 'org.apache.bookkeeper.stats.prometheus.PrometheusMetricsProvider'],
       ['autoRecoveryDaemonEnabled', true],
-      // A restart is no loss: without this the others begin to copy at once.
+      // A restart loses no data. Without this delay, the other bookies would start re-replicating at once.
       ['lostBookieRecoveryDelay', 300],
       ...(options.layout === 'pulsar'
         ? [['reppDnsResolverClass', 'org.apache.pulsar.zookeeper.ZkBookieRackAffinityMapping'] as const]
@@ -78,7 +78,7 @@ const properties = ({ layout }: BookkeeperOptions, { home }: Places): readonly s
     : [`-Dbookkeeper.log.dir=/var/log/${unit.logDirectory}`, '-Dbookkeeper.root.logger=INFO,CONSOLE']),
 ];
 
-/** Everything that a bookie is configured with; a restart takes all of it up. */
+/** All configuration files of a bookie. A restart applies all of them. */
 export const renderFiles = (input: FilesInput): readonly FileWant[] => {
   const { options, memoryBytes } = input;
   const places = placesOf(options);
@@ -111,7 +111,7 @@ export const renderFiles = (input: FilesInput): readonly FileWant[] => {
   ];
 };
 
-/** BookKeeper's own tool, with what a bookie here is configured with. */
+/** A BookieShell command that uses this bookie's configuration. */
 const shellCommand = (
   options: BookkeeperOptions,
   memory: readonly string[],
@@ -132,18 +132,18 @@ const shellCommand = (
   ];
 };
 
-/** Makes the metadata of a new BookKeeper cluster; fails where there is some. */
+/** Creates the metadata of a new BookKeeper cluster. Fails if metadata exists. */
 export const initialiseCommand = (options: BookkeeperOptions): readonly string[] =>
   shellCommand(options, shortLived, 'initnewcluster');
 
 /**
- * Ends an initialisation that was interrupted: its last part is a node that every tool makes where it is missing, before it lists
- * the ledgers, of which there are none.
+ * Completes an interrupted initialisation. Its last step creates a znode that every tool also creates if it is missing.
+ * `listledgers` does so, and then has no ledgers to list.
  */
 export const completeCommand = (options: BookkeeperOptions): readonly string[] =>
   shellCommand(options, shortLived, 'listledgers');
 
-/** Gives the others copies of all that a bookie holds, and takes its cookie out of ZooKeeper once they have them. */
+/** The unit that copies all of a bookie's ledgers to the others, and then deletes its cookie from ZooKeeper. */
 export const copyingFile = (options: BookkeeperOptions, places: UnitPlaces, bookieId: string): FileWant => {
   const { home, user } = placesOf(options);
   return unitFile(places, {

@@ -1,7 +1,8 @@
 /**
- * A bookie whose host is gone for good, or has other disks now. The others copy what it held by themselves, but its cookie would
- * stay in ZooKeeper, and it would count among those that are away for ever. So the record tells whose data each bookie is; once
- * the group is whole again without it, one of the others makes what copies still lack and takes it out of service. Pure.
+ * Decommissions a bookie whose host is gone for good, or now has other disks. Autorecovery copies its ledgers, but its
+ * cookie would stay in ZooKeeper, and it would count as missing for ever. So the role record notes which instance has each
+ * bookie's data. Once the group is complete without that bookie, another host makes the remaining copies and removes the
+ * cookie. Pure.
  */
 import { encode } from '../../failover/record/entries.ts';
 import { countedMembers } from '../../membership/digest.ts';
@@ -21,10 +22,13 @@ import { isRegistered, type Registry, registryOf } from './registry.ts';
 
 type Input = ProfileInput<BookkeeperOptions>;
 
-/** No service has a name with a slash. */
+/** Cannot clash with a service, because no service name contains a slash. */
 const claimOf = (service: string, id: string): string => `${service}/${id}`;
 
-/** Before its first start, and when its data has come to another instance. Nobody waits for a store that is silent. */
+/**
+ * Records that this instance has the bookie's data: before its first start, and when the data has moved to another instance.
+ * Does not wait for an unreachable role store.
+ */
 export const holderWants = (
   service: string,
   { at, roles, members }: Facts,
@@ -36,25 +40,25 @@ export const holderWants = (
   return create(service, encode.once(decision.entry), `it has the data of ${id}: ${decision.because}`);
 };
 
-/** The instance that has the data of a bookie, by the record. */
+/** The instance that has a bookie's data, according to the role record. */
 export const holderOf = (service: string, { roles }: Pick<Facts, 'roles'>, id: string): string | undefined =>
   lastKnown(roles)?.value.once?.findLast((entry) => entry.service === claimOf(service, id))?.instance;
 
-/** Whether the record says of an instance that it has, or had, the data of a bookie. */
+/** Whether an instance has, or had, a bookie's data, according to the role record. */
 export const isHolding = (service: string, roles: Facts['roles'], instance: string): boolean =>
   lastKnown(roles)?.value.once?.some(
     (entry) => entry.instance === instance && entry.service.startsWith(claimOf(service, '')),
   ) === true;
 
-/** What an agent tells of the bookie on its host, or this one sees itself. */
+/** The bookie on an instance, as its agent reports it; `own` for this host. */
 const bookieAt = (service: string, { identity, peers }: Facts, instance: string, own: string): unknown =>
   instance === lastKnown(identity)?.value.instance
     ? own
     : peers.find((p) => p.instance === instance)?.status?.services[service]?.['bookie'];
 
 /**
- * Why the data of one that is away will not come back; undefined where it may. A machine that has ended never runs again, a member
- * that a person took out of the list has no agent that would start it, and a host with another bookie in service has other disks.
+ * Why a missing bookie's data will not come back; undefined if it may. A terminated machine never runs again. A member that
+ * an operator removed from the list has no agent to start the bookie. A host with another registered bookie has other disks.
  */
 const lostBecause = (
   { service, config }: Input,
@@ -77,7 +81,7 @@ const lostBecause = (
     : undefined;
 };
 
-/** The bookies of this group's other members; undefined where one does not answer, has none yet, or is missing. */
+/** The bookies of the group's other members. Undefined if a member does not answer, has no bookie yet, or is missing. */
 const bookiesOfOthers = (
   service: string,
   { identity, members, peers }: Facts,
@@ -100,8 +104,8 @@ interface Lost {
 }
 
 /**
- * The lost one that this host is to take out of service. Only when each member has a bookie in service: a replacement may
- * yet come up with the very disks of the lost host. One host does it, by the order of their names.
+ * The lost bookie that this host should decommission. Waits until every member has a registered bookie, because a
+ * replacement may still come up with the lost host's disks. Only the host whose bookie id sorts first does it.
  */
 const turnFor = (input: Input, facts: Facts, registry: Registry, own: string): Lost | undefined => {
   const { known, recovers, underReplicated } = registry;
@@ -115,7 +119,7 @@ const turnFor = (input: Input, facts: Facts, registry: Registry, own: string): L
     .find((lost): lost is Lost => lost.because !== undefined);
 };
 
-/** Only while there is one. A host is whole without it. */
+/** An optional stage, present only while there is a lost bookie to decommission. */
 export const lostStages = (
   input: Input,
   facts: Facts,

@@ -1,4 +1,4 @@
-/** Whether the metadata of BookKeeper may be made anew: not where bookies have data by another one. Pure. */
+/** Decides whether BookKeeper's metadata may be initialised. It may not if bookies hold data from other metadata. Pure. */
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -7,13 +7,13 @@ import { refuse, waitFor } from '../common/desired-steps.ts';
 import { isHolding } from './desired-lost.ts';
 import type { BookieVolume } from './observed.ts';
 
-/** By its agent's word, which tells when that was moved away. Of a silent one the record says whether it ever had any. */
+/** Asks the agent, which knows if the data was moved away. Without an answer, goes by the role record's past entries. */
 const hasData = (service: string, { roles, peers }: Pick<Facts, 'roles' | 'peers'>, id: string): boolean => {
   const told = peers.find((p) => p.instance === id)?.status?.services[service]?.['holds'];
   return typeof told === 'boolean' ? told : isHolding(service, roles, id);
 };
 
-/** ZooKeeper has none. Undefined where that is the beginning. */
+/** Called when ZooKeeper has no metadata. Undefined if this really is a new cluster. */
 export const metadataObjection = (
   service: string,
   facts: Pick<Facts, 'roles' | 'members' | 'peers'>,

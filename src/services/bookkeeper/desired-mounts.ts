@@ -1,6 +1,6 @@
 /**
- * Which directories lay on volumes of their own is noted on the host: a blank one on the root disk in their place is a mount that
- * is missing, and no new bookie may begin there. Pure.
+ * Remembers on the host which directories were on their own volumes. A blank directory on the root disk in such a place
+ * means a missing mount, and no new bookie may start there. Pure.
  */
 import type { Facts } from '../../model/facts.ts';
 import type { Reading } from '../../model/reading.ts';
@@ -15,7 +15,7 @@ const notedIn = (service: string, { state }: Pick<Facts, 'state'>): readonly unk
   return Array.isArray(mounted) ? mounted : [];
 };
 
-/** Undefined where nothing is missing. */
+/** Undefined if no mount is missing. */
 export const mountRefusal = (
   service: string,
   facts: Pick<Facts, 'state'>,
@@ -32,7 +32,7 @@ export const mountRefusal = (
   );
 };
 
-/** Only while there is something to note. A host is whole without it. */
+/** An optional stage, present only while the saved list needs an update. */
 export const mountStages = (
   service: string,
   facts: Pick<Facts, 'state'>,

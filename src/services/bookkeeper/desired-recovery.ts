@@ -1,6 +1,6 @@
 /**
- * Bookies make up for a lost one by themselves. That holds while the cluster is paused, for all of them at once: it stands in
- * ZooKeeper, so any bookie's agent says it, and any other ends it. Pure.
+ * Turns BookKeeper's autorecovery off while the cluster is paused. The switch is in ZooKeeper and applies to all bookies, so
+ * any bookie's agent can turn it off, and any other can turn it on again. Pure.
  */
 import type { Facts } from '../../model/facts.ts';
 import type { DesiredStage } from '../../model/want.ts';
@@ -13,13 +13,13 @@ import { registryOf } from './registry.ts';
 
 const timeoutMs = 10_000;
 
-/** Only while there is something to say. A host is whole without it. */
+/** An optional stage, present only while there is something to switch. */
 export const recoveryStages = (
   { service }: ProfileInput<BookkeeperOptions>,
   facts: Facts,
   { zookeeper, state, listens }: Observed,
 ): readonly DesiredStage[] => {
-  // Without either of them the call would fail.
+  // The call needs both ZooKeeper and the bookie.
   if (zookeeper.nodes === undefined || state.kind === 'unknown') return [];
   const name = `${service}/recovery`;
   const change: Switch = (to, { number }, because) => ({

@@ -8,7 +8,7 @@ import type { BookieVolume } from './observed.ts';
 import { unitName } from './places.ts';
 import { isRegistered, type Registry } from './registry.ts';
 
-/** The bookies' service, who has the data of each, and which instances there are. */
+/** The bookies' service name, the role record (who has each bookie's data), and the member list. */
 export interface Seen extends Pick<Facts, 'roles' | 'members'> {
   readonly service: string;
 }
@@ -17,19 +17,19 @@ type Rule = Pick<UnitWant, 'restart' | 'restartBecause'>;
 
 const held = (restartBecause: string): Rule => ({ restart: 'held', restartBecause });
 
-/** For people, who know their hosts. */
+/** A bookie's name in messages. It includes the host, which operators know better. */
 const nameOf = (seen: Seen, bookie: string): string => {
   const host = holderOf(seen.service, seen, bookie);
   return host === undefined ? bookie : `${host} (${bookie})`;
 };
 
-/** Of a cookie that nobody's instance belongs to any more, nobody will ever come back. */
+/** A bookie whose data belongs to no known instance will never come back. */
 const mayReturn = (seen: Seen, bookie: string): boolean => {
   const host = holderOf(seen.service, seen, bookie);
   return lastKnown(seen.members)?.value.members.some(({ id }) => id === host) === true;
 };
 
-/** `registry` undefined: ZooKeeper does not serve. */
+/** `registry` is undefined when ZooKeeper is not serving. */
 const ruleOf = (
   seen: Seen,
   id: string,
@@ -40,7 +40,7 @@ const ruleOf = (
   if (volumes.every(({ cookie }) => cookie === undefined))
     return { restart: 'free', restartBecause: 'it never held any data' };
   if (registry.underReplicated) return held('ledgers lack copies: the others are making them');
-  // Five minutes pass until its ledgers are listed as lacking a copy.
+  // A missing bookie's ledgers are listed as under-replicated only after five minutes.
   const away = registry.known.filter(
     (name) => name !== id && !isRegistered(name, registry) && mayReturn(seen, name),
   );
@@ -48,7 +48,7 @@ const ruleOf = (
     return held(
       `${away.map((name) => nameOf(seen, name)).join(', ')} is away: a ledger may have its last copy here`,
     );
-  // One that takes no writes itself costs none: what is to open it again may need just this restart.
+  // Restarting a read-only bookie costs no writes, and may be just what makes it writable again.
   const closed = registry.readOnly.includes(id) ? [] : registry.readOnly;
   if (closed.length > 0)
     return held(`${closed.map((name) => nameOf(seen, name)).join(', ')} takes no writes`);

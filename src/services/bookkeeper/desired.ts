@@ -1,4 +1,4 @@
-/** What a bookie's stage should look like: level-triggered, written up to what is not observable yet. Pure. */
+/** The desired state of a bookie. It is level-triggered, and stops at the first thing that cannot be observed yet. Pure. */
 import { leavingBecause } from '../../membership/leaving.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
@@ -31,7 +31,7 @@ import { isRegistered, type Registry, registryOf } from './registry.ts';
 
 type Input = ProfileInput<BookkeeperOptions>;
 
-/** A blank directory that no cookie speaks of is a new one, and no loss. */
+/** A blank directory that no cookie lists is new, not lost. */
 const isNew = ({ path, cookie, marker }: BookieVolume, all: readonly BookieVolume[]): boolean =>
   cookie === undefined &&
   marker.kind === 'absent' &&
@@ -50,7 +50,7 @@ interface Known {
   readonly marker: Marker;
 }
 
-/** Once it runs: its own word, then ZooKeeper's. */
+/** After the start: waits until the bookie answers, then until it is registered in ZooKeeper. */
 const afterStart = ({ state, listens, ended }: Observed, id: string, registry: Registry): readonly Want[] => {
   if (state.kind === 'unknown') {
     const because = ended === undefined ? state.because : `it ended: ${ended}`;
@@ -61,7 +61,7 @@ const afterStart = ({ state, listens, ended }: Observed, id: string, registry: R
   return [waitFor('local', `${id} is registered in ZooKeeper`, [unitName], because)];
 };
 
-/** One that still renews its entry in ZooKeeper serves its clients, whatever its other port does. */
+/** A bookie that is still registered in ZooKeeper serves its clients, so it is not hung even if its HTTP port is silent. */
 const hangIn = (input: Input, { unit, silent, volumes, zookeeper: { nodes } }: Observed): Hang => {
   const id = bookieOn(lastKnown(volumes)?.value ?? []);
   const isGone = nodes !== undefined && id !== undefined && !isRegistered(id, registryOf(nodes));
@@ -169,7 +169,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
   ...mountStages(input.service, facts, observed.volumes),
 ];
 
-/** The files of such a bookie on a made-up host. */
+/** Renders the bookie's files for a sample host. */
 export const render = (
   { options, config }: Input,
   { host, identity, voters }: Specimen,

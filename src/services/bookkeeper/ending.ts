@@ -1,4 +1,4 @@
-/** Why a bookie ended, from the last lines that it wrote. Pure. */
+/** Finds why a bookie exited, from the last lines of its log. Pure. */
 
 const causes: readonly { readonly pattern: RegExp; readonly because: string }[] = [
   {
@@ -11,10 +11,10 @@ const causes: readonly { readonly pattern: RegExp; readonly because: string }[] 
   { pattern: /OutOfMemoryError/, because: 'its memory is too small' },
 ];
 
-/** Characters of a line: the class path of a bookie has tens of thousands, and a cause stands at the beginning. */
+/** Lines are cut to this length. A bookie's class path has tens of thousands of characters, and a cause comes early. */
 const lineLength = 2_000;
 
-/** Undefined where the lines do not tell. */
+/** Undefined if the lines show no cause. */
 export const endingOf = (lines: readonly string[]): string | undefined => {
   const brief = lines.map((line) => line.slice(0, lineLength));
   const found = causes.find(({ pattern }) => brief.some((line) => pattern.test(line)));

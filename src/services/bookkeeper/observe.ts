@@ -1,4 +1,4 @@
-/** Looks at this host's bookie: its unit, its volumes, its own word, and what ZooKeeper has of it. */
+/** Observes this host's bookie: its unit, its volumes, the state that it reports, and its entries in ZooKeeper. */
 import type { Files } from '../../host/files/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown, type Reading } from '../../model/reading.ts';
@@ -37,12 +37,12 @@ import { registryPaths } from './registry.ts';
 
 type Input = ProfileInput<BookkeeperOptions>;
 
-/** Shorter than what a profile is given: a bookie that stands still must not hide what else is seen, ms. */
+/** Timeout, ms. Shorter than the profile's own, so that a hung bookie does not hide the other observations. */
 const stateMs = 900;
-/** A start that fails writes its cause and some stacks. */
+/** Enough for a failed start's cause and a few stack traces. */
 const journalLines = 200;
 
-/** What lies on the file system of one of these has no volume of its own: /var is often a partition. */
+/** A directory on the same file system as one of these has no volume of its own. /var is often a partition. */
 const systemPaths = ['/', '/var', '/var/lib'];
 
 const observeVolume = async (files: Files, path: string): Promise<BookieVolume> => {
@@ -96,7 +96,7 @@ export const processOf = (
   return lookAtProcess({ service, unitName, path, names: listensNames, listens }, base, ports, ctx);
 };
 
-/** Never throws, unless the caller aborts. `started`: where somebody else looks at the process, too. */
+/** Never throws, unless the caller aborts. `started`: lets a caller share its own look at the process. */
 export const observe = async (
   input: Input,
   base: BaseFacts,
@@ -105,7 +105,7 @@ export const observe = async (
   started = processOf(input, base, ports, ctx),
 ): Promise<Observed> => {
   const { options, config } = input;
-  // Only the volumes tell which bookie ZooKeeper is asked for.
+  // The volumes come first: only they give the bookie id to look up in ZooKeeper.
   const volumes = await attempt(base.at, () =>
     Promise.all(volumesOf(options).map((path) => observeVolume(ports.files, path))),
   );

@@ -1,4 +1,4 @@
-/** What one look at this host's bookie told. Everything that could not be seen is unknown with its reason. */
+/** The result of observing this host's bookie. Anything that could not be read is unknown, with the reason. */
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Volume } from '../common/desired-volumes.ts';
@@ -8,43 +8,43 @@ import type { Cookie } from './cookie.ts';
 import type { Listens } from './places.ts';
 
 export interface BookieVolume extends Volume {
-  /** BookKeeper's mark on the data; absent where there is none yet. */
+  /** BookKeeper's cookie in this directory; absent if there is none yet. */
   readonly cookie?: Cookie;
   readonly freeBytes: number;
   readonly totalBytes: number;
-  /** Of its file system. */
+  /** The device number of its file system. */
   readonly device: number;
-  /** On the host's own disk, or a partition of its system: no volume is mounted for it. */
+  /** The directory is on the root disk or a system partition: no volume is mounted for it. */
   readonly onRoot: boolean;
 }
 
-/** By its own word. */
+/** The state that the bookie itself reports. */
 export interface BookieState {
   readonly running: boolean;
   readonly readOnly: boolean;
 }
 
 export interface Observed {
-  /** What of the distribution is missing, by path. */
+  /** The paths of the distribution that are missing. */
   readonly missing: readonly string[];
-  /** What is installed: a bookie does not tell what it runs. */
+  /** The installed version. A bookie does not report the version that it runs. */
   readonly version: Reading<string | undefined>;
   readonly unit: Reading<UnitState>;
-  /** Its process, which may be older than its options. */
+  /** Where the running process listens. It may have started with older options. */
   readonly listens: Listens;
-  /** ZooKeeper's servers by the settings that were written last. */
+  /** The ZooKeeper servers in the configuration file that was written last. */
   readonly written: readonly Server[];
   /** In the order of `volumesOf`. */
   readonly volumes: Reading<readonly BookieVolume[]>;
   readonly state: Reading<BookieState>;
-  /** Its port is open, or full, and it says nothing. */
+  /** The bookie's port is open, or its backlog is full, but it does not answer. */
   readonly silent?: true;
-  /** Its ZooKeeper, and the tree with this bookie's cookie. */
+  /** The state of its ZooKeeper, and the znodes read, including this bookie's cookie. */
   readonly zookeeper: Reached;
-  /** Why it ended, from its journal; absent while it runs or nobody knows. */
+  /** Why the bookie exited, from its journal. Absent while it runs, or if the cause is unknown. */
   readonly ended?: string;
-  /** Why the last try to copy what it holds failed, while it leaves. */
+  /** During a drain: why the last attempt to copy its ledgers failed. */
   readonly copyingEnded?: string;
-  /** Why the last try to take a lost bookie out of service failed. */
+  /** Why the last attempt to decommission a lost bookie failed. */
   readonly recoveringEnded?: string;
 }

@@ -1,4 +1,4 @@
-/** What may be said about a bookie in the configuration. */
+/** The configuration options of a bookie, and their validation. */
 import * as z from 'zod';
 import { absolute, memory, port, restartHung, settings } from '../common/options.ts';
 import { commonProblems, distribution } from '../java/options.ts';
@@ -43,7 +43,7 @@ const directoryProblems = ({ journal, ledgers }: BookkeeperOptions): readonly st
   return inside.slice(0, 1).map((what) => `ledgers: ${what}: each directory needs a place of its own`);
 };
 
-/** s that a bookie may take to stop and to be back. */
+/** The time that a bookie may need for a restart, s. */
 const leastDelay = 120;
 
 const delayProblems = ({ settings }: BookkeeperOptions): readonly string[] => {

@@ -1,4 +1,4 @@
-/** Where a bookie's files are, by the layout of its distribution. */
+/** The paths and unit names of a bookie, depending on the layout of its distribution. */
 import type { Names } from '../common/desired-listens.ts';
 import { type UnitPlaces, unitPlaces } from '../common/places.ts';
 import { type Distribution, distributionOf } from '../java/places.ts';
@@ -6,14 +6,14 @@ import type { BookkeeperOptions } from './options.ts';
 
 export const unit = unitPlaces('bookkeeper');
 export const { unitName } = unit;
-/** Runs while a bookie leaves: the others get copies of what it holds. */
+/** Runs while a bookie is drained, and copies its ledgers to the others. */
 export const copyingUnit: UnitPlaces = {
   ...unit,
   unitName: 'hostkeel-bookkeeper-copying.service',
   unitPath: '/etc/systemd/system/hostkeel-bookkeeper-copying.service',
 };
 
-/** Runs while one whose host is lost is taken out of service. */
+/** Runs while the bookie of a lost host is decommissioned. */
 export const lostUnit: UnitPlaces = {
   ...unit,
   unitName: 'hostkeel-bookkeeper-lost.service',
@@ -24,14 +24,14 @@ export interface Places extends Distribution {
   readonly config: string;
 }
 
-/** Each file where the distribution's own tools look for it. */
+/** Each file is where the distribution's own tools look for it. */
 export const placesOf = (options: BookkeeperOptions): Places => {
   const distribution = distributionOf(options, 'bookkeeper');
   const file = options.layout === 'pulsar' ? 'bookkeeper.conf' : 'bk_server.conf';
   return { ...distribution, config: `${distribution.home}/conf/${file}` };
 };
 
-/** Where clients and its agent ask it. */
+/** Where clients and the agent reach the bookie. */
 export type Listens = Pick<BookkeeperOptions, 'port' | 'http_port' | 'http_bind'>;
 
 export const listensNames: Names<Listens> = {
@@ -40,11 +40,11 @@ export const listensNames: Names<Listens> = {
   http_bind: 'httpServerHost',
 };
 
-/** The bookie's own API. */
+/** A URL of the bookie's HTTP API. */
 export const apiUrl = ({ http_bind, http_port }: Listens, path: string): string =>
   `http://${http_bind === '0.0.0.0' ? '127.0.0.1' : http_bind}:${http_port}/api/v1/${path}`;
 
-/** The first directory of ledgers carries the identity. */
+/** The bookie's directories. The first ledger directory carries its identity. */
 export const volumesOf = ({ ledgers, journal }: BookkeeperOptions): readonly string[] => [
   ...ledgers,
   journal,

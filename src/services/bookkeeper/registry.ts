@@ -1,4 +1,4 @@
-/** What ZooKeeper's tree says of the bookies. Pure. */
+/** Reads the state of the bookies from BookKeeper's znodes. Pure. */
 import { nameOfServer, type Server } from '../zookeeper/servers.ts';
 import type { ZnodePaths, Znodes } from '../zookeeper/znodes.ts';
 
@@ -7,10 +7,10 @@ const available = `${root}/available`;
 const readOnly = `${available}/readonly`;
 const cookies = `${root}/cookies`;
 const lost = `${root}/underreplication/ledgers`;
-/** There while nobody may make up for lost copies. */
+/** Exists while autorecovery is turned off. */
 const disabled = `${root}/underreplication/disable`;
 
-/** A semicolon between the servers, where ZooKeeper's own clients want a comma. */
+/** BookKeeper separates the servers with a semicolon, where ZooKeeper's own clients use a comma. */
 export const metadataUri = (servers: readonly Server[]): string =>
   `zk+hierarchical://${servers.map(nameOfServer).join(';')}${root}`;
 
@@ -25,19 +25,19 @@ export interface Registry {
   readonly metadata: 'there' | 'absent' | 'half';
   /** Identity of the BookKeeper cluster. */
   readonly cluster: string;
-  /** The cookie that was asked for, as it stands there. */
+  /** The requested bookie's cookie, as stored in ZooKeeper. */
   readonly cookie?: string;
   readonly writable: readonly string[];
   readonly readOnly: readonly string[];
-  /** Those with a cookie: each that ever held data and was not taken out of service. */
+  /** The bookies with a cookie: all that ever held data and were not decommissioned. */
   readonly known: readonly string[];
   /** Ledgers wait to be replicated again. */
   readonly underReplicated: boolean;
-  /** The bookies make up for lost copies by themselves. */
+  /** Autorecovery is turned on. */
   readonly recovers: boolean;
 }
 
-/** Clients find it, to write or only to read. An entry goes some time after its process is gone or stands still. */
+/** Whether clients find the bookie, writable or read-only. The entry outlives a dead or hung process for some time. */
 export const isRegistered = (id: string, { writable, readOnly }: Registry): boolean =>
   writable.includes(id) || readOnly.includes(id);
 

@@ -1,4 +1,4 @@
-/** Which settings of bookkeeper.conf the agent keeps to itself, and why an operator may not set them. */
+/** The settings of bookkeeper.conf that the agent manages, and why an operator may not set them. */
 
 const reasons: readonly { readonly pattern: RegExp; readonly because: string }[] = [
   {
@@ -21,6 +21,6 @@ const reasons: readonly { readonly pattern: RegExp; readonly because: string }[]
   { pattern: /^allowstorageexpansion$/, because: 'a further directory is taken in, and a lost one never' },
 ];
 
-/** Why the agent keeps it; undefined when an operator may set it. */
+/** Why the setting is reserved; undefined if an operator may set it. */
 export const reservedBecause = (key: string): string | undefined =>
   reasons.find(({ pattern }) => pattern.test(key.trim().toLowerCase()))?.because;

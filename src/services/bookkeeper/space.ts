@@ -1,4 +1,4 @@
-/** How full a bookie's volumes are, and from when on it takes no writes. Pure. */
+/** Computes the disk usage of a bookie's volumes, and the threshold at which it becomes read-only. Pure. */
 import type { BookieVolume } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
 
@@ -8,6 +8,6 @@ const defaultShare = 0.95;
 export const usedShare = ({ freeBytes, totalBytes }: Pick<BookieVolume, 'freeBytes' | 'totalBytes'>) =>
   totalBytes === 0 ? 1 : 1 - freeBytes / totalBytes;
 
-/** From this share on a bookie takes no writes. */
+/** The used share of a disk at which a bookie becomes read-only. */
 export const fullFrom = ({ settings }: Pick<BookkeeperOptions, 'settings'>): number =>
   Number(settings['diskUsageThreshold'] ?? defaultShare);

@@ -1,4 +1,6 @@
-/** Judges what the checks saw. Pure: expected, found, why it counts, and what a pass does not prove. */
+/**
+ * Turns a bookie's observations into check results: expected, found, why it matters, and what a pass does not prove. Pure.
+ */
 import type { Reading } from '../../model/reading.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
 import type { Reached } from '../zookeeper/reach.ts';
@@ -22,7 +24,7 @@ export const judgeState = (state: Reading<BookieState>, ended: string | undefine
   return say('pass', 'writable', 'it says so itself');
 };
 
-/** Its data by the marks on it. */
+/** Checks by cookies and markers that every directory has this bookie's data. */
 export const judgeIdentity = (
   id: string | undefined,
   volumes: Reading<readonly BookieVolume[]>,
@@ -33,7 +35,7 @@ export const judgeIdentity = (
   if (id === undefined) return say('unknown', 'no identity', 'its directories have no marker yet');
   const other = volumes.value.find(({ cookie }) => cookie !== undefined && cookie.bookie !== id);
   if (other !== undefined) return say('fail', `the data of ${other.cookie?.bookie}`, `${other.path} says so`);
-  // A bookie writes its cookie onto a blank journal before it misses what was in it.
+  // A bookie writes its cookie to a blank journal directory before it notices that the content is missing.
   const isOwn = ({ cookie, marker }: BookieVolume): boolean =>
     cookie !== undefined && marker.kind === 'ok' && bookieIdOf(marker.value) === id;
   const blank = volumes.value.filter((volume) => !isOwn(volume)).map(({ path }) => path);
@@ -41,7 +43,7 @@ export const judgeIdentity = (
   return say('pass', id, `${volumes.value.length} directories say so`);
 };
 
-/** `full`: from this share on a bookie takes no writes. */
+/** `full`: the used share of a disk at which a bookie becomes read-only. */
 export const judgeDisk = (volumes: Reading<readonly BookieVolume[]>, full: number): Judgement => {
   const warn = full - 0.05;
   const expected = `each volume is less than ${Math.round(warn * 100)} % full`;
@@ -56,7 +58,7 @@ export const judgeDisk = (volumes: Reading<readonly BookieVolume[]>, full: numbe
   return say('pass', found, `${worst.path} is the fullest`);
 };
 
-/** A note where one disk has to do for all; a warning where volumes would go to another instance without a part of the data. */
+/** A shared disk gets only a note. Warns if part of the data is on the root disk, and would not move with the volumes. */
 export const judgeVolumes = (volumes: Reading<readonly BookieVolume[]>): Judgement => {
   const expected = 'all of the data is on the root disk, or none of it';
   const say = judge('volumes', 'self', expected, 'that two file systems are two disks');
@@ -75,7 +77,7 @@ export const judgeVolumes = (volumes: Reading<readonly BookieVolume[]>): Judgeme
     : say('pass', 'journal apart', 'it shares no file system with the ledgers');
 };
 
-/** What clients go by: who is registered is written to. */
+/** Checks the bookie's registration in ZooKeeper, which is how clients choose where to write. */
 export const judgeRegistered = (
   id: string | undefined,
   registry: Registry | undefined,
@@ -116,7 +118,7 @@ export const judgeBookies = (registry: Registry | undefined): Judgement => {
   return because === '' ? say('pass', found, 'ZooKeeper lists them') : say('degraded', found, because);
 };
 
-/** `pause`: that of the cluster, in words, while it is in force. */
+/** `pause`: a description of the cluster's pause, if one is in force. */
 export const judgeCopies = (registry: Registry | undefined, pause?: string): Judgement => {
   const say = judge(
     'copies',
