@@ -1,4 +1,6 @@
-/** Asks this host's broker, its ZooKeeper and what is registered there, and has the answers judged. */
+/**
+ * The broker's health checks: queries this host's broker, its ZooKeeper and the entries there, and evaluates the answers.
+ */
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { type Judgement, timed } from '../common/judgement.ts';
@@ -17,7 +19,7 @@ import { judgeHealth, judgeMetadata, judgeStorage } from './verdicts.ts';
 
 type Input = ProfileInput<BrokerOptions>;
 
-/** One for the process: it remembers which probes have no end yet. */
+/** One instance for the whole process, because it remembers which probes are still running. */
 const probe = new HealthProbe();
 
 const healthOf = async (
@@ -64,7 +66,7 @@ export const check: Check<BrokerOptions> = (input, base, ports, ctx) =>
     return judgeAll(input, base, observed, health);
   });
 
-/** Each broker that clients are sent to is asked from here: what it says on its own host proves no way to it. */
+/** Probes every registered broker from this host. A broker that is healthy on its own host may still be unreachable. */
 export const cluster: Check<BrokerOptions> = (input, base, ports, ctx) =>
   timed(input.service, async () => {
     const { service, options } = input;

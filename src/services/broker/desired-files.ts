@@ -1,4 +1,4 @@
-/** The broker's settings, its memory and its unit, as text. */
+/** Renders the broker's configuration, memory settings and systemd unit. */
 import type { FileWant } from '../../model/want.ts';
 import { metadataUri } from '../bookkeeper/registry.ts';
 import { shareOf, unitFile } from '../common/desired-files.ts';
@@ -18,18 +18,18 @@ import { placesOf, unit } from './places.ts';
 
 export interface FilesInput {
   readonly options: BrokerOptions;
-  /** Pulsar's name of it. */
+  /** The cluster's name in Pulsar. */
   readonly cluster: string;
   readonly memoryBytes: number;
   readonly servers: readonly Server[];
-  /** Where clients find it. */
+  /** The address that the broker advertises to clients. */
   readonly address: string;
 }
 
-/** How long it hands its topics over before it ends, s. */
+/** How long a stopping broker may take to hand over its topics, s. */
 const drainSeconds = 60;
 
-/** A comma between the servers, where BookKeeper wants a semicolon. */
+/** The broker separates the servers with a comma, where BookKeeper uses a semicolon. */
 const storeUrl = (servers: readonly Server[]): string => `zk:${servers.map(nameOfServer).join(',')}`;
 
 const configFile = ({ options, cluster, servers, address }: FilesInput): FileWant =>
@@ -46,14 +46,14 @@ const configFile = ({ options, cluster, servers, address }: FilesInput): FileWan
       ['managedLedgerDefaultWriteQuorum', options.write_quorum],
       ['managedLedgerDefaultAckQuorum', options.ack_quorum],
       ['brokerShutdownTimeoutMs', drainSeconds * 1000],
-      // So long a message waits for a bookie that lost its power before it goes to another one; Pulsar's own 30 s is a long silence.
+      // How long a message waits for a bookie that lost power before it goes to another. Pulsar's 30 s is a long stall.
       ['bookkeeperClientTimeoutInSeconds', 10],
       ...Object.entries(options.settings),
     ],
     `a broker of ${cluster}`,
   );
 
-/** Everything that a broker is configured with; a restart takes all of it up. */
+/** All configuration files of a broker. A restart applies all of them. */
 export const renderFiles = (input: FilesInput): readonly FileWant[] => {
   const { options, memoryBytes } = input;
   const places = placesOf(options);
@@ -63,7 +63,7 @@ export const renderFiles = (input: FilesInput): readonly FileWant[] => {
     distribution: places,
     properties: [
       ...clientProperties,
-      // Its own shutdown is the last that writes a line.
+      // Keeps logging alive until the broker's own shutdown has written its last line.
       '-Dlog4j.shutdownHookEnabled=false',
       ...pulsarLogging(places.home, unit.logDirectory, 'broker'),
     ],
@@ -84,7 +84,7 @@ export const renderFiles = (input: FilesInput): readonly FileWant[] => {
   ];
 };
 
-/** Makes the metadata of a new Pulsar cluster, and does no harm where it is. The bookies' own is theirs. */
+/** Creates the metadata of a new Pulsar cluster; harmless if it exists. The bookies create BookKeeper's metadata. */
 export const initialiseCommand = ({
   options,
   cluster,

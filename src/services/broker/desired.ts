@@ -1,4 +1,4 @@
-/** What a broker's stage should look like: level-triggered, written up to what is not observable yet. Pure. */
+/** The desired state of a broker. It is level-triggered, and stops at the first thing that cannot be observed yet. Pure. */
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -22,7 +22,9 @@ import { isAt } from './verdict-messages.ts';
 
 type Input = ProfileInput<BrokerOptions>;
 
-/** A restart mends nothing that others lack, and would lose what the broker still has in memory. */
+/**
+ * Holds restarts while ZooKeeper or bookies are missing: a restart would fix nothing, and lose the broker's memory state.
+ */
 const restartRule = (
   { ensemble }: BrokerOptions,
   metadata: Metadata | undefined,
@@ -33,7 +35,7 @@ const restartRule = (
   return { restart: 'governed', restartBecause: 'its topics move: one host of the cluster at a time' };
 };
 
-/** One that still renews its entry in ZooKeeper is alive: what its port waits for may be others. */
+/** A broker that is still registered in ZooKeeper is alive. Its silent port may be waiting for other services. */
 const hangIn = (input: Input, { identity }: Facts, { unit, silent, zookeeper }: Observed): Hang => {
   const address = lastKnown(identity)?.value.address;
   const brokers = metadataOf(zookeeper, clusterOf(input))?.brokers;
@@ -48,7 +50,7 @@ const untilBookies = (ensemble: number, { writable, readOnly, known }: Registry)
   const more = `${ensemble - writable.length} more bookies`;
   const whom = away.length === 0 ? [more] : away;
   const because = `${writable.length} do, ${readOnly.length} are read-only, and a topic is spread over ${ensemble}`;
-  // Full disks are mended by settings, which the bookies take up by turns: these would wait for this very host to be well.
+  // Idle wait: bookies apply the settings that fix full disks in turns, and would otherwise wait for this host to be well.
   return [{ ...waitFor('barrier', `${ensemble} bookies take writes`, whom, because), idle: true }];
 };
 
@@ -108,14 +110,14 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   ];
 };
 
-/** `<service>` is ready when its broker answers and has where to store. */
+/** `<service>` is ready when its broker answers and has enough writable bookies. */
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => [
   stageOf(input, facts, observed.missing, wantsOf(input, facts, observed)),
   ...hungStages(hangIn(input, facts, observed), facts),
   ...listensStages(input.service, facts.state, observed.unit, observed.listens, observed.version),
 ];
 
-/** The files of such a broker on a made-up host. */
+/** Renders the broker's files for a sample host. */
 export const render = (input: Input, { host, identity, voters }: Specimen): readonly FileWant[] =>
   renderFiles({
     options: input.options,

@@ -1,4 +1,7 @@
-/** Has the broker write a message and read it back. One probe at a time: without bookies it keeps each for a minute. */
+/**
+ * Probes a broker's health: it writes a message and reads it back. Only one probe runs at a time, because a broker without
+ * bookies holds each for a minute.
+ */
 import type { Http } from '../../host/http/port.ts';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
 import { messageOf } from '../../lib/message.ts';
@@ -7,21 +10,21 @@ import { ProviderError } from '../../model/errors.ts';
 import type { Instant } from '../../model/time.ts';
 
 export type Health =
-  /** `text`: what it says where it is not well. */
+  /** `text`: the response body of an unhealthy broker. */
   | { readonly kind: 'answer'; readonly status: number; readonly text: string }
-  /** It does not let the agent in, and may well be healthy. */
+  /** The broker denies the agent access, and may well be healthy. */
   | { readonly kind: 'barred'; readonly because: string }
-  /** No answer within the time-out; the broker still works on it. */
+  /** No answer within the timeout; the broker is still working on the probe. */
   | { readonly kind: 'hangs'; readonly forMs: number }
   | { readonly kind: 'none'; readonly because: string };
 
-/** Good ones take 20 to 40 ms, the first after a start under 1 s. */
+/** A healthy probe takes 20 to 40 ms, and the first after a start under 1 s. */
 const timeoutMs = 3_000;
-/** Longer than a broker holds on to a probe that it cannot end. */
+/** Longer than a broker holds a probe that it cannot finish. */
 const abandonedMs = 70_000;
 
 export class HealthProbe {
-  /** When the probe began that has no answer yet, ms since boot, by URL. */
+  /** The start time of each unanswered probe, in ms since boot, by URL. */
   readonly #open = new Map<string, number>();
 
   async ask(http: Http, url: string, { mono }: Instant, ctx: CallContext): Promise<Health> {
@@ -38,7 +41,7 @@ export class HealthProbe {
     }
   }
 
-  /** Beyond the caller's patience: the next probe may begin as soon as the broker has let go of this one. */
+  /** Waits beyond the caller's timeout, so that the next probe can start as soon as the broker has released this one. */
   async #wait(http: Http, url: string): Promise<Health> {
     const limits = { signal: new AbortController().signal, deadlineMs: abandonedMs };
     try {

@@ -1,4 +1,4 @@
-/** Looks at this host's broker, its ZooKeeper and the bookies that are registered there. */
+/** Observes this host's broker, its ZooKeeper and the bookies that are registered there. */
 import type { CallContext } from '../../model/call.ts';
 import { askItself, lookAtProcess, missingOf, type Started } from '../common/look.ts';
 import { versionOf as installedVersion } from '../java/look.ts';
@@ -12,7 +12,7 @@ import { agentToken, isBarred, showing } from './token.ts';
 
 type Input = ProfileInput<BrokerOptions>;
 
-/** Shorter than what a profile is given: a broker that stands still must not hide what else is seen, ms. */
+/** Timeout, ms. Shorter than the profile's own, so that a hung broker does not hide the other observations. */
 const answerMs = 900;
 
 export const webUrl = ({ web_port }: Listens, path: string): string =>
@@ -47,7 +47,7 @@ const versionOf = async (
   return body.trim();
 };
 
-/** Never throws, unless the caller aborts. `started`: where somebody else looks at the process, too. */
+/** Never throws, unless the caller aborts. `started`: lets a caller share its own look at the process. */
 export const observe = async (
   input: Input,
   base: BaseFacts,

@@ -1,4 +1,4 @@
-/** What one look at this host's broker told, and the metadata that it lives from. */
+/** The result of observing this host's broker, and the metadata that the broker depends on. */
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import { type Registry, registryOf, registryPaths } from '../bookkeeper/registry.ts';
@@ -8,21 +8,21 @@ import type { ZnodePaths } from '../zookeeper/znodes.ts';
 import type { Listens } from './places.ts';
 
 export interface Observed {
-  /** What of the distribution is missing, by path. */
+  /** The paths of the distribution that are missing. */
   readonly missing: readonly string[];
   readonly unit: Reading<UnitState>;
-  /** Its process, which may be older than its options. */
+  /** Where the running process listens. It may have started with older options. */
   readonly listens: Listens;
-  /** ZooKeeper's servers by the settings that were written last. */
+  /** The ZooKeeper servers in the configuration file that was written last. */
   readonly written: readonly Server[];
-  /** Which one answers on its web port, or is installed where that lets nobody in; it says nothing about messages. */
+  /** The version that its web port reports, or the installed one if access is denied. No proof that messages flow. */
   readonly version: Reading<string>;
-  /** Its port is open, or full, and it says nothing. */
+  /** The broker's port is open, or its backlog is full, but it does not answer. */
   readonly silent?: true;
   readonly zookeeper: Reached;
 }
 
-/** The first thing that an initialisation makes, and the last. */
+/** The first and the last znode that an initialisation creates. */
 const marks = (cluster: string): readonly string[] => [
   `/admin/clusters/${cluster}`,
   '/admin/partitioned-topics/pulsar/system/persistent/transaction_coordinator_assign',
@@ -37,7 +37,7 @@ export const pathsFor = (cluster: string): ZnodePaths => {
 
 export interface Metadata {
   readonly bookies: Registry;
-  /** That of this Pulsar cluster is whole. */
+  /** This Pulsar cluster's metadata is complete. */
   readonly initialised: boolean;
   /** Brokers that clients are sent to: "10.0.0.1:8080". */
   readonly brokers: readonly string[];

@@ -1,4 +1,4 @@
-/** What may be said about a broker in the configuration. */
+/** The configuration options of a broker, and their validation. */
 import * as z from 'zod';
 import { needProblems } from '../common/bounds.ts';
 import { absolute, memory, port, restartHung, settings, user } from '../common/options.ts';

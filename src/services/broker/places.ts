@@ -1,4 +1,4 @@
-/** Where a broker's files are. */
+/** The paths and unit name of a broker. */
 import type { Names } from '../common/desired-listens.ts';
 import { unitPlaces } from '../common/places.ts';
 import { type Distribution, distributionOf } from '../java/places.ts';
@@ -7,7 +7,7 @@ import type { BrokerOptions } from './options.ts';
 export const unit = unitPlaces('broker');
 export const { unitName } = unit;
 
-/** Where its agent asks it. */
+/** Where the agent reaches the broker. */
 export type Listens = Pick<BrokerOptions, 'web_port'>;
 
 export const listensNames: Names<Listens> = { web_port: 'webServicePort' };

@@ -1,4 +1,4 @@
-/** Which settings of broker.conf the agent keeps to itself, and why an operator may not set them. */
+/** The settings of broker.conf that the agent manages, and why an operator may not set them. */
 
 const reasons: readonly { readonly pattern: RegExp; readonly because: string }[] = [
   {
@@ -15,6 +15,6 @@ const reasons: readonly { readonly pattern: RegExp; readonly because: string }[]
   { pattern: /^brokershutdowntimeoutms$/, because: 'systemd has to wait for longer than the broker' },
 ];
 
-/** Why the agent keeps it; undefined when an operator may set it. */
+/** Why the setting is reserved; undefined if an operator may set it. */
 export const reservedBecause = (key: string): string | undefined =>
   reasons.find(({ pattern }) => pattern.test(key.trim().toLowerCase()))?.because;

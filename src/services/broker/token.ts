@@ -1,26 +1,26 @@
-/** By what brokers that ask for a token let the agent in: one of the cluster's secret. */
+/** Picks the token from the cluster's secret with which the agent authenticates to brokers. */
 import type { Http } from '../../host/http/port.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Secret, SecretBundle } from '../../model/secret.ts';
 
-/** That of programs; undefined where the brokers let everybody in. */
+/** The applications' token; undefined if the brokers need no authentication. */
 export const clientToken = (bundle: SecretBundle | undefined): Secret | undefined =>
   bundle?.credentials['pulsar-client']?.password;
 
-/** One of its own, because only a super-user may try a broker's health where there is authorisation. */
+/** The agent prefers its own token: with authorisation on, only a super-user may run a broker's health check. */
 export const agentToken = ({ secrets }: Pick<Facts, 'secrets'>): Secret | undefined => {
   const bundle = lastKnown(secrets)?.value;
   return bundle?.credentials['pulsar-admin']?.password ?? clientToken(bundle);
 };
 
-/** Each request shows it. */
+/** Adds the token to every request. */
 export const showing = (token: Secret | undefined, http: Http): Http =>
   token === undefined
     ? http
     : { request: (request, ctx) => http.request({ ...request, bearer: [token] }, ctx) };
 
-/** It answers, and not this question from whoever asks. */
+/** The broker answers, but denies this caller the request. */
 export const isBarred = (status: number): boolean => status === 401 || status === 403;
 
 export const barredBecause = (facts: Pick<Facts, 'secrets'>): string => {

@@ -1,4 +1,4 @@
-/** Judges whether clients of the cluster find a broker that takes their messages and gives them back. Pure. */
+/** Checks that the cluster's clients can find a broker that accepts and delivers their messages. Pure. */
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
@@ -7,14 +7,14 @@ import type { Observed } from './observed.ts';
 
 /** One broker as this host reaches it, and as its own agent sees it. */
 export interface AskedBroker {
-  /** As ZooKeeper has it: "10.0.0.1:8080". */
+  /** The broker's name in ZooKeeper: "10.0.0.1:8080". */
   readonly name: string;
   readonly health: Health;
-  /** It answers on its own host; undefined when its agent is not heard. */
+  /** Whether the broker answers on its own host; undefined if its agent does not report. */
   readonly answers: boolean | undefined;
 }
 
-/** A host that has a broker, by the word of its agent. */
+/** A host whose agent reports a broker. */
 export interface BrokerHost {
   readonly instance: string;
   readonly address: string;
@@ -36,13 +36,13 @@ export const brokerHosts = (
   return [...(self !== undefined && runsHere ? [{ ...self, ...own }] : []), ...others];
 };
 
-/** `name`: as ZooKeeper has it. */
+/** `name`: the broker's name in ZooKeeper. */
 export const isAt = (name: string, address: string): boolean => name.startsWith(`${address}:`);
 
 export const answersOf = (hosts: readonly BrokerHost[], name: string): boolean | undefined =>
   hosts.find(({ address }) => isAt(name, address))?.answers;
 
-/** Those to whom no client is sent. */
+/** Hosts whose broker is not registered, and so gets no clients. */
 const unlisted = (hosts: readonly BrokerHost[], brokers: readonly AskedBroker[]): readonly string[] =>
   hosts
     .filter(({ address }) => !brokers.some(({ name }) => isAt(name, address)))
@@ -51,9 +51,9 @@ const unlisted = (hosts: readonly BrokerHost[], brokers: readonly AskedBroker[])
 const isGood = ({ health }: AskedBroker): boolean => health.kind === 'answer' && health.status === 200;
 
 /**
- * Not reached from here, which may be the fault of the way: unless its own agent says that it is down. One that hangs while
- * its agent is heard is reached. One that does not let the agent in says nothing of
- * messages.
+ * Whether the probe is inconclusive. A broker that is not reached from here may be behind a network fault, unless its own
+ * agent says that it is down. A broker that hangs while its agent reports counts as reached. A broker that denies the agent
+ * access shows nothing about messages.
  */
 const isUnheard = ({ health, answers }: AskedBroker): boolean =>
   health.kind === 'none'
@@ -65,7 +65,7 @@ const troubleOf = ({ name, health }: AskedBroker): string => {
   return `${name}: ${health.kind === 'answer' ? `HTTP ${health.status}: ${health.text}` : health.because}`;
 };
 
-/** `brokers` undefined: ZooKeeper did not tell who they are. */
+/** `brokers` is undefined if ZooKeeper did not return the list. */
 export const judgeMessages = (
   brokers: readonly AskedBroker[] | undefined,
   hosts: readonly BrokerHost[],

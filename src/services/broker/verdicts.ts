@@ -1,9 +1,12 @@
-/** Judges what the checks saw. Pure: what others lack is said to be theirs, because no restart of a broker mends it. */
+/**
+ * Turns a broker's observations into check results. A fault of another service is named as such, because a broker restart
+ * would not fix it. Pure.
+ */
 import { type Judgement, judge } from '../common/judgement.ts';
 import type { Health } from './health.ts';
 import type { Metadata } from './observed.ts';
 
-/** Whose fault a bad probe is; undefined when it is nobody else's. */
+/** The fault in another service that explains a failed probe; undefined if there is none. */
 const elsewhere = (metadata: Metadata | undefined, ensemble: number): string | undefined => {
   if (metadata === undefined) return 'ZooKeeper does not serve';
   if (!metadata.initialised) return 'the metadata of the cluster is not there';
