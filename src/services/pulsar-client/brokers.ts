@@ -1,4 +1,4 @@
-/** The brokers that clients are told of: those that an option names, or this cluster's own. Pure. */
+/** Chooses the brokers for the clients' configuration: those that an option names, or this cluster's own. Pure. */
 
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -7,7 +7,7 @@ import { optionsSchema as brokerSchema } from '../broker/options.ts';
 import type { ClientOptions } from './options.ts';
 import { brokerServices } from './options.ts';
 
-/** Of a service and of the web. */
+/** The broker service URL and the web service URL. */
 export interface Urls {
   readonly service: string;
   readonly web: string;
@@ -23,13 +23,13 @@ export const urlsOf = (
   return { service: `pulsar://${at(port ?? own.port)}`, web: `http://${at(web_port ?? own.web_port)}` };
 };
 
-/** By the text of a client.conf: "http://a:8080,b:8080" → a:8080 and b:8080. */
+/** The brokers in the text of a client.conf: "http://a:8080,b:8080" → a:8080 and b:8080. */
 export const writtenIn = (text: string | undefined): readonly string[] =>
   /^webServiceUrl=http:\/\/(\S+)$/m.exec(text ?? '')?.[1]?.split(',') ?? [];
 
 /**
- * Sorted. A host that is silent stays as it is written: a client tries another one by itself, and its file must not change
- * with each restart of an agent.
+ * The brokers' hosts, sorted. A listed host whose agent does not answer stays listed: a client tries another broker by
+ * itself, and its file must not change at every agent restart.
  */
 export const hostsOf = (
   { brokers }: ClientOptions,

@@ -1,4 +1,4 @@
-/** Looks a topic up as a client on this host would, by each broker that its file names. */
+/** Checks the client configuration: looks up a topic at each broker in client.conf, as a client on this host would. */
 import type { HttpAnswer } from '../../host/http/port.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -12,7 +12,7 @@ import type { ClientOptions } from './options.ts';
 
 const answerMs = 2_000;
 
-/** Why a broker told no owner of the topic; undefined when it did. */
+/** Why a broker did not name the topic's owner; undefined if it did. */
 type Trouble = string | undefined;
 
 const lookUp = async (
@@ -35,7 +35,7 @@ const lookUp = async (
   }
 };
 
-/** By broker. */
+/** `looked`: the result for each broker. */
 export const judgeLookup = (looked: ReadonlyMap<string, Trouble>): Judgement => {
   const say = judge(
     'lookup',

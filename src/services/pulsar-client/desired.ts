@@ -1,4 +1,6 @@
-/** What Pulsar's clients on a host are given: where the brokers are, and a token that only they read. Pure. */
+/**
+ * The desired files for Pulsar's clients on a host: the brokers' addresses, and a token that only the clients read. Pure.
+ */
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Secret } from '../../model/secret.ts';
@@ -77,7 +79,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
   stageOf(input, facts, observed.missing, wantsOf(input, facts, observed)),
 ];
 
-/** The files of such clients on a made-up host. */
+/** Renders the clients' files for a sample host. */
 export const render = (input: Input, { voters, secrets }: Specimen): readonly FileWant[] => {
   const members = voters.members.map(({ address }) => address);
   return filesOf(input, input.options.brokers ?? members, clientToken(secrets));

@@ -1,4 +1,4 @@
-/** Profile `pulsar-client`: no service; programs on the host find the brokers, and are let in. */
+/** Profile `pulsar-client`: runs no service, but gives programs on the host the brokers' addresses and a token. */
 import type { Profile } from '../profile.ts';
 import { check } from './check.ts';
 import { desired, render } from './desired.ts';

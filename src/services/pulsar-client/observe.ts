@@ -1,11 +1,11 @@
-/** Looks at what is written for the clients of this host. */
+/** Reads this host's current Pulsar client configuration. */
 import type { Reading } from '../../model/reading.ts';
 import { attempt, missingOf } from '../common/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import type { ClientOptions } from './options.ts';
 
 export interface Observed {
-  /** What of the distribution is missing, by path. */
+  /** The paths of the distribution that are missing. */
   readonly missing: readonly string[];
   /** The text of client.conf; undefined where there is none. */
   readonly conf: Reading<string | undefined>;

@@ -1,4 +1,4 @@
-/** What may be said about Pulsar's clients on a host in the configuration. */
+/** The configuration options for Pulsar's clients on a host, and their validation. */
 
 import * as z from 'zod';
 import type { AgentConfig } from '../../model/config.ts';
