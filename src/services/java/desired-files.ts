@@ -1,4 +1,4 @@
-/** What only a Java service has: its properties, its memory and its command line. Pure. */
+/** Renders what every Java service needs: a properties file, memory settings and a command line. Pure. */
 import type { FileWant } from '../../model/want.ts';
 import { textFile } from '../common/desired-files.ts';
 import { mib, type Settings } from '../common/options.ts';
@@ -8,7 +8,7 @@ import type { Distribution } from './places.ts';
 /** A backslash begins an escape in this format. */
 const escaped = (value: Settings[string]): string => String(value).replaceAll('\\', '\\\\');
 
-/** Java properties. Of a key that is there twice the later value counts, at the place of the first. */
+/** A Java properties file. A repeated key gets its last value, at the position of its first occurrence. */
 export const propertiesFile = (
   path: string,
   settings: readonly (readonly [string, Settings[string]])[],
@@ -37,7 +37,7 @@ export const environmentFile = ({ environmentPath }: UnitPlaces, { heap, direct 
   return textFile(environmentPath, `JVM_FLAGS=${flags.join(' ')}\n`, "memory by the host's size");
 };
 
-/** Where the logging that Pulsar's distribution brings writes: to the unit's output, and so to the journal. */
+/** Sends the log of Pulsar's distribution to the unit's output, and so to the journal. */
 export const pulsarLogging = (home: string, logDirectory: string, name: string): readonly string[] => [
   `-Dlog4j.configurationFile=${home}/conf/log4j2.yaml`,
   `-Dpulsar.log.dir=/var/log/${logDirectory}`,
@@ -45,10 +45,10 @@ export const pulsarLogging = (home: string, logDirectory: string, name: string):
   '-Dpulsar.log.appender=Console',
 ];
 
-/** What ends after some seconds is not worth the second compiler. */
+/** Flags for a command that ends within seconds, for which the second JIT compiler does not pay off. */
 export const shortLived: readonly string[] = ['-Xmx128m', '-XX:TieredStopAtLevel=1'];
 
-/** For a command that runs once: the file that the distribution's logging opens in any case holds nothing. */
+/** Logging for a one-off command. The distribution always opens a log file, so that file is /dev/null. */
 export const onceLogging = (home: string): readonly string[] => [
   `-Dlog4j.configurationFile=${home}/conf/log4j2.yaml`,
   '-Dpulsar.log.dir=/dev',
@@ -66,10 +66,10 @@ const opened = [
   'jdk.management/com.sun.management.internal',
 ];
 
-/** Nodes of up to 10 MiB instead of 1: servers and clients of ZooKeeper each refuse what is larger. As Pulsar's scripts have it. */
+/** Allows znodes of 10 MiB instead of 1, as Pulsar's scripts do. ZooKeeper's servers and clients each enforce the limit. */
 export const largeNodes = '-Djute.maxbuffer=10485760';
 
-/** For bookies and brokers: clients of ZooKeeper that reach for Java's own buffers. As Pulsar's scripts have them. */
+/** Flags for bookies and brokers, as in Pulsar's scripts. Both are ZooKeeper clients, and access Java's internal buffers. */
 export const clientProperties: readonly string[] = [
   '-Djava.net.preferIPv4Stack=true',
   largeNodes,
@@ -83,11 +83,11 @@ export interface JavaCommand {
   readonly java: string;
   readonly distribution: Distribution;
   readonly properties: readonly string[];
-  /** Its class, then what it is given. */
+  /** The main class, then its arguments. */
   readonly main: readonly string[];
 }
 
-/** Java itself, so that its process is the one that systemd sees and signals. */
+/** Runs Java directly, so that systemd tracks and signals the JVM itself. */
 export const commandOf = ({ java, distribution, properties, main }: JavaCommand): readonly string[] => [
   java,
   '$JVM_FLAGS',

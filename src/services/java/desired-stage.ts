@@ -1,4 +1,4 @@
-/** The stage of a Java service, with what the image has to bring. Pure. */
+/** Builds the stage of a Java service, with the prerequisites that the machine image must provide. Pure. */
 import type { Facts } from '../../model/facts.ts';
 import type { DesiredStage, Want } from '../../model/want.ts';
 import { missingKeys, peerKeyUse } from '../common/desired-secret.ts';

@@ -1,9 +1,11 @@
-/** The version of a Java service that does not tell it. */
+/** Finds the installed version of a Java service that does not report it. */
 import type { Files } from '../../host/files/port.ts';
 import { listIf } from '../common/look.ts';
 import type { Distribution } from './places.ts';
 
-/** By the name of a jar, for services that do not tell it: `bookkeeper-server` of org.apache.bookkeeper-bookkeeper-server-4.17.2.jar. */
+/**
+ * Reads the version from a jar's name. `jar` is `bookkeeper-server` for org.apache.bookkeeper-bookkeeper-server-4.17.2.jar.
+ */
 export const versionOf = async (
   files: Files,
   { libraries }: Pick<Distribution, 'libraries'>,

@@ -1,4 +1,4 @@
-/** What may be said about every Java service, and what speaks against it. */
+/** The configuration options that all Java services share, and their validation. */
 import * as z from 'zod';
 import type { AgentConfig } from '../../model/config.ts';
 import {
@@ -13,7 +13,7 @@ import type { ProfileInput } from '../profile.ts';
 
 export const java = (least: number) => absolute.default('/usr/bin/java').describe(`Java ${least} or later`);
 
-/** Of a service that is in Pulsar's distribution and has one of its own. */
+/** The options of a service that ships both in Pulsar's distribution and in its own. */
 export const distribution = (name: 'ZooKeeper' | 'BookKeeper', leastJava: number) => {
   const own = name.toLowerCase();
   return {
@@ -40,7 +40,7 @@ const memoryProblems = (
     ? []
     : ['heap: heap and direct memory do not fit into host.memory'];
 
-/** What speaks against a service's options, whichever it is. `ports`: those that it listens on. */
+/** The validation that all Java services share. `ports`: the ports that the service listens on. */
 export const commonProblems = (
   { options, config }: ProfileInput<MemoryOptions & { readonly settings: Settings }>,
   ports: { readonly [name: string]: number },

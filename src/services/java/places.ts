@@ -1,12 +1,12 @@
-/** Where the parts of a Java service are, by the layout of its distribution. */
+/** The paths of a Java service, depending on the layout of its distribution. */
 
-/** `pulsar`: Pulsar's distribution, which has all of them; `apache`: the service's own. */
+/** `pulsar`: Pulsar's distribution, which contains all the services. `apache`: the service's own distribution. */
 export type Layout = 'pulsar' | 'apache';
 
 export interface Distribution {
   readonly home: string;
   readonly user: string;
-  /** Its directory makes the distribution: without it there is none. */
+  /** The directory of the jars. Without it, the distribution counts as missing. */
   readonly libraries: string;
 }
 
@@ -16,7 +16,7 @@ interface Given {
   readonly user?: string | undefined;
 }
 
-/** `own`: what its own distribution calls itself. */
+/** `own`: the name of the service's own distribution. */
 export const distributionOf = ({ layout, home, user }: Given, own: string): Distribution => {
   const name = layout === 'pulsar' ? 'pulsar' : own;
   const top = home ?? `/opt/${name}`;
