@@ -1,4 +1,4 @@
-/** The present configuration and what was made of it; replaced as a whole at a reload, kept when that fails. */
+/** Holds the current configuration and the objects built from it. A reload replaces all of them, or none if it fails. */
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import type { PeerStatus } from '../model/peer.ts';
@@ -10,7 +10,7 @@ import type { Governor } from './governor.ts';
 import { earlyStatus, type FirstFacts, ownStatus } from './own-status.ts';
 import type { Snapshot } from './snapshot.ts';
 
-/** What a configuration becomes once the host knows who it is. */
+/** The objects built from a configuration once the host's identity is known. */
 export interface Assembled {
   readonly config: AgentConfig;
   readonly services: readonly BoundService[];
@@ -21,47 +21,47 @@ export interface Assembled {
 
 export interface Loaded {
   readonly config: AgentConfig;
-  /** Of the files that it was read from. */
+  /** Digest of the configuration files. */
   readonly digest: string;
 }
 
-/** Told of each pass's facts; answers whether what the peers may learn has changed. */
+/** Called with each pass's facts. Returns whether the status shown to peers has changed. */
 export type See = (facts: Facts, assembled: Pick<Assembled, 'config' | 'services' | 'governor'>) => boolean;
 
 export interface AgentDeps<L extends Loaded, A extends Assembled> {
   readonly load: () => Promise<L>;
-  /** `before`: what ran until a reload. */
+  /** `before`: the assembly that a reload replaces. */
   readonly assemble: (loaded: L, see: See, signal: AbortSignal, before: A | undefined) => Promise<A>;
-  /** Why what runs here may not be replaced by this; undefined when it may. `facts`: the newest. */
+  /** Why `next` must not replace `before`; undefined if it may. `facts`: the newest facts. */
   readonly objection?: (next: A, before: A, facts: Facts | undefined) => Error | undefined;
   /** The state as it is on disk. */
   readonly saved: () => AgentState;
 }
 
-/** What the daemon's other parts see of it. */
+/** The agent as the daemon's other parts see it. */
 export interface PresentAgent {
   readonly config: AgentConfig;
   readonly assembled: Assembled | undefined;
-  /** Of the configuration's files in force. */
+  /** Digest of the configuration files in force. */
   readonly digest: string;
-  /** Of the newest pass, finished or not. */
+  /** The facts of the newest pass, finished or not. */
   readonly facts: Facts | undefined;
   readonly status: PeerStatus | undefined;
-  /** What was read last, also while the first pass is under way. */
+  /** The latest readings. Also available while the first pass is still running. */
   readonly latest: FirstFacts | undefined;
-  /** What the peers are told: `status`, and before the first pass ends what is known by then. */
+  /** The status sent to peers: `status`, or what is known so far until the first pass ends. */
   readonly told: PeerStatus | undefined;
   /** `hooked`: a failover hook came since the last cycle. */
   run(signal: AbortSignal, progress?: Progress, hooked?: boolean): Promise<Snapshot>;
-  /** What a cycle would do now; after the one that runs. */
+  /** Plans what a cycle would do now. Waits for a running cycle to end first. */
   plan(signal: AbortSignal): Promise<Plan>;
   /** Rejects and keeps everything as it was when the new configuration is wrong. */
   reload(signal: AbortSignal): Promise<void>;
 }
 
 /**
- * What a peer had better hear of at once. What grows with time or with each write is read when it is asked for: were it
- * news, a cluster under load would keep all its agents awake; so would an effect that fails again and again, by its time.
+ * The part of the status whose change should wake the peers. Values that grow with time or with each write are left out, or
+ * a cluster under load would keep all its agents awake. So is `at`, which changes each time a failing effect is retried.
  */
 const newsOf = (status: PeerStatus | undefined): string =>
   JSON.stringify({ status }, (key, value: unknown) =>
@@ -75,9 +75,9 @@ export class Agent<L extends Loaded, A extends Assembled> implements PresentAgen
   #facts: Facts | undefined;
   #status: PeerStatus | undefined;
   #news = '';
-  /** A plan made while a cycle acts would show half of what it does. */
+  /** Serializes plans and cycles: a plan made during a cycle would show only half of the cycle's work. */
   #turn: Promise<unknown> = Promise.resolve();
-  /** No cycle waits for a plan that somebody wants to see. */
+  /** Aborts a requested plan when a cycle starts, so that no cycle waits for it. */
   #planning = new AbortController();
 
   constructor(deps: AgentDeps<L, A>, loaded: L) {
@@ -144,7 +144,7 @@ export class Agent<L extends Loaded, A extends Assembled> implements PresentAgen
     return mine;
   }
 
-  /** What already runs is replaced only by what can run: a reference that stands for nothing shows here. */
+  /** Assembles the new configuration before it replaces the running one. That step finds references that do not resolve. */
   async reload(signal: AbortSignal): Promise<void> {
     const loaded = await this.#deps.load();
     const before = this.#assembled;
@@ -156,7 +156,7 @@ export class Agent<L extends Loaded, A extends Assembled> implements PresentAgen
     this.#loaded = loaded;
   }
 
-  /** What speaks against it may be over since the last pass. */
+  /** Throws if the reload is objected to. Reads fresh facts first: the cause may have ended since the last pass. */
   async #agree(next: A, before: A, signal: AbortSignal): Promise<void> {
     const objection = () => this.#deps.objection?.(next, before, this.#facts);
     if (objection() === undefined) return;
@@ -165,7 +165,7 @@ export class Agent<L extends Loaded, A extends Assembled> implements PresentAgen
     if (left !== undefined) throw left;
   }
 
-  /** An acknowledgement that a crash would take back is none: a full disk must not make one. */
+  /** Uses only acknowledgements that are on disk. With a full disk, a crash would take back one that is only in memory. */
   #durable(facts: Facts): Facts {
     const { acknowledged: _, closed: __, recordRead: ___, ...rest } = facts.state;
     const { acknowledged, closed, recordRead } = this.#deps.saved();

@@ -1,4 +1,7 @@
-/** Closes the guarded server, and remembers that the agent itself did: a later look tells that from a person's decision. */
+/**
+ * Closes (fences) the guarded server and records that the agent did it. Later passes can then tell this from a read_only
+ * that an operator set.
+ */
 import type { Climbed } from '../failover/effects/ladder.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { ClosedRecord, Guarded } from '../model/lease.ts';
@@ -8,9 +11,9 @@ import type { Log } from './loop.ts';
 export interface CloserDeps {
   readonly clock: Clock;
   readonly log: Log;
-  /** The ladder: never rejects; ends within F. */
+  /** Runs the closing steps (the ladder). Never rejects; ends within F. */
   readonly climb: (guarded: Guarded) => Promise<Climbed>;
-  /** Keeps on disk that the agent itself closed it. */
+  /** Records on disk that the agent itself closed the server. */
   readonly noteClosed: (closed: ClosedRecord) => Promise<void>;
   /** Starts the next cycle early. */
   readonly wake: (because: string) => void;
@@ -20,11 +23,11 @@ export class Closer {
   readonly #deps: CloserDeps;
   #running: Promise<void> | undefined;
   #closed: (ClosedRecord & { readonly mono: number }) | undefined;
-  /** It was open: what a person had closed before is not the agent's to open again. */
+  /** The server was open when the agent closed it. The agent must not reopen a server that an operator had closed. */
   #isOwn = false;
-  /** Whose closing has failed so far, though it was seen open: what that has closed in part is its own all the same. */
+  /** The opening that a failed attempt found open. What that attempt partly closed still counts as the agent's doing. */
   #tried: Opening | undefined;
-  /** When the closing unit closed what is known of. */
+  /** Time of the last closing by hostkeel-close.service that this agent has taken note of. */
   #taken: number | undefined;
 
   constructor(deps: CloserDeps) {
@@ -36,19 +39,19 @@ export class Closer {
     return this.#running;
   }
 
-  /** What was closed last and did not open since; `mono`: what was read before says nothing about afterwards. */
+  /** The last closing, unless the server has opened since. Readings from before `mono` say nothing about its state now. */
   get closed(): (ClosedRecord & { readonly mono: number }) | undefined {
     return this.#closed;
   }
 
-  /** `done` is called when nobody can write there any more. */
+  /** `done` is called once the server can take no more writes. */
   start(guarded: Guarded, because: string, done: () => void): void {
     this.#running = this.#climb(guarded, because, done).finally(() => {
       this.#running = undefined;
     });
   }
 
-  /** What the closing unit did while no agent was there; answers it when it is news. */
+  /** Takes note of a closing by hostkeel-close.service while no agent ran. Returns the record if it is new. */
   take(closed: ClosedRecord | undefined): ClosedRecord | undefined {
     if (closed === undefined || closed.since === this.#taken) return undefined;
     this.#taken = closed.since;
@@ -58,7 +61,7 @@ export class Closer {
     return closed;
   }
 
-  /** `isOwn`: nobody else had closed it before. */
+  /** `isOwn`: nobody else had closed the server before. */
   remember(closed: ClosedRecord, isOwn: boolean): void {
     const { clock, wake } = this.#deps;
     this.#isOwn = isOwn;
@@ -70,7 +73,7 @@ export class Closer {
     this.#closed = undefined;
   }
 
-  /** Once more when a pass that was under way has noted since that it is open. */
+  /** Writes the closing to disk. Called again in case a pass that was still running has since noted the server as open. */
   async note(): Promise<void> {
     const { noteClosed, log } = this.#deps;
     if (this.#closed === undefined || !this.#isOwn) return;

@@ -1,6 +1,6 @@
 /**
- * Whether something stands ready to close this host's server when its agent dies or hangs (the lease rule in
- * docs/roles.md). Whoever succeeds it counts on that: without it there is no lease.
+ * Checks that systemd is set up to close this host's server if the agent dies or hangs (the lease rule in docs/roles.md).
+ * The next primary relies on that, so there is no lease without it.
  */
 import type { Clock } from '../host/clock/port.ts';
 import type { Units } from '../host/units/port.ts';
@@ -14,9 +14,9 @@ export type Environment = { readonly [name: string]: string | undefined };
 
 const closing = 'hostkeel-close.service';
 const own = 'hostkeel.service';
-/** Between two looks, ms: each starts a process. */
+/** Interval between checks, ms. Each check starts a process. */
 const lookMs = 5_000;
-/** A busy machine may take so long to answer, ms. */
+/** Timeout for systemd's answer, ms. A busy machine may need this long. */
 const askMs = 5_000;
 
 interface Look {
@@ -24,13 +24,13 @@ interface Look {
   readonly answer: Promise<void>;
   /** Undefined while nothing is missing, or nothing is known yet. */
   missing?: string;
-  /** Why nothing is known yet, though it was asked for. */
+  /** Why nothing is known yet, although systemd was asked. */
   doubt?: string;
 }
 
 const looks = new WeakMap<Asked, Look>();
 
-/** In any path and below any wrapper. Later versions keep these words: the running agent outlives the unit files of its package. */
+/** Matches any path and any wrapper. Later versions must keep these words: a running agent outlives its unit files. */
 const closes = /\bclose-after-lease\b/;
 const startsCloser = /\b(re)?start\b.*\bhostkeel-close\b/s;
 
@@ -40,14 +40,14 @@ const undone = (unit: string): string =>
 const faultOf = ({ load, start }: UnitCommands): readonly [what: string, remedy: string] | undefined => {
   if (load === 'masked') return ['is masked', `systemctl unmask ${closing}`];
   if (load === 'not-found') return ['is not-found', 'install the package again'];
-  // Without any command it is bad-setting.
+  // A unit without any command loads as bad-setting.
   if (load !== 'loaded') return [`is ${load}`, undone(closing)];
   return start.some((command) => closes.test(command))
     ? undefined
     : ['does not run agent close-after-lease', undone(closing)];
 };
 
-/** One that was masked or removed while it ran has no commands any more: hostkeel-end.service follows its end. */
+/** A unit masked or removed while running has no commands. That is no fault: hostkeel-end.service handles its end. */
 const startsNobody = ({ load, stopPost }: UnitCommands): boolean =>
   load === 'loaded' && !stopPost.some((command) => startsCloser.test(command));
 
@@ -74,7 +74,7 @@ const lookAt = (units: Asked, now: number): Look => {
         else look.missing = missing;
       },
       (error: unknown) => {
-        // What was known stands.
+        // The previous result still applies.
         if (before === undefined || before.doubt !== undefined)
           look.doubt = `${closing} could not be asked for: ${messageOf(error)}`;
       },
@@ -84,7 +84,7 @@ const lookAt = (units: Asked, now: number): Look => {
   return look;
 };
 
-/** systemd tells whom it starts with Type=notify whether it watches it. */
+/** For a Type=notify unit, systemd says in the environment whether the watchdog is on. */
 const unwatched = ({ NOTIFY_SOCKET, WATCHDOG_USEC }: Environment): string | undefined => {
   if (NOTIFY_SOCKET === undefined)
     return `this agent runs outside of ${own}, and nobody would close the server after its end or while it hangs: end it, then ${startAgent}`;
@@ -93,7 +93,9 @@ const unwatched = ({ NOTIFY_SOCKET, WATCHDOG_USEC }: Environment): string | unde
     : undefined;
 };
 
-/** What is missing. An open server is not closed for an answer that is late, and a closed one not opened without one. */
+/**
+ * What is missing, if anything. A late answer never closes an open server; a closed server does not open without an answer.
+ */
 export const missingCloser = async (
   units: Asked,
   { open }: Pick<Guarded, 'open'>,
@@ -105,7 +107,7 @@ export const missingCloser = async (
   return unwatched(environment) ?? look.missing ?? (open ? undefined : look.doubt);
 };
 
-/** For people. It has looks of its own: no lease rests on an answer that was got for them. */
+/** The same check for display. It has its own cache, so that no lease depends on an answer fetched for display. */
 export const closerLook = (units: Asked, clock: Pick<Clock, 'now'>, environment: Environment) => {
   const apart: Asked = { commands: (names, limits) => units.commands(names, limits) };
   return async (): Promise<string | undefined> => {

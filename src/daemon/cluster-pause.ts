@@ -1,6 +1,6 @@
 /**
- * A pause of the whole cluster, and its end before its time: one more word in the role store, which any agent carries out
- * (the pause rule in docs/roles.md). Nothing is remembered here: an agent that dies in between leaves what it wrote, or nothing.
+ * Pauses the whole cluster, or ends such a pause early. Either adds one entry (a `Word`) to the role store, which any agent
+ * carries out (the pause rule in docs/roles.md). No state is kept here: an agent that dies midway has written it or has not.
  */
 import { createIfOurs } from '../failover/effects/create.ts';
 import { decodeRecord, encode } from '../failover/record/entries.ts';
@@ -19,7 +19,7 @@ import type { ClusterPauseControl, Control } from './http/routes.ts';
 import type { Log } from './loop.ts';
 import type { Snapshot } from './snapshot.ts';
 
-/** The store of an incarnation, and that what was read of it is no longer the newest. */
+/** Gives the role store of an incarnation. `expire` marks the cached reading of it as stale. */
 export interface RoleWriting {
   store(incarnation: string): RoleStore;
   expire(): void;
@@ -28,32 +28,32 @@ export interface RoleWriting {
 export interface ClusterPausesDeps {
   readonly clock: Clock;
   readonly log: Log;
-  /** Undefined before this host knows who it is. */
+  /** Undefined until the host's identity is known. */
   readonly roles: () => RoleWriting | undefined;
-  /** None before this host knows who it is. */
+  /** Empty until the host's identity is known. */
   readonly services: () => readonly Pick<BoundService, 'recovers'>[];
   readonly control: Pick<Control, 'pause' | 'resume'>;
-  /** One that begins now. */
+  /** Runs a new cycle and returns its result. */
   readonly cycle: () => Promise<Snapshot>;
 }
 
-/** How it ends is what is different in the newest word. */
+/** A pause entry. A pause is ended early by a newer entry with a different `until`. */
 type Word = Pick<ClusterPause, 'by' | 'reason' | 'until'>;
 
-/** All readings and creates of one word, ms. */
+/** Timeout for all reads and creates of one entry, ms. */
 const storeMs = 15_000;
-/** Several people may speak at once: each but the first takes the next number. */
+/** Several operators may write at once. Whoever loses the race tries the next number. */
 const attempts = 5;
-/** For how long a word is waited for to be carried out, and between two looks, ms. */
+/** How long to wait for an entry to take effect, and the polling interval, ms. */
 const carryOutMs = { all: 20_000, between: 500 };
 
 const iso = (ms: number): string => new Date(ms).toISOString();
 
-/** A number is taken by whatever stands there, also by what cannot be read. */
+/** The next free number. An entry that cannot be decoded still occupies its number. */
 const nextOf = (keys: readonly string[]): number =>
   Math.max(0, ...keys.map((key) => Number(/^pause\/(\d+)$/.exec(key)?.[1] ?? 0))) + 1;
 
-/** Whether what recovers the cluster does so now; undefined where nothing does. */
+/** Whether automatic recovery is enabled now; undefined if no service here recovers the cluster. */
 const recoveriesOf = (
   facts: Facts,
   services: readonly Pick<BoundService, 'recovers'>[],
@@ -63,7 +63,7 @@ const recoveriesOf = (
   return arbiter.kind === 'unknown' ? unknown(arbiter.because) : known(arbiter.value.enabled, arbiter.at);
 };
 
-/** It is asked only whether it can hear of it: without a quorum nothing can be switched off. */
+/** Refuses a pause that could not be carried out: without a quorum, recoveries cannot be switched off. */
 const refuseWithout = (recoveries: ReturnType<typeof recoveriesOf>): void => {
   if (recoveries === undefined)
     throw new OperatorError(
@@ -79,7 +79,7 @@ const refuseWithout = (recoveries: ReturnType<typeof recoveriesOf>): void => {
     );
 };
 
-/** What kept this cycle from switching recoveries, where it can tell. */
+/** Why this cycle could not switch recoveries on or off, if known. */
 const hindranceOf = ({ facts, plan, outcome }: Snapshot, enabled: boolean): string | undefined => {
   if (facts.roles.kind === 'unknown') return `the role store cannot be read: ${facts.roles.because}`;
   const because = decidePause(facts.roles, enabled, facts.at)?.because;
@@ -103,7 +103,7 @@ export class ClusterPauses implements ClusterPauseControl {
     return this.#carriedOut('disabled');
   }
 
-  /** Where nothing is paused, nothing is said; the pause of this agent ends in any case. */
+  /** Writes no entry if the cluster is not paused. This agent's own pause ends in any case. */
   async resume(by: string): Promise<ClusterPauseReport> {
     const { clock, control, cycle } = this.#deps;
     const { facts } = await cycle();
@@ -116,8 +116,9 @@ export class ClusterPauses implements ClusterPauseControl {
   }
 
   /**
-   * One cycle is not always enough. Its reading may fail. Or its call does: all agents carry out a word, and a bookie refuses
-   * the second of two at the same moment. Such a cycle ends with what it read before the call. `wanted` undefined: one look.
+   * Runs cycles until recoveries are as `wanted`; just one if that is undefined. One cycle is not always enough, because its
+   * reading or its call may fail: all agents carry out the entry, and a bookie refuses the second of two simultaneous calls.
+   * Such a cycle ends with what it read before the call.
    */
   async #carriedOut(wanted: 'enabled' | 'disabled' | undefined): Promise<ClusterPauseReport> {
     const { clock, roles, cycle, services } = this.#deps;
@@ -137,7 +138,7 @@ export class ClusterPauses implements ClusterPauseControl {
     }
   }
 
-  /** Answers the number of what was said; 0 where nothing had to be. */
+  /** Writes the entry and returns its number; 0 if none was needed. */
   async #say(facts: Facts, wordOf: (newest: ClusterPause | undefined) => Word | undefined): Promise<number> {
     const incarnation = lastKnown(facts.members)?.value.incarnation;
     const instance = lastKnown(facts.identity)?.value.instance;

@@ -1,4 +1,4 @@
-/** What root may ask of the daemon over its socket. */
+/** Implements the commands that root sends to the daemon over its socket. */
 import { withoutBackoff } from '../apply/record.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { StateHolder } from '../host/state/holder.ts';
@@ -20,7 +20,7 @@ export interface ControlDeps {
   readonly agent: Pick<PresentAgent, 'plan' | 'digest'> & {
     readonly assembled: Pick<Assembled, 'services'> | undefined;
   };
-  /** Of this program. */
+  /** The version of this program. */
   readonly version: string;
 }
 
@@ -33,7 +33,7 @@ const stranger = (stage: string, names: readonly string[]): OperatorError => {
   );
 };
 
-/** A host whose services hold nothing that others need may simply go. */
+/** A host can be removed without a drain if its services hold nothing that other hosts need. */
 const nothingToDrain = (names: readonly string[]): OperatorError =>
   new OperatorError(
     'refused',
@@ -41,7 +41,7 @@ const nothingToDrain = (names: readonly string[]): OperatorError =>
     'only bookies and the servers of an ensemble have to be; other hosts may go as they are',
   );
 
-/** Another program or other files plan otherwise: who asks makes that plan itself. */
+/** Another version or configuration would give another plan, so the caller has to make the plan itself. */
 const stranded = (): OperatorError =>
   new OperatorError(
     'tempfail',
@@ -49,7 +49,7 @@ const stranded = (): OperatorError =>
     `${reloadAgent}; after an upgrade: systemctl restart --no-block hostkeel`,
   );
 
-/** Somebody paused this agent alone, and for longer than the cluster. */
+/** Whether this agent has a pause of its own that lasts longer than the cluster's pause. */
 const outlasts = (own: PauseRecord | undefined, { word, until = 0 }: PauseRecord): boolean =>
   word !== undefined && own !== undefined && own.word === undefined && (own.until ?? Infinity) > until;
 
@@ -68,7 +68,7 @@ export const controlOf = ({
   async cycle() {
     const asked = clock.now().mono;
     wakeups.wake('agent once');
-    // The one under way began before the question: what it read may be older than what the caller did.
+    // Skip a cycle that began before the request: its readings may predate what the caller just did.
     for (;;) {
       const { at, snapshot, error } = await board.next();
       if (at.mono >= asked) {

@@ -1,4 +1,4 @@
-/** Gives copies of this host's data to new members: each in a unit of its own, none through this process. */
+/** Serves copies of this host's data to new members. Each copy runs in its own systemd unit, not through this process. */
 import { handOver } from '../host/processes/hand-over.ts';
 import type { PresentAgent } from './agent.ts';
 import type { Copies } from './http/copies.ts';

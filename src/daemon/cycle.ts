@@ -1,6 +1,6 @@
 /**
- * One cycle: passes of read, plan, act, read again, until a pass changes nothing or waits for others.
- * What a pass cannot finish, the next cycle does: nothing here is remembered but through the state.
+ * Runs one cycle: passes of read, plan and act, repeated until a pass changes nothing or waits for other hosts. The next
+ * cycle does what this one could not finish. Progress is carried over only through the saved state.
  */
 import type { Collector, Freshness } from '../facts/collect.ts';
 import type { Clock } from '../host/clock/port.ts';
@@ -21,9 +21,9 @@ import type { Governor } from './governor.ts';
 import { isConverged, type Snapshot } from './snapshot.ts';
 import { calm, isNews, trackUrgency, type Urgency } from './urgency.ts';
 
-/** Told while a cycle runs: a package's installation alone may take longer than anyone looks at silence. */
+/** Reports progress during a cycle. Installing a package alone may take too long to show nothing. */
 export interface Progress {
-  /** A step begins; in words, without secrets. */
+  /** A step begins. `words` describes it and contains no secrets. */
   doing(words: string): void;
   /** A pass ended, and another follows. */
   passed(outcome: Outcome): void;
@@ -39,13 +39,13 @@ export interface Engine {
     facts: Facts,
     grants: ReadonlySet<string>,
   ) => Plan;
-  /** Saves the state as it goes; answers the outcome of this pass. */
+  /** Saves the state as it goes. Returns the outcome of this pass. */
   readonly apply: (plan: Plan, ctx: CallContext, doing?: Progress['doing']) => Promise<Outcome>;
   readonly state: () => AgentState;
   readonly remember: (facts: Facts) => Promise<void>;
 }
 
-/** What only a daemon can tell: the lease of its server, and what a person asked it for. */
+/** Facts that only a daemon has: its server's lease, and operators' requests. */
 export type OwnFacts = Pick<Facts, 'lease' | 'failedSwitchover' | 'promotion' | 'rebuild' | 'dataBytes'>;
 
 export interface CycleDeps {
@@ -55,25 +55,25 @@ export interface CycleDeps {
   readonly collector: Collector;
   readonly engine: Engine;
   readonly governor: Governor;
-  /** What is to be said to the cloud while it waits for this host's word. */
+  /** Stages that answer the cloud while it waits for this host. */
   readonly awaited?: (facts: Facts) => readonly DesiredStage[];
   readonly check: (base: BaseFacts, ctx: CallContext) => Promise<readonly Verdict[]>;
-  /** Told after each reading, so that peers see this host's news before the cycle ends; answers whether it is news. */
+  /** Called after each reading, so that peers see changes before the cycle ends. Returns whether the status changed. */
   readonly see: (facts: Facts) => boolean;
   readonly own?: () => OwnFacts;
-  /** Told at the beginning of each pass: what the one before it saw of the host counts no longer. */
+  /** Called at the start of each pass, to discard what the previous pass read of the host. */
   readonly anew?: () => void;
 }
 
 /** More passes than any chain of wants needs; a cycle that uses them all oscillates, which is a bug of ours. */
 const maxPasses = 60;
-/** One reading of everything outside, ms. */
+/** Timeout for one reading of all external sources, ms. */
 const readDeadlineMs = 12_000;
-/** All checks together, ms. */
+/** Timeout for all checks together, ms. */
 const checkDeadlineMs = 5_000;
-/** Between passes while a local service comes up, ms: a tenth of the time that it has taken, the least while the writes move. */
+/** Delay between passes while a local service starts, ms: a tenth of the wait so far, or `least` while the primary moves. */
 const localPausesMs = { least: 250, most: 1_000 };
-/** ms that a cycle waits for a local service: its end is what the host tells of itself. */
+/** How long a cycle waits for a local service, ms. Limited because the host reports its state at the end of a cycle. */
 const localWaitMs = 15_000;
 
 const localPauseMs = (waitedMs: number, urgent: boolean): number =>
@@ -82,7 +82,7 @@ const localPauseMs = (waitedMs: number, urgent: boolean): number =>
 const waitsLocally = (plan: Plan): boolean =>
   plan.stages.some((s) => s.stop?.kind === 'wait' && s.stop.scope === 'local');
 
-/** `members`: the last list. While the writes move, the store is asked in each pass. */
+/** `members`: the last known list. While the primary moves, the role store is read in each pass. */
 const freshnessOf = (
   config: AgentConfig,
   {
@@ -105,7 +105,7 @@ export class Cycle {
   readonly #deps: CycleDeps;
   /** Whether the last cycle converged: decides how fresh readings must be. */
   #converged = false;
-  /** This host has news: the next question to the peers wakes them. */
+  /** This host's status has changed, so the next request to the peers wakes them. */
   #wakePeers = false;
   #urgency: Urgency = calm;
   /** ms since boot: when the last failover hook came. */
@@ -115,12 +115,12 @@ export class Cycle {
     this.#deps = deps;
   }
 
-  /** The next pass asks everybody anew: what a person has just done elsewhere shows. */
+  /** Makes the next pass read every source again, so that it sees what an operator has just done elsewhere. */
   renew(): void {
     this.#deps.collector.expireAll();
   }
 
-  /** What a cycle would do now, from nothing that was read before. */
+  /** Plans what a cycle would do now, without cached readings. */
   async look(signal: AbortSignal): Promise<Plan> {
     this.renew();
     return (await this.#pass(false, signal)).plan;
@@ -148,7 +148,7 @@ export class Cycle {
     return { facts, plan: engine.plan(desired, current, facts, grants) };
   }
 
-  /** Whether that is news to the peers. */
+  /** Publishes the facts. Returns whether the status shown to peers changed. */
   #tell(facts: Facts): boolean {
     const news = this.#deps.see(facts);
     this.#deps.collector.told(facts.state);
@@ -179,7 +179,7 @@ export class Cycle {
       const again = outcome.changed || (waitsLocally(plan) && waitedMs < localWaitMs);
       if (!again || signal.aborted || pass >= maxPasses) {
         this.#converged = isConverged(outcome);
-        // Asked in any case: what it tells the peers now holds what this pass has ended with.
+        // `#tell` comes first so that it always runs: the peers must see the state that this pass ended with.
         this.#wakePeers = this.#tell(facts) || this.#wakePeers;
         await this.#tellPeers(facts, signal);
         const verdicts = await this.#check(facts, signal);
@@ -204,8 +204,8 @@ export class Cycle {
   }
 
   /**
-   * A full disk ends the cycle, but keeps no server open and nobody from hearing of it (the closing rule in docs/roles.md).
-   * The collector is not told: an acknowledgement that is not on disk counts for no claim.
+   * A full disk ends the cycle, but must not keep a server open or hide the facts from peers (the closing rule in
+   * docs/roles.md). The collector is not told: an acknowledgement that is not on disk must not count for a claim.
    */
   async #remember(facts: Facts, plan: Plan, signal: AbortSignal): Promise<void> {
     const { engine } = this.#deps;
@@ -218,14 +218,14 @@ export class Cycle {
     }
   }
 
-  /** It came to one host only: the others hear of it by being woken. */
+  /** A hook runs on one host only, so this agent wakes the others. */
   #hooked(mono: number): void {
     this.#hookedMono = mono;
     this.#wakePeers = true;
     this.#deps.collector.expireRoles();
   }
 
-  /** Whether something has come up that the others had better look at now. */
+  /** Updates the urgency. Returns whether there is a new cause that the peers should look at now. */
   #hasten(facts: Facts): boolean {
     const before = this.#urgency;
     this.#urgency = trackUrgency(before, facts, this.#hookedMono);
@@ -238,7 +238,7 @@ export class Cycle {
     return this.#deps.check(base, { signal, deadlineMs: checkDeadlineMs });
   }
 
-  /** A cycle that ends with news does not leave the others waiting for their own next cycle. */
+  /** Wakes the peers if the cycle ends with a change, so that they need not wait for their own next cycle. */
   async #tellPeers(facts: Facts, signal: AbortSignal): Promise<void> {
     if (!this.#wakePeers || signal.aborted) return;
     this.#wakePeers = false;

@@ -1,4 +1,4 @@
-/** How much a copy of this host's server would take, for others who want one: measured now and then, and never waited for. */
+/** Measures the size of a copy of this host's data, for peers that want one. Runs now and then, in the background. */
 import type { Clock } from '../host/clock/port.ts';
 import type { Measure } from '../host/processes/size.ts';
 import type { PresentAgent } from './agent.ts';
@@ -21,7 +21,7 @@ export class DataSize {
     this.#deps = deps;
   }
 
-  /** As it was within the last two hours; absent until it was measured. */
+  /** Bytes, as measured within the last two hours; undefined until the first measurement. */
   read(): number | undefined {
     const now = this.#deps.clock.now().mono;
     const directory =
@@ -40,7 +40,7 @@ export class DataSize {
     return this.#bytes;
   }
 
-  /** Of a server that has its data. */
+  /** The data directory, if the server has its data. */
   #directory(): string | undefined {
     const { assembled, facts } = this.#deps.agent;
     const views = facts === undefined ? [] : (assembled?.services ?? []).map((s) => s.rebuild(facts));

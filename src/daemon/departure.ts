@@ -1,6 +1,6 @@
 /**
- * Notices within seconds that the group takes this host away: a load balancer sends a leaving writer no clients any more, and the
- * next reading of the group may be a minute off.
+ * Notices within seconds that the Auto Scaling group is removing this host. A load balancer stops sending clients to a
+ * leaving primary, and the next regular reading of the group may be a minute away.
  */
 import type { Clock } from '../host/clock/port.ts';
 import type { CallContext } from '../model/call.ts';
@@ -17,17 +17,17 @@ export interface DepartureDeps {
     readonly facts: Pick<Facts, 'identity' | 'members'> | undefined;
     readonly assembled: { readonly cycle: { renew(): void } } | undefined;
   };
-  /** Asks this machine alone. May reject. */
+  /** Asks only this instance whether it is leaving. May reject. */
   readonly departs: (ctx: CallContext) => Promise<boolean>;
 }
 
-/** Between two questions, ms. */
+/** Polling interval, ms. */
 export const askedEveryMs = 5_000;
 
-/** While a load balancer sends the last clients away, which takes minutes, ms: only the end of that is news. */
+/** Polling interval while a load balancer drains this host, ms. That takes minutes, and only its end matters. */
 export const drainingEveryMs = 30_000;
 
-/** How long the last reading of the group is news enough, ms: for ever once it waits for this host's word. */
+/** How long the last reading of the group stays good enough, ms. Forever once the group waits for this host's answer. */
 const knownForMs = ({ facts }: DepartureDeps['agent']): number => {
   const self = facts && lastKnown(facts.identity)?.value.instance;
   const member = facts && lastKnown(facts.members)?.value.members.find(({ id }) => id === self);
@@ -35,7 +35,7 @@ const knownForMs = ({ facts }: DepartureDeps['agent']): number => {
   return member?.draining === true ? drainingEveryMs : 0;
 };
 
-/** Until the signal. Only where a hook lets the host live on for a while. */
+/** Polls until the signal aborts. Only acts if a termination hook keeps the host alive for a while. */
 export const watchDeparture = async (deps: DepartureDeps, signal: AbortSignal): Promise<void> => {
   const { clock, wakeups, agent, departs } = deps;
   let renewed = -drainingEveryMs;
@@ -43,7 +43,7 @@ export const watchDeparture = async (deps: DepartureDeps, signal: AbortSignal): 
     await clock.sleep(askedEveryMs, signal).catch(() => undefined);
     const isNews = clock.now().mono - renewed >= knownForMs(agent);
     if (signal.aborted || agent.config.cluster.terminationHook === undefined || !isNews) continue;
-    // Without an answer the next reading of the group tells.
+    // Without an answer, the next regular reading of the group will show the departure.
     if (!(await departs({ signal, deadlineMs: askedEveryMs }).catch(() => false))) continue;
     renewed = clock.now().mono;
     agent.assembled?.cycle.renew();

@@ -1,4 +1,4 @@
-/** A failover rehearsed on a person's order, from a cycle of its own. It reads, and changes nothing. */
+/** Simulates a failover for `agent drill`, from the facts of a new cycle. The simulation changes nothing. */
 import { decideDrill } from '../failover/drill/decide.ts';
 import type { DrillSettings } from '../model/drill.ts';
 import { OperatorError } from '../model/errors.ts';
@@ -14,11 +14,11 @@ import type { Snapshot } from './snapshot.ts';
 export interface DrillDeps {
   readonly agent: Pick<PresentAgent, 'assembled' | 'status'>;
   readonly service: Pick<ServicePorts, 'files'>;
-  /** One that begins now. */
+  /** Runs a new cycle and returns its result. */
   readonly cycle: () => Promise<Snapshot>;
 }
 
-/** The maintenance that is declared to this host's hooks; empty when none is. */
+/** The veto file, which declares maintenance to this host's hooks; empty if there is none. */
 const vetoOf = async ({ service: { files } }: DrillDeps): Promise<string> => {
   const file = await files.inspect(vetoPath, { text: true });
   return file.text ?? '';

@@ -1,20 +1,22 @@
-/** An agent that ends at its start, again and again: where no lease runs, the next one need not come four times a second. */
+/**
+ * Slows down an agent that keeps exiting right after its start. Without a lease, it need not restart four times a second.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Clock } from '../host/clock/port.ts';
 import type { LeaseFile } from '../host/lease/port.ts';
 
-/** Between two starts with the same configuration, ms. */
+/** Delay between two starts with the same configuration, ms. */
 const restMs = 10_000;
 const lookMs = 500;
-/** Who lived longer did not fail at its start, ms. */
+/** An agent that ran longer than this did not fail at its start, ms. */
 const earlyMs = 30_000;
-/** From one end to the next start, ms: systemd waits for a part of it, and a busy machine for the rest. */
+/** Longest gap from an exit to the automatic restart, ms: systemd's delay, plus time for a busy machine. */
 const gapMs = 5_000;
 
 export interface EarlyEnd {
-  /** Remembers, for the next agent, when and with which configuration this one ended. */
+  /** The file that tells the next agent when this one exited, and with which configuration. */
   readonly mark: string;
-  /** Of the configuration's files; rejects when they cannot be read. */
+  /** Digest of the configuration files. Rejects if they cannot be read. */
   readonly digest: () => Promise<string>;
   readonly lease: Pick<LeaseFile, 'read' | 'left'>;
   readonly clock: Clock;
@@ -32,12 +34,12 @@ const lastEnd = (mark: string): readonly [at: number, digest: string] => {
   }
 };
 
-/** The first end is told at once; the next ones later, or as soon as the configuration changes. */
+/** The first failure exits at once. Repeated ones wait before they exit, but only until the configuration changes. */
 export const restAfterEarlyEnd = async (end: EarlyEnd): Promise<void> => {
   const { mark, digest, lease, clock, startedAt, signal } = end;
   const now = (): number => clock.now().mono;
-  // Its end sets the closing of the server going, and the next agent may still renew the lease. One that was over before
-  // this start is in the closing unit's hands already.
+  // Do not delay while there is a lease: the exit starts the closing unit, and the next agent may still renew the lease. A
+  // lease that expired before this start is already being handled by the closing unit.
   const isAwaited = (lease.read()?.end ?? lease.left() ?? 0) > startedAt;
   if (isAwaited || signal.aborted || now() - startedAt > earlyMs) return;
   const look = () => digest().catch(String);

@@ -1,4 +1,4 @@
-/** The governor's state in this process: what it remembers as coordinator, and what it tells the others. */
+/** This process's part in coordinating restarts: its memory as the coordinator, and the status that it tells the peers. */
 import {
   type Coordination,
   type GovernorMemory,
@@ -17,7 +17,7 @@ import { Tickets, type Turn } from './tickets.ts';
 const nobody: Coordination = { kind: 'unknown', because: 'no service here elects a leader' };
 
 export interface GovernorOptions {
-  /** At least between two restarts, ms. */
+  /** Minimum time between two restarts, ms. */
   readonly intervalMs: number;
   /** No service of the cluster elects a leader: turns are taken in the role store. */
   readonly tickets: boolean;
@@ -44,7 +44,7 @@ export class Governor {
     this.#tickets = tickets ? new Tickets(intervalMs) : undefined;
   }
 
-  /** Absent in the first cycle: an agent that has not looked yet is not known to be well. */
+  /** Undefined in the first cycle: an agent that has not checked its host yet is not known to be healthy. */
   get status(): GovernorStatus | undefined {
     if (this.#own === undefined) return undefined;
     const ticket = this.#memory?.ticket;
@@ -53,7 +53,7 @@ export class Governor {
       : { ...this.#own, ticket: { instance: ticket.instance, unit: ticket.unit } };
   }
 
-  /** After each reading: what this host may restart in this pass, and what its turn needs besides the services. */
+  /** Call after each reading. Returns the units that may restart in this pass, and any extra stages that the turn needs. */
   read(facts: Facts): Turn {
     const self = lastKnown(facts.identity)?.value.instance;
     if (self === undefined) return { grants: new Set(), stages: [] };
@@ -63,7 +63,10 @@ export class Governor {
     return { grants: grantsFor(view, this.#memory), stages: [] };
   }
 
-  /** After each pass: what this host wants, and whether it is well: an optional stage holds up nobody. What was just changed is not yet known to be. */
+  /**
+   * Call after each pass. Records which restarts this host wants, and whether it is healthy. Optional stages do not count. A
+   * host that has just changed something is not yet known to be healthy.
+   */
   ended(plan: Plan, outcome: Outcome): void {
     this.#tickets?.ended(plan, outcome);
     const idle = idleIn(plan);

@@ -1,8 +1,8 @@
 /**
- * Keeps the open server of this host on its lease: a proof each P that no epoch above its own exists, and the ladder when
- * the last one no longer holds or a higher epoch is known (the closing and lease rules in docs/roles.md).
- * Invariants: a lease ends L after an instant before its proof was asked for; it stands in the runtime directory before
- * the server opens; a new agent takes over the end that it finds, never a new one.
+ * Keeps the lease of this host's open server (the closing and lease rules in docs/roles.md). Every P it seeks a proof that
+ * no higher epoch exists. It closes the server when the lease expires or a higher epoch is known.
+ * Invariants: a lease ends L after an instant before its proof was requested. It is written to the runtime directory before
+ * the server opens. A new agent inherits the end that it finds; starting never extends it.
  */
 import type { Proof } from '../failover/lease/decide.ts';
 import { type LeaseTerms, leaseEnd } from '../failover/lease/terms.ts';
@@ -17,10 +17,10 @@ import { type Probing, seenOpen } from './write-probe.ts';
 
 /** What the newest pass saw. */
 export interface Present {
-  /** When it looked, ms since boot. */
+  /** When the pass read the server, ms since boot. */
   readonly mono: number;
   readonly guarded: GuardedView;
-  /** Why no service tells of this host's server: what is open without one is closed, and no proof prolongs its lease. */
+  /** Why no service reports this host's server. If set, no proof renews the lease, so an open server gets closed. */
   readonly unspoken?: string;
 }
 
@@ -30,19 +30,19 @@ export interface GuardDeps extends CloserDeps {
   readonly file: LeaseFile;
   /** Undefined before the first look. */
   readonly present: () => Present | undefined;
-  /** Told whether this agent keeps a lease: then its hang must be noticed within W. */
+  /** Called with whether this agent holds a lease. While it does, a hang must be noticed within W. */
   readonly keeps: (keeps: boolean) => void;
   readonly probe: Probing;
   /** Never rejects; answers within D. */
   readonly prove: (guarded: Guarded) => Promise<Proof>;
-  /** Asks the server itself between two passes; what it sees is part of `present`. */
+  /** Polls the server itself between passes. Its results are part of `present`. */
   readonly watch: Pick<OpenWatch, 'run' | 'looked'>;
 }
 
-/** ms between two looks at the clock: much less than what W leaves. */
+/** Interval between checks of the clock, ms. Much less than the margin that W leaves. */
 const lookMs = 200;
 
-/** Somebody else opened it, and its agent has a while to claim: no proof prolongs that, and nothing is served meanwhile. */
+/** Somebody else opened the server, and its agent has a short time to claim. No proof extends it; no clients are served. */
 const unclaimed = 'it was opened without an epoch of its own';
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
@@ -78,13 +78,12 @@ export class Guard {
     return { kind: 'closed', because: `closed by its agent at ${when}: ${because}; now ${this.#missing}` };
   }
 
-  /** Until the lease is over, ms, negative afterwards; undefined while no server is guarded. */
+  /** Time until the lease expires, ms; negative afterwards. Undefined while no server is guarded. */
   get remainingMs(): number | undefined {
     const lease = this.#lease.now;
     return lease === undefined ? undefined : lease.end - this.#deps.clock.now().mono;
   }
 
-  /** The newest look at the server itself, whatever the passes do. */
   get looked(): OpenWatch['looked'] {
     return this.#deps.watch.looked;
   }
@@ -94,13 +93,13 @@ export class Guard {
     return this.#longestPauseMs;
   }
 
-  /** What load balancers are told: no primary without a lease, whatever the server says. */
+  /** The answer for load balancers: without a lease the server is no primary, whatever it says itself. */
   serving(seen: Serving): Serving {
     if (!seen.primary || this.#held() !== undefined) return seen;
     return { primary: false, replica: false, because: `it has no lease: ${this.view.because}` };
   }
 
-  /** Until the signal, which comes after the loop's end: a server is guarded also while the agent is stopping. */
+  /** Runs until the signal, which comes after the loop's end. So the server stays guarded while the agent is stopping. */
   async run(signal: AbortSignal): Promise<void> {
     this.#target = this.#lease.inherit();
     const probing = this.#deps.probe.run(signal, () => seenOpen(this.#held(), this.#deps.present()?.guarded));
@@ -139,7 +138,7 @@ export class Guard {
     }
   }
 
-  /** Takes what the newest pass saw, and closes what has no lease. */
+  /** Takes in what the newest pass saw, and closes a server that has no valid lease. */
   look(): void {
     this.#takeClosed();
     if (this.#closer.running !== undefined) return;
@@ -149,7 +148,7 @@ export class Guard {
     if (lease !== undefined && because !== undefined) this.#close(this.#target ?? lease.guarded, because);
   }
 
-  /** Why it may be open no longer. */
+  /** Why the server must be closed now; undefined if it may stay open. */
   #over({ guarded, end }: Lease): string | undefined {
     const { clock, probe } = this.#deps;
     const over = clock.now().mono - end;
@@ -159,7 +158,7 @@ export class Guard {
       : `${unclaimed}, and its time to claim one is over since ${seconds(over)}`;
   }
 
-  /** One proof. t0 is now: a proof never counts from before a pause. */
+  /** Seeks one proof. t0 is now, so a proof never counts from before a pause. */
   async prove(): Promise<void> {
     const { clock, probe, prove, terms } = this.#deps;
     const asked = this.#target;
@@ -193,7 +192,7 @@ export class Guard {
     wake('the lease is held');
   }
 
-  /** The closing unit may have closed it while no agent proved anything. */
+  /** hostkeel-close.service may have closed the server while no agent renewed the lease. */
   #takeClosed(): void {
     const closed = this.#closer.take(this.#deps.file.closed());
     const lease = this.#lease.now;
@@ -201,14 +200,14 @@ export class Guard {
       this.#lease.drop();
   }
 
-  /** What was read before a closing says nothing about afterwards. */
+  /** Updates the guarded server from the newest pass. Ignores readings from before the last closing. */
   #follow(): void {
     const present = this.#deps.present();
     const { closed } = this.#closer;
     if (present === undefined || (closed !== undefined && present.mono <= closed.mono)) return;
     const { guarded, unspoken } = present;
     if (unspoken !== undefined) this.#leave(guarded, unspoken);
-    // What may be open is kept on its lease, and asked for by the proofs, to the end.
+    // A server that may be open keeps its lease until that expires, and proofs for it are still sought.
     if (unspoken !== undefined || guarded === 'unknown') return;
     const [before, lease] = [this.#target, this.#lease.now];
     const isOther = guarded !== undefined && (before === undefined || !isSameOpening(before, guarded));
@@ -222,7 +221,7 @@ export class Guard {
     if (guarded?.open === true && this.#lease.now === undefined) this.#adopt(guarded, left);
   }
 
-  /** The lease is kept to its end: it says what is open here, and who closes that when this agent is dead. */
+  /** Stops renewing, but keeps the lease to its end: it records what is open, for the closing unit if this agent dies. */
   #leave(guarded: GuardedView, because: string): void {
     const isFound = typeof guarded === 'object' && guarded.open && this.#lease.now === undefined;
     if (isFound) this.#adopt(guarded);
@@ -233,7 +232,7 @@ export class Guard {
     this.#missing = because;
   }
 
-  /** One that was closed and opens again without a proof has no time; one that goes on in another epoch, what was left. */
+  /** A closed server that reopens without a proof gets no time. One that goes on in another epoch gets what was `left`. */
   #adopt(guarded: Guarded, left = Number.POSITIVE_INFINITY): void {
     const now = this.#deps.clock.now().mono;
     const { closed } = this.#closer;

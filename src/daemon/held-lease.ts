@@ -1,4 +1,4 @@
-/** The lease of this host's server: in memory for this agent, in the runtime directory for whoever comes after it. */
+/** Stores the lease of this host's server: in memory for this agent, and in the runtime directory for after its exit. */
 import type { LeaseFile } from '../host/lease/port.ts';
 import { messageOf } from '../lib/message.ts';
 import type { Guarded } from '../model/lease.ts';
@@ -17,16 +17,16 @@ export const isSameOpening = (a: Opening, b: Opening): boolean => a.epoch === b.
 
 export class HeldLease {
   #lease: Lease | undefined;
-  /** No lease without a proof lasts longer than what an agent of another version left, ms since boot. */
+  /** End of a lease left by an agent of another version, ms since boot. No lease without a proof lasts longer. */
   #limit = Number.POSITIVE_INFINITY;
-  /** Whoever closes when this agent is dead finds it. */
+  /** The lease is in the file, where the closing unit finds it if this agent dies. */
   #stands = false;
   readonly #file: LeaseFile;
   readonly #pid: number;
 
   readonly #told: (keeps: boolean) => void;
 
-  /** `told`: whether this very agent keeps a lease; one that is only inherited somebody else will end. */
+  /** `told` is called with whether this agent itself keeps a lease. One that is only inherited is ended by somebody else. */
   constructor(file: LeaseFile, pid: number, told: (keeps: boolean) => void) {
     this.#file = file;
     this.#pid = pid;
@@ -37,7 +37,7 @@ export class HeldLease {
     return this.#lease;
   }
 
-  /** The end that the agent before this one left, never a new one. */
+  /** Takes over the previous agent's lease with its end unchanged. */
   inherit(): Guarded | undefined {
     const record = this.#file.read();
     if (record === undefined) {
@@ -51,8 +51,8 @@ export class HeldLease {
   }
 
   /**
-   * Answers why it does not hold. The first one must stand in the file before a server opens, and none is prolonged that
-   * does not: nobody would close when the agent dies. Where an older one stands, such a server closes earlier.
+   * Sets the lease, or returns why it cannot. A lease must be in the file before a server opens or it is renewed, or nobody
+   * would close the server if the agent died. With an older lease still in the file, the server would only close earlier.
    */
   set(lease: Lease): string | undefined {
     const { guarded, end } = lease;
@@ -62,7 +62,7 @@ export class HeldLease {
     } catch (error) {
       const because = `the lease cannot be written: ${messageOf(error)}`;
       const isFoundOpen = this.#lease === undefined && guarded.open;
-      // Somebody may have removed it since.
+      // Somebody may have removed the file since.
       this.#stands &&= this.#file.read() !== undefined;
       if (!this.#stands && !isFoundOpen) return because;
     }
@@ -73,8 +73,8 @@ export class HeldLease {
   }
 
   /**
-   * Open without a lease: by somebody else, or by an agent that kept none. It has the time until `end`, once; one without an
-   * epoch brings its own end, and no lease of a file that this version cannot read is prolonged.
+   * Gives a server found open without a lease the time until `end`, once. Somebody else opened it, or an agent that kept no
+   * lease. A server without an epoch has its own deadline. A lease that this version cannot read is not extended.
    */
   adopt(guarded: Guarded, end: number): void {
     this.set({ guarded, end: guarded.until ?? Math.min(end, this.#limit), because: 'it was found open' });

@@ -1,16 +1,16 @@
-/** Watches the hook's inbox: an event there wakes the loop, and every cycle looks again. */
+/** Watches the directory in which the failover hook leaves events. A new event wakes the loop; each cycle also reads it. */
 import { type FSWatcher, statSync, watch } from 'node:fs';
 
-/** Which directory a path leads to now; undefined when to none. */
+/** Identifies the directory that is at a path now; undefined if there is none. */
 const placeOf = (path: string): string | undefined => {
   const found = statSync(path, { throwIfNoEntry: false, bigint: true });
-  // A new directory may get the number of the one that was removed, but not its birth.
+  // A new directory may reuse the inode of a removed one, but not its birth time.
   return found === undefined ? undefined : `${found.dev}:${found.ino}:${found.birthtimeNs}`;
 };
 
 export class InboxWatch {
   #watcher: FSWatcher | undefined;
-  /** What is watched: a directory that was removed and made again is another one, and nobody tells. */
+  /** Identity of the watched directory. One that is removed and recreated is another, and no event reports that. */
   #place: string | undefined;
   readonly #path: string;
   readonly #wake: () => void;
@@ -20,7 +20,7 @@ export class InboxWatch {
     this.#wake = wake;
   }
 
-  /** The directory comes and goes with its service's package: tried again at each cycle. */
+  /** Called in each cycle, because the directory comes and goes with its service's package. */
   ensure(): void {
     try {
       const place = placeOf(this.#path);
@@ -34,7 +34,7 @@ export class InboxWatch {
       this.#watcher = watcher;
       this.#place = place;
     } catch {
-      // Gone again, or not ours to look at: the cycle reads the directory anyway.
+      // Removed again, or no permission. The cycle reads the directory anyway.
     }
   }
 

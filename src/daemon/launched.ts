@@ -1,10 +1,10 @@
-/** What hostkeel-image.service found when this host was started: whether it is still the image that it was made of. */
+/** Reads what hostkeel-image.service found at boot: whether this host still matches the image that it was launched from. */
 import { readFileSync } from 'node:fs';
 import type { ImageReport } from '../report/image.ts';
 import { counted } from '../report/style.ts';
 import type { Log } from './loop.ts';
 
-/** What it found stands there once it is done. */
+/** The file that holds the service's result once it is done. */
 export const launchedFile = 'image.json';
 
 const textOf = (path: string): string => {
@@ -19,7 +19,7 @@ const decode = (text: string): ImageReport | undefined => {
   try {
     return JSON.parse(text) as ImageReport;
   } catch {
-    // Being written.
+    // The file is still being written.
     return undefined;
   }
 };
@@ -34,12 +34,12 @@ export class Launched {
     this.#log = log;
   }
 
-  /** Undefined where no image was made of a specification, and while it is compared. */
+  /** Undefined if the image was not built from a specification, or while the comparison runs. */
   read(): ImageReport | undefined {
     return decode(textOf(this.#path));
   }
 
-  /** Each result once. */
+  /** Logs each result once. */
   tell(): void {
     const text = textOf(this.#path);
     const found = text === this.#told ? undefined : decode(text);

@@ -53,7 +53,7 @@ const openSocket = async (
   onError: (e: unknown) => void,
 ): Promise<Server> => {
   await mkdir(dirname(path), { recursive: true, mode: 0o755 });
-  // Left by a killed daemon; the lock says that none lives.
+  // A killed daemon may have left the socket. The lock proves that no other daemon is running.
   await rm(path, { force: true });
   const server = listenerFor(controlRoutes(view, control), onError);
   const before = process.umask(0o177);
@@ -66,7 +66,7 @@ const openSocket = async (
   return server;
 };
 
-/** All three; an address that is taken is an OperatorError and closes what was opened. */
+/** Opens all three listeners. If an address is taken, closes those already opened and throws an OperatorError. */
 export const openListeners = async (
   where: { readonly api: ApiConfig; readonly socket: string },
   view: View,

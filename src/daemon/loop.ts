@@ -1,4 +1,4 @@
-/** The daemon's loop: journal what came, run a cycle, say one sentence when something is new, wait. */
+/** The daemon's loop: journal the hook events, run a cycle, log one sentence if something changed, wait. */
 
 import type { JournaledEvent } from '../failover/inbox/journal.ts';
 import type { Clock } from '../host/clock/port.ts';
@@ -30,13 +30,13 @@ export interface LoopDeps {
   readonly inbox: InboxWatch;
   readonly random: () => number;
   readonly sentence: (outcome: Outcome) => string;
-  /** What the present configuration makes of a cycle; replaced at a reload. */
+  /** The current configuration and its cycle. A reload replaces both. */
   readonly present: () => {
     readonly config: AgentConfig;
     readonly cycle: { run(signal: AbortSignal, progress?: Progress, hooked?: boolean): Promise<Snapshot> };
   };
   readonly journal: () => Promise<readonly JournaledEvent[]>;
-  /** What the host keeps beside its plan follows each cycle. */
+  /** Called after each cycle, to update what the host maintains outside its plan. */
   readonly ended: (snapshot: Snapshot) => Promise<void>;
 }
 
@@ -48,7 +48,7 @@ const explain = (error: unknown): { readonly message: string; readonly fields: o
 /** How soon the next cycle follows. */
 interface Next {
   readonly pace: 'rest' | 'forming' | 'urgent';
-  /** Monotonic instant at which a wait may be over, ms: no clock of others is involved, so it is met exactly. */
+  /** When a wait may be over, monotonic ms. No other host's clock is involved, so the loop wakes exactly then. */
   readonly due?: number;
 }
 
@@ -86,7 +86,7 @@ export class Loop {
     }
   }
 
-  /** One turn never ends the loop: what failed is said, and tried again at the next. */
+  /** A failed turn never ends the loop: the error is logged, and the next turn tries again. */
   async #turn(signal: AbortSignal): Promise<Next> {
     const { supervision, board, sentence, present, clock } = this.#deps;
     const started = clock.now();
@@ -118,7 +118,7 @@ export class Loop {
     }
   }
 
-  /** Only systemd's status line and `agent status` follow a cycle while it runs; the log has one sentence for the whole of it. */
+  /** Only systemd's status line and `agent status` show progress. The log gets one sentence for the whole cycle. */
   #progress(): Progress {
     const { supervision, sentence, board } = this.#deps;
     return {
@@ -126,7 +126,7 @@ export class Loop {
         board.doing = words;
         supervision.status(`working: ${words}`);
       },
-      // A pass that only did things is no news beside them, and what it completed is not yet read again.
+      // Report a pass only if it waits or failed. Its steps were shown already, and their results are not yet verified.
       passed: (outcome) => {
         const isHeld = outcome.stages.some((s) => s.result === 'waiting' || s.result === 'failed');
         if (!isHeld) return;
@@ -136,7 +136,7 @@ export class Loop {
     };
   }
 
-  /** Silence when nothing is new. */
+  /** Logs the outcome at info level only if something is new. */
   #say(said: string, snapshot: Snapshot): void {
     const { log } = this.#deps;
     const fields = { ms: Math.round(snapshot.durationMs) };
@@ -149,7 +149,7 @@ export class Loop {
     }
   }
 
-  /** Whether any came. A full disk keeps the events in the inbox; the next turn takes them. */
+  /** Journals the hook events; returns whether there were any. On a full disk they stay in the inbox for the next turn. */
   async #takeEvents(): Promise<boolean> {
     const { inbox, journal, log } = this.#deps;
     inbox.ensure();

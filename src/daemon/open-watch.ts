@@ -1,6 +1,6 @@
 /**
- * Asks each P whether this host's server is open: somebody else may open it between two passes, or while one hangs, and
- * its time without an epoch runs from then on (the closing rule in docs/roles.md).
+ * Polls every P whether this host's server is open. Somebody else may open it between two passes, or while a pass hangs. The
+ * time that it may stay open without an epoch runs from then (the closing rule in docs/roles.md).
  */
 import type { Clock } from '../host/clock/port.ts';
 import type { Guarded } from '../model/lease.ts';
@@ -8,20 +8,20 @@ import type { Guarded } from '../model/lease.ts';
 export interface SeenServer {
   readonly service: string;
   readonly open: boolean;
-  /** Without a break, ms since boot. */
+  /** Since when the server has been in this state without a break, ms since boot. */
   readonly since: number;
-  /** Before it was asked, ms since boot. */
+  /** Just before the server was queried, ms since boot. */
   readonly mono: number;
-  /** How it is closed, where no service tells of it. */
+  /** How to close the server if no service reports it. */
   readonly unspoken?: Guarded;
 }
 
 export interface OpenWatchDeps {
   readonly clock: Clock;
   readonly pollMs: number;
-  /** Undefined where there is none, or it does not answer. Never rejects; bounded. */
+  /** Undefined if there is no server, or it does not answer. Never rejects; has a timeout. */
   readonly ask: () => Promise<Omit<SeenServer, 'since' | 'mono'> | undefined>;
-  /** What the newest pass saw of it, and when that began; undefined before the first. */
+  /** What the newest pass saw of the server, and when that pass began; undefined before the first pass. */
   readonly told: (service: string) => { readonly open: boolean; readonly mono: number } | undefined;
   readonly wake: (because: string) => void;
 }
@@ -34,12 +34,12 @@ export class OpenWatch {
     this.#deps = deps;
   }
 
-  /** The newest look; undefined when the server did not answer. */
+  /** The newest poll; undefined if the server did not answer. */
   get looked(): SeenServer | undefined {
     return this.#seen;
   }
 
-  /** Newer than the newest pass, or undefined. */
+  /** The newest poll if it is newer than the newest pass; otherwise undefined. */
   get seen(): SeenServer | undefined {
     const seen = this.#seen;
     if (seen === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** What this agent tells the others about itself, from its own facts. */
+/** Builds the status that this agent reports to its peers, from its own facts. */
 import { highestWriter } from '../failover/record/epochs.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
@@ -10,15 +10,15 @@ import { type AgentState, pauseInForce } from '../model/state.ts';
 import type { Serving } from '../model/verdict.ts';
 import type { BoundService } from '../services/bind.ts';
 
-/** The data of the server whose role is recorded: a service that has one publishes its identity as `server`. */
+/** This host's holder identity. A service whose role is recorded publishes the identity of its data as `server`. */
 const holderOf = (instance: string, published: readonly JsonObject[]): Holder | undefined => {
   const server = published.map((p) => p['server']).find((value) => typeof value === 'string');
   return server === undefined ? undefined : { instance, server };
 };
 
 /**
- * A state that was lost, or brought back from an older copy, knows less than the record: until it has caught up, what it
- * acknowledged is no answer.
+ * Whether the saved state has caught up with the role record. A state that was lost or restored from an older copy is
+ * behind, and its acknowledgements do not count until it has caught up.
  */
 const knowsRecord = (
   { state, roles }: Pick<Facts, 'state' | 'roles'>,
@@ -30,10 +30,10 @@ const knowsRecord = (
   return incarnation !== '' && state.recordRead?.incarnation === incarnation && highest <= acknowledged;
 };
 
-/** Epochs whose effects the others are told: each answer carries them. */
+/** For how many epochs the effects are sent to peers. Each answer carries them. */
 const toldEpochs = 2;
 
-/** For the timeline of each host. What an action said stays here: a peer is answered in clear text. */
+/** For each host's failover timeline. An action's output is left out, because answers to peers are not encrypted. */
 const effectsOf = ({ effects }: AgentState, incarnation: string): Pick<PeerStatus, 'effects'> => {
   if (effects?.incarnation !== incarnation) return {};
   const newest = Object.entries(effects.epochs)
@@ -46,13 +46,13 @@ const effectsOf = ({ effects }: AgentState, incarnation: string): Pick<PeerStatu
   return { effects: Object.fromEntries(brief) };
 };
 
-/** What was read before any service was looked at. */
+/** The facts that are read before any service is observed. */
 export type FirstFacts = Pick<
   Facts,
   'at' | 'identity' | 'members' | 'roles' | 'secrets' | 'stability' | 'failedSwitchover'
 >;
 
-/** `new` until the role store was read in this incarnation: such an agent answers unknown. */
+/** `record` is `new` until the role store has been read in this incarnation. Such an agent's answer counts as unknown. */
 const statusOf = (
   facts: FirstFacts & Pick<Facts, 'state'>,
   config: AgentConfig,
@@ -90,7 +90,7 @@ const statusOf = (
   };
 };
 
-/** Without the reason, which may quote the server. */
+/** Adds `serving` without its reason, which may quote the server. */
 export const withServing = (status: PeerStatus, { because: _, ...serving }: Serving): PeerStatus => ({
   ...status,
   serving,
@@ -111,9 +111,9 @@ export const ownStatus = (
   );
 
 /**
- * What an agent tells before its first pass ends: the lease of a writer may need this voter's word sooner. Nothing before this
- * process has read the record, because the state on disk may be an older copy. A service of which nothing is known yet has no
- * fields; without an entry the host would seem to have no such service. Pure.
+ * The status before the first pass ends, because a primary's lease may need this voter sooner. Undefined until this process
+ * has read the role record: the state on disk may be an older copy. A service that is not yet observed gets an empty entry;
+ * without one the host would seem not to have that service. Pure.
  */
 export const earlyStatus = (
   latest: FirstFacts,

@@ -1,7 +1,7 @@
 /**
- * A writer whose host the group takes away moves the writes first, as `agent switchover --yes` does, and tries again for as long
- * as it is refused. One that was begun has stopped the writes for a moment: should it fail, the next comes late and ever later.
- * Nothing is remembered of it on disk: an agent that starts anew sees that its host still leaves.
+ * Starts a switchover, as `agent switchover --yes` does, when the Auto Scaling group is removing the primary's host. Retries
+ * while it is refused. A started switchover stops writes for a moment, so a failed one is retried with a growing delay.
+ * Nothing is saved on disk: a restarted agent sees again that its host is leaving.
  */
 import { leavesWithWrites } from '../failover/members/leaving.ts';
 import type { Clock } from '../host/clock/port.ts';
@@ -19,9 +19,9 @@ export interface PartingDeps {
   readonly switchover: Pick<SwitchoverControl, 'ask'>;
 }
 
-/** Between two tries, ms: what spoke against the last one is seldom over sooner. */
+/** Delay after a refusal, ms. The reason for it seldom ends sooner. */
 export const retryMs = 10_000;
-/** After the first one that was begun, ms: a takeover ends within 2 min. Twice as long after each further one, up to the last number. */
+/** Delay after the first started switchover, ms; a takeover ends within 2 min. Doubles each time, up to `longestMs`. */
 export const begunRetryMs = 3 * 60_000;
 const longestMs = 3_600_000;
 
@@ -36,10 +36,10 @@ export class Parting {
     this.#deps = deps;
   }
 
-  /** After each cycle. Does not wait for the answer: that takes a cycle of its own. */
+  /** Call after each cycle. Does not wait for the switchover's answer, which takes a cycle of its own. */
   look(facts: Facts): void {
     const { clock, config } = this.#deps;
-    // Where no hook is this agent's to complete, the host may be gone in the middle of it.
+    // Without a termination hook for this agent to complete, the host may be terminated mid-switchover.
     const because = config().cluster.terminationHook === undefined ? undefined : leavesWithWrites(facts);
     const now = clock.now().mono;
     if (because === undefined || this.#asking || now < this.#notBeforeMono) return;
@@ -61,7 +61,7 @@ export class Parting {
     }
   }
 
-  /** While it goes well this host has the writes no more, and does not ask again. */
+  /** Delays the next try. If the switchover succeeds, this host is no longer the primary and does not try again. */
   #hold(because: string): void {
     const ms = Math.min(longestMs, begunRetryMs * 2 ** this.#begun);
     this.#begun++;
@@ -69,7 +69,7 @@ export class Parting {
     this.#say(`${because}: they move now; should that fail, the next try is in ${showDuration(ms)}`);
   }
 
-  /** Once for each reason. */
+  /** Logs a message unless it repeats the last one. */
   #say(words: string): void {
     if (words !== this.#lastSaid) this.#deps.log.warn({}, words);
     this.#lastSaid = words;

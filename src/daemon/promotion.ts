@@ -1,6 +1,7 @@
 /**
- * A promotion from the question to its end. The order is in memory only and stands until its epoch is claimed, something
- * speaks against it, or ten minutes are over; what was claimed goes on by the record, also after a crash.
+ * Runs `agent promote` in the daemon, from the request to its end. The order is kept in memory only. It lasts until its
+ * epoch is claimed, it is refused, or ten minutes have passed. After the claim, the role record drives the rest, even after
+ * a crash.
  */
 import { promotionProgress } from '../failover/promotion/progress.ts';
 import type { Clock } from '../host/clock/port.ts';
@@ -20,17 +21,17 @@ export interface PromotionDeps {
   readonly log: Log;
   readonly wakeups: Wakeups;
   readonly agent: Pick<PresentAgent, 'assembled' | 'facts' | 'status'>;
-  /** One that begins now. */
+  /** Runs a new cycle and returns its result. */
   readonly cycle: () => Promise<Snapshot>;
-  /** For what this host's role waits. */
+  /** What this host's role is waiting for. */
   readonly waiting: () => string | undefined;
 }
 
-/** What was received may take its time to be applied, ms. */
+/** Lifetime of an order, ms. Applying the received transactions may take a while. */
 const orderMs = 600_000;
-/** One voter that answers late is no reason to ask the person again, ms. */
+/** How long a refusal must last to drop the order, ms. One slow voter should not make the operator ask again. */
 const patienceMs = 10_000;
-/** While somebody watches, no reading is older than this, ms. */
+/** Maximum age of the facts while somebody watches the progress, ms. */
 const freshMs = 1_000;
 
 type Going = Extract<PromotionDecision, { kind: 'plan' | 'held' }>;
@@ -39,9 +40,9 @@ interface Begun {
   readonly going: Going;
   readonly mono: number;
   readonly order?: PromotionOrder;
-  /** Since when something speaks against it, ms since boot. */
+  /** Since when the promotion has been refused, ms since boot. */
   readonly refusedSince?: number;
-  /** Why the order stands no more. */
+  /** Why the order was dropped. */
   readonly dropped?: readonly Objection[];
 }
 
@@ -59,7 +60,7 @@ export class Promotion implements PromotionControl {
     this.#deps = deps;
   }
 
-  /** What each pass looks for; judged anew by what the last one saw. */
+  /** The order for the next pass. It is checked again against the last pass's facts. */
   order(): PromotionOrder | undefined {
     const begun = this.#begun;
     const { facts } = this.#deps.agent;
@@ -78,7 +79,7 @@ export class Promotion implements PromotionControl {
   }
 
   async ask(wish: PromotionWish, go: boolean): Promise<PromotionReport> {
-    // The writer's instance was stopped a moment ago, perhaps, and EC2 is asked once a minute only.
+    // The primary's instance may have been stopped a moment ago, and EC2 is normally read only once a minute.
     this.#deps.agent.assembled?.cycle.renew();
     const { facts } = await this.#deps.cycle();
     const decision = this.#decide(facts, wish);

@@ -1,6 +1,6 @@
 /**
- * Asks for the proof that no epoch above the writer's exists: the other voters' agents, then a role store that proves it
- * (the lease rule).
+ * Seeks the proof that no epoch above the primary's exists (the lease rule). Asks the other voters' agents first, then the
+ * role store if it is of a kind that can prove this.
  */
 
 import { type Proof, proofFromStore, proofFromVoters } from '../failover/lease/decide.ts';
@@ -22,16 +22,16 @@ import type { Peers } from '../providers/peers/port.ts';
 import type { RoleStore } from '../providers/roles/port.ts';
 import { type Environment, missingCloser } from './closers.ts';
 
-/** The ports that a proof is asked from. */
+/** The sources of a proof. */
 export interface Witnesses {
   readonly peers: Peers;
   readonly store: (incarnation: string) => RoleStore;
   readonly decode: (entries: readonly { readonly key: string; readonly value: string }[]) => RoleRecord;
-  /** Who would close the server in this agent's place stands there. */
+  /** For checking the units that would close the server in this agent's place. */
   readonly service?: { readonly units: Pick<Units, 'commands'> };
 }
 
-/** What has to have been read before. */
+/** The facts that must have been read before a proof. */
 export type Ground = Pick<Facts, 'identity' | 'members' | 'roles' | 'secrets'>;
 
 export interface ProofDeps {
@@ -39,7 +39,7 @@ export interface ProofDeps {
   readonly state: () => AgentState;
   readonly cluster: string;
   readonly witnesses: Witnesses;
-  /** The agent's own, in which systemd tells whether it watches it. */
+  /** The agent's environment variables, in which systemd says whether its watchdog is on. */
   readonly environment: Environment;
 }
 
@@ -49,17 +49,17 @@ interface Asking {
   readonly self: string;
   readonly incarnation: string;
   readonly list: VotersEntry;
-  /** As far as the record was read. */
+  /** The writer entries that have been read from the role record. */
   readonly writers: readonly WriterEntry[];
   readonly key: SecretBundle | undefined;
 }
 
-/** What share of the deadline is the voters' before the store is asked as well, or where it proves nothing. */
+/** The voters' share of the deadline: if the store is asked after them, and if the store can prove nothing. */
 const votersShare = { withStore: 0.5, alone: 0.95 };
 
 const none = (because: string): Proof => ({ kind: 'none', because });
 
-/** The state is read anew for each judgement: a cycle may acknowledge a higher epoch meanwhile. */
+/** Reads the state again each time: a cycle may have acknowledged a higher epoch meanwhile. */
 const judge = ({ deps, epoch, self, incarnation, list }: Asking, answers: readonly PeerAnswer[]): Proof => {
   const { acknowledged } = deps.state();
   const own = acknowledged?.incarnation === incarnation ? acknowledged : undefined;
@@ -75,8 +75,8 @@ const judge = ({ deps, epoch, self, incarnation, list }: Asking, answers: readon
 };
 
 /**
- * Voters take up a new list one after the other, and this host's next pass may come late: an entry that is found in the store
- * stands there, however far its answers are behind.
+ * Fetches a newer list of voters if an answer names one. Voters adopt a new list one by one, and this host's next pass may
+ * be late. An entry that the store returns does exist, however stale the store's answers are.
  */
 const withNewestList = async (
   asking: Asking,
@@ -95,7 +95,7 @@ const withNewestList = async (
   return found === undefined ? asking : { ...asking, list: found };
 };
 
-/** Resolves with the first answer that decides; with what is lacking when nobody is left to answer or time is up. */
+/** Resolves with the first decisive answer. If all have answered or time is up, resolves with what is lacking. */
 const fromVoters = async (question: Asking, ctx: CallContext, ms: number): Promise<Proof> => {
   const { deps, epoch, self, list, key } = question;
   const answers: PeerAnswer[] = [];
@@ -119,9 +119,9 @@ const fromVoters = async (question: Asking, ctx: CallContext, ms: number): Promi
 };
 
 /**
- * Epochs are claimed one after the other and never removed: where the next one is not there, no higher one is. One
- * question, however long the record is. That the own one stands in this very store is asked only while no reading of it
- * says so: a store that is empty or another one proves nothing.
+ * Epochs are claimed in sequence and never removed, so if the next one is absent, no higher one exists. That takes one
+ * request, however long the record is. The primary's own epoch is fetched too, unless a reading has shown it in this store:
+ * an empty or different store proves nothing.
  */
 const fromStore = async (asking: Asking, ctx: CallContext): Promise<Proof> => {
   const { deps, epoch, incarnation, writers } = asking;
@@ -151,7 +151,7 @@ const askAll = async (asking: Asking, ctx: CallContext): Promise<Proof> => {
   }
 };
 
-/** For an agent that starts while the store is silent: a list that was replaced meanwhile proves nothing, by its number. */
+/** For an agent that starts while the store is down. If the list was replaced meanwhile, its old number voids the proof. */
 const rememberedVoters = (
   { voters }: AgentState,
   incarnation: string | undefined,

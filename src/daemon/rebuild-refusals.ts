@@ -1,8 +1,8 @@
-/** Why the daemon begins no rebuild, or removes no old data, where the server itself has nothing against it. */
+/** The daemon's own reasons to refuse a rebuild or the removal of old data, when the server's state would allow it. */
 import type { Measure } from '../host/processes/size.ts';
 import type { Objection } from '../model/switchover.ts';
 
-/** A server may take long to stop, ms. */
+/** Lifetime of a rebuild order, ms. A server may take long to stop. */
 export const orderMs = 1_800_000;
 
 export const late: Objection = {
@@ -10,7 +10,7 @@ export const late: Objection = {
   remedy: 'see what the server is doing (agent explain), and ask again',
 };
 
-/** Why the data cannot be moved, or nothing could come in its place. */
+/** Why the old data cannot be moved aside, or new data could not take its place. */
 export const placeProblems = ({ link, mounts }: Measure, datadir: string): readonly Objection[] => {
   if (link !== undefined) {
     const because = `${datadir} is a link to ${link}: the agent fills no data directory behind a link`;

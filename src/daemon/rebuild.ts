@@ -1,6 +1,6 @@
 /**
- * A server's data is given up for that of the others: from the question to the moment when the new server follows. The order is in
- * memory only, and ends when the old data is put aside; what follows stands on the disk and goes on by itself.
+ * Runs `agent rebuild` in the daemon: replaces a server's data with a copy from other hosts, until it replicates again. The
+ * order is kept in memory only, and ends once the old data is moved aside. From then on, the state on disk drives the rest.
  */
 import type { Clock } from '../host/clock/port.ts';
 import type { Measure } from '../host/processes/size.ts';
@@ -24,18 +24,18 @@ export interface RebuildDeps {
   readonly log: Log;
   readonly wakeups: Wakeups;
   readonly agent: Pick<PresentAgent, 'assembled' | 'facts' | 'status'>;
-  /** One that begins now. */
+  /** Runs a new cycle and returns its result. */
   readonly cycle: () => Promise<Snapshot>;
-  /** What the server waits for, or why it failed, by a cycle that began since then; ms since boot. */
+  /** What the server waits for, or why it failed, according to a cycle that began after `since` (ms since boot). */
   readonly waiting: (service: string, since: number) => string | undefined;
-  /** A stage that rests after a failure would let the order wait. */
+  /** Ends the stages' backoff, which would otherwise delay the order. */
   readonly retry: () => Promise<void>;
   readonly measure: (directory: string) => Promise<Measure>;
 }
 
-/** One peer that answers late is no reason to ask the person again, ms. */
+/** How long a refusal must last to drop the order, ms. One slow peer should not make the operator ask again. */
 const patienceMs = 10_000;
-/** While somebody watches, no reading is older than this, ms. */
+/** Maximum age of the facts while somebody watches the progress, ms. */
 const freshMs = 1_000;
 
 type Go = Extract<RebuildOrder, { readonly kind: 'go' }>;
@@ -44,22 +44,22 @@ interface Begun {
   readonly plan: RebuildPlan;
   readonly room: RebuildRoom;
   readonly mono: number;
-  /** Until the old data is put aside. */
+  /** Set until the old data is moved aside. */
   readonly order?: Go;
-  /** Since when something speaks against it, ms since boot. */
+  /** Since when the rebuild has been refused, ms since boot. */
   readonly refusedSince?: number;
-  /** Why the order stands no more. */
+  /** Why the order was dropped. */
   readonly dropped?: readonly Objection[];
 }
 
 interface Forgets {
-  /** What a person saw: whatever is kept from now on stays. */
+  /** The old data that the operator was shown. Data kept later is not removed. */
   readonly kept: readonly string[];
-  /** Other data is being removed still. */
+  /** Another removal is still running. */
   readonly waits: boolean;
 }
 
-/** Of this rebuild: one before it may have ended with a server that is given up now. */
+/** The steps of this rebuild only. An earlier rebuild may have produced the server that is now being replaced. */
 const stepsOf = ({ going }: RebuildView, plan: RebuildPlan | undefined): readonly RebuildStep[] =>
   going === undefined || (plan !== undefined && plan.server !== going.of) ? [] : going.steps;
 
@@ -74,7 +74,7 @@ export class Rebuild implements RebuildControl {
     this.#deps = deps;
   }
 
-  /** What each pass is told; judged anew by what the last one saw. */
+  /** The order for the next pass. It is checked again against the last pass's facts. */
   order(): RebuildOrder | undefined {
     const go = this.#go();
     if (go !== undefined) return go;
@@ -86,7 +86,7 @@ export class Rebuild implements RebuildControl {
 
   async ask(wish: RebuildWish, go: boolean): Promise<RebuildReport> {
     const { view, service } = await this.#look();
-    // It was begun already: there is nothing to decide any more, unless the new server came to nothing.
+    // A rebuild that has begun needs no new decision, unless its new server failed.
     const isGoing = view.going !== undefined && view.going.broken !== true;
     if (isGoing || this.#begun?.order !== undefined) return this.progress();
     const { decision } = view;
@@ -134,7 +134,7 @@ export class Rebuild implements RebuildControl {
   async forget(wish: RebuildWish, go: boolean): Promise<RebuildReport> {
     const { view } = await this.#look();
     const isNeeded = !view.whole && view.kept.length > 0 && !wish.discards;
-    // Its place is among what is kept already, and is filled in a moment.
+    // Refuse while an order is pending: its directory is already listed as kept, and is about to receive the data.
     const reasons = this.#begun?.order === undefined ? (isNeeded ? [notWhole] : []) : [notAside];
     if (reasons.length > 0) return rebuildReport({ kind: 'refuse', reasons }, { kept: view.kept });
     if (go && view.kept.length > 0) {
@@ -145,7 +145,7 @@ export class Rebuild implements RebuildControl {
     return rebuildReport(undefined, { kept: view.kept, forgets: go });
   }
 
-  /** Only for a question is anybody asked who could give the data. */
+  /** Runs a cycle that also asks who could supply the data. Peers are asked that only for a request. */
   async #look(): Promise<{ readonly view: RebuildView; readonly service: string }> {
     this.#looking += 1;
     try {
@@ -186,7 +186,7 @@ export class Rebuild implements RebuildControl {
     const { view, service } = found;
     const { order, refusedSince: _, ...rest } = begun;
     const now = this.#deps.clock.now().mono;
-    // It is put aside: from now on the disk says what is to be done.
+    // The old data has been moved aside. From now on, the state on disk drives the rebuild.
     if (view.seen && view.server !== order.server) {
       this.#begun = rest;
       return undefined;
@@ -202,7 +202,7 @@ export class Rebuild implements RebuildControl {
     return told;
   }
 
-  /** It is asked for as a person would, and refused for the same reasons. */
+  /** An automatic rebuild is requested as an operator would, and refused for the same reasons. */
   #beginItself(): void {
     const { agent, log } = this.#deps;
     const { facts } = agent;
@@ -219,7 +219,7 @@ export class Rebuild implements RebuildControl {
     );
   }
 
-  /** Nothing once it is being removed, or gone. */
+  /** The pending removal; undefined once the data is being removed or is gone. */
   #leftToForget(): Forgets | undefined {
     if (this.#forgets === undefined) return undefined;
     const { facts } = this.#deps.agent;
@@ -230,7 +230,7 @@ export class Rebuild implements RebuildControl {
     return isThere && (waits || !view.removing) ? { kept, waits: waits && view.removing } : undefined;
   }
 
-  /** The place of data that is given up now might be removed with the rest. */
+  /** A rebuild must wait for a removal, which might also delete the directory that receives the old data. */
   #isRemoving(): boolean {
     const { facts } = this.#deps.agent;
     return this.#forgets !== undefined || (facts && this.#viewOf(facts)?.view.removing) === true;

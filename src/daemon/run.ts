@@ -1,4 +1,4 @@
-/** The daemon's life: lock, listeners, signals, loop, farewell. Reads top to bottom. */
+/** The daemon from start to stop: lock, listeners, signals, loop, shutdown. Reads top to bottom. */
 import { join } from 'node:path';
 import type { JournaledEvent } from '../failover/inbox/journal.ts';
 import { defaultTerms } from '../failover/lease/terms.ts';
@@ -35,7 +35,7 @@ import { Switchover } from './switchover.ts';
 import type { ViewDeps } from './view.ts';
 import { Wakeups } from './wakeups.ts';
 
-/** Where each pass finds what the daemon tells: it is there before the daemon, and empty without one. */
+/** Where each pass gets the daemon's own facts. It is created before the daemon, and stays empty without one. */
 export interface OwnBoard {
   facts?: () => OwnFacts;
 }
@@ -46,7 +46,7 @@ export interface DaemonDeps {
   readonly notify: Notify;
   readonly paths: Paths;
   readonly watchdogMs: number;
-  /** Of this program: a plan is only made for its equals. */
+  /** The version of this program. Plans are made only for callers of the same version. */
   readonly version: string;
   readonly agent: PresentAgent;
   readonly state: StateHolder;
@@ -57,7 +57,7 @@ export interface DaemonDeps {
   readonly keyOf: ViewDeps['keyOf'];
   readonly proofs: ViewDeps['proofs'];
   readonly peers: OnlookerDeps['peers'];
-  /** What is missing of that which closes this host's server after the end of its agent. */
+  /** What is missing from the setup that closes this host's server after the agent exits. */
   readonly missingCloser: () => Promise<string | undefined>;
   readonly guard: (hooks: Pick<GuardDeps, 'wake' | 'keeps'>) => Guard;
   readonly journal: () => Promise<readonly JournaledEvent[]>;
@@ -65,14 +65,14 @@ export interface DaemonDeps {
   readonly sentence: (outcome: Outcome) => string;
   /** After each cycle. */
   readonly ended: LoopDeps['ended'];
-  /** Tells of SIGHUP; answers how to stop telling. */
+  /** Registers a SIGHUP handler. Returns the function that removes it. */
   readonly onHangup: (reload: () => void) => () => void;
 }
 
-/** A cycle may contain a package's installation; a loop that does not come round for longer is hung. */
+/** A loop that takes longer than this for one turn is hung. A cycle may include installing a package. */
 const longestTurnMs = 15 * 60_000;
 
-/** Answers how to stop it. */
+/** Starts the ticks for systemd. Returns the function that stops them. */
 const keepTicking = (supervision: Supervision): (() => void) => {
   const tick = (): NodeJS.Timeout => {
     supervision.tick(longestTurnMs);
@@ -84,7 +84,9 @@ const keepTicking = (supervision: Supervision): (() => void) => {
   return () => clearTimeout(timer);
 };
 
-/** Also while a cycle ends after the signal to stop. Answers how to stop it; a guard that fails ends the daemon. */
+/**
+ * Runs the guard, also while the last cycle ends. Returns the function that stops it. A guard that fails ends the daemon.
+ */
 const keepGuarding = (guard: Guard): (() => Promise<void>) => {
   const stop = new AbortController();
   const running = guard.run(stop.signal);
@@ -115,14 +117,14 @@ const reload = async (
   }
 };
 
-/** Of the first stage of a service that is not through; its others wait for that one. */
+/** Why the service's first unfinished stage waits or failed. Its other stages wait for that one. */
 const waitingOf = (snapshot: Snapshot | undefined, service: string, since: number): string | undefined =>
   snapshot === undefined || snapshot.at.mono < since
     ? undefined
     : snapshot.outcome.stages.find((s) => s.service === service && ['waiting', 'failed'].includes(s.result))
         ?.reason;
 
-/** All that root may ask for, and how each pass hears of it. */
+/** Builds the controls of the root-only socket, and feeds their orders into each pass. */
 const controlsOf = (
   deps: DaemonDeps,
   board: Board,
@@ -168,7 +170,7 @@ const controlsOf = (
   return { ...control, switchover, promotion, rebuild, cluster, drill: drillOf({ agent, service, cycle }) };
 };
 
-/** Until the signal; the lock is the caller's. Rejects only when it could not start. */
+/** Runs until the signal aborts. The caller holds the lock. Rejects only if the daemon could not start. */
 export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<void> => {
   const { clock, log, agent, paths } = deps;
   const board = new Board(clock.now());
@@ -179,7 +181,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     wake: (because) => wakeups.wake(because),
     keeps: (keeps) => supervision.watch(keeps ? defaultTerms.noticeMs : undefined),
   });
-  // Before anybody can see that it runs: a SIGHUP that is not heard ends it.
+  // Register before anybody can see that the daemon runs: an unhandled SIGHUP would end it.
   const deaf = deps.onHangup(() => void reload(deps, board, supervision, wakeups, signal));
   const launched = new Launched(join(paths.runtime, launchedFile), log);
   const image = () => launched.read();

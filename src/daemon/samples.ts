@@ -18,7 +18,7 @@ const gauge = (name: string, help: string, value: number): Sample => ({
 
 const seconds = (ms: number): number => Math.round(ms) / 1000;
 
-/** Age of what was last read completely, s; −1 when it never was. */
+/** Age of the last complete reading, s; −1 if there was none. */
 const ageOf = (reading: Parameters<typeof lastKnown>[0], now: Instant): number => {
   const last = lastKnown(reading);
   return last === undefined ? -1 : seconds(now.mono - last.at.mono);

@@ -1,20 +1,20 @@
 /**
- * Where the configuration wants it: when a replica is to begin anew without a person. Never while the old data of an earlier time is
- * kept: so it happens once, and then somebody has to look.
+ * Decides when a replica is rebuilt automatically, if the configuration enables that. Never while old data from an earlier
+ * rebuild is kept: so it happens once, and then an operator has to look.
  */
 import type { Facts } from '../model/facts.ts';
 import { lastKnown } from '../model/reading.ts';
 import type { RebuildView } from '../model/rebuild.ts';
 
-/** For so long the same cause has to be seen, ms: a failover may mend it, or a person. */
+/** How long the same cause must persist, ms. A failover or an operator may fix it meanwhile. */
 const patienceMs = 300_000;
-/** Hosts that have it at once begin one after the other, ms. */
+/** Delay between hosts that need a rebuild at the same time, ms. */
 const apartMs = 60_000;
 
 export class SelfRebuild {
   #since: { readonly cause: string; readonly mono: number } | undefined;
 
-  /** Why it is to begin now; after that it has to wait as long again. */
+  /** The cause, if the rebuild should start now. After that, the wait starts again. */
   due({ cause, kept, going }: RebuildView, facts: Facts): string | undefined {
     const { mono } = facts.at;
     if (cause === undefined || kept.length > 0 || going !== undefined) {

@@ -1,4 +1,4 @@
-/** The answer to load balancers: asked from the service itself, at most half a second old. */
+/** Answers load balancers' probes by querying the service itself. An answer is at most half a second old. */
 import type { Clock } from '../host/clock/port.ts';
 import { DeadlineExceeded } from '../lib/deadline.ts';
 import { messageOf } from '../lib/message.ts';
@@ -13,7 +13,9 @@ const slow = (because: string): Serving => ({ ...nothing(because), silent: 'slow
 const isTimeout = (error: unknown): boolean =>
   error instanceof DeadlineExceeded || (error instanceof ProviderError && error.fault === 'timeout');
 
-/** The first service that knows a primary decides; what fails or takes too long serves nothing. */
+/**
+ * The first service that has a primary decides. If the query fails or is too slow, the host is neither primary nor replica.
+ */
 export class ServingCache {
   #last: { readonly at: number; readonly value: Promise<Serving> } | undefined;
   readonly #clock: Clock;
@@ -24,7 +26,7 @@ export class ServingCache {
     this.#ask = ask;
   }
 
-  /** Probes that come together share one question. */
+  /** Probes that arrive together share one query. */
   async get(): Promise<Serving> {
     const now = this.#clock.now().mono;
     if (this.#last === undefined || now - this.#last.at >= servingMaxAgeMs) {

@@ -16,7 +16,7 @@ export interface Snapshot {
   readonly durationMs: number;
   /** Converged: every required stage is completed and nothing waits. */
   readonly converged: boolean;
-  /** The writes are moving: the next cycle follows within a second. */
+  /** The primary is moving, so the next cycle follows within a second. */
   readonly urgent: boolean;
 }
 
@@ -30,13 +30,13 @@ export const withLease = (snapshot: Snapshot, lease: LeaseView): Snapshot => ({
 
 /** How a cycle ended: with a snapshot, or by an error. */
 export interface Ended {
-  /** When it began. */
+  /** When the cycle began. */
   readonly at: Instant;
   readonly snapshot?: Snapshot;
   readonly error?: unknown;
 }
 
-/** The newest snapshot, and who is told of the next end of a cycle. */
+/** Holds the newest snapshot, and the callers that wait for the next cycle to end. */
 export class Board {
   #latest: Snapshot | undefined;
   #waiting: ((ended: Ended) => void)[] = [];
@@ -44,9 +44,9 @@ export class Board {
   cycles = 0;
   /** Why the newest configuration is not the one in force. */
   refused: string | undefined;
-  /** What the cycle under way is busy with; undefined at rest, and in a cycle that only looks. */
+  /** What the running cycle is doing; undefined at rest, and in a cycle that only reads. */
   doing: string | undefined = 'reading who this host is, its group, the secret and the role record';
-  /** Why nothing would close this host's server after the end of its agent, as of the last cycle. */
+  /** Why nothing would close this host's server after the agent exits, as of the last cycle. */
   unfenced: string | undefined;
   #failure: string | undefined;
 
@@ -58,12 +58,12 @@ export class Board {
     return this.#latest;
   }
 
-  /** The newest cycle did not come to its end: what it saw last may be long ago. */
+  /** The newest cycle failed, so the latest snapshot may be old. */
   get isFailing(): boolean {
     return this.#failure !== undefined;
   }
 
-  /** Why not. */
+  /** Why the newest cycle failed. */
   get failure(): string | undefined {
     return this.#failure;
   }
@@ -76,7 +76,7 @@ export class Board {
     this.#tell({ at: snapshot.at, snapshot });
   }
 
-  /** A cycle that could not be ended: who waits for it hears why. */
+  /** Records a failed cycle, and passes the error to the waiting callers. */
   failed(at: Instant, error: unknown): void {
     this.#failure = messageOf(error);
     this.doing = undefined;

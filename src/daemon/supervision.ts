@@ -1,6 +1,6 @@
 /**
- * What systemd is told: READY after the first converged cycle, until then more time and for whom it
- * waits; the watchdog is fed only while the loop turns.
+ * Notifies systemd. Sends READY after the first converged cycle; until then, extends the start timeout and says what the
+ * agent waits for. Feeds the watchdog only while the loop keeps running.
  */
 import { defaultTerms } from '../failover/lease/terms.ts';
 import type { Clock } from '../host/clock/port.ts';
@@ -8,7 +8,7 @@ import type { Clock } from '../host/clock/port.ts';
 /** Sends lines to NOTIFY_SOCKET; does nothing when there is none. */
 export type Notify = (lines: readonly string[]) => void;
 
-/** A line break would begin another assignment of the notification; what is longer nobody reads in `systemctl status`. */
+/** A line break would start another assignment in the notification. Nobody reads a longer text in `systemctl status`. */
 const statusLine = (sentence: string): string => {
   const line = sentence.replaceAll(/\s*\n\s*/g, ' ');
   return `STATUS=${line.length > 400 ? `${line.slice(0, 399)}…` : line}`;
@@ -32,7 +32,7 @@ export class Supervision {
     this.#lastTurn = clock.now().mono;
   }
 
-  /** The loop came round, or is inside of an operation with a deadline of its own. */
+  /** Records that the loop has turned, or is inside an operation with its own deadline. */
   turned(): void {
     this.#lastTurn = this.#clock.now().mono;
   }
@@ -48,7 +48,7 @@ export class Supervision {
     this.#notify(lines);
   }
 
-  /** Within a cycle: says nothing twice. */
+  /** Updates the status line during a cycle, unless it is unchanged. */
   status(sentence: string): void {
     if (sentence === this.#said) return;
     this.#said = sentence;
@@ -56,8 +56,8 @@ export class Supervision {
   }
 
   /**
-   * ms until the next tick. systemd forgets an extended start time-out when it reads its unit files again: an extension
-   * soon after that is what a start needs that takes longer than TimeoutStartSec. Afterwards it is W / 4.
+   * Time until the next tick, ms. systemd forgets an extended start timeout when it reloads its unit files. A start that
+   * takes longer than TimeoutStartSec then needs a new extension soon. After READY the interval is W / 4.
    */
   get tickMs(): number {
     return this.#ready ? defaultTerms.noticeMs / 4 : 200;
@@ -67,11 +67,11 @@ export class Supervision {
   tick(longestTurnMs: number): void {
     if (this.#clock.now().mono - this.#lastTurn > longestTurnMs) return;
     if (!this.#ready) this.#notify(['EXTEND_TIMEOUT_USEC=30000000']);
-    // After it, because an extension moves the watchdog's end too: a hang must be noticed before READY as well.
+    // Sent after the extension, which also moves the watchdog's deadline. A hang must be noticed before READY too.
     if (this.#watchdogMs > 0) this.#notify(['WATCHDOG=1']);
   }
 
-  /** Within so many ms a hang must be noticed now; without a number, whenever the unit says. */
+  /** Shortens the watchdog's timeout to `withinMs`. Without it, restores the unit's own timeout. */
   watch(withinMs?: number): void {
     const ms = Math.min(this.#watchdogMs, withinMs ?? Number.POSITIVE_INFINITY);
     if (this.#watchdogMs === 0 || ms === this.#watchedMs) return;

@@ -1,7 +1,6 @@
 /**
- * A switchover from the question to its end: planned from a cycle of its own, begun at most once at a time, and watched
- * by what the cycles see. In memory only: what an agent that dies in between leaves is settled by the reopening and closing
- * rules in docs/roles.md.
+ * Runs a switchover in the daemon: plans it from a new cycle, starts at most one at a time, and follows it through later
+ * cycles. It is kept in memory only. If the agent dies midway, the reopening and closing rules in docs/roles.md apply.
  */
 import { decideSwitchover } from '../failover/switchover/decide.ts';
 import { failureOf } from '../failover/switchover/lost.ts';
@@ -25,15 +24,15 @@ export interface SwitchoverDeps {
   readonly wakeups: Wakeups;
   readonly agent: Pick<PresentAgent, 'assembled' | 'facts' | 'status'>;
   readonly service: ServicePorts;
-  /** One that begins now. */
+  /** Runs a new cycle and returns its result. */
   readonly cycle: () => Promise<Snapshot>;
 }
 
-/** A takeover waits until the successor has applied everything, ms. */
+/** Timeout of a takeover, ms. It waits until the successor has applied everything. */
 const takeoverMs = 120_000;
-/** How long the others are told of a failure, ms: after a minute the old writer needs no word of it (the reopening rule). */
+/** How long a failure is announced to peers, ms. After a minute the old primary does not need that (the reopening rule). */
 const failedMs = 60_000;
-/** While somebody watches, no reading is older than this, ms. */
+/** Maximum age of the facts while somebody watches the progress, ms. */
 const freshMs = 1_000;
 
 interface Begun {
@@ -53,8 +52,8 @@ export class Switchover implements SwitchoverControl {
   }
 
   /**
-   * Epoch of the writer from whom one failed a moment ago, until that is seen open again: what closes it afterwards is
-   * another's decision.
+   * The primary's epoch if a switchover from it has just failed. Undefined once that primary is seen open again: a later
+   * closing is somebody else's decision.
    */
   failed(): number | undefined {
     const begun = this.#found();
@@ -68,7 +67,7 @@ export class Switchover implements SwitchoverControl {
     return undefined;
   }
 
-  /** Instance to which the writes move while a takeover runs. */
+  /** The instance that is to become the primary, while a takeover runs. */
   get target(): string | undefined {
     return this.#begun?.answered === undefined ? this.#begun?.plan.to.instance : undefined;
   }
@@ -100,7 +99,7 @@ export class Switchover implements SwitchoverControl {
     });
   }
 
-  /** What is under way or over. An answer that was lost is found out by what is seen since. */
+  /** The running or finished switchover. If its answer was lost, a failure is inferred from later facts. */
   #found(): Begun | undefined {
     const begun = this.#begun;
     const { facts, status } = this.#deps.agent;
@@ -122,7 +121,7 @@ export class Switchover implements SwitchoverControl {
     return { facts, own, errant, ...(target === undefined ? {} : { target }) };
   }
 
-  /** Without an answer the takeover goes on. */
+  /** A takeover counts as running until it has an answer. */
   #isUnderWay(): SwitchoverDecision | undefined {
     if (this.#begun === undefined || this.#begun.answered !== undefined) return undefined;
     const because = `a switchover to ${this.#begun.plan.to.instance} is under way`;

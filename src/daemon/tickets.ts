@@ -1,11 +1,13 @@
-/** Turns by tickets in the role store: what this process remembers of them, and the stage that writes them. */
+/**
+ * Takes turns to restart through tickets in the role store: this process's memory of them, and the stage that writes them.
+ */
 import { type TicketEntry, type TicketMemory, ticketTurn } from '../membership/tickets.ts';
 import type { Facts } from '../model/facts.ts';
 import type { GovernorStatus } from '../model/peer.ts';
 import type { Outcome, Plan } from '../model/plan.ts';
 import type { DesiredStage } from '../model/want.ts';
 
-/** What a host may restart in a pass, and what is to be done for its turn besides what its services want. */
+/** The units that a host may restart in a pass, and the extra stages that its turn needs. */
 export interface Turn {
   readonly grants: ReadonlySet<string>;
   readonly stages: readonly DesiredStage[];
@@ -15,7 +17,7 @@ export interface Turn {
 const stageName = 'agent/turns';
 const timeoutMs = 60_000;
 
-/** Not required: a host is whole without a turn. */
+/** The stage is not required: a host is complete without a turn. */
 const stageFor = ({ key, value, because }: TicketEntry): DesiredStage => ({
   name: stageName,
   service: 'agent',
@@ -41,7 +43,7 @@ const stageFor = ({ key, value, because }: TicketEntry): DesiredStage => ({
 
 export class Tickets {
   #memory: TicketMemory | undefined;
-  /** Keys that are known to exist, by this host's hand or another's. */
+  /** Keys that are known to exist, whether this host or another created them. */
   readonly #written = new Set<string>();
   readonly #intervalMs: number;
 

@@ -1,7 +1,6 @@
 /**
- * When the next cycle may not wait: the writes are moving, so every agent looks at the store, the arbiter and its peers
- * at least once a second. Pure. A cause that stays is not urgent for ever: an outage of hours goes on at the pace of a
- * cluster that forms.
+ * Decides when cycles are urgent. While the primary moves, every agent reads the role store, the arbiter and its peers at
+ * least once a second. A lasting cause stops being urgent: an outage of hours runs at the pace of a forming cluster. Pure.
  */
 import { highestWriter, openedOf } from '../failover/record/epochs.ts';
 import { isRunning, successorOf, unsettled } from '../failover/role/evidence.ts';
@@ -10,21 +9,21 @@ import type { Facts } from '../model/facts.ts';
 import { lastKnown } from '../model/reading.ts';
 import type { RoleRecord } from '../model/roles.ts';
 
-/** Between two cycles, ms; with the jitter and the cycle itself about a second. */
+/** Delay between urgent cycles, ms. With the jitter and the cycle itself, that makes about a second. */
 export const urgentCycleMs = 800;
-/** After the last hook, ms. */
+/** How long cycles stay urgent after the last hook, ms. */
 export const hookMs = 60_000;
-/** How long one cause hastens, ms. */
+/** How long one cause can keep cycles urgent, ms. */
 export const patienceMs = 600_000;
 
 interface Cause {
   readonly kind: 'epoch' | 'voters' | 'recovery' | 'hook' | 'promotion';
-  /** Another one of its kind reads differently. */
+  /** Identifies the cause: two causes of one kind have different texts. */
   readonly what: string;
 }
 
 export interface Urgency {
-  /** Those that are present, each with the monotonic instant at which it came up. */
+  /** The current causes, each with the monotonic time at which it appeared. */
   readonly causes: readonly (Cause & { readonly since: number })[];
   readonly urgent: boolean;
 }
@@ -33,7 +32,9 @@ export const calm: Urgency = { causes: [], urgent: false };
 
 const nothing: RoleRecord = { writers: [], opened: [], voters: [], serverIds: [], foreign: [] };
 
-/** Running, or it named a successor that no epoch is from. A person's acknowledgement settles both. */
+/**
+ * Recoveries that are running, or named a successor and have no epoch yet. An operator's acknowledgement ends both cases.
+ */
 const recoveryCauses = ({ roles, arbiter }: Pick<Facts, 'roles' | 'arbiter'>): readonly Cause[] => {
   if (arbiter?.kind !== 'known') return [];
   return unsettled(lastKnown(roles)?.value ?? nothing, arbiter.value)
@@ -81,7 +82,7 @@ const promotionCauses = ({ promotion }: Pick<Facts, 'promotion'>): readonly Caus
     ? []
     : [{ kind: 'promotion', what: `a person promotes this host over epoch ${promotion.epoch}` }];
 
-/** `hookedMono`: when the last hook came. A silent arbiter takes back nothing of what it said. */
+/** `hookedMono`: when the last hook came. While the arbiter does not answer, the recoveries that it reported still count. */
 export const trackUrgency = (
   before: Urgency,
   facts: Pick<Facts, 'at' | 'roles' | 'arbiter' | 'promotion' | 'peers' | 'state'>,
@@ -104,6 +105,6 @@ export const trackUrgency = (
   return { causes, urgent: causes.some(({ since }) => now - since < patienceMs) };
 };
 
-/** Something came up that the others may not know yet. */
+/** Whether a new cause has appeared, which the peers may not know yet. */
 export const isNews = (before: Urgency, after: Urgency): boolean =>
   after.causes.some(({ what }) => !before.causes.some((cause) => cause.what === what));

@@ -11,7 +11,7 @@ export interface VetoPorts {
   readonly files: Pick<Files, 'write' | 'remove'>;
 }
 
-/** After each cycle: what is not renewed runs out by itself. Orchestrator's user reads it, root alone may write it. */
+/** Call after each cycle: a veto that is not renewed expires. Orchestrator's user reads the file; only root may write it. */
 export const keepVeto = async (
   { clock, files }: VetoPorts,
   { roles, at }: Pick<Facts, 'roles' | 'at'>,

@@ -1,4 +1,4 @@
-/** What the listeners see of the daemon. */
+/** Builds the view of the daemon that the HTTP listeners read. */
 import type { ProofsGiven } from '../failover/lease/proofs-given.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { PeerStatus } from '../model/peer.ts';
@@ -21,15 +21,15 @@ export interface ViewDeps {
   readonly wakeups: Wakeups;
   readonly agent: PresentAgent;
   readonly service: ServicePorts;
-  /** Undefined when the secret has no entry for it. */
+  /** Undefined if the secret has no peer key. */
   readonly keyOf: (bundle: SecretBundle) => PeerKey | undefined;
   readonly proofs: ProofsGiven;
-  /** Undefined where no daemon looks at it. */
+  /** Undefined when no daemon runs. */
   readonly image?: OwnView['image'];
-  /** Undefined where nobody keeps leases. */
+  /** Undefined when no guard keeps leases. */
   readonly guard?: Pick<Guard, 'serving' | 'remainingMs' | 'longestPauseMs' | 'looked'> &
     Partial<Pick<Guard, 'view'>>;
-  /** Instance to which a switchover of this agent moves the writes. */
+  /** The instance that this agent's switchover is making the primary. */
   readonly switchesTo?: () => string | undefined;
 }
 
@@ -44,7 +44,7 @@ const askServing = async (deps: ViewDeps, signal: AbortSignal): Promise<Serving 
   return undefined;
 };
 
-/** The guard's newest look, if the server is as the newest pass has told it; ms since boot. */
+/** When the guard last found the server as the newest pass reported it, ms since boot; 0 if its last poll differs. */
 const confirmedAt = ({ agent, guard }: ViewDeps): number => {
   const looked = guard?.looked;
   const told = looked && agent.facts?.openness?.[looked.service]?.open;
@@ -52,8 +52,8 @@ const confirmedAt = ({ agent, guard }: ViewDeps): number => {
 };
 
 /**
- * At rest an agent is woken by any news: what it tells holds. In a cycle it is as old as the newest look at the server, and
- * so it is at all times while cycles fail: then no rest follows from a look.
+ * Age of this agent's answer, ms. At rest it is 0, because any change wakes the agent. During a cycle it is the time since
+ * the server was last read. An agent whose cycles fail never counts as at rest.
  */
 const ageOf = (deps: ViewDeps): number => {
   const { wakeups, agent, clock, board } = deps;
@@ -63,11 +63,11 @@ const ageOf = (deps: ViewDeps): number => {
   return Math.max(0, Math.round(clock.now().mono - newest));
 };
 
-/** Rounded down: what others make of it must not be too early. */
+/** Rounded down, so that peers do not place the last proof too early. */
 const lastProofOf = ({ proofs, clock }: ViewDeps, { acknowledged }: PeerStatus): number =>
   Math.max(0, Math.floor(clock.now().mono - proofs.lastBelow(acknowledged)));
 
-/** Tells by throwing nothing: an agent without its key answers peers with 503. */
+/** Never throws: an agent without its key answers peers with 503. */
 const keyFor = (deps: ViewDeps): PeerKey | undefined => {
   const { latest } = deps.agent;
   const bundle = latest === undefined ? undefined : lastKnown(latest.secrets)?.value;
@@ -88,7 +88,7 @@ export const viewOf = (deps: ViewDeps): OwnView => {
   return {
     snapshot: () => {
       const [{ latest }, lease] = [deps.board, deps.guard?.view];
-      // The lease of the last cycle may be over.
+      // The lease that the last cycle saw may have expired since.
       return latest && lease ? withLease(latest, lease) : latest;
     },
     refused: () => deps.board.refused,

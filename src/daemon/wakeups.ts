@@ -1,4 +1,4 @@
-/** Why the loop runs before its time: wake-ups collapse into one, and none is lost. */
+/** Wakes the loop early, and records why. Several wake-ups collapse into one, and none is lost. */
 import type { Clock } from '../host/clock/port.ts';
 
 export class Wakeups {
@@ -22,7 +22,7 @@ export class Wakeups {
     this.#ring?.();
   }
 
-  /** Waits for a wake-up, at most `ms`; answers the reasons since the last call, none when time ran out. */
+  /** Waits for a wake-up, at most `ms`. Returns the reasons since the last call; none after a timeout. */
   async wait(ms: number, signal: AbortSignal): Promise<readonly string[]> {
     if (this.#reasons.size === 0 && !signal.aborted) {
       const over = new AbortController();
@@ -43,5 +43,5 @@ export class Wakeups {
   }
 }
 
-/** `ms` ± 20 %: hosts of a fleet that booted together do not ask together. `random` is in [0, 1). */
+/** `ms` ± 20 %, so that hosts that booted together do not poll together. `random` is in [0, 1). */
 export const jittered = (ms: number, random: number): number => Math.round(ms * (0.8 + 0.4 * random));

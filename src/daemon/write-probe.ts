@@ -1,6 +1,6 @@
 /**
- * Tries whether the open writer still commits: a disk that stands still leaves a server that answers everybody and
- * acknowledges nothing, which no arbiter sees. In a loop of its own, because a try may hang; the guard only reads the verdict.
+ * Tests whether the open primary can still commit. With a stalled disk a server answers queries but commits nothing, and no
+ * arbiter notices. The probe has its own loop because an attempt may hang; the guard only reads the verdict.
  */
 import type { Clock } from '../host/clock/port.ts';
 import type { Sql } from '../host/sql/port.ts';
@@ -10,11 +10,11 @@ import type { Guarded, GuardedView, WriteProbe } from '../model/lease.ts';
 import { isSameOpening, type Lease, type Opening } from './held-lease.ts';
 import type { Log } from './loop.ts';
 
-/** What the guard asks. */
+/** The probe as the guard uses it. */
 export interface Probing {
-  /** Why this opening is to take no writes, whatever is proved; undefined: nothing speaks against it. */
+  /** Why this opening must take no writes, even with a proof; undefined if the probe has no objection. */
   stalled(opening: Opening): string | undefined;
-  /** Until the signal. `writing`: the server that is open on a living lease now. */
+  /** Runs until the signal aborts. `writing`: the server that is open with a valid lease now. */
   run(signal: AbortSignal, writing: () => Guarded | undefined): Promise<void>;
 }
 
@@ -24,21 +24,21 @@ export interface ProberDeps {
   readonly log: Log;
 }
 
-/** By what the newest pass saw, which goes by the present configuration: what a lease was inherited with may be older. */
+/** The leased server as the newest pass saw it, if open. An inherited lease may come from an older configuration. */
 export const seenOpen = (lease: Lease | undefined, seen: GuardedView): Guarded | undefined => {
   if (lease === undefined || seen === undefined || seen === 'unknown' || !seen.open) return undefined;
   return isSameOpening(lease.guarded, seen) ? seen : undefined;
 };
 
-/** Between two looks whether there is anything to probe, ms. */
+/** Polling interval while there is nothing to probe, ms. */
 const idleMs = 1_000;
 /**
- * How long a server that was closed for it stays closed, unless it is started anew, ms: the writes are to move, and a
- * cluster that has nobody to move them to tries it again.
+ * How long a server stays closed after failed probes, unless it restarts, ms. The primary should move meanwhile; a cluster
+ * with no successor then tries this server again.
  */
 export const stalledMs = 5 * 60_000;
 
-/** Only silence counts: an error is an answer, and most say nothing of the disk (a lock, too many connections). */
+/** Only timeouts count. An error is an answer, and most say nothing about the disk (a lock, too many connections). */
 const isSilence = (error: unknown): boolean => error instanceof ProviderError && error.fault === 'timeout';
 
 export class Prober implements Probing {
@@ -68,7 +68,7 @@ export class Prober implements Probing {
     }
   }
 
-  /** One try, never longer than its time. */
+  /** One attempt, limited by the probe's timeout. */
   async #try(guarded: Guarded, probe: WriteProbe, signal: AbortSignal): Promise<void> {
     const { sql, log } = this.#deps;
     const { epoch, start, socket } = guarded;

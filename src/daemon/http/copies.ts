@@ -1,6 +1,6 @@
 /**
- * A peer that wants a copy of a service's data asks here for the connection to be upgraded. Who cannot show that he has the
- * cluster's key is told nothing and costs no process; who can is handed over with his connection.
+ * Handles a peer's request for a copy of a service's data, made as an HTTP upgrade. A caller that cannot prove that it has
+ * the cluster's key learns nothing and starts no process. Otherwise its connection is handed to the copying process.
  */
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
@@ -8,18 +8,18 @@ import type { Socket } from 'node:net';
 import { copyNonceHeader, copyProof, copyProtocol } from '../../model/copy.ts';
 
 export interface Copies {
-  /** Undefined while the secret was not read. */
+  /** Undefined until the secret has been read. */
   key(): string | undefined;
-  /** What gives a copy of that service's data on its standard input; a text says why there is none. */
+  /** The command that sends a copy of the service's data over its standard input, or a text saying why there is none. */
   giver(service: string): readonly string[] | string;
   /** Resolves when the copy is over. Takes the connection at once. */
   handOver(argv: readonly string[], socket: Socket): Promise<void>;
 }
 
-/** ms for the proof, one round trip. */
+/** Timeout for the caller's proof, ms. It takes one round trip. */
 const proofMs = 5_000;
 
-/** The first words on the connection; undefined when none come in time. */
+/** The first data on the connection; undefined if none comes in time. */
 const firstWords = (socket: Socket): Promise<string | undefined> => {
   const { promise, resolve } = Promise.withResolvers<string | undefined>();
   const late = setTimeout(() => resolve(undefined), proofMs);
@@ -31,7 +31,7 @@ const firstWords = (socket: Socket): Promise<string | undefined> => {
 const isSame = (a: string, b: string): boolean =>
   a.length === b.length && timingSafeEqual(Buffer.from(a, 'latin1'), Buffer.from(b, 'latin1'));
 
-/** Whoever does not hang up then keeps no place of the listener, on which leases are proved. */
+/** Destroys the socket if the caller does not hang up. It must not occupy a slot of the listener that lease proofs need. */
 const farewell = (socket: Socket, words: string): void => {
   socket.end(words);
   setTimeout(() => socket.destroy(), proofMs).unref();
@@ -42,7 +42,7 @@ const refuse = (socket: Socket, status: string): void =>
 
 export const isCopyRequest = ({ headers }: IncomingMessage): boolean => headers.upgrade === copyProtocol;
 
-/** One copy at a time: a second would take the disk's time from the first and from the server. */
+/** One copy at a time: a second would compete for the disk with the first and with the server. */
 export const copyHandler = (
   copies: Copies,
 ): ((request: IncomingMessage, socket: Socket) => Promise<void>) => {

@@ -1,16 +1,16 @@
-/** What the programs of this host that copy data are told, on the root-only socket: the key and the login for it. */
+/** Gives this host's copying programs their key and login, over the root-only socket. */
 
 import { type CopyLogin, copyKeyPath } from '../../model/copy.ts';
 import { json, type Route } from './server.ts';
 
 export interface CopyKey {
-  /** For copies of data between hosts. */
+  /** The key for copies of data between hosts. */
   copyKey(): string;
-  /** For those that a server gives by itself. */
+  /** The login for copies that a server sends by itself. */
   copyLogin(): CopyLogin | undefined;
 }
 
-/** For the units that copy: a POST, so that nobody meets it who only looks around. */
+/** The route for the copying units. It is a POST, so that nobody sees the key by just browsing the API. */
 export const copyKeyRoute = (keyOf: () => CopyKey | undefined): { readonly [path: string]: Route } => ({
   [copyKeyPath]: () => {
     const own = keyOf();

@@ -1,8 +1,8 @@
-/** The answer to an order. */
+/** Turns the result of a control request into an HTTP answer. */
 import { OperatorError } from '../../model/errors.ts';
 import { type Answer, json } from './server.ts';
 
-/** What cannot be done answers as the command would that did it itself. */
+/** An OperatorError becomes a 503 with the message, remedy and exit code that the command itself would give. */
 export const done = async (make: () => Promise<unknown>): Promise<Answer> => {
   try {
     return json(200, await make());

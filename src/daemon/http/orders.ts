@@ -1,4 +1,4 @@
-/** What a request asks for, from its query or its body. Nothing else may get into the state. */
+/** Parses the parameters of a request from its query or body. Only these fields may get into the state. */
 import type { PromotionWish } from '../../model/promotion.ts';
 import type { PauseRecord } from '../../model/state.ts';
 
@@ -8,7 +8,7 @@ export const wishOf = (query: URLSearchParams): PromotionWish => {
   return target === null ? { givesUp } : { givesUp, target };
 };
 
-/** Undefined where it is none. */
+/** Undefined if the body is not a valid pause record. */
 export const pauseOf = (body: string): PauseRecord | undefined => {
   try {
     const { reason, by, since, until } = JSON.parse(body) as Partial<PauseRecord>;
@@ -20,7 +20,9 @@ export const pauseOf = (body: string): PauseRecord | undefined => {
   }
 };
 
-/** Seconds; undefined for what is no duration: a balancer with a typo must not send readers to a stale replica. */
+/**
+ * In seconds; undefined if the text is no duration. A load balancer with a typo must not send readers to a stale replica.
+ */
 export const lagLimit = (text: string): number | undefined => {
   const match = /^(\d+)(ms|s|m)?$/.exec(text);
   if (match === null) return undefined;

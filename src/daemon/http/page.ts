@@ -1,24 +1,24 @@
-/** The page of the loopback listener, and the data that it asks for each second. It only reads. */
+/** Serves the status page on the loopback listener, and the data that the page polls each second. Read-only. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { epochsReport } from '../../report/epochs.ts';
 import { type Answer, json, type Routes } from './server.ts';
 import type { View } from './view-port.ts';
 
-/** The build puts it beside the programs. */
+/** The build puts the page beside the programs. */
 const builtPage = join(import.meta.dirname, 'page.html');
 
-/** No other site may embed an answer, or have it taken for a script. */
+/** Headers that stop other sites from embedding a response or loading it as a script. */
 const apart = {
   'cross-origin-resource-policy': 'same-origin',
   'referrer-policy': 'no-referrer',
   'x-content-type-options': 'nosniff',
 };
 
-/** Read for each request: the daemon keeps none of it in memory. */
+/** Reads the file for each request, so that the daemon keeps none of it in memory. */
 const page = async (file: string): Promise<Answer> => {
   const body = await readFile(file, 'utf8').catch(() => '');
-  // The build knows the hashes of the script and the style. Only a header can forbid frames.
+  // The build wrote the policy, with the hashes of the script and the style. Only a header can forbid frames.
   const policy = /<meta http-equiv="Content-Security-Policy" content="([^"\n]+)">/.exec(body)?.[1];
   if (policy === undefined) {
     const remedy = 'reinstall the package, or run npm run build in the checkout';

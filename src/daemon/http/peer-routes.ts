@@ -1,4 +1,4 @@
-/** What peers and load balancers are answered: no details, and no secrets. */
+/** The routes for peers and load balancers. They reveal no details and no secrets. */
 import { epochAsked } from '../../failover/lease/proofs-given.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
 import { withServing } from '../own-status.ts';
@@ -38,7 +38,7 @@ const peer = async (view: OwnView, ask: Ask): Promise<Answer> => {
   if (!key.nonceShape.test(nonce)) return { status: 400, body: 'a nonce of 32 hex digits is needed\n' };
   const wake = ask.header(key.wakeHeader);
   if (wake !== undefined && key.isWake(nonce, wake)) view.wake('a peer has news');
-  // Before the status is read: a proof for a lease must be of the moment in which it is given.
+  // Await this before the status is read: a proof for a lease must be current when it is sent.
   const serving = ask.query.get('look') === 'yes' ? await view.serving() : undefined;
   const status = view.ownStatus();
   if (status === undefined)

@@ -1,10 +1,10 @@
 /**
- * Keeps web sites away from the page and its data. Whoever forwards its port to see the page has it on the machine of their
- * browser, and a site can point its own name at 127.0.0.1 (DNS rebinding). Its requests then carry that name in `Host`.
+ * Protects the page and its data against DNS rebinding. A user who forwards the port has the page on the browser's machine,
+ * and a web site can point its own name at 127.0.0.1. Such a site's requests carry that name in `Host`.
  */
 import type { Answer, Ask, Route, Routes } from './server.ts';
 
-/** An address or `localhost`, which no site owns. The port is free: a forwarding may use any. */
+/** An IP address or `localhost`, which no site owns. Any port is allowed, because a forwarding may use any. */
 const ownerless = /^(localhost\.?|\d{1,3}(\.\d{1,3}){3}|\[[0-9a-f:.]+\])(:\d{1,5})?$/i;
 
 /** A script in a browser can change what these headers say, but cannot take `Accept-Language` away. */
@@ -16,7 +16,7 @@ const refusal: Answer = {
   body: 'a browser is answered only at localhost or at an IP address. Remedy: open http://127.0.0.1:PORT/, with the port that you forward.\n',
 };
 
-/** Programs, such as a collector of metrics, may use any name. */
+/** Refuses browsers that use a host name. Other clients, such as a metrics collector, may use any name. */
 export const notForSites = (routes: Routes['get']): Routes['get'] => {
   const guarded =
     (route: Route): Route =>

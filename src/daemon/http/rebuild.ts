@@ -1,4 +1,4 @@
-/** What root may ask of a rebuild of this host's server. */
+/** The routes of the root-only socket for rebuilding this host's server. */
 import type { RebuildReport } from '../../report/rebuild.ts';
 import { done } from './done.ts';
 import type { Routes } from './server.ts';
@@ -6,16 +6,16 @@ import type { Routes } from './server.ts';
 export interface RebuildWish {
   /** Nothing of the old data is kept. */
   readonly discards: boolean;
-  /** Also when the server is well. */
+  /** Rebuild even if the server is healthy. */
   readonly anyway: boolean;
 }
 
 export interface RebuildControl {
-  /** `go`: begins it when nothing speaks against it, and does not wait for its end. */
+  /** With `go`, starts the rebuild unless it is refused. Does not wait for its end. */
   ask(wish: RebuildWish, go: boolean): Promise<RebuildReport>;
-  /** The last one that was begun. */
+  /** Progress of the last rebuild that was started. */
   progress(): RebuildReport;
-  /** `go`: removes what earlier ones have kept. */
+  /** With `go`, removes the old data that earlier rebuilds kept. */
   forget(wish: RebuildWish, go: boolean): Promise<RebuildReport>;
 }
 

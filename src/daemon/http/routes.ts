@@ -1,4 +1,4 @@
-/** What loopback and the root-only socket answer: details, and no secrets. */
+/** The routes of the loopback listener and the root-only socket. They show details, but no secrets. */
 import type { Plan } from '../../model/plan.ts';
 import type { PromotionWish } from '../../model/promotion.ts';
 import type { DrainRecord, PauseRecord } from '../../model/state.ts';
@@ -23,38 +23,38 @@ import { type RebuildControl, rebuildRoutes } from './rebuild.ts';
 import { type Answer, type Ask, json, type Routes } from './server.ts';
 import type { View } from './view-port.ts';
 
-/** Which program and which configuration a plan is wanted of. */
+/** The program version and configuration digest for which a plan is requested. */
 export interface PlanOf {
   readonly version: string;
   readonly digest: string;
 }
 
-/** A move of the writes that a person asks for. */
+/** A switchover that an operator requests. */
 export interface SwitchoverControl {
-  /** `go`: begins it when nothing speaks against it, and does not wait for its end. */
+  /** With `go`, starts the switchover unless it is refused. Does not wait for its end. */
   ask(target: string | undefined, go: boolean): Promise<SwitchoverReport>;
-  /** The last one that was begun. */
+  /** Progress of the last switchover that was started. */
   progress(): SwitchoverReport;
 }
 
-/** A pause of the whole cluster that a person asks for, or ends; answers what is seen of it afterwards. */
+/** Pauses or resumes the whole cluster for an operator. Returns the state that is seen afterwards. */
 export interface ClusterPauseControl {
   pause(record: PauseRecord & { readonly until: number }): Promise<ClusterPauseReport>;
   resume(by: string): Promise<ClusterPauseReport>;
 }
 
-/** Which failover is rehearsed. */
+/** Which failover to simulate. */
 export interface DrillOf {
   readonly lose?: string;
   readonly to?: string;
   readonly graceful: boolean;
 }
 
-/** This host's own promotion, for which a person asks. */
+/** A promotion of this host that an operator requests. */
 export interface PromotionControl {
-  /** `go`: begins it when nothing speaks against it, and does not wait for its end. */
+  /** With `go`, starts the promotion unless it is refused. Does not wait for its end. */
   ask(wish: PromotionWish, go: boolean): Promise<PromotionReport>;
-  /** The last one that was begun. */
+  /** Progress of the last promotion that was started. */
   progress(): PromotionReport;
 }
 
@@ -68,9 +68,9 @@ export interface Control {
   cycle(): Promise<Snapshot>;
   pause(record: PauseRecord): Promise<void>;
   resume(): Promise<void>;
-  /** One whose end is now ends the last one. */
+  /** A record that ends now cancels the current drain. */
   drain(record: DrainRecord): Promise<void>;
-  /** Nobody needed anything of this host when it was last looked at. */
+  /** Whether the last cycle found that no other host needs anything from this one. */
   drained(): boolean;
   retry(stage: string | undefined): Promise<void>;
 }
@@ -86,7 +86,7 @@ const detailed = (view: View, make: (snapshot: Snapshot) => unknown): Answer => 
 export const localRoutes = (view: View, pageFile?: string): Routes => ({
   get: {
     ...peerRoutes(view).get,
-    // The other paths answer at any name: users reach them so.
+    // Only these paths restrict the Host name. Users reach the others under any name.
     ...notForSites({
       ...pageRoutes(view, pageFile),
       '/overview': async () => json(200, await view.overview()),
@@ -99,10 +99,10 @@ export const localRoutes = (view: View, pageFile?: string): Routes => ({
   },
 });
 
-/** For all readings of one plan, ms. */
+/** Timeout for all readings of one plan, ms. */
 const planMs = 12_000;
 
-/** What holds for a time, and what has to say until when. */
+/** Routes for pauses and drains. A drain and a pause of the cluster must have an end time. */
 const pauseRoutes = (control: Control): Routes['get'] => {
   const bounded =
     (what: string, order: (record: PauseRecord & { readonly until: number }) => Promise<unknown>) =>
@@ -124,7 +124,7 @@ const pauseRoutes = (control: Control): Routes['get'] => {
   };
 };
 
-/** The root-only socket: everything of loopback, and what changes state. */
+/** The root-only socket: all loopback routes, plus those that change state. */
 export const controlRoutes = (view: View, control: Control): Routes => ({
   get: {
     ...localRoutes(view).get,

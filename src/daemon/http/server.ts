@@ -18,7 +18,7 @@ export interface Answer {
 export interface Ask {
   readonly query: URLSearchParams;
   readonly header: (name: string) => string | undefined;
-  /** Of a POST; else empty. */
+  /** The body of a POST; otherwise empty. */
   readonly body: string;
 }
 
@@ -83,13 +83,13 @@ const send = (response: ServerResponse, answer: Answer, head: boolean): void => 
   response.end(head ? undefined : answer.body);
 };
 
-/** `copies`: only where peers ask. */
+/** `copies`: only for the listener that peers use. */
 export const listenerFor = (routes: Routes, onError: (error: unknown) => void, copies?: Copies): Server => {
   const server = createServer({
     requestTimeout: 10_000,
     headersTimeout: 5_000,
     maxHeaderSize: 8_192,
-    // Any other upgrade that a client offers is not taken, and its request answered.
+    // Any other upgrade that a client offers is ignored, and its request is answered normally.
     shouldUpgradeCallback: (request) => copies !== undefined && isCopyRequest(request),
   });
   if (copies !== undefined) {
@@ -116,7 +116,7 @@ export const listen = (
 ): Promise<void> =>
   new Promise((resolve, reject) => {
     const name = 'path' in where ? where.path : `${where.host}:${where.port}`;
-    // For good: a host out of files makes it tell of errors later on, too, and one that nobody hears ends the process.
+    // Stays attached: a host out of file descriptors emits errors later too, and an unhandled one ends the process.
     server.on('error', (error: NodeJS.ErrnoException) => {
       reject(
         new OperatorError(

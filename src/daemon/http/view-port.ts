@@ -1,4 +1,4 @@
-/** What the listeners may read of the daemon. */
+/** The interfaces through which the HTTP listeners read the daemon's state. */
 import type { HostNames } from '../../membership/names.ts';
 import type { OverviewReport } from '../../model/overview.ts';
 import type { PeerStatus } from '../../model/peer.ts';
@@ -16,27 +16,27 @@ export interface PeerKey extends CopyKey {
   isWake(nonce: string, signature: string): boolean;
 }
 
-/** What an agent knows of its own host: also one that runs once has it. */
+/** What an agent knows of its own host. `agent once` provides it too. */
 export interface OwnView {
   snapshot(): Snapshot | undefined;
   /** Why the newest configuration is not the one in force. */
   refused(): string | undefined;
-  /** How this host differs from its image since its start. */
+  /** How this host differed from its image when it started. */
   image(): ImageReport | undefined;
   ownStatus(): PeerStatus | undefined;
   /** Never older than 0.5 s. */
   serving(): Promise<Serving>;
-  /** Signs answers to peers and knows a true wake; undefined while the key is not there. */
+  /** Signs answers to peers and verifies their wake requests; undefined until the key has been read. */
   peerKey(): PeerKey | undefined;
   wake(because: string): void;
-  /** A writer who asks to prolong its lease in this epoch hears now of no higher one. */
+  /** Notes that a primary, asking to renew its lease in this epoch, is now told of no higher epoch. */
   proved(epoch: number): void;
   metrics(): readonly Sample[];
 }
 
 /** What the listeners ask of the daemon. */
 export interface View extends OwnView {
-  /** Asks the peers anew. */
+  /** Queries the peers again. */
   overview(): Promise<OverviewReport>;
   names(): HostNames;
 }
