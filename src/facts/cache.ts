@@ -1,4 +1,4 @@
-/** One outside question with its newest good answer: asked again only when that is too old. */
+/** Caches the last good answer from one external source, and asks again only when that answer is too old. */
 import type { Clock } from '../host/clock/port.ts';
 import { messageOf } from '../lib/message.ts';
 import type { CallContext } from '../model/call.ts';
@@ -11,12 +11,12 @@ export class Cached<T> {
 
   constructor(clock: Clock, lastGood?: Known<T>) {
     this.#clock = clock;
-    // What an earlier process read is shown, but never taken for news.
+    // A value read by an earlier process is shown, but never counts as fresh.
     this.#good = lastGood;
     this.#stale = lastGood !== undefined;
   }
 
-  /** Ask next time, however young the answer is. */
+  /** Makes the next `get` ask again, however fresh the answer is. */
   expire(): void {
     this.#stale = true;
   }
@@ -31,7 +31,7 @@ export class Cached<T> {
     if (this.#good !== undefined && !this.#stale && before.mono - this.#good.at.mono < maxAgeMs)
       return this.#good;
     try {
-      // The instant before the question: a proof is not younger than when it was asked for.
+      // Dated from before the request: a proof must not count as newer than the moment it was requested.
       this.#good = known(await ask(ctx), before);
       this.#stale = false;
       return this.#good;

@@ -1,4 +1,4 @@
-/** Asks the ports and makes one immutable `Facts`. What could not be read is unknown, with its last good value. */
+/** Reads all sources into one immutable `Facts`. What could not be read is unknown, with its last good value. */
 import { type Claimed, trackClaimed } from '../failover/lease/claimed.ts';
 import type { ProofsGiven } from '../failover/lease/proofs-given.ts';
 import { trackOpenness, trackServers } from '../failover/role/openness.ts';
@@ -38,25 +38,26 @@ export interface CollectPorts {
 }
 
 /**
- * An agent answers from memory, ms. A host without power does not answer at all, and while everybody waited for it,
- * what was read beside it would grow too old to act upon.
+ * Timeout for a peer's answer, ms. Agents answer from memory, and a host without power never answers. A longer wait would
+ * make the pass's other readings too old to act on.
  */
 const peerMs = 2_000;
 
-/** How old an answer may be, ms. */
+/** Maximum age of each cached reading, ms. */
 export interface Freshness {
   readonly membersMs: number;
   readonly secretsMs: number;
   readonly rolesMs: number;
 }
 
-/** The cloud has said something of its machine. Where it has not, in a disrupted zone, the record knows a voter's address. */
+/** Whether the cloud has described the member's machine. If not, as in a zone outage, the record has a voter's address. */
 const isDescribed = ({ address, machine, forgottenSince }: Member): boolean =>
   address !== undefined || machine !== undefined || forgottenSince !== undefined;
 
 /**
- * Who is asked: the members that are not gone, and each voter whose machine may run. One that was taken out of the group runs
- * on, and may be the writer: what it says counts until it has lost its vote, also for a host that never saw it in a list.
+ * The peers to ask: members that are not gone, and every voter whose machine may be running. An instance removed from the
+ * group keeps running and may be the primary. Its answer counts until it loses its vote, even for a host that never saw it
+ * in a member list.
  */
 const askedOf = ({ members, incarnation }: MemberList, { voters }: AgentState): readonly Voter[] => {
   const voting = voters?.incarnation === incarnation ? voters.entry.members : [];
@@ -75,7 +76,7 @@ export class Collector {
   readonly memory: Memory;
   readonly #ports: CollectPorts;
 
-  /** `before`: whose readings go on to count, after a reload. */
+  /** `before`: the collector from before a reload, whose readings are kept. */
   constructor(ports: CollectPorts, config: AgentConfig, state: AgentState, before?: Collector) {
     this.#ports = ports;
     this.config = config;
@@ -84,8 +85,8 @@ export class Collector {
   }
 
   /**
-   * What was read last, also while the first pass is under way: an open server's lease has to be proved before that ends. Secrets
-   * and roles are always read by this process; the members may be those of the one before.
+   * The latest readings, also during the first pass: an open server's lease must be proved before that pass ends. Secrets
+   * and roles always come from this process; the members may come from the previous one.
    */
   get latest(): Pick<BaseFacts, 'at' | 'identity' | 'members' | 'secrets' | 'roles' | 'stability'> {
     const { identity, members, secrets, roles } = this.memory;
@@ -101,7 +102,7 @@ export class Collector {
     };
   }
 
-  /** After a create in the store, or a hook: what was read is no longer the newest. */
+  /** Marks the cached role record as stale, after a create in the store or a hook. */
   expireRoles(): void {
     this.memory.roles.expire();
   }
@@ -131,8 +132,8 @@ export class Collector {
   }
 
   /**
-   * From now on a question to this agent is answered with what this state holds. An acknowledgement counts for t_claim
-   * only since then: before, the old writer could still have had its lease proved by this agent's older answer.
+   * Notes that peers are answered from this state from now on. An acknowledgement counts for t_claim only from then. Until
+   * then, this agent's older answer could still have renewed the old primary's lease.
    */
   told({ acknowledged }: AgentState): void {
     this.memory.told = acknowledged;
@@ -163,7 +164,7 @@ export class Collector {
   }
 
   /**
-   * After `base`, never beside it: what recovers the cluster is asked after the record was read (the claim rule in
+   * Call after `base`, never in parallel: the arbiter must be asked after the role record was read (the claim rule in
    * docs/roles.md).
    */
   async observe(base: BaseFacts, services: readonly BoundService[], ctx: CallContext): Promise<Facts> {

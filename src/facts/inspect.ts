@@ -1,4 +1,6 @@
-/** Reads the present state of everything that is wanted: one call to systemd, one or two to the package manager. */
+/**
+ * Reads the current state of everything that is wanted. Takes one call to systemd, and one or two to the package manager.
+ */
 import type { Files } from '../host/files/port.ts';
 import type { Packages } from '../host/packages/port.ts';
 import type { Units } from '../host/units/port.ts';
@@ -15,7 +17,7 @@ export interface InspectPorts {
   readonly units: Units;
   readonly packages: Packages;
   readonly users: Users;
-  /** False below another root than `/`. */
+  /** False when the root directory is not `/`. */
   readonly online: boolean;
 }
 
@@ -54,7 +56,7 @@ const readUnits = async (
   return new Map(states.map((state) => [state.name, state]));
 };
 
-/** Repositories are only asked when something is missing: on a converged host that costs nothing. */
+/** Queries the repositories only if a package is missing, so a converged host pays nothing for it. */
 const readPackages = async (
   wants: readonly Want[],
   packages: Packages,
@@ -72,7 +74,7 @@ const readPackages = async (
 const fingerprints = (wants: readonly FileWant[], files: Files): Current['wanted'] =>
   new Map(wants.map((want) => [want.path, files.fingerprint(want.content)]));
 
-/** Reading only. What cannot be read is an OperatorError: a plan from half a picture would be wrong. */
+/** Only reads. Throws an OperatorError if anything cannot be read, because a plan from partial readings would be wrong. */
 export const inspect = async (
   desired: readonly DesiredStage[],
   ports: InspectPorts,

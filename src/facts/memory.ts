@@ -28,7 +28,7 @@ export interface Memory {
   claimed: Claimed | undefined;
   /** The newest list of voters, and when it was first read, ms since boot. */
   listed: Listed | undefined;
-  /** What of this agent's acknowledgement the others can hear. */
+  /** This agent's acknowledgement as the peers can currently see it. */
   told: AgentState['acknowledged'];
   openness: OpennessBy;
   servers: SeenServers | undefined;
@@ -48,12 +48,12 @@ export const newMemory = (clock: Clock, state: AgentState): Memory => ({
   servers: undefined,
 });
 
-/** Ask next time, however young the answers are. */
+/** Makes the next pass read every source again, however fresh its answer is. */
 export const expire = ({ identity, members, secrets, roles }: Memory): void => {
   for (const cache of [identity, members, secrets, roles]) cache.expire();
 };
 
-/** What decides from where identity, members and the prefix of the record are read. */
+/** The settings that decide where the identity, the members and the role record's prefix come from. */
 const placeOf = ({ cluster: { name, provider, members, incarnation, group, groupTags } }: AgentConfig) => ({
   name,
   provider,
@@ -64,8 +64,9 @@ const placeOf = ({ cluster: { name, provider, members, incarnation, group, group
 });
 
 /**
- * A reload is no reason to forget: while the cloud, the secret or the store is silent, their last good answers are what
- * this host is guarded, asked and judged by. Kept is what comes from where it came from before; all of it is asked anew.
+ * Carries readings over a reload, for each source whose configuration is unchanged. While the cloud, the secret or the store
+ * is unreachable, guarding this host, answering peers and deciding all depend on the last good readings. Everything kept is
+ * marked stale, so it is read again.
  */
 export const keepMemory = (
   before: { readonly config: AgentConfig; readonly memory: Memory },
