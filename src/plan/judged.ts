@@ -1,11 +1,13 @@
-/** Settings that a server has not seen yet are shown to it first; while it refuses one, its files stay as they are. */
+/** Has the server validate new settings before they are written. While it refuses one, its files stay unchanged. */
 import type { Step } from '../model/step.ts';
 import type { DesiredStage, JudgedSetting, JudgeWant, RefuseWant } from '../model/want.ts';
 import { type Part, type PlanContext, stepId } from './part.ts';
 
 type View = Pick<PlanContext, 'current' | 'state'>;
 
-/** Those that the present file lacks. Without one, or without a first start, there is nothing that could be lost. */
+/**
+ * The settings that the current file lacks. None if there is no file or the server never started: nothing can be lost then.
+ */
 const unseen = ({ unit, path, settings }: JudgeWant, { current, state }: View): readonly JudgedSetting[] => {
   const text = current.files.get(path)?.text;
   if (text === undefined || state.loaded[unit] === undefined || !current.online) return [];
@@ -13,7 +15,7 @@ const unseen = ({ unit, path, settings }: JudgeWant, { current, state }: View): 
   return settings.filter(({ line }) => !present.has(line));
 };
 
-/** What the server refuses; undefined when that is nothing, or it was not asked. */
+/** The settings that the server refuses; undefined if it refuses none, or was not asked. */
 export const refusalOf = ({ wants }: DesiredStage, view: View): Omit<RefuseWant, 'kind'> | undefined => {
   const refused = wants
     .flatMap((want) => (want.kind === 'judge' ? unseen(want, view) : []))

@@ -1,4 +1,4 @@
-/** Desired against current: the plan. Pure; planning twice from the same readings gives the same. */
+/** Makes the plan by comparing the desired state with the current one. Pure: the same readings give the same plan. */
 import type { Current } from '../model/current.ts';
 import type { Plan } from '../model/plan.ts';
 import type { AgentState } from '../model/state.ts';
@@ -11,11 +11,11 @@ export interface PlanInput {
   readonly current: Current;
   readonly state: AgentState;
   readonly at: Instant;
-  /** Units whose governed restart this host may do now; nobody's when absent. */
+  /** Units whose governed restart this host may do now; none if absent. */
   readonly grants?: ReadonlySet<string>;
-  /** Who may restart something meanwhile; absent: nobody. */
+  /** Who currently has the turn to restart; absent if nobody has. */
   readonly turn?: string | undefined;
-  /** Since when (ms since boot) a daemon looks again and again; absent where a person runs single cycles. */
+  /** Since when a daemon has been watching, ms since boot; absent when an operator runs single cycles. */
   readonly watchedSince?: number | undefined;
 }
 

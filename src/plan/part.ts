@@ -1,4 +1,4 @@
-/** What planning one want gives, and what it may know. */
+/** The input and the result of planning one want. */
 import type { Current } from '../model/current.ts';
 import type { PlannedStage, Skip, Stop } from '../model/plan.ts';
 import type { AgentState } from '../model/state.ts';
@@ -11,7 +11,7 @@ export interface Part {
   readonly pending?: readonly Skip[];
   readonly awaitsTurn?: readonly string[];
   readonly diffs?: PlannedStage['diffs'];
-  /** Nothing after it is planned. */
+  /** If set, no later want is planned. */
   readonly stop?: Stop;
 }
 
@@ -21,11 +21,11 @@ export interface PlanContext {
   readonly state: AgentState;
   /** Units whose governed restart this host may do now. */
   readonly grants: ReadonlySet<string>;
-  /** Who may restart something meanwhile. */
+  /** Who currently has the turn to restart. */
   readonly turn: string | undefined;
-  /** ms since boot: what came up before, and how long it took, nobody saw. */
+  /** Since when a daemon has been watching, ms since boot. Nobody saw what started earlier, or how long it took. */
   readonly watchedSince: number;
-  /** What the stage's earlier wants came to. */
+  /** The steps planned for the stage's earlier wants. */
   readonly steps: readonly Step[];
 }
 

@@ -1,10 +1,10 @@
-/** A paused agent looks and reports and changes nothing, but for what keeps two servers from taking writes. */
+/** Applies a pause to a plan. A paused agent reads and reports, but changes only what prevents two writable servers. */
 import type { Plan, PlannedStage } from '../model/plan.ts';
 import { type PauseRecord, pauseInForce } from '../model/state.ts';
 import type { Step } from '../model/step.ts';
 import type { Instant } from '../model/time.ts';
 
-/** What may wait. Neither a pause nor an earlier failure is a reason to leave the rest undone. */
+/** Whether a step may be held back. All other steps run despite a pause or an earlier failure. */
 export const mayWait = (step: Step): boolean => step.evenPaused !== true;
 
 const held = (stage: PlannedStage, because: string): PlannedStage => {
@@ -15,19 +15,19 @@ const held = (stage: PlannedStage, because: string): PlannedStage => {
     ...stage,
     steps: kept,
     pending: [...stage.pending, ...waiting.map((step) => ({ subject: step.id, because }))],
-    // What a wait waits for may be one of the steps that are held: nobody's time-out runs meanwhile.
+    // The stage may be waiting for one of the held steps. A barrier keeps its timeout from running meanwhile.
     stop: { kind: 'wait', scope: 'barrier', until: 'agent resume', for: ['a person'], because },
   };
 };
 
-/** What may not wait, or makes room, and nothing else: without memory for what it begins, the agent begins nothing. */
+/** Only the steps that may not wait or that free disk space. An agent that cannot save its state starts nothing else. */
 export const onlyUrgent = ({ stages }: Plan): Plan => ({
   stages: stages
     .map((stage) => ({ ...stage, steps: stage.steps.filter((step) => !mayWait(step) || step.evenFull) }))
     .filter(({ steps }) => steps.length > 0),
 });
 
-/** The plan with everything pending that a pause holds back. */
+/** The plan with every step that a pause holds back turned into a pending one. */
 export const heldByPause = (plan: Plan, pause: PauseRecord | undefined, at: Instant): Plan => {
   const inForce = pauseInForce(pause, at);
   if (inForce === undefined) return plan;

@@ -1,4 +1,7 @@
-/** A service in use that did not come to life with its new files keeps the previous ones until other files are wanted. */
+/**
+ * Handles rejected files. A service in use that did not start with its new files keeps the previous ones until different
+ * files are wanted.
+ */
 import type { Current } from '../model/current.ts';
 import { type PlannedStage, type Skip, settingsStage } from '../model/plan.ts';
 import type { AgentState, LoadedRecord, RejectedRecord } from '../model/state.ts';
@@ -15,7 +18,7 @@ interface View {
   readonly state: AgentState;
 }
 
-/** Not a fingerprint of anything: whatever is wanted next differs from it. */
+/** Markers that match no real fingerprint, so whatever is wanted next differs from them. */
 export const rolledBack = { cold: 'rolled back', hot: 'rolled back' } as const;
 
 export const runningUnits = ({ wants }: DesiredStage): readonly UnitWant[] =>
@@ -27,7 +30,7 @@ const isRead = (want: Want, read: ReadonlySet<string>): want is Extract<Want, { 
 const readIn = (stage: DesiredStage): ReadonlySet<string> =>
   new Set(runningUnits(stage).flatMap(({ reads }) => reads));
 
-/** What the stage's services are to read, by path. */
+/** Fingerprints of the wanted files that the stage's services read, by path. */
 const wantedFiles = ({ stage, current }: View): RejectedRecord['files'] => {
   const read = readIn(stage);
   const files = stage.wants.filter((want) => isRead(want, read));
@@ -50,7 +53,7 @@ const forSame = (view: View): RejectedRecord | undefined => {
   return record !== undefined && isSame(record.files, wantedFiles(view)) ? record : undefined;
 };
 
-/** In force: the very same files are wanted still, and nothing has shown that they were not the reason. */
+/** The rejection in force, if any: the same files are still wanted, and nothing has shown that they were not the cause. */
 export const rejectionOf = (view: View): RejectedRecord | undefined => {
   const record = forSame(view);
   const failures = view.state.stages[view.stage.name]?.failures ?? 0;
@@ -58,7 +61,7 @@ export const rejectionOf = (view: View): RejectedRecord | undefined => {
   return isOpen ? undefined : record;
 };
 
-/** The stage without those files: its services run, or are started, with what is there. */
+/** The stage without the files that its services read. The services run, or start, with the files on disk. */
 export const withPrevious = (stage: DesiredStage, { loaded }: AgentState): DesiredStage => {
   const read = readIn(stage);
   const asBefore = (want: Want): Want => {
@@ -84,14 +87,14 @@ const rejectStep = (stage: string, record: RejectedRecord, ask: readonly string[
   ask,
 });
 
-/** The previous files are back, and a service still runs with the new ones until its turn. */
+/** Whether a service still runs with the new files, waiting for its turn, although the previous ones are back on disk. */
 const runsWithNew = ({ stage, state, current }: View): boolean =>
   runningUnits(stage).some((want) => {
     const record = state.loaded[want.name];
     return hasTakenUp(want, record) && record?.invocation === current.units.get(want.name)?.invocation;
   });
 
-/** Until the restart that takes the previous files up, time says nothing about them: it is waited for as for another host. */
+/** Makes the wait a barrier, without a timeout, until the restart that loads the previous files has happened. */
 export const untilTakenUp = (planned: PlannedStage, { state }: View): PlannedStage => {
   const { name, stop, pending } = planned;
   const isBack = (state.stages[name]?.changed ?? []).length === 0;
@@ -99,7 +102,9 @@ export const untilTakenUp = (planned: PlannedStage, { state }: View): PlannedSta
   return { ...planned, stop: { ...stop, scope: 'barrier' } };
 };
 
-/** With the previous files the service is well: so it was the new ones. With the new ones, after all: so it was only slow. */
+/**
+ * Settles a rejection. Healthy with the previous files: the new ones were at fault. Healthy with the new ones: only slow.
+ */
 export const proven = (planned: PlannedStage, view: View): PlannedStage => {
   const record = rejectionOf(view);
   if (record?.failures === undefined || planned.stop !== undefined || planned.steps.length > 0)
@@ -111,7 +116,7 @@ export const proven = (planned: PlannedStage, view: View): PlannedStage => {
   return { ...planned, steps: [rejectStep(planned.name, rest)] };
 };
 
-/** Where nobody uses the service another attempt costs nothing, and its cause may have been another one. */
+/** Records a rejection only for a service in use. Otherwise a retry costs nothing, and the cause may have been another. */
 export const rejecting = (
   view: View,
   attempt: Pick<RejectedRecord, 'because' | 'at'> & { readonly failures: number },
@@ -121,7 +126,7 @@ export const rejecting = (
   const { awaited = false, changed = [] } = state.stages[stage.name] ?? {};
   const inUse = awaited || runningUnits(stage).some(({ restart }) => restart !== 'free');
   if (!inUse) return [];
-  // This attempt is one failure; a second one since then was that of the previous files.
+  // This attempt is one failure. A second one since the last rejection happened with the previous files.
   const before = forSame(view)?.failures ?? attempt.failures;
   const doubtful = attempt.failures > before + 1 ? ({ doubtful: true } as const) : {};
   return [rejectStep(stage.name, { files: wantedFiles(view), changed, ...attempt, ...doubtful }, ask)];
@@ -140,8 +145,8 @@ export const findingOf = (view: View): Finding | undefined => {
 };
 
 /**
- * A stage of its own, on which nothing depends: the service itself is well and goes on. While it fails this host is not well,
- * and no other gets its turn to restart with such settings.
+ * Reports rejected settings as a separate stage on which nothing depends, because the service itself keeps running. While
+ * this stage fails the host is not healthy, so no other host gets a turn to restart with such settings.
  */
 export const settingsFinding = (
   { name, service, required, timeoutMs }: DesiredStage,

@@ -1,4 +1,4 @@
-/** Back to the files that a service is known to have run with, after an attempt that did not come to life. */
+/** Plans the rollback to the files that a service is known to have run with, after it failed to start with new ones. */
 import type { Step } from '../model/step.ts';
 import type { Instant } from '../model/time.ts';
 import { isStarting, type UnitState } from '../model/units.ts';
@@ -7,12 +7,12 @@ import { type Part, type PlanContext, stepId } from './part.ts';
 import { hasTakenUp, rejecting, rolledBack, runningUnits } from './rejected.ts';
 import { reloadAfter } from './unit-files.ts';
 
-/** Why one goes back: the stage ran out of time, one of its services ends again and again, or a step failed. */
+/** The reason for a rollback: the stage timed out, one of its services keeps crashing, or a step failed. */
 export type Cause = 'time-out' | 'crash' | 'step';
 
 const isDown = (unit: UnitState | undefined): boolean => unit?.active !== 'active';
 
-/** It runs, and with what it was started with before anything changed. */
+/** Whether the unit still runs with the files that it had before the change. */
 const isUntouched = (want: UnitWant, { state, current }: PlanContext): boolean => {
   const unit = current.units.get(want.name);
   const record = state.loaded[want.name];
@@ -25,11 +25,11 @@ export const startingUnits = ({ stage, current }: PlanContext): readonly string[
     .filter((name) => isStarting(current.units.get(name)));
 
 /**
- * Only where a unit is known to have run: a first attempt has nothing to go back to, and a service must not be
- * started without the files that were written for it. After a failed step only what it brought down is brought
- * back: a unit that runs is not restarted because something after it failed. Nor is time that ran out for a unit that
- * still waits for its restart a reason against files that it has not read. A process that still comes up is waited for, unless
- * those before it ended again and again.
+ * A rollback needs a unit that is known to have run. A first attempt has nothing to go back to, and a service must not start
+ * without the files that were written for it.
+ * After a failed step, only units that are down count: a running unit is not restarted because a later step failed. A
+ * timeout does not count against files that a unit has not read because it still waits for its restart. A process that is
+ * still starting is waited for, unless the unit keeps crashing.
  */
 export const canRollBack = (context: PlanContext, cause: Cause): boolean => {
   const { state, current, stage } = context;
@@ -57,7 +57,7 @@ const unitStep = (
   hot,
 });
 
-/** Where time ran out between two tries with older files, the newest get theirs: nothing is known of them yet. */
+/** If the timeout came between two starts with older files, restarts the unit: the newest files have not been tried yet. */
 export const startAnew = (context: PlanContext): readonly Step[] =>
   runningUnits(context.stage)
     .filter((want) => {
@@ -68,11 +68,11 @@ export const startAnew = (context: PlanContext): readonly Step[] =>
     })
     .map((want) => unitStep('unit.restart', want, context, want, 'it comes up with files from before'));
 
-/** Its own turn lasts until it is well, and one that ends again and again serves nobody. */
+/** A host's turn lasts until the unit is healthy. A unit that keeps crashing serves nobody, so it needs no turn. */
 const mayRestart = ({ name, restart }: UnitWant, { grants }: PlanContext, cause: Cause): boolean =>
   restart === 'free' || cause === 'crash' || (restart === 'governed' && grants.has(name));
 
-/** A unit that never took up the new files, or was never started here, is left alone. */
+/** Makes one unit load the previous files. One that never loaded the new files, or never started here, is left alone. */
 const bringBack = (want: UnitWant, context: PlanContext, cause: Cause): Part => {
   const unit = context.current.units.get(want.name);
   const record = context.state.loaded[want.name];
@@ -91,14 +91,14 @@ const bringBack = (want: UnitWant, context: PlanContext, cause: Cause): Part => 
   return { pending: [{ subject: want.name, because }] };
 };
 
-/** Why one goes back, and how often the stage has failed with this attempt. */
+/** The reason for the rollback, and the stage's number of failures including this attempt. */
 export interface Attempt {
   readonly cause: Cause;
   readonly because: string;
   readonly failures: number;
 }
 
-/** Last changed, first restored; then systemd reads its files, then the units take them up. */
+/** Restores the files in reverse order of change. Then systemd reloads its unit files, and the units load theirs. */
 export const rollBack = (
   context: PlanContext,
   { cause, because, failures }: Attempt,
@@ -113,10 +113,10 @@ export const rollBack = (
   const units = parts.flatMap((part) => part.steps ?? []);
   const pending = parts.flatMap((part) => part.pending ?? []);
   const isTakenUp = units.length > 0 || pending.length > 0;
-  // The reason of a failed step has its unit's last words already.
+  // A failed step's reason already quotes the unit's journal.
   const ask = cause === 'step' ? [] : runningUnits(stage).map(({ name }) => name);
   return {
-    // Noted first: an agent that dies in between goes on with the previous files.
+    // The rejection is recorded first, so that an agent that dies midway continues with the previous files.
     steps: [
       ...(isTakenUp ? rejecting(context, { because, at: at.wall, failures }, ask) : []),
       ...restores,

@@ -1,4 +1,4 @@
-/** What an attempt has come to: still waiting, out of time, or to be tried again later. */
+/** Applies timeouts and backoff to a planned stage: it keeps waiting, times out, or is retried later. */
 import { showDuration } from '../lib/quantity.ts';
 import type { PlannedStage, Stop } from '../model/plan.ts';
 import type { StageRecord } from '../model/state.ts';
@@ -9,7 +9,7 @@ import { mayWait } from './pause.ts';
 import { type Cause, canRollBack, rollBack, startAnew, startingUnits } from './rollback.ts';
 import { crashingUnits, trialOf } from './trial.ts';
 
-/** ms. A retry further off than this was set by a clock that has been put right since. */
+/** ms. A retry that is further away was scheduled by a wall clock that has since been corrected. */
 const MAX_BACKOFF = 120_000;
 
 type LocalWait = Extract<Stop, { kind: 'wait' }>;
@@ -23,10 +23,10 @@ const isOnTrial = (stop: Stop | undefined): stop is WaitWant =>
 const backingOff = (record: StageRecord, at: Instant): boolean =>
   record.retryAt !== undefined && record.retryAt > at.wall && record.retryAt - at.wall <= MAX_BACKOFF;
 
-/** Noting what a service has loaded does nothing to it, and one that ends again and again gives cause for that in each pass. */
+/** `unit.loaded` steps do not count: they only take a note, and a crashing service causes one in each pass. */
 const isIdle = ({ steps }: PlannedStage): boolean => steps.every(({ kind }) => kind === 'unit.loaded');
 
-/** Why a wait for this host's own service is over; undefined while it may still end well. */
+/** Why a wait for this host's own service has failed; undefined while it may still succeed. */
 const overdue = (
   { timeoutMs, trial }: PlannedStage,
   stop: LocalWait,
@@ -51,7 +51,7 @@ const failedAttempt = (stop: LocalWait, because: string, back: boolean): Stop =>
   attempt: true,
 });
 
-/** No attempt, so nothing speaks against any files: whoever repairs much data at its start takes hours, and must not begin anew. */
+/** Not a failed attempt, so no files are blamed. Crash recovery of much data can take hours, and must not be restarted. */
 const stillStarting = (because: string, units: readonly string[]): Stop => ({
   kind: 'refuse',
   exit: 'tempfail',
@@ -66,12 +66,12 @@ const later = (record: StageRecord, at: Instant): Stop => {
 };
 
 /**
- * Turns a plan that would go on into what the stage's history allows:
- * - a local wait beyond the stage's time-out becomes a failed attempt, with roll back, and a finding while a process still comes up;
- * - an attempt that failed and brought a service down is rolled back once;
- * - until its backoff is over a failed stage acts no more. What needs no action is not held back, so a
- *   cause that went away heals at once, and a finding (a refusal, a barrier) stays what it is;
- * - what a pause lets through a failure does not hold back either: closing and acknowledging are tried in each pass.
+ * Limits a planned stage according to its history:
+ * - A local wait past the timeout is a failed attempt, with a rollback; only a finding while a process is still starting.
+ * - A failed attempt that brought a service down is rolled back once.
+ * - A failed stage does not act until its backoff is over.
+ * - Backoff holds only actions. So a vanished cause heals at once, and a finding (a refusal, a barrier) stays as it is.
+ * - Steps that run during a pause also run after a failure: closing and acknowledging are tried in each pass.
  */
 export const settle = (given: PlannedStage, context: PlanContext, at: Instant): PlannedStage => {
   const planned = isOnTrial(given.stop) ? { ...given, trial: trialOf(context, at, given.stop.scope) } : given;

@@ -1,4 +1,4 @@
-/** One stage: its wants in order, up to the first that cannot be had yet. */
+/** Plans one stage: its wants in order, up to the first that cannot be met yet. */
 import type { PlannedStage, Stop } from '../model/plan.ts';
 import type { Step } from '../model/step.ts';
 import type { Instant } from '../model/time.ts';
@@ -21,7 +21,7 @@ const empty = (stage: DesiredStage): PlannedStage => ({
   diffs: [],
 });
 
-/** All that is missing in one message: nobody wants to learn it piece by piece. */
+/** Lists all missing prerequisites in one message, so that the operator need not find them one by one. */
 const unmet = (stage: DesiredStage): Stop | undefined => {
   const [first] = stage.prerequisites;
   if (first === undefined) return undefined;
@@ -33,7 +33,7 @@ const unmet = (stage: DesiredStage): Stop | undefined => {
   };
 };
 
-/** Ids are the names by which steps are recorded and told: two of one name would be taken for one. */
+/** Steps are recorded and reported by id, so two with the same id would be taken for one. */
 const withUniqueIds = (steps: readonly Step[]): readonly Step[] => {
   const seen = new Map<string, number>();
   return steps.map((step) => {
@@ -65,7 +65,7 @@ const planWants = (base: Omit<PlanContext, 'steps'>): PlannedStage => {
   return add(planned, { steps: reload });
 };
 
-/** Wanted is what the service runs with, as long as it would not run with what is configured. */
+/** Plans with the files that the service runs with, for as long as it would not run with the configured ones. */
 const planWithPrevious = (base: Omit<PlanContext, 'steps'>, at: Instant): PlannedStage => {
   const held = withPrevious(base.stage, base.state);
   const given = untilTakenUp(planWants({ ...base, stage: held }), base);
@@ -74,7 +74,7 @@ const planWithPrevious = (base: Omit<PlanContext, 'steps'>, at: Instant): Planne
   return proven({ ...planned, keepsPrevious: true, skips }, base);
 };
 
-/** The stage itself, and what there is to say of its settings. */
+/** Plans the stage. Adds a second stage that reports its settings if they were refused or rejected. */
 export const planStage = (base: Omit<PlanContext, 'steps'>, at: Instant): readonly PlannedStage[] => {
   const { stage } = base;
   if (!stage.shouldRun.run) return [{ ...empty(stage), skip: stage.shouldRun.because }];

@@ -1,4 +1,4 @@
-/** When systemd has to read its unit files again. */
+/** Decides when systemd has to reload its unit files. */
 import type { Step, StepOf } from '../model/step.ts';
 import { stepId } from './part.ts';
 

@@ -1,4 +1,4 @@
-/** A file: equal is left alone; content, mode and owner each say how they differ. */
+/** Plans a wanted file. One that matches is left alone; otherwise the step says how content, mode and owner differ. */
 import { unifiedDiff } from '../../lib/diff.ts';
 import type { FileState } from '../../model/files.ts';
 import { describeText, hasSecret } from '../../model/secret.ts';

@@ -1,4 +1,4 @@
-/** Whether a running unit has taken up what is wanted: the heart of "restart only when it must be". */
+/** Decides whether a running unit has loaded what is wanted, so that it is restarted only when necessary. */
 import type { Current } from '../../model/current.ts';
 import type { LoadedRecord } from '../../model/state.ts';
 import type { Step } from '../../model/step.ts';
@@ -22,7 +22,7 @@ const newestChange = (want: UnitWant, current: Current): { path: string; at: num
     .map((path) => ({ path, at: current.files.get(path)?.changedAt ?? 0 }))
     .reduce((a, b) => (b.at > a.at ? b : a), { path: '', at: 0 });
 
-/** Nobody wrote down what this start loaded. A start later than every file it reads loaded them as they are. */
+/** For a start with no record of what it loaded. If it came after the last change of its files, it has loaded them. */
 const unrecorded = (want: UnitWant, unit: UnitState, current: Current, steps: readonly Step[]): Loaded => {
   const touched = touches(steps, want.reads);
   if (touched !== undefined)
@@ -52,7 +52,7 @@ export const compareLoaded = (
   return { kind: 'reload', because: 'settings changed that a reload takes up', cold: record.cold };
 };
 
-/** While a restart has to wait, what a reload can take up is taken up. */
+/** Whether to reload now for the settings that allow it, while a restart has to wait. */
 export const hotMeanwhile = (want: UnitWant, unit: UnitState, record: LoadedRecord | undefined): boolean =>
   want.reload === 'signal' &&
   record !== undefined &&

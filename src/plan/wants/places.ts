@@ -1,4 +1,4 @@
-/** Directories that must be there, and files that must not. */
+/** Plans directories that must exist, and files that must not. */
 import type { AbsentWant, DirectoryWant } from '../../model/want.ts';
 import { type Part, type PlanContext, refused, skipped, stepId } from '../part.ts';
 import { lookDrift } from './file.ts';

@@ -1,4 +1,4 @@
-/** A unit that is to run, or is not to. */
+/** Plans the start, stop, restart or reload of a unit. */
 import type { Step } from '../../model/step.ts';
 import { isStarting, type UnitState } from '../../model/units.ts';
 import type { UnitWant } from '../../model/want.ts';
@@ -30,7 +30,7 @@ const transitions = (unit: UnitState): Required<Pick<Part, 'stop'>> => ({
   },
 });
 
-/** At once, with this host's turn, or later: then it is shown as pending, and hot settings go in meanwhile. */
+/** Restarts at once, in this host's turn, or later. A later restart is shown as pending; hot settings are reloaded now. */
 const restart = (
   want: UnitWant,
   unit: UnitState,
@@ -61,8 +61,8 @@ const restart = (
 };
 
 /**
- * For another reason than what it has loaded. Any turn of this host will do: two processes that hang on it keep each other from
- * being well, and a turn lasts until all are.
+ * Restarts a unit that hangs although it has loaded what is wanted. Any turn of this host will do: two hung processes keep
+ * each other unhealthy, and a turn lasts until all are healthy.
  */
 const restartAgain = (want: UnitWant, unit: UnitState, context: PlanContext): Part =>
   want.again === undefined
@@ -93,9 +93,9 @@ const running = (want: UnitWant, unit: UnitState, context: PlanContext): Part =>
 };
 
 /**
- * Still coming up, or between two tries of systemd. Between them one that was started with what nobody wants any more is started anew
- * by the same rule as one that runs; what systemd has started by itself since the files changed has read them. A first start is known to have run
- * only once it is up: until then there is nothing to go back to.
+ * For a unit that is still starting, or between two of systemd's attempts. Between attempts, a unit that was started with
+ * outdated files is restarted by the same rule as a running one. A unit that systemd has started since the files changed has
+ * read them. A first start counts as having run only once it is up; until then there is nothing to roll back to.
  */
 const comingUp = (want: UnitWant, unit: UnitState, context: PlanContext): Part => {
   const { state, current, steps } = context;

@@ -1,10 +1,12 @@
-/** Packages, archives and users. */
+/** Plans packages, archives and users. */
 import { isVersion } from '../../lib/version.ts';
 import { archiveMarker } from '../../model/image.ts';
 import type { ArchiveWant, PackageWant, UserWant } from '../../model/want.ts';
 import { type Part, type PlanContext, skipped, stepId } from '../part.ts';
 
-/** Lists of a fresh host may be empty, so an unknown name is no reason to refuse: the executor reads them first. */
+/**
+ * A fresh host's package lists may be empty, so an unknown name is no reason to refuse: the executor refreshes them first.
+ */
 const availability = (anyOf: readonly string[], available: ReadonlySet<string>): string => {
   const known = anyOf.find((name) => available.has(name));
   return known === undefined ? 'the package lists do not know it yet' : `the repositories have ${known}`;

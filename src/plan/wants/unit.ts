@@ -1,4 +1,4 @@
-/** A unit: there or not, enabled or not, running or not, and with what it has loaded. */
+/** Plans a systemd unit: whether it exists, is enabled, runs, and has loaded the wanted files. */
 import type { Step } from '../../model/step.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { UnitWant } from '../../model/want.ts';
@@ -18,7 +18,7 @@ const missing = (name: string): UnitState => ({
   restarts: 0,
 });
 
-/** The stage brings the unit itself, by a package or a unit file of its own. */
+/** Whether the stage itself installs the unit, by a package or a unit file. */
 const brought = (want: UnitWant, { steps }: PlanContext): boolean =>
   steps.some(
     (step) =>
@@ -29,7 +29,7 @@ const brought = (want: UnitWant, { steps }: PlanContext): boolean =>
 const packagesOf = ({ stage }: PlanContext): string =>
   stage.wants.flatMap((want) => (want.kind === 'package' ? [want.anyOf.join(' or ')] : [])).join(', ');
 
-/** Why the unit cannot be dealt with at all. */
+/** Why the unit cannot be managed at all. */
 const obstacle = (want: UnitWant, unit: UnitState, context: PlanContext): Part | undefined => {
   if (unit.load === 'masked') {
     return refused({
@@ -78,7 +78,7 @@ const enabling = (want: UnitWant, unit: UnitState, { stage }: PlanContext): read
   return [];
 };
 
-/** Below another root nothing runs, so there is nothing to start and nothing has loaded anything. */
+/** Under a root directory other than `/` nothing runs, so units are only enabled or disabled. */
 export const planUnit = (want: UnitWant, context: PlanContext): Part => {
   const unit = context.current.units.get(want.name) ?? missing(want.name);
   const stop = obstacle(want, unit, context);
