@@ -1,16 +1,16 @@
-/** What followed from an epoch's opening, as it is remembered for the timeline and against doing it for ever. */
+/** Records the effects of an epoch's opening: for the failover timeline, and so that they are not repeated forever. */
 import type { AgentState, EffectRecord, EffectRef, EffectsRecord } from '../model/state.ts';
 
-/** Epochs that are remembered; older ones are of no use to anybody. */
+/** How many epochs are kept. Nothing needs older ones. */
 const keptEpochs = 20;
 
-/** How long something fails is told by its first failure: the retries of one night are one. */
+/** Keeps the time of the first failure, so that a night of retries counts as one long failure. */
 const sinceFirst = (record: EffectRecord, before: EffectRecord | undefined): EffectRecord => {
   if (record.result !== 'failed') return record;
   return { ...record, since: before?.result === 'failed' ? (before.since ?? before.at) : record.at };
 };
 
-/** The epochs of another incarnation are other epochs: they are forgotten. */
+/** Records one effect. Effects of another incarnation are dropped, because its epochs are unrelated. */
 export const withEffect =
   ({ incarnation, epoch, name }: EffectRef, record: EffectRecord) =>
   (state: AgentState): AgentState => {

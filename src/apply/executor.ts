@@ -1,4 +1,4 @@
-/** What an executor is: one for each kind of step, or it does not compile. */
+/** The types of executors, which carry out steps. Each kind of step needs one, or the code does not compile. */
 import type { CallContext } from '../model/call.ts';
 import type { AgentState } from '../model/state.ts';
 import type { StepKind, StepOf } from '../model/step.ts';
@@ -8,18 +8,18 @@ export interface StepContext {
   readonly signal: AbortSignal;
   /** ms since boot. */
   readonly mono: () => number;
-  /** Paths whose previous version is kept already in this attempt. */
+  /** Paths whose previous version has already been saved in this attempt. */
   readonly changed: () => readonly string[];
   /** Persists a change of the state before going on. */
   readonly record: (change: (state: AgentState) => AgentState) => Promise<void>;
 }
 
 export interface StepEffect {
-  /** False: it was so already. */
+  /** False if there was nothing to change. */
   readonly changed: boolean;
-  /** The last words of what was run; noted where the step is an effect. */
+  /** The end of the command's output; recorded if the step is an effect. */
   readonly said?: string;
-  /** What is to be remembered of it, persisted before the next step. */
+  /** A change of the state, persisted before the next step. */
   readonly record?: (state: AgentState) => AgentState;
 }
 

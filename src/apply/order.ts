@@ -1,18 +1,18 @@
-/** Which stage may take its turn: after what it depends on, and only if that came well. */
+/** Orders the stages: one runs after those it depends on, and only if they succeeded. */
 
 import type { PlannedStage } from '../model/plan.ts';
 import { awaitedStage } from '../model/plan.ts';
 import type { End } from './record.ts';
 
-/** A stage's end, and whether those that depend on it have to stay away. */
+/** How a stage ended, and whether its dependents must be skipped. */
 export interface Turn {
   readonly stage: PlannedStage;
   readonly end: End;
-  /** Not by its own `skip` but because of another stage. */
+  /** Skipped because of another stage, not by its own `skip`. */
   readonly blocked: boolean;
 }
 
-/** Names on a circle of dependencies, or that wait for such a circle: none of them could ever begin. */
+/** Stages in a dependency cycle, or waiting for one. None of them could ever begin. */
 export const circular = (stages: readonly PlannedStage[]): ReadonlySet<string> => {
   const names = new Set(stages.map((stage) => stage.name));
   const done = new Set<string>();
@@ -33,7 +33,7 @@ const misconfigured = (reason: string): End => ({
   attempt: false,
 });
 
-/** Why the stage does not begin now; undefined: it may. An optional stage's failure stops nobody. */
+/** Why the stage does not begin now; undefined if it may. An optional stage's failure blocks no other stage. */
 export const hindrance = (
   stage: PlannedStage,
   turnOf: (name: string) => Turn | undefined,

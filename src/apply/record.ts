@@ -1,38 +1,38 @@
-/** What is remembered of a stage's turn, and how long a failed one rests. */
+/** Builds the saved record of a stage's run, including the backoff after a failure. */
 import { backoffMs } from '../lib/backoff.ts';
 import type { Exit } from '../model/errors.ts';
 import { judgedNote, settingsStage } from '../model/plan.ts';
 import type { AgentState, StageRecord, Trial } from '../model/state.ts';
 import type { Instant } from '../model/time.ts';
 
-/** Low, so that a host is soon well again once the cause is gone. */
+/** The backoff is short, so that a host recovers soon once the cause is gone. */
 const rest = { firstMs: 5_000, capMs: 60_000 } as const;
 
-/** How a turn ended. */
+/** How a stage's run ended. */
 export type End =
-  /** `pending`: what was changed is not taken up yet; `unproven`: it was, and the next reading tells what came of it. */
+  /** `pending`: the changes are not loaded yet. `unproven`: they are, and the next reading will show the result. */
   | { readonly kind: 'completed'; readonly pending?: boolean; readonly unproven?: boolean }
   | { readonly kind: 'skipped'; readonly reason: string }
   | {
       readonly kind: 'waiting';
-      /** Of a wait for this host's own services; `kept`: as it was, because the stage was only interrupted. */
+      /** The trial of a wait for this host's own services. `kept`: unchanged, because the stage was only interrupted. */
       readonly trial?: Trial | 'kept';
       /** Other services that depend on this one do not wait with it. */
       readonly apart?: true;
       readonly reason: string;
       readonly for: readonly string[];
     }
-  /** `attempt`: counts for the backoff; a finding (a refusal, something missing) is looked at anew each pass. */
+  /** `attempt`: counts for the backoff. A finding (a refusal, something missing) is checked again in each pass. */
   | {
       readonly kind: 'failed';
       readonly reason: string;
       readonly remedy: string;
       readonly exit: Exit;
       readonly attempt: boolean;
-      /** Of a start that takes longer than the stage's time-out, and goes on. */
+      /** The trial of a start that has overrun the stage's timeout and is still running. */
       readonly trial?: Trial;
     }
-  /** Still resting: the record stays as it is. */
+  /** Still in backoff: the record stays as it is. */
   | { readonly kind: 'resting'; readonly reason: string };
 
 const none: StageRecord = { result: 'skipped', reason: '', at: 0, failures: 0, changed: [] };
@@ -48,8 +48,8 @@ const keptBy = ({ changed, awaited }: StageRecord): Kept => ({
 const trialIn = (trial: Trial | undefined): Kept | object => (trial === undefined ? {} : { trial });
 
 /**
- * Until the restart nothing is known of the new files, however often all is as wanted meanwhile. Nor is it in the pass that
- * restarts: what that one has read was said by the process before.
+ * Keeps the rollback data while the new files are untested. They are untested until the restart, however often the stage
+ * completes. They still are in the pass that restarts, because its readings came from the previous process.
  */
 const untried = (before: StageRecord, { pending, unproven }: Extract<End, { kind: 'completed' }>): Kept => {
   if (before.changed.length === 0) return { changed: [] };
@@ -78,7 +78,7 @@ const failure = (
   return { ...base, ...retryAt, at: sinceWhen(base, before, now) };
 };
 
-/** The same result for the same reason began when it began: a record that says nothing new is not written. */
+/** Keeps the old time if the result and reason are unchanged, so that an unchanged record is not written again. */
 const sinceWhen = (
   record: Pick<StageRecord, 'result' | 'reason' | 'failures'>,
   before: StageRecord,
@@ -108,7 +108,7 @@ export const nextRecord = (
     }
     case 'waiting': {
       const record = { result: 'waiting', reason: end.reason, ...kept } as const;
-      // A barrier ends the trial, but for one that says otherwise: nobody is blamed for others.
+      // A barrier ends the trial, unless it says otherwise: waiting for other hosts must not count against this one.
       const trial = end.trial === 'kept' ? before.trial : end.trial;
       return { ...record, ...trialIn(trial), at: sinceWhen(record, before, now) };
     }
@@ -129,8 +129,8 @@ const withoutJudged = (state: AgentState, stage: string | undefined): AgentState
 };
 
 /**
- * For a person who has removed the cause: every stage, or the named one, may act at once, also with files that did not work,
- * and settings that were refused are shown to the server again.
+ * For an operator who has fixed the cause. Every stage, or the named one, may act at once, even with rejected files. Refused
+ * settings are validated again.
  */
 export const withoutBackoff = (state: AgentState, stage?: string): AgentState => ({
   ...state,

@@ -18,14 +18,14 @@ const begun = async (stage: PlannedStage, executors: Executors, deps: ApplyDeps)
   return runStage(stage, executors, deps);
 };
 
-/** Files with which a stage is well are no rejected ones any more. */
+/** Clears a stage's rejection once it is healthy with the wanted files. */
 const withoutRejected = ({ rejected, ...state }: AgentState, name: string): AgentState => {
   if (rejected === undefined) return state;
   const { [name]: _, ...rest } = rejected;
   return { ...state, rejected: rest };
 };
 
-/** A state that cannot be saved is a failure of its own: what is not remembered was not done. */
+/** Saves the stage's record. Failing to save is itself a failure: work that is not recorded counts as not done. */
 const remembered = async (stage: PlannedStage, end: End, deps: ApplyDeps): Promise<End> => {
   const now = deps.clock.now();
   const random = deps.random();
@@ -47,7 +47,7 @@ const words = (end: End): Pick<StageResult, 'reason' | 'remedy'> => {
   return end.kind === 'failed' ? { reason: end.reason, remedy: end.remedy } : { reason: end.reason };
 };
 
-/** A resting stage has failed: its last failure decides the exit code and what is to be done. */
+/** A stage in backoff counts as failed. Its last failure gives the exit code and the remedy. */
 const verdict = (
   end: End,
   stage: PlannedStage,
@@ -97,8 +97,8 @@ const takeTurn = async (
 };
 
 /**
- * Never throws for what happens on the host: each stage's result says it. Each record is saved before what
- * comes after it; a run that was killed anywhere is resumed by the next plan.
+ * Never throws for a failure on the host: each stage's result reports it. Each record is saved before the next action, so
+ * the next plan resumes a run that was killed at any point.
  */
 export const applyPlan = async (plan: Plan, executors: Executors, deps: ApplyDeps): Promise<Outcome> => {
   const stuck = circular(plan.stages);

@@ -1,4 +1,4 @@
-/** One stage's steps in order: effect, record, next. The first failure ends it. */
+/** Runs one stage's steps in order, recording each before the next. The first failure ends the stage. */
 
 import type { Clock } from '../host/clock/port.ts';
 import type { StateHolder } from '../host/state/holder.ts';
@@ -34,10 +34,10 @@ export interface ApplyDeps {
   readonly state: StateHolder;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** In [0, 1): hosts that failed together do not come back together. */
+  /** In [0, 1). Jitters the backoff, so that hosts that failed together do not retry together. */
   readonly random: () => number;
   readonly onStep?: (event: StepEvent) => void;
-  /** Told of what is no error for people: a bug of ours, of whose stack the outcome says nothing. */
+  /** Called with errors that are bugs, not OperatorErrors. The outcome does not include their stack. */
   readonly onBug?: ((error: unknown) => void) | undefined;
   /**
    * Before a step's effect, between the effect and its record, after the record. Production passes nothing; a
@@ -60,7 +60,7 @@ const contextOf = (stage: string, { state, clock, signal }: ApplyDeps): StepCont
   record: (change) => state.update(change),
 });
 
-/** The time stands in the record, so it is taken after the effect. */
+/** The record holds the time, so it is written after the effect. */
 const noteEffect = async (
   { effect }: Step,
   { state, clock }: ApplyDeps,
@@ -104,7 +104,7 @@ const interrupted: End = {
   for: [],
 };
 
-/** How the stage ends once its steps are done; `changed`: by one of them. */
+/** How the stage ends once its steps are done. `changed`: one of them changed something. */
 const endOf = ({ stop, pending, keepsPrevious, trial }: PlannedStage, changed: boolean): End => {
   switch (stop?.kind) {
     case undefined:
@@ -154,7 +154,7 @@ export const runStage = async (
       if (deps.signal.aborted) return { end: interrupted, done, changed };
       deps.onStep?.({ phase: 'failed', stage: stage.name, step, error, durationMs: durationMs() });
       const detail = messageOf(error);
-      // What cannot be noted now is tried again with the step itself.
+      // If the failure cannot be recorded now, the step's next attempt records it.
       await noteEffect(step, deps, { result: 'failed', detail }).catch(() => undefined);
       return { end: failedBy(error, step.id, deps), done, changed };
     }

@@ -1,4 +1,4 @@
-/** What goes to services and to the store: SQL, API calls, create-only entries, and the agent's own notes. */
+/** Executors for calls to services and to the role store: SQL, API calls, create-only entries, and the agent's own notes. */
 import { isSameClaim } from '../../failover/effects/create.ts';
 import type { Http, HttpAnswer } from '../../host/http/port.ts';
 import type { Sql } from '../../host/sql/port.ts';
@@ -13,7 +13,7 @@ import { type Executor, type Executors, type StepContext, within } from '../exec
 const SQL_MS = 60_000;
 /** ms for one create, its retries included. */
 const STORE_MS = 15_000;
-/** ms for one word to the cloud, its retries included. */
+/** ms for one call to the cloud, its retries included. */
 const CLOUD_MS = 10_000;
 /** Characters of an answer that go into a message. */
 const MAX_BODY = 200;
@@ -41,7 +41,7 @@ const calling =
     );
   };
 
-/** After a create in doubt, and after `exists`, the entry itself tells whether it is ours. */
+/** After an uncertain create, or `exists`, reads the entry to see whether it is ours. */
 const creating =
   (store: () => RoleStore): Executor<'store.create'> =>
   async ({ key, value, contested }, context) => {
@@ -53,7 +53,7 @@ const creating =
       });
     if (created === 'created') return { changed: true };
     const present = await store().get(key, within(context, STORE_MS));
-    // Changed: it may be this very step's doing, and the record that was read before lacks it.
+    // Counts as changed: this step may have created the entry, and the last reading of the record lacks it.
     if (present !== undefined && (contested || isSameClaim(key, present, value))) return { changed: true };
     throw new OperatorError(
       'tempfail',
@@ -64,7 +64,7 @@ const creating =
     );
   };
 
-/** ms that the step may take; asked for right before it begins, since the steps before it took their time. */
+/** ms that the step may take. Computed right before it begins, because earlier steps have used up time. */
 const leftFor = ({ notAfter }: StepOf<'sql.run'>, { mono }: StepContext): number => {
   if (notAfter === undefined) return SQL_MS;
   const left = notAfter - mono();

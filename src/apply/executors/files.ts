@@ -1,4 +1,4 @@
-/** Files and directories. What is changed can be put back: the previous version is kept, then the intent recorded. */
+/** Executors for files and directories. A change can be undone: the previous version is saved, then the intent recorded. */
 import type { Files } from '../../host/files/port.ts';
 import type { AgentState, StageRecord } from '../../model/state.ts';
 import type { Executors, StepContext } from '../executor.ts';
@@ -15,8 +15,8 @@ const withChanged = (
 };
 
 /**
- * A second change in the same attempt keeps nothing: what is to come back is the version from before the
- * attempt. Killed between the two, the next run keeps the same version once more.
+ * Saves a file's previous version, once per attempt: a rollback needs the version from before the attempt. If the agent is
+ * killed between saving and recording, the next run saves the same version again.
  */
 const keepPrevious = async (files: Files, path: string, context: StepContext): Promise<void> => {
   if (context.changed().includes(path)) return;

@@ -1,4 +1,4 @@
-/** The one map from a step's kind to what carries it out. */
+/** Maps each kind of step to its executor. */
 import type { Clock } from '../../host/clock/port.ts';
 import type { Files } from '../../host/files/port.ts';
 import type { Downloads, Http } from '../../host/http/port.ts';

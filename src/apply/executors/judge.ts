@@ -1,4 +1,4 @@
-/** Shows a server's program new settings before they replace what it runs with. */
+/** Runs the server's binary to validate new settings before they replace the current ones. */
 import type { Processes } from '../../host/processes/port.ts';
 import type { Sql } from '../../host/sql/port.ts';
 import { messageOf } from '../../lib/message.ts';
@@ -6,17 +6,17 @@ import type { JsonObject } from '../../model/json.ts';
 import type { StepOf } from '../../model/step.ts';
 import { type Executors, type StepContext, within } from '../executor.ts';
 
-/** ms. Asked for its opinion a server needs one second, on a busy machine some more. */
+/** Timeout of the validation, ms. It takes one second, and longer on a busy machine. */
 const PROGRAM_MS = 15_000;
-/** ms. */
+/** Timeout of the query to the running server, ms. */
 const SERVER_MS = 2_000;
-/** Lines and characters of what it said. */
+/** Limits on the output that is kept: lines, and characters per line. */
 const MAX_LINES = 40;
 const MAX_LENGTH = 300;
 
 type Judge = StepOf<'settings.judge'>;
 
-/** Without the time and the number of the thread. */
+/** A log line without its timestamp and thread number. */
 const words = (line: string): string => line.replace(/^\d{4}-\d\d-\d\d\S* +(\d?\d:\S+ +)?\d+ +/, '').trim();
 
 const complaints = (output: string): readonly string[] =>
@@ -26,14 +26,14 @@ const complaints = (output: string): readonly string[] =>
     .map((line) => words(line).slice(0, MAX_LENGTH))
     .slice(0, MAX_LINES);
 
-/** What it cannot be asked it does not refuse: whether it starts is seen when it does. */
+/** The validation's errors and warnings. If it cannot run, nothing is refused: the real start will show any problem. */
 const asked = async (processes: Processes, { argv, user, data }: Judge, context: StepContext) => {
   const options = { user, scratch: data, description: 'hostkeel: would the server take these settings' };
   const { stderr } = await processes.runTransient(argv, options, within(context, PROGRAM_MS));
   return complaints(stderr);
 };
 
-/** Null: it does not run, or does not answer. */
+/** The names that the running server knows. The caller uses null if it does not run or does not answer. */
 const known = async (
   sql: Sql,
   { target, question }: Judge,

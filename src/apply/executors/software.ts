@@ -1,4 +1,4 @@
-/** Packages, archives, users, and commands: all in transient units, outside of the agent's sandbox. */
+/** Executors for packages, archives, users and commands. All run in transient units, outside the agent's sandbox. */
 import type { Files } from '../../host/files/port.ts';
 import type { Downloads } from '../../host/http/port.ts';
 import type { Packages } from '../../host/packages/port.ts';
@@ -14,7 +14,7 @@ import { type Executor, type Executors, type StepContext, within } from '../exec
 const INSTALL_MS = 600_000;
 /** ms. */
 const QUICK_MS = 30_000;
-/** Characters of what a command said. */
+/** Maximum characters kept of a command's output. */
 const MAX_SAID = 400;
 
 const chosen = async (
@@ -32,7 +32,7 @@ interface Sources {
   readonly download: Downloads;
 }
 
-/** Fetched, used, and removed again, however that ends. */
+/** Downloads a file and passes it to `use`. Removes it afterwards, even after a failure. */
 const withDownload = async (
   { files, download }: Sources,
   { url, sha256, suffix }: { readonly url: string; readonly sha256: string; readonly suffix: string },
@@ -48,7 +48,7 @@ const withDownload = async (
   }
 };
 
-/** The repositories' lists are read before: those of a fresh machine are empty or old, and know no pinned version. */
+/** Refreshes the package lists first: on a fresh machine they are empty or old, and lack the pinned version. */
 const installExactly = async (
   sources: Sources,
   name: string,
@@ -71,7 +71,7 @@ const installExactly = async (
   return true;
 };
 
-/** A package that depends on the very version of a server brings that server along: never a newer one. */
+/** Installs a package in the installed server's version. A newer one would bring a newer server along as a dependency. */
 const installBeside = async (
   packages: Packages,
   name: string,
@@ -93,7 +93,7 @@ const installBeside = async (
   }
 };
 
-/** The lists are read again only when they know none of the names: a fresh host has none. */
+/** Refreshes the package lists only if they have none of the names, as on a fresh host. */
 const installing =
   (sources: Sources): Executor<'package.install'> =>
   async ({ anyOf, exact, beside = [], source }, context) => {
@@ -144,7 +144,7 @@ const running =
     );
   };
 
-/** The marker comes last: what was unpacked half is unpacked again. */
+/** Writes the marker last, so that a half-unpacked archive is unpacked again. */
 const unpacking =
   (sources: Sources, processes: Processes): Executor<'archive.unpack'> =>
   async ({ url, sha256, path }, context) => {

@@ -1,4 +1,4 @@
-/** Units: jobs awaited by their result, and what a start or a reload has loaded. */
+/** Executors for systemd units. They wait for each job's result, and record what a start or reload has loaded. */
 import type { Clock } from '../../host/clock/port.ts';
 import type { JobResult, Units } from '../../host/units/port.ts';
 import { OperatorError } from '../../model/errors.ts';
@@ -13,9 +13,9 @@ export interface UnitTimes {
   readonly reloadTimeoutMs: number;
 }
 
-/** ms after a reload in which a process that cannot bear its new settings falls over. */
+/** ms to wait after a reload, to see whether the process crashes on its new settings. */
 const RELOAD_PROOF_MS = 500;
-/** ms for what systemd answers at once. */
+/** Timeout for requests that systemd answers at once, ms. */
 const MANAGER_MS = 30_000;
 
 interface Deps {
@@ -24,15 +24,15 @@ interface Deps {
   readonly times: UnitTimes;
 }
 
-/** systemd's own lines say that it ended; why stands in those of the process before them. */
+/** systemd's own lines only say that the process ended. The cause is in the process's lines before them. */
 const bySystemd = (unit: string, line: string): boolean =>
   line.startsWith(`${unit}: `) || /^(Starting|Started|Stopping|Stopped|Failed to start) /.test(line);
 
-/** What a server says of its end stands among much else: the stack of an exception, the notes of its shutdown. */
+/** Picks out error lines from the rest of a server's last output, such as stack traces and shutdown notes. */
 const isComplaint = (line: string): boolean =>
   /\b(error|fatal|exception|panic)\b|Exception\b|Error:/i.test(line) && !/^\s*at /.test(line);
 
-/** The first complaint names the cause, and those after it what came of that. */
+/** Quotes the first errors: the first names the cause, and later ones its consequences. */
 const lastWords = (unit: string, journal: readonly string[]): string => {
   const own = journal.filter((line) => !bySystemd(unit, line));
   const complaints = own.filter(isComplaint);
@@ -60,7 +60,7 @@ const stateOf = async (units: Units, unit: string, context: StepContext): Promis
   throw new OperatorError('unavailable', `systemd does not answer for ${unit}`, `systemctl status ${unit}`);
 };
 
-/** Still coming up is no failure: the next reading sees it, and the stage's own time-out bounds it. */
+/** A unit that is still starting has not failed. The next reading sees it, and the stage's timeout limits the wait. */
 const comesUp = ({ result, unit }: JobResult): boolean =>
   result === 'done' || (result === 'timeout' && unit.active === 'activating');
 
@@ -68,7 +68,7 @@ const starting =
   ({ units, times }: Deps): Executor<'unit.start'> =>
   async ({ unit, cold, hot }, context) => {
     const before = await stateOf(units, unit, context);
-    // Somebody was quicker, with the files of that time: what it has loaded is for the next reading to judge.
+    // Somebody else started it first, with the files of that time. The next reading judges what it has loaded.
     if (before.active === 'active') return { changed: true };
     const job = await units.start(unit, within(context, times.startTimeoutMs));
     if (!comesUp(job)) throw failed('start', job);
@@ -80,7 +80,7 @@ const restarting =
   ({ units, times }: Deps): Executor<'unit.restart'> =>
   async ({ unit, cold, hot }, context) => {
     const first = await units.restart(unit, within(context, times.stopTimeoutMs + times.startTimeoutMs));
-    // Too many starts with other files say nothing about these. A start of what has failed is counted anew.
+    // A start limit reached with other files says nothing about these. Starting a failed unit resets the count.
     const isRefused = first.unit.active === 'failed' && first.unit.result === 'start-limit-hit';
     const job = isRefused ? await units.start(unit, within(context, times.startTimeoutMs)) : first;
     if (!comesUp(job)) throw failed('restart', job);
