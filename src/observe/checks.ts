@@ -1,4 +1,4 @@
-/** Runs the health checks of all services side by side. A check that throws is unknown, never a fail. */
+/** Runs the health checks of all services in parallel. A check that throws counts as unknown, never as failed. */
 import { messageOf } from '../lib/message.ts';
 import type { CallContext } from '../model/call.ts';
 import type { AgentState } from '../model/state.ts';
@@ -31,7 +31,7 @@ const waitOf = (
   return first ?? `the agent's stage ${stage} ${record.reason}`;
 };
 
-/** Of a process that nobody has started yet, systemd knows no cause. */
+/** Adds what the agent waits for to a process that is down. systemd knows no cause for one that was never started. */
 const withWait = (verdict: Verdict, state: AgentState): Verdict => {
   const isDown = verdict.level === 'process' && verdict.outcome === 'fail';
   const wait = isDown ? waitOf(state.stages, verdict.service) : undefined;
