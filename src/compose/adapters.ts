@@ -1,4 +1,4 @@
-/** The real adapters to this machine, built once per process: the only place that names them all. */
+/** Builds the real adapters to this machine, once per process. This is the only place that names them all. */
 import { readFileSync } from 'node:fs';
 import { systemClock } from '../host/clock/system.ts';
 import { diskFiles } from '../host/files/disk.ts';
@@ -29,7 +29,7 @@ export const createAdapters = (paths: Paths, env: { readonly [name: string]: str
     processes,
     files: diskFiles({ root: paths.root, state: stateDirectory }),
     units,
-    /** The same for readings, of which a pass has many. */
+    /** `units` with shared readings, because a pass makes many of them. */
     seenUnits: seen,
     forgetUnits: forget,
     packages: systemPackages(paths.root, processes),

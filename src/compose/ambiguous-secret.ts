@@ -1,13 +1,13 @@
 /**
- * No cluster forms with a secret that has a key twice. One that is formed goes on with the last of the two, on every host and
- * with every release: an agent that refused it would lose its peers and its lease. `agent doctor` fails there.
+ * Stops a cluster from forming if its secret has a duplicate key. A cluster that has formed goes on with the last value, on
+ * every host and in every release: an agent that refused it would lose its peers and its lease. `agent doctor` fails there.
  */
 import type { Facts } from '../model/facts.ts';
 import { lastKnown } from '../model/reading.ts';
 import { keepOne } from '../model/secret.ts';
 import type { BoundService } from '../services/bind.ts';
 
-/** A store that is silent or behind proves nothing, so what this host remembers counts too. */
+/** An unreachable or stale store proves nothing, so this host's saved state counts too. */
 const isUnformed = ({ roles, state }: Facts): boolean => {
   if (roles.kind === 'unknown' || state.voters !== undefined || state.holders !== undefined) return false;
   return Object.values(roles.value).every((entries) => entries.length === 0);

@@ -1,6 +1,6 @@
 /**
- * From a loaded configuration to a cycle that can run. Which services run here and what references stand
- * for is known only when the host knows who it is, so an assembly is made after the identity is read.
+ * Builds a runnable cycle from a loaded configuration. The host's identity is read first, because it decides which services
+ * run here and what the configuration's references resolve to.
  */
 import type { LoadedConfig } from '../config/load.ts';
 import { selectServices } from '../config/services.ts';
@@ -41,11 +41,11 @@ export interface AssembleOptions {
   readonly state: StateHolder;
   readonly recordCopy: CopyPlace;
   readonly engine: (ports: CollectPorts, config: AgentConfig) => Engine;
-  /** Told of each pass's facts; answers whether they are news for the peers. */
+  /** Called with each pass's facts. Returns whether the status shown to peers has changed. */
   readonly see: (facts: Facts, assembly: Assembly) => boolean;
   readonly own: () => OwnFacts;
   readonly proofs: CollectPorts['proofs'];
-  /** What ran until now: what it read goes on to count. */
+  /** The assembly that a reload replaces. Its readings are kept. */
   readonly before: Assembly | undefined;
 }
 
@@ -85,7 +85,7 @@ const storesOf = (
 const portsOf = (config: AgentConfig, identity: Identity, options: AssembleOptions): CollectPorts => {
   const { adapters } = options;
   const { clock, aws, machine, http } = adapters;
-  // Also of those that run elsewhere: `agent check` asks them from any host.
+  // Includes services that run on other hosts, because `agent check` queries them from any host.
   const all = bindServices(config, profiles, Object.keys(config.services));
   const keys = all.flatMap(({ secretKeys = [] }) => secretKeys);
   return {
@@ -101,7 +101,7 @@ const portsOf = (config: AgentConfig, identity: Identity, options: AssembleOptio
   };
 };
 
-/** Rejects with a ProviderError while this host cannot learn who it is, with ConfigProblems for a bad reference. */
+/** Rejects with a ProviderError while the host's identity cannot be read, and with ConfigProblems for a bad reference. */
 export const assemble = async (options: AssembleOptions, signal: AbortSignal): Promise<Assembly> => {
   const { adapters, loaded, state } = options;
   const ctx = { signal, deadlineMs: identityDeadlineMs };

@@ -1,4 +1,4 @@
-/** What this agent says to a group that waits for its word: by services and votes, as far as this host has any. */
+/** Builds the stages that answer the Auto Scaling group's lifecycle hooks, from this host's services and its vote. */
 import { ownStatus } from '../daemon/own-status.ts';
 import { launchOpen, unwell } from '../failover/members/launched.ts';
 import { voteOpen } from '../failover/members/leaving.ts';
@@ -12,7 +12,7 @@ import type { DesiredStage } from '../model/want.ts';
 import { type BoundService, hasLeader } from '../services/bind.ts';
 import { profiles } from '../services/index.ts';
 
-/** Their own stages say for whom they wait. */
+/** The services that are not drained yet. Their own stages say what they wait for. */
 const undrained = (services: readonly BoundService[], facts: Facts): Open | undefined => {
   const needed = services.filter((s) => !s.drained(facts)).map(({ name }) => name);
   if (needed.length === 0) return undefined;
@@ -23,7 +23,7 @@ const undrained = (services: readonly BoundService[], facts: Facts): Open | unde
   };
 };
 
-/** `governor`: what is known of this host's well-being by now. */
+/** `governor`: what is known so far of this host's health. */
 export const awaitedStages = (
   config: AgentConfig,
   services: readonly BoundService[],
@@ -31,7 +31,7 @@ export const awaitedStages = (
   governor: GovernorStatus | undefined,
 ): readonly DesiredStage[] => {
   const self = lastKnown(facts.identity)?.value;
-  // A single server has nobody to leave the writes to, and without Orchestrator nobody moves them.
+  // A single server has no successor, and without Orchestrator nothing moves the primary.
   const votes = config.cluster.expected !== 1 && hasLeader(config, profiles);
   const launched = (): Open | undefined => {
     const own = ownStatus(facts, config, services, governor);

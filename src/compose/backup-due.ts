@@ -1,4 +1,4 @@
-/** `agent backup now --due`: a timer runs it on every host. One of them makes a backup when it is time; each notes what it saw. */
+/** `agent backup now --due`, run by a timer on every host. One host makes the backup that is due; each notes what it saw. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { lookAround, type Notes } from '../data/backup/look.ts';
@@ -56,7 +56,7 @@ interface Run extends BackupOptions {
   readonly notes: Notes;
 }
 
-/** A full disk takes no note; the journal has it all the same. What is stopped from outside is noted as by a kill. */
+/** Notes the failure and rethrows. On a full disk only the journal has it. An abort is left to be noted like a kill. */
 const noteFailure = async (
   { notes, signal }: Pick<Run, 'notes' | 'signal'>,
   next: (look: BackupLook, because: string, now: number) => BackupLook,
@@ -67,7 +67,7 @@ const noteFailure = async (
   throw error;
 };
 
-/** `part`: what this host said it could do when its turn came. */
+/** `part`: the part that this host announced for itself when its turn came. */
 export const makeDue = async (run: Run, speaker: Speaker, part: Part): Promise<BackupReport> => {
   const { target, schedule, notes, signal } = run;
   const { sql, settings, ctx, shelf } = target;
@@ -76,7 +76,7 @@ export const makeDue = async (run: Run, speaker: Speaker, part: Part): Promise<B
     isHeld: () => isHeldUp(sql, settings.server.socket, ctx),
     signal,
   };
-  // The writer has its turn only where no replica can be read.
+  // The primary gets the turn only if no replica can be read.
   const more = { here: part.is === 'writer', unencrypted: false };
   try {
     await notes.write({ ...notes.now, making: Date.now() });
@@ -86,7 +86,7 @@ export const makeDue = async (run: Run, speaker: Speaker, part: Part): Promise<B
     await notes.write(made(notes.now, report.backups[0]?.id ?? '', Date.now()));
     return report;
   } catch (error) {
-    // MySQL makes one copy at a time, and a new member may have begun to take one since this host looked.
+    // MySQL makes one copy at a time, and a new member may have started one since this host checked.
     const isBusy = error instanceof OperatorError && error.exit === 'tempfail';
     return noteFailure(run, isBusy ? putOff : (look, ...why) => failedMaking(look, schedule, ...why), error);
   }
@@ -103,12 +103,12 @@ interface Turn {
   readonly part: Part;
 }
 
-/** One that nobody can open any more counts as none: binary logs wait for the next one. */
+/** A backup that can no longer be decrypted counts as none, and binary logs wait for the next one. */
 const isWanted = async ({ schedule, target }: Run, { newest, now }: Seen): Promise<boolean> =>
   isDue(schedule, newest && begunAt(newest), now) ||
   (newest !== undefined && (await isShut(newest.manifest, await target.keys())));
 
-/** Undefined where no backup is due, or where it is for another host to make it. */
+/** Undefined if no backup is due, or another host is to make it. */
 const lookWhenAsked = async (options: BackupOptions, notes: NotesFile): Promise<Turn | undefined> => {
   const target = await findTarget(options);
   const schedule = target?.settings.schedule;
@@ -122,11 +122,11 @@ const lookWhenAsked = async (options: BackupOptions, notes: NotesFile): Promise<
   return seen.isTurn && (await isWanted(run, seen)) ? { run, speaker, part } : undefined;
 };
 
-/** Undefined where nothing was to be done. */
+/** Undefined if there was nothing to do. */
 export const backUpWhenDue = async (options: BackupOptions): Promise<BackupReport | undefined> => {
   const free = unlessTaken(() => lockBackups(options));
   if (free === undefined) return undefined;
-  // Held by a look it would refuse a person who wants a backup now.
+  // Do not hold the lock while only checking: that would refuse an operator who wants a backup now.
   free.release();
   const notes = new NotesFile(options.paths.state);
   await notes.read();

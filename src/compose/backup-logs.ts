@@ -1,4 +1,4 @@
-/** `agent backup logs`: the binary logs of this host's server since the last ones that were stored, by whichever host. */
+/** `agent backup logs`: archives this server's binary logs, starting after the last ones that any host stored. */
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { endOf } from '../data/backup/logs/entry.ts';
@@ -21,8 +21,8 @@ import { type Hole, holeBefore, holeBetween, isJoined } from './logs-hole.ts';
 import { refuseApart } from './part-to-store.ts';
 
 /**
- * Without a backup to begin with, nothing can be done with a log. The first logs begin at the newest: since they are to be stored
- * servers remove their old ones, which an older backup may need.
+ * The backup from which the logs start; without one, logs are useless. The first archived logs start at the newest backup.
+ * Once archiving is on, servers purge old logs, which an older backup may need.
  */
 const backupBefore = async (
   { shelf }: Target,
@@ -32,7 +32,7 @@ const backupBefore = async (
 ): Promise<Pick<Manifest, 'position'> | undefined> =>
   wholeOf(await lookAt(shelf, signal), life).own.at(end === undefined || end.since !== undefined ? -1 : 0);
 
-/** The active log is closed only when it has something new: each minute of a cluster that rests would leave a file. */
+/** Rotates the active log only if it has something new. Otherwise an idle cluster would leave a file every minute. */
 const closedSince = async (
   { settings, sql, ctx }: Target,
   kind: LogKind,
@@ -49,7 +49,7 @@ const closedSince = async (
   return { closed, found: await logsSince((await kind.look(sql, socket, ctx)).logs, start, before) };
 };
 
-/** Refused where a change of the secret would make what is stored useless, or readable to everybody. */
+/** The encryption key. Throws if a change of the secret would make the stored logs useless, or leave them unencrypted. */
 const keyToStore = async (
   { shelf, ...target }: Target,
   life: Life,
@@ -71,7 +71,7 @@ interface News extends LogsReport {
   readonly isLeft?: true;
 }
 
-/** Who asks holds the lock. Undefined while there is no backup. `leaves`: whether others are to store what is behind a hole. */
+/** The caller holds the lock. Undefined while there is no backup. `leaves`: whether others should store logs after a gap. */
 export const storeNews = async (
   target: Target,
   signal: AbortSignal,
@@ -120,7 +120,7 @@ export const storeNews = async (
   return { ...about, ...(last && { position: showPoint(last) }), logs, storedBytes, ...(hole && { hole }) };
 };
 
-/** A host stores them one run after another. */
+/** Allows one run at a time on a host. */
 export const lockLogs = ({ paths }: BackupOptions): Lock =>
   acquireLock(join(paths.runtime, 'backup-logs.lock'));
 

@@ -1,4 +1,4 @@
-/** The place for backups that the configuration of this host names, and who asks. */
+/** Opens the backup target that this host's configuration names, with what backup commands need to know about the host. */
 import { access } from 'node:fs/promises';
 import { serverKinds } from '../data/backup/kinds.ts';
 import type { LogKind } from '../data/backup/logs/kind.ts';
@@ -25,16 +25,16 @@ export interface BackupOptions {
   readonly signal: AbortSignal;
 }
 
-/** What the cloud, the secret or the server is asked, ms. */
+/** Timeout of a request to the cloud, the secret or the server, ms. */
 const askMs = 15_000;
-/** Behind the server and its agent. */
+/** Backups get a lower CPU priority than the server and its agent. */
 export const niceness = 10;
 
 const settingsOf = (
   services: readonly { readonly backup?: BackupSettings | undefined }[],
 ): BackupSettings | undefined => services.map(({ backup }) => backup).find((backup) => backup !== undefined);
 
-/** Undefined where the configuration names none. */
+/** Undefined if the configuration names no backup target. */
 export const findTarget = async ({ paths, env, signal }: BackupOptions) => {
   const { adapters, agent, state } = await openAgent({ paths, env });
   const { services, ports, config } = await agent.assembly(signal);
@@ -57,7 +57,7 @@ export const findTarget = async ({ paths, env, signal }: BackupOptions) => {
     report,
     ctx,
     cluster,
-    /** Nothing for a bucket, which has room for all. */
+    /** Empty for a bucket, which has no space limit. */
     disk: async (): Promise<{ readonly disk?: BackupDisk }> => {
       if (settings.target.kind !== 'directory') return {};
       return { disk: { mount: await mountPointOf(store.where), freeBytes: await freeBytes(store.where) } };
@@ -69,18 +69,18 @@ export const findTarget = async ({ paths, env, signal }: BackupOptions) => {
       incarnation:
         state.now().members?.value.incarnation ?? (await ports.cloud.members(identity, ctx)).incarnation,
     }),
-    /** What the server of this host will have for the pages of tables, and nobody uses before it runs. */
+    /** The size of this host's buffer pool. That memory is free until the server runs. */
     poolBytes: async (): Promise<number> => {
       const { memoryBytes } = await adapters.machine.facts(config.host.memoryBytes);
       return poolBytesOf(settings.server, memoryBytes);
     },
-    /** The cluster wants no second host. */
+    /** Whether the group's desired size is at most one host. */
     isAlone: async (): Promise<boolean> =>
       (state.now().members?.value ?? (await ports.cloud.members(identity, ctx))).desired <= 1,
-    /** Where it cannot be read nothing is stored: nobody would notice that it is not encrypted any more. */
+    /** If the secret cannot be read, nothing is stored: nobody would notice that backups are no longer encrypted. */
     secret: async (): Promise<Secret | undefined> =>
       (await ports.secrets.bundle(ctx)).credentials['backup-encryption']?.password,
-    /** For what is stored already: some of it may be older than the present key. */
+    /** The keys for reading stored data, some of which may be older than the current key. */
     keys: async (): Promise<Keys> => {
       const { credentials } = await ports.secrets.bundle(ctx);
       return {
@@ -103,7 +103,7 @@ export const openTarget = async (options: BackupOptions): Promise<Target> => {
   );
 };
 
-/** Undefined while somebody else does the same here, a person perhaps. */
+/** Undefined while another process on this host holds the lock, perhaps an operator's. */
 export const unlessTaken = (lock: () => Lock): Lock | undefined => {
   try {
     return lock();
@@ -116,7 +116,7 @@ export const unlessTaken = (lock: () => Lock): Lock | undefined => {
 export const logKindOf = async ({ sql, settings, ctx }: Target): Promise<LogKind> =>
   serverKinds[(await lookAtSource(sql, settings.server.socket, ctx)).dialect].logs;
 
-/** Whether a schedule may read the server of this host. */
+/** Whether a scheduled run may read this host's server. */
 export const partNow = async (
   { settings, sql, ctx }: Target,
   limits: { readonly maxLagMs?: number } = {},
@@ -125,7 +125,7 @@ export const partNow = async (
   try {
     return await partOf(sql, socket, { ...(await lookAtSource(sql, socket, ctx)), ...limits }, ctx);
   } catch (error) {
-    // A server that is down is its agent's matter; others have the data.
+    // A server that is down is its agent's concern. Other hosts have the data.
     if (error instanceof ProviderError) return { is: 'idle', because: error.message };
     throw error;
   }
@@ -146,7 +146,7 @@ export const lineOf = (manifest: Manifest): BackupLine => ({
   encrypted: manifest.encryption !== undefined,
 });
 
-/** For a server that runs, or for one that is only installed here. */
+/** Throws if a program that backups need is missing. The server may be running, or only installed. */
 export const needTools = async (dialect: DialectName): Promise<void> => {
   const { programs, remedy } = serverKinds[dialect].needs;
   for (const program of programs)
@@ -161,7 +161,7 @@ const isThere = (path: string): Promise<boolean> =>
     () => false,
   );
 
-/** What the configuration says, else what is installed, whether the server runs or not. MariaDB brings a mysqld, too. */
+/** The configured dialect, or else the installed one, whether or not the server runs. MariaDB ships a mysqld too. */
 export const dialectHere = async ({ server }: BackupSettings): Promise<DialectName> => {
   const { dialect = 'auto' } = server;
   if (dialect !== 'auto') return dialect;

@@ -1,4 +1,4 @@
-/** `agent backup`: a process of its own, never the daemon. */
+/** Makes and lists backups for `agent backup`. This runs in a process of its own, never in the daemon. */
 import { mkdir, rm } from 'node:fs/promises';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
@@ -32,14 +32,14 @@ import {
   type Target,
 } from './backup-target.ts';
 
-/** Leftovers stay where this host may remove nothing: without `keep` the policy does not allow it. */
+/** Leaves leftovers in place if this host may not delete. Without `keep`, the IAM policy does not allow it. */
 const tidyIfAllowed = (...args: Parameters<typeof tidy>): Promise<readonly string[]> =>
   tidy(...args).catch((error: unknown) => {
     if (args[1].keep === undefined && error instanceof ProviderError && error.fault === 'denied') return [];
     throw error;
   });
 
-/** A host that stores no binary logs needs no right to look for them. */
+/** A host that stores no binary logs needs no permission to list them. */
 const unlessDenied = <T>(asked: Promise<T>): Promise<T | undefined> =>
   asked.catch((error: unknown) => {
     if (error instanceof ProviderError && error.fault === 'denied') return undefined;
@@ -47,18 +47,18 @@ const unlessDenied = <T>(asked: Promise<T>): Promise<T | undefined> =>
   });
 
 export interface NowOptions extends BackupOptions {
-  /** Also on the server that takes the writes. */
+  /** Allow a backup of the primary. */
   readonly here: boolean;
-  /** Also without a key, though the one before was encrypted. */
+  /** Allow a backup without a key, although the previous one was encrypted. */
   readonly unencrypted: boolean;
   readonly onBytes: (bytes: number) => void;
 }
 
-/** A host makes one at a time. */
+/** Allows one backup at a time on a host. */
 export const lockBackups = ({ paths }: Pick<BackupOptions, 'paths'>): Lock =>
   acquireLock(join(paths.runtime, 'backup.lock'));
 
-/** Who asks holds the lock. */
+/** The caller holds the lock. */
 export const makeBackup = async (target: Target, options: NowOptions): Promise<BackupReport> => {
   const { paths, signal, here, unencrypted, onBytes } = options;
   const { settings, shelf, sql, ctx, host, report, ...ask } = target;
@@ -120,7 +120,7 @@ export const backUpNow = async (options: NowOptions): Promise<BackupReport> => {
   }
 };
 
-/** For `agent doctor`: whether this host may do with the target what backups need. Answers what there is. */
+/** For `agent doctor`: tests this host's permissions on the backup target. Returns a summary of what is stored. */
 export const tryTarget = async (options: BackupOptions): Promise<string> => {
   const { settings, shelf, life, ...ask } = await openTarget(options);
   await needTools(await dialectHere(settings));
@@ -137,7 +137,7 @@ export const tryTarget = async (options: BackupOptions): Promise<string> => {
   return `${shelf.store.where}: ${counted(own.length, 'backup')}${last}${room}`;
 };
 
-/** Up to when the newest backup and the binary logs behind it lead. */
+/** The latest point that can be restored from the newest backup and the binary logs after it. */
 const reachNow = async (
   { store }: Shelf,
   shelved: readonly Shelved[],
@@ -159,7 +159,7 @@ export const listBackups = async (options: BackupOptions): Promise<BackupReport>
     ...(manifest === undefined ? { id } : lineOf(manifest)),
     ...(problem === undefined ? {} : { problem }),
   }));
-  // What there is can be told without it, as on a host that is in no group.
+  // The list works without the incarnation, as on a host that is in no group.
   const own = await life().catch(() => undefined);
   if (own === undefined) return report(lines);
   const until = await reachNow(shelf, shelved, own, options.signal);

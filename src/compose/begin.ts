@@ -1,6 +1,6 @@
 /**
- * `agent restore --begin`: the data that a new cluster begins with; `--join`: that of a new member of a living one, which follows the
- * writer from there. Both are for the agent, which moves it into place.
+ * `agent restore --begin` restores the data with which a new cluster starts. `--join` restores it for a new member of a
+ * running cluster, which then replicates from the primary. The agent runs both, and moves the data into place.
  */
 import { mkdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -30,18 +30,18 @@ import { OperatorError } from '../model/errors.ts';
 import { type BackupOptions, needTools, openTarget, type Target } from './backup-target.ts';
 
 export interface JoinOptions extends BackupOptions {
-  /** The agent's own directory, which is there and empty. */
+  /** The agent's own directory, which exists and is empty. */
   readonly into: string;
 }
 
 export interface BeginOptions extends JoinOptions {
-  /** As `backup.begin` has it. */
+  /** The value of `backup.begin`. */
   readonly which: string;
 }
 
 const preparing = { phase: 'preparing', doing: 'it is made ready for the server' } as const;
 
-/** Tells of the bytes that come from it, and when there are so many. */
+/** Wraps a store to report the bytes read from it, and the next phase once `total` bytes have come. */
 const counted = (store: Store, total: number, progress: Progress): Store => {
   let left = total;
   return {
@@ -94,7 +94,7 @@ const restoreHere = async ({
     ...(isSealed ? await target.keys() : { secret: undefined }),
     zstd: await hostZstd(),
     signal,
-    // What cannot be written now is told by the next look at the disk.
+    // If the progress cannot be written now, the next check of the disk reports that.
     doing: (words: string) => void progress.say({ doing: words }).catch(() => undefined),
   };
   const { store, folder } = target.shelf;
@@ -124,7 +124,7 @@ const needOwn = (into: string, option: string): void => {
   );
 };
 
-/** It tells how far it is, and how it ended, in a file there, as every copy does. */
+/** Writes its progress and result to a file in `into`, as every copy does. */
 export const beginHere = async (options: BeginOptions): Promise<void> => {
   const { which, into } = options;
   needOwn(into, '--begin');
@@ -142,7 +142,7 @@ export const beginHere = async (options: BeginOptions): Promise<void> => {
   await whileTold(into, describeBegin(which), options.signal, taking);
 };
 
-/** The agent compares what is told of the backup with the writer's binary logs, and ends this where they do not go on from it. */
+/** The agent compares the reported backup with the primary's binary logs, and stops this if they do not continue from it. */
 export const joinHere = async (options: JoinOptions): Promise<void> => {
   const { into } = options;
   needOwn(into, '--join');

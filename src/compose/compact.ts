@@ -1,4 +1,4 @@
-/** What `agent compact` works with. It needs only the configuration and an operator's credentials, so it runs on any machine. */
+/** Sets up `agent compact`. It needs only the configuration and an operator's credentials, so it runs on any machine. */
 import { loadConfig } from '../config/load.ts';
 import { systemClock } from '../host/clock/system.ts';
 import type { ClusterConfig } from '../model/config.ts';
@@ -18,13 +18,13 @@ export interface CompactOptions {
 }
 
 export interface Compaction {
-  /** Of the cluster's records in SSM. */
+  /** The SSM path of the cluster's records. */
   readonly path: string;
   plan(): Promise<readonly RecordPlan[]>;
   carryOut(plan: RecordPlan): Promise<RecordPlan>;
 }
 
-/** For each call, ms. */
+/** Timeout of each call, ms. */
 const deadlineMs = 20_000;
 
 const naming = ['cluster.name', 'cluster.incarnation', 'roles.path'];

@@ -1,4 +1,4 @@
-/** The phases with their adapters: inspect, plan, apply, remember. */
+/** Connects the phases of a cycle to their adapters: inspect, plan, apply, remember. */
 import { isDeepStrictEqual } from 'node:util';
 import { makeExecutors } from '../apply/executors/index.ts';
 import { applyPlan } from '../apply/run.ts';
@@ -31,11 +31,11 @@ export interface EngineOptions {
   readonly online: boolean;
   readonly env: { readonly [name: string]: string | undefined };
   readonly onBug?: ApplyDeps['onBug'];
-  /** Of a daemon: when it began, ms since boot. */
+  /** When the daemon started, ms since boot; absent without a daemon. */
   readonly watchedSince?: number | undefined;
 }
 
-/** Only the test bed's bundle has it; esbuild drops the import from every other. */
+/** Fault injection, only in the test bed's bundle. esbuild drops the import from every other build. */
 const boundaries = async (
   env: EngineOptions['env'],
 ): Promise<((at: Boundary, step: string) => void) | undefined> => {
@@ -44,7 +44,7 @@ const boundaries = async (
   return killAt(env);
 };
 
-/** Only a known incarnation has a place in the store. */
+/** The role store's path depends on the incarnation, so that must be known. */
 const storeOf = ({ ports, state }: EngineOptions): (() => RoleStore) => {
   return () => {
     const incarnation = state.now().members?.value.incarnation;
@@ -57,7 +57,7 @@ const storeOf = ({ ports, state }: EngineOptions): (() => RoleStore) => {
   };
 };
 
-/** A list that says nothing new is written again only when it would look old after a restart. */
+/** An unchanged member list is saved again only this often, so that it does not look old after a restart. */
 const rememberAgainMs = 10 * 60_000;
 
 const isRemembered = (before: Known<MemberList> | undefined, now: Known<MemberList>): boolean =>
@@ -66,8 +66,9 @@ const isRemembered = (before: Known<MemberList> | undefined, now: Known<MemberLi
   isDeepStrictEqual(before.value, now.value);
 
 /**
- * `agent resume --cluster` on any host ends also what `agent pause --cluster` holds on this one: its word was over when it was
- * said. One that pauses the cluster anew ends nothing, however short it is.
+ * Whether `agent resume --cluster`, on any host, has ended the pause that `agent pause --cluster` put on this agent. A
+ * resume is an entry that was already over when it was written. A new pause of the cluster ends nothing, however short it
+ * is.
  */
 const isResumed = ({ pause }: AgentState, { roles }: Facts): boolean => {
   const word = pause?.word;
@@ -76,7 +77,7 @@ const isResumed = ({ pause }: AgentState, { roles }: Facts): boolean => {
   return said.some(({ number, at, until }) => number > word && Date.parse(until) <= Date.parse(at));
 };
 
-/** What must outlive the process; the same value when nothing is news. */
+/** Adds the readings that must outlive the process to the state. The result is equal if nothing is new. */
 const withReadings = (before: AgentState, facts: Facts): AgentState => {
   const { voters: known, pause, ...rest } = before;
   const voters = votersToRemember(known, facts);

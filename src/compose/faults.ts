@@ -1,11 +1,11 @@
-/** For the test bed's bundle alone: the process dies or stands still at a step's boundary, as by kill at that instruction. */
+/** Fault injection for the test bed's bundle only: kills or stops the process exactly at a step's boundary. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import type { Boundary } from '../apply/stage.ts';
 
 type Signal = 'SIGKILL' | 'SIGSTOP';
 
 interface Fault {
-  /** A trailing `*` stands for any end. */
+  /** A trailing `*` matches any ending. */
   readonly point: string;
   readonly signal: Signal;
 }
@@ -26,10 +26,11 @@ const faultsIn = (wanted: string): readonly Fault[] =>
   (wanted.startsWith('@') ? textOf(wanted.slice(1)) : wanted).split(/\s+/).map(faultOf);
 
 /**
- * HOSTKEEL_FAULT is `<boundary>:<step id>`, or the beginning of such followed by `*`, or several of these with spaces
- * between them; or `@<path>` of a file with them, which is read anew at each boundary. `stop@` before one: SIGSTOP instead
- * of SIGKILL. HOSTKEEL_FAULT_MARK is a file with a line for each boundary that was passed and each at which it struck, so
- * that it strikes once at each and a test sees which there were.
+ * HOSTKEEL_FAULT is a space-separated list of `<boundary>:<step id>`, where a trailing `*` matches any ending. It may also
+ * be `@<path>` of a file with that list, which is read again at each boundary. The prefix `stop@` sends SIGSTOP instead of
+ * SIGKILL.
+ * HOSTKEEL_FAULT_MARK is a file with a line for each boundary that was passed or struck. So each fault strikes only once,
+ * and a test can see which boundaries there were.
  */
 export const killAt = (
   env: { readonly [name: string]: string | undefined },

@@ -1,4 +1,4 @@
-/** The guard of this host's server with its ports: what a pass saw, whom it asks, how it closes. */
+/** Builds the guard of this host's server: how it learns what a pass saw, gets proofs, and closes the server. */
 import { isDeepStrictEqual } from 'node:util';
 import { Guard, type GuardDeps, type Present } from '../daemon/guard.ts';
 import type { Log } from '../daemon/loop.ts';
@@ -23,7 +23,7 @@ interface Speaking {
 
 const nobodySpeaks = 'the configuration in force has no service for it on this host';
 
-/** A service that a reload has brought is not looked at yet: what it guards may be open. */
+/** A service that a reload has just added is not observed yet, so its server may be open. */
 const viewIn = (facts: Facts, services: readonly BoundService[]): GuardedView => {
   const views = services.map((s) =>
     s.guards === true && facts.observed[s.name] === undefined ? 'unknown' : s.guarded(facts),
@@ -33,7 +33,7 @@ const viewIn = (facts: Facts, services: readonly BoundService[]): GuardedView =>
 
 const guards = ({ guards }: BoundService): boolean => guards === true;
 
-/** What the newest pass saw; `seen` is newer. */
+/** What the newest pass saw, updated by `seen`, which is a newer poll of the server. */
 export const presentIn = (
   agent: Speaking,
   seen: () => SeenServer | undefined,
@@ -56,7 +56,7 @@ export const presentIn = (
   };
 };
 
-/** Only in the place of the note of that very opening. */
+/** Records a closing in the state, but only in place of the note of that same opening. */
 export const withClosed =
   ({ note, since, because }: ClosedRecord) =>
   (state: AgentState): AgentState =>
@@ -93,7 +93,7 @@ export const guardOf = (
         // This host is a voter itself.
         proofs.gave(guarded.epoch, clock.now().mono);
         const deps = { clock, state: state.now, cluster, witnesses: assembled.ports, environment };
-        // The lease that a new agent finds may end before its first pass does.
+        // Uses `latest`, because an inherited lease may expire before the first pass ends.
         return askForProof(guarded, latest, deps, terms.deadlineMs);
       },
       climb: (guarded) => climb(guarded, ladder, terms.closeMs),

@@ -1,4 +1,4 @@
-/** The policy of a configuration: which services call what of AWS, and by which names. */
+/** Derives the IAM policy from a configuration: which AWS calls its services make, and on which resources. */
 import { type LoadedConfig, loadConfig } from '../config/load.ts';
 import { valueAt } from '../config/path.ts';
 import { resolveWith } from '../config/references.ts';
@@ -31,9 +31,9 @@ const servicesOf = ({ config }: LoadedConfig, profile: string | undefined): read
   );
 };
 
-/** The bucket's name stands in the options as text, where references are. */
+/** Reads the bucket's name from the options' text, because it may contain references. */
 const bucketOf = ({ name, backup }: BoundService, config: Json, cluster: string): readonly Bucket[] => {
-  // A server of somebody else has policies of its own.
+  // A custom S3 endpoint has its own policies.
   if (backup?.target.kind !== 's3' || backup.target.endpoint !== undefined) return [];
   const found = splitBucket(String(valueAt(config, ['services', name, 'options', 'backup', 'target'])));
   if (found === undefined) return [];
@@ -43,7 +43,7 @@ const bucketOf = ({ name, backup }: BoundService, config: Json, cluster: string)
   return [{ name: found.bucket, folders, removes: backup.keep !== undefined }];
 };
 
-/** A reference is known to the host alone: in a policy it stands for anything. */
+/** Only a host can resolve a reference, so in a policy it becomes `*`. */
 const namesOf = (
   loaded: LoadedConfig,
   services: readonly string[],
@@ -78,6 +78,6 @@ export const policyOf = async (
   return policyFor(namesOf(loaded, servicesOf(loaded, profile), region));
 };
 
-/** Of the operator who compacts that cluster's records. */
+/** The policy for the operator who compacts this cluster's records. */
 export const compactionPolicyOf = async (config: string, region: string | undefined): Promise<Policy> =>
   compactionPolicyFor(namesOf(await loadConfig(config, profiles), [], region));

@@ -1,4 +1,4 @@
-/** `agent image`: the engine's phases on a specification instead of on services. Nothing is remembered but the record. */
+/** `agent image`: runs the engine's phases on an image specification instead of services. Saves only the image's record. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Executors } from '../apply/executor.ts';
@@ -30,22 +30,22 @@ export interface ImageOptions {
   readonly paths: Paths;
   readonly env: { readonly [name: string]: string | undefined };
   readonly signal: AbortSignal;
-  /** Told of each step before it begins. */
+  /** Called before each step begins. */
   readonly doing: (words: string) => void;
-  /** Told of a bug that ended it; what it rejects with has no stack. */
+  /** Called with a bug that ended the run. The error that the run rejects with does not have its stack. */
   readonly onBug: (error: unknown) => void;
 }
 
-/** For one reading, ms: the checksums of every package's files are among them. */
+/** Timeout of one reading, ms. It includes the checksums of every package's files. */
 const lookMs = 600_000;
-/** Packages, then what their files make necessary; more is an oscillation. */
+/** Packages take one pass, and what their files require takes more. Beyond this limit, the passes oscillate. */
 const maxPasses = 5;
 
 const notHere = (): never => {
   throw new OperatorError('bug', 'an image has no cloud and no role store', 'report this as a bug');
 };
 
-/** tar is the machine's own, which would unpack there. */
+/** Archives are refused under another root: tar is the build machine's own, and would unpack onto that machine. */
 const noArchives = (root: string): Pick<Executors, 'archive.unpack'> => ({
   'archive.unpack': async ({ path }) => {
     const remedy = `boot it, and apply the specification there: systemd-nspawn -b -D ${root}`;
@@ -69,8 +69,8 @@ const lasting = ({ stages }: Plan): Plan => ({
 });
 
 /**
- * A container has its machine's kernel, whose settings are none of its image. The limits of services are its own; who logged in
- * has others, and is known by lacking what systemd tells each service.
+ * Reads a kernel setting only if it belongs to the image. A container shares its host's kernel, so it has only its own
+ * limits. Those apply to services; a login session has others, and is recognized by its lack of INVOCATION_ID.
  */
 const kernelOf =
   ({ files }: Adapters, env: ImageOptions['env']): KernelReader =>
@@ -113,7 +113,7 @@ const open = ({ paths, env, signal, doing, onBug }: ImageOptions, spec: ImageSpe
   return { ports, ctx, plan, apply, remains };
 };
 
-/** Brings the machine to where the specification says, and records it. Answers how many steps that took. */
+/** Makes the machine match the specification, and records that. Returns the number of steps. */
 export const applyImage = async (file: string, options: ImageOptions): Promise<number> => {
   await refuseChroot(options.paths.root);
   const spec = await loadImage(file);
@@ -150,7 +150,7 @@ const recorded = async ({ paths, env }: ImageOptions): Promise<ImageSpec> => {
 
 export interface Examined {
   readonly image: string;
-  /** It became a host: what its services and its users do there is not looked at. */
+  /** The image is running as a host, so what its services and users do there is not checked. */
   readonly running: boolean;
   readonly findings: readonly ImageFinding[];
 }
@@ -176,7 +176,7 @@ const examine = async (spec: ImageSpec, running: boolean, options: ImageOptions)
   return { image: spec.image, running, findings };
 };
 
-/** A sealed image that nobody booted has nothing left that the seal removes. */
+/** A sealed image that was never booted must have nothing left that sealing removes. */
 const remainsOf = ({ clear, refuse }: Remains, sealed: boolean): readonly ImageFinding[] => {
   const left = sealed ? clear.map((subject) => ({ subject, found: 'it came after the seal' })) : [];
   return [...refuse, ...left];
@@ -186,7 +186,7 @@ export interface Sealed extends Examined {
   readonly removed: readonly string[];
 }
 
-/** Removes nothing when anything is found. */
+/** Removes nothing if the verification has any finding. */
 export const sealImage = async (options: ImageOptions): Promise<Sealed> => {
   await refuseChroot(options.paths.root);
   const spec = await recorded(options);

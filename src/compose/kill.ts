@@ -1,4 +1,4 @@
-/** SIGKILL to a server's unit: the last rung of closing. It boots closed. */
+/** Sends SIGKILL to a server's unit: the last step of closing it. The server always starts read-only. */
 
 import type { LadderPorts } from '../failover/effects/ladder.ts';
 import { complaint, succeeded } from '../host/processes/failed.ts';
@@ -11,9 +11,9 @@ export const serverKiller =
   async ({ unit, start }, limits) => {
     const brief = { ...limits, deadlineMs: limits.deadlineMs / 2 };
     const [seen] = await units.states([unit], brief).catch(() => []);
-    // Who does not run writes nothing; started anew it is closed, and may be in the middle of its recovery.
+    // A stopped server writes nothing. A restarted one is read-only, and may be in the middle of crash recovery.
     if (seen?.active === 'inactive' || seen?.active === 'failed') return;
-    // Dead, and about to be started anew: the signal might come after that.
+    // Dead and about to be restarted: the signal might hit the new process.
     if (seen?.sub.startsWith('auto-restart')) return;
     if (seen !== undefined && seen.invocation !== '' && seen.invocation !== start) return;
     const result = await processes.run(['systemctl', 'kill', '--signal=KILL', '--', unit], {}, limits);

@@ -1,4 +1,4 @@
-/** `agent backup logs --due`: a timer runs it on every host. One of them stores what is new; each notes what it saw. */
+/** `agent backup logs --due`, which a timer runs on every host. One host stores the new logs; each notes what it saw. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Binlogs } from '../data/backup/logs/kind.ts';
@@ -24,7 +24,7 @@ export interface LogsNotes {
   note(next: LogsLook): Promise<void>;
 }
 
-/** A full disk takes no note: logs are stored all the same. */
+/** A note that cannot be written, as on a full disk, does not stop logs from being stored. */
 const openNotes = async (directory: string): Promise<LogsNotes> => {
   const path = join(directory, logsLookFile);
   const found = decodeLogsLook(await readFile(path, 'utf8').catch(() => undefined));
@@ -41,7 +41,7 @@ const openNotes = async (directory: string): Promise<LogsNotes> => {
 
 export interface LogsRun {
   readonly target: Target;
-  /** ms. */
+  /** The interval of `backup.logs`, ms. */
   readonly every: number;
   readonly notes: LogsNotes;
   readonly signal: AbortSignal;
@@ -52,7 +52,7 @@ const partOrRest = async ({ target, every, notes }: LogsRun): Promise<Part> =>
     ? { is: 'idle', because: 'it is for other hosts to store them' }
     : partToStore(target, { maxLagMs: every });
 
-/** Undefined for a server that is down: that is its agent's matter. */
+/** Undefined if the server is down, which is its agent's concern. */
 const lookHere = async ({ target }: LogsRun): Promise<Binlogs | undefined> => {
   const { settings, sql, ctx } = target;
   try {
@@ -70,7 +70,7 @@ const endNow = async (
 ): Promise<Pick<LogsLook, 'upTo'> & { readonly end?: LogsEnd }> => {
   const { shelf } = target;
   const end = await endHere(target, life, seen, signal);
-  // Another host may have just begun to store them, from the newest backup on.
+  // Another host may have just begun to store logs, from the newest backup on.
   if (end !== undefined && notes.now.upTo !== undefined) return { end };
   const newest = await lastWhole(shelf, await shelf.store.list(shelf.folder, signal), life, signal);
   if (newest === undefined) return end === undefined ? {} : { end };
@@ -86,10 +86,13 @@ const noteLook = async (run: LogsRun, life: Life): Promise<void> => {
   await notes.note(looked({ ...notes.now, ...begin }, end, seen.position, now));
 };
 
-/** The first run may have days of logs to store: the others, whose turn may come meanwhile, hear of it after so long; ms. */
+/**
+ * After this long, a run tells the other hosts that it is busy, ms. The first run may have days of logs to store, and
+ * another host's turn may come meanwhile.
+ */
 const longMs = 15_000;
 
-/** Undefined where nothing was to be done here. */
+/** Undefined if there was nothing to do on this host. */
 export const storeInTurn = async (run: LogsRun): Promise<LogsReport | undefined> => {
   const { target, every, notes, signal } = run;
   const speaker = { host: target.host, life: await target.life() };

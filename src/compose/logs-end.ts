@@ -1,4 +1,4 @@
-/** How far the binary logs go that are stored, of the history that the server of this host has. */
+/** Finds how far the stored binary logs reach in the history of this host's server. */
 import type { Binlogs } from '../data/backup/logs/kind.ts';
 import { ownBeyond } from '../data/backup/logs/own.ts';
 import { parsePoint } from '../data/backup/logs/point.ts';
@@ -17,8 +17,8 @@ import { OperatorError } from '../model/errors.ts';
 import { logKindOf, type Target } from './backup-target.ts';
 
 /**
- * A server that takes writes and lacks some of its own gives their numbers once more: another history begins, with a backup of that
- * server. Undefined where nothing was stored yet.
+ * Where the stored logs end; undefined if none are stored. A writable server that lacks some of its own stored transactions
+ * reuses their GTIDs. That starts a new history, which needs a backup of that server.
  */
 export const endHere = async (
   target: Target,
@@ -32,14 +32,14 @@ export const endHere = async (
   const lostBy = ({ isOpen, server, state }: Binlogs): string =>
     isOpen && end !== undefined ? ownBeyond(server, [end.position], state) : '';
   if (end === undefined || lostBy(seen) === '') return end;
-  // A replica may have stored what was written since.
+  // Read the server again: a replica may have stored transactions that were written since `seen`.
   const now = await (await logKindOf(target)).look(sql, settings.server.socket, ctx);
   const lost = lostBy(now);
   if (lost === '') return end;
   const newest = await lastWhole(shelf, await shelf.store.list(shelf.folder, signal), life, signal);
   const last = (await listLogs(logs, signal)).at(-1);
   const position = parsePoint(newest?.manifest.position ?? '');
-  // One that was made before the RESET has what is lost.
+  // A backup from before the RESET still has the lost transactions.
   const isOfThis = position !== undefined && ownBeyond(now.server, [position], now.state) === '';
   if (newest?.manifest.fromWriter && isOfThis && begunAt(newest) > (last?.at ?? 0)) {
     const anew = { ...endOfBackup(newest.manifest), isEncrypted: end.isEncrypted, since: newest.at };

@@ -1,4 +1,4 @@
-/** What lies between the stored binary logs and those of this host's server. */
+/** Finds gaps between the stored binary logs and those of this host's server. */
 import { wayFrom } from '../data/backup/logs/plan.ts';
 import { isSamePoint, isUpTo, type Point, parsePoint, showPoint } from '../data/backup/logs/point.ts';
 import type { Life } from '../data/backup/manifest.ts';
@@ -13,15 +13,15 @@ const holeTo = (from: Point | undefined, to: Point): Hole => ({
   to: showPoint(to),
 });
 
-/** The server may have removed logs that were not stored yet. `before`: the last transaction before its first one. */
+/** The server may have purged logs that were not stored yet. `before`: the last transaction before its first log. */
 export const holeBetween = (start: Point | undefined, before: Point | undefined): Hole | undefined =>
   before === undefined || before.number <= (start?.number ?? 0) ? undefined : holeTo(start, before);
 
-/** Whether a log that begins behind `before` goes on from the stored ones for certain. `start`: what the server has of them. */
+/** Whether a log that starts after `before` certainly continues the stored ones. `start`: what the server has of those. */
 export const isJoined = (stored: Point, start: Point | undefined, before: Point | undefined): boolean =>
   start !== undefined && isSamePoint(start, stored) && (before === undefined || isUpTo(before, start));
 
-/** Another server may have stored what this one never had: then the newest backup and its logs may not lead to `last`. */
+/** Another server may have stored what this one never had. Then the newest backup and its logs may not reach `last`. */
 export const holeBefore = async (
   { shelf }: Pick<Target, 'shelf'>,
   life: Life,

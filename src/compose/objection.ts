@@ -1,4 +1,4 @@
-/** Whether a new configuration would leave the server that takes the writes here without a service that speaks of it. Pure. */
+/** Refuses a reload that would leave this host's primary without a service that manages it. Pure. */
 import type { AgentConfig } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Facts } from '../model/facts.ts';
@@ -10,7 +10,7 @@ interface Assembled {
   readonly services: readonly BoundService[];
 }
 
-/** By these a server knows whose it is. */
+/** The settings that tell a server which cluster it belongs to. */
 const identity = ['name', 'incarnation', 'provider'] as const;
 
 const lossOf = ({ name, profile }: BoundService, next: Assembled, before: Assembled): string | undefined => {

@@ -1,4 +1,4 @@
-/** What every verb that looks at the host or acts on it starts from. */
+/** Opens the agent: the starting point of every command that reads or changes the host. */
 import { loadConfig } from '../config/load.ts';
 import { Agent } from '../daemon/agent.ts';
 import type { PeerKey } from '../daemon/http/view-port.ts';
@@ -37,13 +37,13 @@ export interface Opened {
 export interface OpenOptions {
   readonly paths: Paths;
   readonly env: { readonly [name: string]: string | undefined };
-  /** For who applies: told of a bug that ended a stage. */
+  /** For callers that apply plans: called with a bug that ended a stage. */
   readonly onBug?: EngineOptions['onBug'];
-  /** It looks again and again: what comes up has its time from now on. */
+  /** A daemon watches continuously, so the timeouts of starting services count from now. */
   readonly isDaemon?: true;
 }
 
-/** Reads configuration and state; asks nobody else yet. */
+/** Reads the configuration and the state. Contacts nothing else yet. */
 export const openAgent = async ({ paths, env, onBug, isDaemon }: OpenOptions): Promise<Opened> => {
   const load = () => loadConfig(paths.config, profiles);
   const loaded = await load();
@@ -83,7 +83,7 @@ export const openAgent = async ({ paths, env, onBug, isDaemon }: OpenOptions): P
   return { adapters, state, agent, own, proofs, journal };
 };
 
-/** How this agent proves itself to its peers, and knows them; undefined when the secret has no key for that. */
+/** The key with which this agent and its peers authenticate each other; undefined if the secret has none. */
 export const peerKeyOf = (bundle: SecretBundle): PeerKey | undefined =>
   bundle.credentials[peerPurpose] === undefined
     ? undefined

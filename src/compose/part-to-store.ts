@@ -1,4 +1,4 @@
-/** Whether the server of this host may be read for what is stored: the others' binary logs have to go on from it. */
+/** Decides whether backups and logs may be taken from this host's server. The other hosts' logs must continue from them. */
 import { serverKinds } from '../data/backup/kinds.ts';
 import { ownBeyond } from '../data/backup/logs/own.ts';
 import { isExecuted } from '../data/backup/logs/point.ts';
@@ -8,8 +8,8 @@ import { OperatorError } from '../model/errors.ts';
 import { partNow, type Target } from './backup-target.ts';
 
 /**
- * What a replica of MySQL wrote itself and nobody has stored; empty when there is nothing. By hand, and no other server has it; or while
- * it was the writer, and one of the others stores it.
+ * GTIDs that a MySQL replica wrote itself and that nobody has stored; empty if there are none. Either they were written by
+ * hand and no other server has them, or they date from its time as the primary and another host will store them.
  */
 const writtenHere = async (target: Target): Promise<string> => {
   const { settings, sql, shelf, ctx } = target;
@@ -37,7 +37,7 @@ export const partToStore = async (
 export const partForBackups = (target: Target): Promise<Part> =>
   target.settings.logs === undefined ? partNow(target) : partToStore(target).catch(() => partNow(target));
 
-/** For a person, who may store what a replica has however far that is behind. */
+/** The check for a manual run. An operator may store a replica's logs however far it lags. */
 export const refuseApart = async (target: Target): Promise<void> => {
   const { is } = await partNow(target, { maxLagMs: Number.POSITIVE_INFINITY });
   const own = is === 'replica' ? await writtenHere(target) : '';

@@ -1,4 +1,7 @@
-/** `agent backup verify --due`: a timer runs it on every host. One of them proves the newest backup when it is time; each notes what it saw. */
+/**
+ * `agent backup verify --due`, which a timer runs on every host. One host test-restores ("proves") the newest backup when
+ * that is due; each notes what it saw.
+ */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { manifestName } from '../data/backup/manifest.ts';
@@ -36,7 +39,7 @@ import { proveBackup } from './restore.ts';
 
 interface ProofNotes {
   readonly now: ProofLook;
-  /** Fails on a full disk: a host that cannot note proves nothing, and leaves it to others. */
+  /** Fails on a full disk. A host that cannot write its notes leaves the verification to others. */
   readonly write: (next: ProofLook) => Promise<void>;
 }
 
@@ -46,7 +49,7 @@ export interface ProofOptions extends BackupOptions {
 
 export interface ProofRun extends ProofOptions {
   readonly target: Target;
-  /** ms. */
+  /** The interval of `backup.verify`, ms. */
   readonly verify: number;
   readonly notes: ProofNotes;
   readonly prove?: typeof proveBackup;
@@ -65,7 +68,7 @@ const openNotes = async (directory: string): Promise<ProofNotes> => {
   return notes;
 };
 
-/** A full disk takes no note; the journal has it all the same. */
+/** Notes the failure and rethrows. On a full disk only the journal has it. */
 const noteUnseen = async (
   { notes, signal }: Pick<ProofRun, 'notes' | 'signal'>,
   error: unknown,
@@ -75,12 +78,14 @@ const noteUnseen = async (
   throw error;
 };
 
-/** For the last word to the others, ms. */
+/** Timeout of the final message to the other hosts, ms. */
 const partingMs = 15_000;
 
 const scratchOf = ({ settings }: Target): string => settings.scratch ?? '/var/tmp';
 
-/** What a killed run left goes first: it is as large as the data, and may lie where the configuration no longer says. */
+/**
+ * First removes what a killed run left. It is as large as the data, and may be in a directory that is no longer configured.
+ */
 const clearUp = async ({ target, notes }: ProofRun): Promise<void> => {
   const places = new Set([scratchOf(target), notes.now.proving?.scratch ?? scratchOf(target)]);
   for (const place of places) await clearLeft(place, { host: target.host, by: 'timer' });
@@ -94,7 +99,7 @@ const partToProve = async ({ target, notes }: ProofRun): Promise<Part> => {
   return (await isSpared(target, part)) ? { is: 'idle', because: 'this server takes the writes' } : part;
 };
 
-/** The id of the backup that this host is to prove now. */
+/** The id of the backup that this host is to verify now. */
 const toProve = async (run: ProofRun, speaker: Speaker): Promise<string | undefined> => {
   const { target, verify, notes, signal } = run;
   const shelf = proofShelf(target.shelf, speaker.life);
@@ -109,7 +114,7 @@ const toProve = async (run: ProofRun, speaker: Speaker): Promise<string | undefi
   return newest?.manifest.id;
 };
 
-/** `backup.keep` may remove a backup while it is read. Who cannot say has another trouble. */
+/** `backup.keep` may remove a backup while it is being read. If the store cannot be read, the trouble is another one. */
 const isGone = async ({ target: { shelf }, signal }: ProofRun, id: string): Promise<boolean> =>
   (await shelf.store.read(`${shelf.folder}/${id}/${manifestName}`, signal).catch(() => '')) === undefined;
 
@@ -132,7 +137,7 @@ const proveNow = async (run: ProofRun, speaker: Speaker, id: string): Promise<Ba
     await notes.write(report === undefined ? leftProof(notes.now) : provedHere(notes.now, id, Date.now()));
     return report;
   } catch (error) {
-    // What is stopped from outside is noted as by a kill.
+    // An abort is left to be noted like a kill.
     signal.throwIfAborted();
     const isLeft = await isGone(run, id);
     const next = isLeft ? leftProof(notes.now) : failedProof(notes.now, messageOf(error), Date.now());
@@ -145,7 +150,7 @@ const proveNow = async (run: ProofRun, speaker: Speaker, id: string): Promise<Ba
   }
 };
 
-/** Undefined where nothing was to be done here, or where it was left to a later look. */
+/** Undefined if there was nothing to do on this host, or it was put off to a later run. */
 export const proveInTurn = async (run: ProofRun): Promise<BackupReport | undefined> => {
   const { target } = run;
   const look = async () => {

@@ -1,6 +1,6 @@
 /**
- * What restores a backup on this host, one of each kind at a time: a person's command, and the timed proof. A person comes first: the
- * proof ends, and takes its copy away, as soon as it sees that somebody wants the host's disk.
+ * Locks for restoring a backup on this host: one for an operator's command, and one for the scheduled verification. The
+ * operator comes first. The verification ends and removes its copy as soon as it sees that an operator needs the disk.
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ const personsPath = ({ runtime }: Runtime): string => join(runtime, 'backup-veri
 export const lockProofs = ({ runtime }: Runtime): Lock => acquireLock(join(runtime, 'backup-proof.lock'));
 
 const lookMs = 1_000;
-/** A copy of terabytes is removed within it, ms. */
+/** How long to wait for the verification to end, ms. Enough to remove a copy of terabytes. */
 const patienceMs = 300_000;
 
 interface Asking {
@@ -56,10 +56,10 @@ export const lockForPerson = async (asking: Asking, patience = patienceMs): Prom
   }
 };
 
-/** Answers whether a person has come since; undefined where one is there already. */
+/** Returns a function that tells whether an operator has taken the lock since. Undefined if one holds it already. */
 export const watchPersons = (paths: Runtime): (() => Promise<boolean>) | undefined => {
   const lock = unlessTaken(() => acquireLock(personsPath(paths)));
-  // Held for longer it would refuse the person. Who takes it next writes another process into it.
+  // Release at once, or the operator would be refused. The next holder writes its own pid into the file.
   lock?.release();
   const isOwn = async () => (await readFile(personsPath(paths), 'utf8')).trim() === `${process.pid}`;
   return lock && (async () => !(await isOwn()));

@@ -1,14 +1,16 @@
-/** A timed proof goes on only while nobody else needs the host more. */
+/** Aborts a scheduled backup verification when an operator or the server needs the host. */
 import type { Part } from '../data/source.ts';
 import { partNow, type Target } from './backup-target.ts';
 
-/** Whether it is the writer beside other hosts: they prove, and it has its disk for itself. */
+/**
+ * Whether this is the primary and there are other hosts. They do the verifying, so that the primary has its disk to itself.
+ */
 export const isSpared = async (target: Target, part: Part): Promise<boolean> =>
   part.is === 'writer' && !(await target.isAlone());
 
-/** Between two looks for a person, and for the server's part, ms. */
+/** Polling intervals for an operator's lock, and for the server's part, ms. */
 export const lookMs = { person: 1_000, server: 60_000 };
-/** Looks in a row at a server that is down, is copied, or falls behind: it needs the machine, and perhaps the disk. */
+/** Abort after this many polls in a row find the server down, being copied or lagging. It needs the host, maybe its disk. */
 const mostIdle = 2;
 
 const needsHost = (target: Target): (() => Promise<boolean>) => {
@@ -23,18 +25,18 @@ const needsHost = (target: Target): (() => Promise<boolean>) => {
 export interface Yielding {
   readonly target: Target;
   readonly signal: AbortSignal;
-  /** A person wants to restore something here. */
+  /** Whether an operator wants to restore something on this host. */
   readonly isWanted: () => Promise<boolean>;
 }
 
-/** Undefined where it was ended early, which is no failure. */
+/** Undefined if the work was aborted to free the host, which is no failure. */
 export const whileSpare = async <T>(
   { target, signal, isWanted }: Yielding,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T | undefined> => {
   const end = new AbortController();
   const endIf = (asked: () => Promise<boolean>) => async (): Promise<void> => {
-    // Who cannot say is no reason to begin anew.
+    // A check that fails is no reason to abort and start over.
     if (await asked().catch(() => false)) end.abort(new Error('somebody else needs this host'));
   };
   const timers = [

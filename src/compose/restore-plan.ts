@@ -1,4 +1,4 @@
-/** What `agent restore` will do, before anything is fetched. */
+/** Works out what `agent restore` will do, before anything is fetched. */
 import type { Plan } from '../data/backup/logs/plan.ts';
 import type { To } from '../data/backup/logs/to.ts';
 import type { Manifest } from '../data/backup/manifest.ts';
@@ -14,7 +14,9 @@ interface Wanted extends Pick<Plan, 'steps' | 'whole' | 'isCut'> {
 const untilOf = ({ steps, whole }: Wanted): string | undefined =>
   Number.isFinite(whole) ? new Date(whole).toISOString() : steps.at(-1)?.log.last;
 
-/** Refuses what would end it once hours were spent on it. The key is changed from one log to the next, so that the ends tell. */
+/**
+ * Finds early what would fail the restore hours later. The key changes between logs, so the first and last log are enough.
+ */
 const tryOpening = async (restore: RestoreOptions, { steps }: Wanted): Promise<void> => {
   const { manifest, signal } = restore;
   await named(manifest, signal, () => kindOf(restore).accept(manifest, signal));
@@ -37,7 +39,7 @@ export const planAhead = async (
   await tryOpening(restore, wanted);
   if (to === undefined) return { directory: into, ...room };
   const until = untilOf(wanted);
-  // One that has nothing before it only tells what is left out.
+  // A log with nothing before the moment is not counted. It only shows what is left out.
   const moment = typeof to === 'object' && 'moment' in to ? to.moment : Number.POSITIVE_INFINITY;
   const replayed = steps.filter(({ log }) => Date.parse(log.first) < moment);
   return {

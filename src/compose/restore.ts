@@ -1,4 +1,4 @@
-/** `agent backup verify` and `agent restore`: a backup comes back, beside whatever runs here. */
+/** `agent backup verify` and `agent restore`: restore a backup into a separate directory, beside whatever runs here. */
 import { setPriority } from 'node:os';
 import { resolve } from 'node:path';
 import { nameOf, type Transaction } from '../data/backup/logs/kind.ts';
@@ -27,9 +27,9 @@ import { lockForPerson } from './proof-lock.ts';
 import { planAhead } from './restore-plan.ts';
 
 interface FetchOptions extends BackupOptions {
-  /** The newest of this life of the cluster when there is none. */
+  /** If undefined, the newest backup of this incarnation of the cluster. */
   readonly id: string | undefined;
-  /** Up to where the data is to go; undefined for what the backup has. */
+  /** The point to restore to; undefined for the backup alone. */
   readonly to?: To | undefined;
   readonly doing: (words: string) => void;
 }
@@ -49,7 +49,7 @@ const backupFor = async (
   return { manifest, steps: [], whole: Number.POSITIVE_INFINITY, isMore };
 };
 
-/** `take`: one at a time, since each takes away what another may have left behind. */
+/** `take` gets the lock. Only one may run at a time, because each run removes what another may have left behind. */
 const fetched = async <T>(
   options: FetchOptions,
   use: (restore: RestoreOptions, own: Own) => Promise<T>,
@@ -65,7 +65,7 @@ const fetched = async <T>(
     await needTools(manifest.dialect);
     setPriority(niceness);
     doing(`backup ${manifest.id}${isMore ? '; agent backup list shows those of other incarnations' : ''}`);
-    // A log may be encrypted though its backup is not: the key came in between.
+    // A log may be encrypted although its backup is not, if the key was added in between.
     const isSealed = [manifest, ...steps.map(({ log }) => log)].some(
       ({ encryption }) => encryption !== undefined,
     );
@@ -82,7 +82,7 @@ const fetched = async <T>(
 
 export interface ProveOptions extends FetchOptions, Pick<VerifyOptions, 'scratch' | 'remedy' | 'by'> {}
 
-/** For all hosts, where they want proofs. Another life's backup says nothing of this one's. */
+/** Records the verification for all hosts, if `backup.verify` is set. A backup of another incarnation does not count. */
 const tellProved = async (
   manifest: Manifest,
   { settings, shelf, life }: Target,
@@ -93,7 +93,7 @@ const tellProved = async (
   if (isOfLife(manifest, own)) await noteProved(proofShelf(shelf, own), manifest.id, signal);
 };
 
-/** Who asks by a timer holds a lock of his own. */
+/** The timer's run holds its own lock. */
 const noLock = async (): Promise<Lock> => ({ release: () => undefined });
 
 const cutBehind = ({ id }: Manifest): OperatorError =>
@@ -111,7 +111,7 @@ export const proveBackup = async (options: ProveOptions): Promise<BackupReport> 
     const { tables } = await verifyBackup({ ...restore, finish, sql, cluster, host, scratch, remedy, by });
     if (own.isCut) throw cutBehind(restore.manifest);
     await tellProved(restore.manifest, own, signal).catch((error: unknown) => {
-      // A person has the answer; a host that is in no group cannot tell the others, for one.
+      // An operator still gets the result. A host that is in no group, for example, cannot tell the others.
       if (by === 'timer') throw error;
       doing(`the hosts do not hear of this proof: ${messageOf(error)}`);
     });
@@ -124,11 +124,11 @@ export const proveBackup = async (options: ProveOptions): Promise<BackupReport> 
 
 export interface RestoreToOptions extends FetchOptions {
   readonly into: string;
-  /** Nothing is done but to say what would be. */
+  /** Only report what would be done. */
   readonly isDry?: boolean;
 }
 
-/** Undefined where the backup is all that there is. */
+/** How far the restored data goes; undefined if it is the backup alone. */
 const upTo = (whole: number, { position }: Manifest, { last, next }: Replayed = {}): Until | undefined => {
   const at = Number.isFinite(whole) ? whole : last && last.at * 1_000;
   if (at === undefined) return undefined;
@@ -144,13 +144,13 @@ const upTo = (whole: number, { position }: Manifest, { last, next }: Replayed = 
   };
 };
 
-/** What a replay leaves out. */
+/** Where a replay stops. */
 const endOf = (to: To | undefined) => ({
   moment: typeof to === 'object' && 'moment' in to ? to.moment : Number.POSITIVE_INFINITY,
   through: typeof to === 'object' && 'gtid' in to ? to.gtid : undefined,
 });
 
-/** Where logs cannot be replayed, no attempt gets further: it names what can be had. */
+/** If a log cannot be replayed, no retry gets further. So the remedy names the last point that can be restored. */
 const orBefore = async <T>(run: () => Promise<T>): Promise<T> => {
   try {
     return await run();
@@ -189,7 +189,7 @@ export const restoreBackup = async (options: RestoreToOptions): Promise<BackupRe
     const until = upTo(own.whole, restore.manifest, done.now);
     return { plan, directory: into, ...(until && { until }) };
   };
-  // A look at what would be done is no reason to end a timed proof.
+  // A dry run is no reason to abort a scheduled verification.
   const [report, more] = await fetched(options, restoring, isDry ? noLock : lockForPerson);
   return { ...report, ...more };
 };

@@ -1,4 +1,4 @@
-/** Asks this host's server between two passes: the one that a service tells of, else whatever runs here on data of this agent. */
+/** Polls this host's server between passes: the one that a service reports, or else whatever runs on this agent's data. */
 import { OpenWatch, type OpenWatchDeps, type SeenServer } from '../daemon/open-watch.ts';
 import { defaultTerms } from '../failover/lease/terms.ts';
 import { takeoverGraceMs } from '../failover/role/types.ts';
@@ -11,7 +11,7 @@ import type { Opened } from './open.ts';
 type Seen = Omit<SeenServer, 'since' | 'mono'>;
 
 const { deadlineMs } = defaultTerms;
-/** Between two looks at the server, ms: each is a login, and what somebody else opens has longer than this to claim. */
+/** Polling interval, ms. Each poll is a login, and a server that somebody else opens has longer than this to claim. */
 const pollMs = 1_000;
 
 const brief = () => ({ signal: AbortSignal.timeout(deadlineMs), deadlineMs });
@@ -24,7 +24,7 @@ const spoken = async (services: readonly BoundService[], ports: ServicePorts): P
   return undefined;
 };
 
-/** One look at a time: a dead disk holds each for ever, and with it a thread. */
+/** One poll at a time: on a dead disk each would hang forever, and hold a thread. */
 const unspokenIn = (ports: ServicePorts): (() => Promise<Seen | undefined>) => {
   let looking: Promise<Seen | undefined> | undefined;
   const look = async (): Promise<Seen | undefined> => {
@@ -42,8 +42,8 @@ const unspokenIn = (ports: ServicePorts): (() => Promise<Seen | undefined>) => {
 };
 
 /**
- * An agent that cannot take up its configuration guards what is open here, too, once it has had the time in which a lease that
- * it found ends.
+ * An agent that cannot assemble its configuration still guards an open server. It starts doing so after the time in which an
+ * inherited lease expires.
  */
 export const watchOf = ({ adapters, agent }: Opened, wake: OpenWatchDeps['wake']): OpenWatch => {
   const { clock } = adapters;
