@@ -1,4 +1,4 @@
-/** `agent backup now | logs | list | verify [ID]`: all data of the cluster's server, stored elsewhere, and proved to be whole. */
+/** `agent backup now | logs | list | verify [ID]`: makes, lists and verifies backups of the cluster's data. */
 import { type Command, type CommandContext, emit, optionFlag, optionText } from '../cli/command.ts';
 import { isDirectory } from '../cli/paths.ts';
 import { UsageError } from '../cli/usage-error.ts';
@@ -12,10 +12,10 @@ import { styled } from '../report/style.ts';
 const engine = () => import('../compose/backup.ts');
 const restoring = () => import('../compose/restore.ts');
 
-/** Between two looks of a person, ms. */
+/** Interval between updates of the progress line, ms. */
 const showEveryMs = 1_000;
 
-/** One line that is written over; nothing where stderr is no terminal. */
+/** A progress line that is overwritten in place; nothing if stderr is no terminal. */
 const progress = ({ live, stderr }: CommandContext) => {
   const began = performance.now();
   let [shown, any] = [began, false];
@@ -31,7 +31,7 @@ const progress = ({ live, stderr }: CommandContext) => {
   };
 };
 
-/** Quiet where nothing was to be done: that is what it comes to nearly always. */
+/** Prints nothing if there was nothing to do, which is nearly always the case. */
 const whenDue = async (ctx: CommandContext): Promise<Exit> => {
   const { backUpWhenDue } = await import('../compose/backup-due.ts');
   const report = await backUpWhenDue(ctx);

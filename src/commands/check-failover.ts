@@ -1,4 +1,4 @@
-/** The verdict of `agent check` on a cluster with a primary: only the running agent has what it is judged by. */
+/** The failover check of `agent check`, for a cluster with a primary. Only the running agent has the facts that it needs. */
 import type { CommandContext } from '../cli/command.ts';
 import type { Verdict } from '../model/verdict.ts';
 import { failoverVerdict } from '../report/overview/health.ts';
@@ -6,8 +6,8 @@ import { startingOverview } from '../report/overview/index.ts';
 import { askOverview } from './overview-client.ts';
 
 /**
- * `anywhere`: the whole cluster was asked for. Otherwise only the primary's host tells, so that one ill replica raises one alarm
- * beside its own, and a check that is run without a daemon says what it can see.
+ * `anywhere`: the check of the whole cluster was requested. Otherwise only the primary's host reports. So one unhealthy
+ * replica raises only one alarm besides its own, and a check without a daemon reports just what it can see.
  */
 export const checkFailover = async (
   ctx: CommandContext,

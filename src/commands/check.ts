@@ -13,7 +13,7 @@ import { type BoundService, bindServices } from '../services/bind.ts';
 import { profiles } from '../services/index.ts';
 import { checkFailover } from './check-failover.ts';
 
-/** Everything outside and every check together, ms. */
+/** Timeout for all readings and checks together, ms. */
 const deadlineMs = 10_000;
 type Asked = Pick<BoundService, 'name' | 'profile' | 'check'>;
 
@@ -27,7 +27,7 @@ const tell = (ctx: CommandContext, report: CheckReport): Exit => {
   return format?.exit?.(report) ?? checkExit(report);
 };
 
-/** What may be asked: the services of this host, or what those of any host do for the cluster. */
+/** What can be checked: this host's services, or with `cluster` the cluster-wide checks of all services. */
 const askable = ({ config, services }: Assembly, cluster: boolean): readonly Asked[] =>
   cluster
     ? bindServices(config, profiles, Object.keys(config.services)).map((service) => ({

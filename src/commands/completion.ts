@@ -8,7 +8,7 @@ const shells: { readonly [shell: string]: (commands: readonly Completed[]) => st
   fish: fishCompletion,
 };
 
-/** Every verb with its command: what completion and the manual page are made from. */
+/** Loads every command. Completion and the manual page are generated from them. */
 export const allCommands = (table: readonly CommandEntry[]): Promise<readonly Completed[]> =>
   Promise.all(
     table.map(async ({ name, summary, load }) => ({ name, summary, command: (await load()).command })),

@@ -1,4 +1,4 @@
-/** Has the daemon of this host make cycles until nothing is waited for any more, and says what came of them. */
+/** Asks this host's daemon for cycles until nothing waits any more, and prints the outcome. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CommandContext, emit, optionText } from '../cli/command.ts';
 import type { Snapshot } from '../daemon/snapshot.ts';
@@ -9,7 +9,7 @@ import type { StatusReport } from '../report/status.ts';
 import { styled } from '../report/style.ts';
 import { askDaemon, refusalOf } from './daemon-client.ts';
 
-/** Between cycles that are asked of the daemon while others are waited for, ms. */
+/** Delay between requested cycles while other hosts are waited for, ms. */
 const betweenMs = 2_000;
 
 export const limitOf = (ctx: Pick<CommandContext, 'options'>, defaultMs: number): number => {
@@ -40,7 +40,7 @@ const askCycle = async (ctx: CommandContext, deadlineMs: number): ReturnType<typ
   }
 };
 
-/** Until `isOver`, or the time is. Undefined where no daemon runs. */
+/** Requests cycles until `isOver` or the time `until`. Undefined if no daemon runs. */
 export const byDaemon = async (
   ctx: CommandContext,
   until: number,

@@ -12,7 +12,7 @@ export interface DaemonAnswer {
   readonly body: unknown;
 }
 
-/** What a listener says of an error of its own is plain text. */
+/** A listener reports its own errors as plain text. */
 const parsed = (body: string): unknown => {
   try {
     return JSON.parse(body);
@@ -21,7 +21,7 @@ const parsed = (body: string): unknown => {
   }
 };
 
-/** An answer that is no result, as an error of this program: the daemon's own words when it has a remedy. */
+/** Turns an error answer into an OperatorError, in the daemon's own words if it gives a remedy. */
 export const refusalOf = ({ status, body }: DaemonAnswer): OperatorError => {
   const { error, remedy, exit } = (body ?? {}) as { error?: string; remedy?: string; exit?: Exit };
   if (error !== undefined && remedy !== undefined && exit !== undefined)
@@ -58,7 +58,7 @@ export const askDaemon = async (
   }
 };
 
-/** For verbs that can do without its answer. Who may not ask is told so: half an answer would look like the whole. */
+/** For commands that work without the daemon. Still throws on missing permission: a partial answer would look complete. */
 export const tryDaemon = (...question: Parameters<typeof askDaemon>): ReturnType<typeof askDaemon> =>
   askDaemon(...question).catch((error: unknown) => {
     if (error instanceof OperatorError && error.exit === 'noperm') throw error;
@@ -69,7 +69,7 @@ export const tryDaemon = (...question: Parameters<typeof askDaemon>): ReturnType
 const howToStart = ({ config }: Paths): string =>
   `${existsSync(config) ? '' : `write ${config}, then `}start it: systemctl start --no-block hostkeel`;
 
-/** For verbs that only the daemon can answer. */
+/** For commands that only the daemon can answer. */
 export const needDaemon = async (
   paths: Paths,
   method: 'GET' | 'POST',

@@ -1,4 +1,4 @@
-/** `agent doctor`: tries what this host needs, one by one, each with its remedy. */
+/** `agent doctor`: tests each thing that this host needs, and gives a remedy for each failure. */
 import { type Command, emit } from '../cli/command.ts';
 import { openAgent } from '../compose/open.ts';
 import { examine, exitOf, type Finding, type Probe } from '../doctor/doctor.ts';
@@ -25,7 +25,7 @@ const text = (findings: readonly Finding[], style: Style): string => {
     .join('\n');
 };
 
-/** Its streams and clients load only where backups are made. */
+/** The backup code's streams and clients load only if backups are configured. */
 const backupProbe = (ctx: Parameters<Command['run']>[0]): Probe => ({
   subject: 'backups',
   needs: ['identity', 'credentials'],
@@ -35,7 +35,7 @@ const backupProbe = (ctx: Parameters<Command['run']>[0]): Probe => ({
   },
 });
 
-/** The cloud's probes need an assembly, which needs the identity: without it that one is what is wrong. */
+/** The cloud's probes need an assembly, which needs the host's identity. If that fails, it is reported as the problem. */
 const probesOf = async (
   opened: Awaited<ReturnType<typeof openAgent>>,
   ctx: Parameters<Command['run']>[0],

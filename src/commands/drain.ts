@@ -1,4 +1,6 @@
-/** `agent drain [--timeout DURATION] [--reason TEXT] | --cancel`: the others get what this host holds, before it goes. */
+/**
+ * `agent drain [--timeout DURATION] [--reason TEXT] | --cancel`: copies this host's data to the others before it is removed.
+ */
 import { type Command, type CommandContext, emit, optionFlag, optionText } from '../cli/command.ts';
 import { showDuration } from '../lib/quantity.ts';
 import { OperatorError } from '../model/errors.ts';
@@ -10,7 +12,7 @@ import { callerOf, reasonOf } from './pause.ts';
 /** 1 TB at 70 MB/s. */
 const defaultMs = 4 * 3_600_000;
 
-/** For the cycle in which a bookie takes writes again, ms. */
+/** Extra time for the cycle that makes a bookie writable again after the timeout, ms. */
 const givingUpMs = 60_000;
 
 interface Drained {
@@ -54,7 +56,7 @@ export const command: Command = {
     await order(ctx, now, until);
     const exit = await byDaemon(ctx, until + givingUpMs, (e) => e !== 'tempfail');
     const { drained } = (await needDaemon(ctx.paths, 'GET', '/drained', { signal: ctx.signal })) as Drained;
-    // A host that gave up and keeps everything is as it should be, too.
+    // A host that gave up the drain and kept its data also counts as converged, so `ok` is not enough.
     if (exit !== 'ok' || drained) return exit ?? 'unavailable';
     throw givenUp(until - now);
   },

@@ -1,4 +1,6 @@
-/** `agent drill [--lose HOST | --graceful [--to HOST]]`: what would happen, on every host; changes nothing. */
+/**
+ * `agent drill [--lose HOST | --graceful [--to HOST]]`: simulates a failover or switchover on every host; changes nothing.
+ */
 
 import { type Command, emit, optionFlag, optionText } from '../cli/command.ts';
 import type { Exit } from '../model/errors.ts';
@@ -7,7 +9,7 @@ import { type DrillReport, drillText } from '../report/drill.ts';
 import { needDaemon } from './daemon-client.ts';
 import { naming } from './naming.ts';
 
-/** It is made from a whole cycle, ms. */
+/** Timeout, ms. A drill takes a whole cycle. */
 const deadlineMs = 60_000;
 
 const exits: { readonly [outcome in DrillReport['outcome']]: Exit } = {

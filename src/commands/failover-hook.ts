@@ -1,4 +1,4 @@
-/** `agent failover-hook --phase PHASE`: described here, carried out by the launcher and the hook's own bundle. */
+/** The help of `agent failover-hook --phase PHASE`. The launcher and the hook's own bundle do the work. */
 import type { Command } from '../cli/command.ts';
 import { phases, policyTable } from '../failover/recovery/phases.ts';
 import { columns } from '../lib/columns.ts';

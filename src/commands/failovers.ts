@@ -8,7 +8,7 @@ import { failoversJson, failoversText, groupFailovers } from '../report/failover
 import { tryDaemon } from './daemon-client.ts';
 import { naming } from './naming.ts';
 
-/** The journal is worth showing without it. */
+/** Timeout for the daemon's answer, ms. The journal is worth showing without it. */
 const askMs = 3_000;
 
 const isEpochs = (body: unknown): body is EpochsReport =>

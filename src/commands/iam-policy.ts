@@ -1,4 +1,4 @@
-/** `agent iam-policy [--profile P] [--region R]`: the least policy that the hosts of a configuration need. */
+/** `agent iam-policy [--profile P] [--region R]`: prints the least-privilege policy for a configuration's hosts. */
 import { type Command, emit, optionFlag, optionText } from '../cli/command.ts';
 
 export const command: Command = {

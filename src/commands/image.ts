@@ -1,4 +1,6 @@
-/** `agent image apply FILE | verify [FILE] | seal`: making images, and telling whether a host is still like its own. */
+/**
+ * `agent image apply FILE | verify [FILE] | seal`: builds machine images, and checks whether a host still matches its image.
+ */
 
 import { type Command, type CommandContext, emit } from '../cli/command.ts';
 import { bugTeller } from '../cli/failure.ts';

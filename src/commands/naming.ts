@@ -1,9 +1,9 @@
-/** Lets a command speak of hosts by their names. JSON keeps the instance ids. */
+/** Replaces instance ids with host names in a command's text output. JSON keeps the ids. */
 import type { Command, CommandContext, Sink } from '../cli/command.ts';
 import { type HostNames, withNames } from '../membership/names.ts';
 import { askDaemon } from './daemon-client.ts';
 
-/** None where the daemon does not tell: the command itself says why. */
+/** Empty if the daemon does not answer. The command itself then says why. */
 const askNames = async ({ paths, signal }: CommandContext): Promise<HostNames> => {
   const answer = await askDaemon(paths, 'GET', '/names', { signal, deadlineMs: 3_000 }).catch(
     () => undefined,

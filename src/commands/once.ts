@@ -14,11 +14,11 @@ import { byDaemon, limitOf, tell } from './cycling.ts';
 
 const defaultTimeoutMs = 15 * 60_000;
 
-/** Ends a wait: converged, failed for good, or not asked to wait at all. */
+/** Whether to stop: converged, failed for good, or not asked to wait at all. */
 const isOver = (ctx: CommandContext, exit: Exit): boolean =>
   exit !== 'tempfail' || !optionFlag(ctx.options, 'wait');
 
-/** Peers must be able to ask this host while it waits for them. */
+/** Runs the cycles with the peer listener open: peers must be able to query this host while it waits for them. */
 const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
   const { adapters, agent, proofs, journal } = await openAgent({ ...ctx, onBug: bugTeller(ctx) });
   const { clock, files } = adapters;
@@ -51,7 +51,7 @@ const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
   }
 };
 
-/** Alone on the host: nobody else acts meanwhile. */
+/** Runs without a daemon. Holds the agent's lock, so that nothing else acts meanwhile. */
 const alone = async (ctx: CommandContext, until: number): Promise<Exit> => {
   const lock = acquireLock(join(ctx.paths.runtime, 'agent.lock'));
   try {
@@ -72,7 +72,7 @@ export const command: Command = {
   ],
   run: async (ctx) => {
     const until = Date.now() + limitOf(ctx, defaultTimeoutMs);
-    // Where a daemon runs it has the lock: that one makes the cycles, this one shows what came of them.
+    // A running daemon holds the lock. It runs the cycles, and this process only shows the outcome.
     return (await byDaemon(ctx, until, (exit) => isOver(ctx, exit))) ?? alone(ctx, until);
   },
 };

@@ -1,4 +1,4 @@
-/** `agent pause [--cluster] [--reason TEXT] [--for DURATION]`: the agent looks and reports, and changes nothing. */
+/** `agent pause [--cluster] [--reason TEXT] [--for DURATION]`: makes the agent only read and report, and change nothing. */
 import { userInfo } from 'node:os';
 import { type Command, type CommandContext, emit, optionFlag, optionText } from '../cli/command.ts';
 import { parseDuration } from '../lib/quantity.ts';
@@ -7,10 +7,10 @@ import type { PauseRecord } from '../model/state.ts';
 import type { ClusterPauseReport } from '../report/cluster-pause.ts';
 import { needDaemon } from './daemon-client.ts';
 
-/** A cycle before and one after it, ms. */
+/** Timeout for pausing or resuming the cluster, ms. It takes a cycle before the entry is written and one after. */
 export const clusterMs = 90_000;
 
-/** Who asks: sudo's user where there is one. */
+/** The calling user's name; under sudo, that of the user who ran sudo. */
 export const callerOf = ({ env }: Pick<CommandContext, 'env'>): string =>
   env['SUDO_USER'] ?? userInfo().username;
 
@@ -23,7 +23,7 @@ const untilOf = (text: string | undefined, now: number): { until?: number } => {
   return { until: now + ms };
 };
 
-/** It is shown within lines of others. */
+/** The reason must be one line, because it is shown inside other lines. */
 export const reasonOf = (text: string | undefined): string => {
   if (text !== undefined && /\p{Cc}/u.test(text))
     throw new OperatorError(

@@ -6,12 +6,12 @@ import { styled } from '../report/style.ts';
 import { tryDaemon } from './daemon-client.ts';
 import { programVersion } from './version.ts';
 
-/** Longer than its readings may take, ms. */
+/** Timeout for the daemon's plan, ms. Longer than its readings may take. */
 const deadlineMs = 15_000;
 
 /**
- * The daemon has everything loaded that a plan needs. Undefined when none runs here, or it could not make this plan
- * now: it is busy, older, or has not read the configuration as it stands.
+ * Asks the daemon, which has already loaded all that a plan needs. Undefined if none runs here, or it cannot make this plan
+ * now: it is busy, older, or has not read the current configuration.
  */
 const byDaemon = async (ctx: CommandContext): Promise<PlanReport | undefined> => {
   const digest = digestOf(await readSources(ctx.paths.config, diskSource));
@@ -20,7 +20,7 @@ const byDaemon = async (ctx: CommandContext): Promise<PlanReport | undefined> =>
   return answer?.status === 200 ? (answer.body as PlanReport) : undefined;
 };
 
-/** Loaded late: whoever was answered does without configuration, services and clients. */
+/** Imports late, so that a call that the daemon answers does not load the configuration, services and clients. */
 const alone = async (ctx: CommandContext): Promise<PlanReport> => {
   const { openAgent } = await import('../compose/open.ts');
   const { agent } = await openAgent(ctx);

@@ -1,4 +1,4 @@
-/** `agent promote --writer-gone [--dry-run] [--yes] …`: the last resort when the writer is gone and nobody succeeds it. */
+/** `agent promote --writer-gone [--dry-run] [--yes] …`: the last resort when the primary is gone and no failover happens. */
 
 import { type Command, type CommandContext, emit, optionFlag, optionText } from '../cli/command.ts';
 import { type Exit, OperatorError } from '../model/errors.ts';
@@ -8,7 +8,7 @@ import { needDaemon } from './daemon-client.ts';
 import { naming } from './naming.ts';
 import { timeoutOf, watch } from './watch.ts';
 
-/** It is decided from a whole cycle, ms. */
+/** Timeout, ms. The decision takes a whole cycle. */
 const planMs = 60_000;
 
 const ask = async (ctx: CommandContext, go: boolean): Promise<PromotionReport> => {
@@ -31,7 +31,7 @@ const follow = (ctx: CommandContext, first: PromotionReport): Promise<PromotionR
     isOver: ({ begun }) => begun?.result !== undefined,
   });
 
-/** What came of it. */
+/** The exit code and message for the result. */
 const endOf = ({
   begun,
   epoch,

@@ -1,4 +1,4 @@
-/** `agent rebuild [--yes] [--discard] …`: this host's server gives its data up for that of the others. */
+/** `agent rebuild [--yes] [--discard] …`: replaces the data of this host's server with a copy from the other hosts. */
 
 import { type Command, type CommandContext, emit, optionFlag } from '../cli/command.ts';
 import { type Exit, OperatorError } from '../model/errors.ts';
@@ -14,9 +14,9 @@ import { needDaemon } from './daemon-client.ts';
 import { naming } from './naming.ts';
 import { timeoutOf, watch } from './watch.ts';
 
-/** A plan is made from a whole cycle, and large data is measured; ms. */
+/** Timeout, ms. The plan takes a whole cycle, and measuring a large data directory takes time too. */
 const planMs = 90_000;
-/** Between two words about the same step, ms. */
+/** Interval between messages about the same step, ms. */
 const wordsMs = 10_000;
 
 const ask = async (ctx: CommandContext, path: string, go: boolean): Promise<RebuildReport> => {
@@ -26,7 +26,7 @@ const ask = async (ctx: CommandContext, path: string, go: boolean): Promise<Rebu
   return (await needDaemon(ctx.paths, 'POST', `${path}?${query}`, options)) as RebuildReport;
 };
 
-/** A copy may take hours: what the server waits for is told now and then. */
+/** A copy may take hours, so what the server waits for is printed now and then. */
 const spoken = (): ((report: RebuildReport) => readonly string[]) => {
   const words: string[] = [];
   let at = 0;
@@ -51,7 +51,7 @@ const follow = (ctx: CommandContext, first: RebuildReport): Promise<RebuildRepor
   });
 };
 
-/** What came of it. */
+/** The exit code and message for the result. */
 const endOf = ({ begun, reasons, kept }: RebuildReport): { readonly exit: Exit; readonly text: string } => {
   if (begun?.result === 'done') {
     const old =

@@ -1,4 +1,4 @@
-/** `agent restore [--from ID] [--to END] --into DIR`: a backup as a data directory beside whatever runs here. */
+/** `agent restore [--from ID] [--to END] --into DIR`: restores a backup into a separate data directory. */
 import { type Command, emit, optionFlag, optionText } from '../cli/command.ts';
 import { UsageError } from '../cli/usage-error.ts';
 import { parseTo, type To } from '../data/backup/logs/to.ts';

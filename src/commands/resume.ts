@@ -18,7 +18,7 @@ const resumeCluster = async (ctx: CommandContext): Promise<Exit> => {
   return 'tempfail';
 };
 
-/** Who resumes one agent may have the pause of them all in mind. */
+/** Mentions a pause of the cluster: an operator who resumes one agent may have meant that one. */
 const tellCluster = async ({ paths, signal, stderr }: CommandContext): Promise<void> => {
   const told = await askDaemon(paths, 'GET', '/peers', { signal, deadlineMs: 5_000 });
   const pause = told?.status === 200 ? (told.body as PeersReport).clusterPause : undefined;
@@ -41,7 +41,7 @@ export const command: Command = {
   run: async (ctx) => {
     const stage = ctx.args[0];
     const retry = optionFlag(ctx.options, 'retry');
-    // A pause holds all stages: to end it for one is not what this would do.
+    // A pause holds all stages. It cannot be ended for just one.
     if (stage !== undefined && !retry)
       throw new UsageError(`resume: "${stage}" needs --retry: agent resume --retry ${stage}`, 'resume');
     if (optionFlag(ctx.options, 'cluster')) {
@@ -57,7 +57,7 @@ export const command: Command = {
       emit(ctx, { schema: 'hostkeel/retry/1', ...{ stage } }, () => text);
       return 'ok';
     }
-    // As after a pause, and nothing is paused.
+    // The same schema as for `agent pause`, without a pause in it.
     emit(ctx, { schema: 'hostkeel/pause/1' }, () => 'resumed');
     await tellCluster(ctx);
     return 'ok';

@@ -30,7 +30,7 @@ const writingOf = ({ ports, collector }: Assembly): RoleWriting => ({
   expire: () => collector.expireRoles(),
 });
 
-/** Systemd starts an agent that ended at once, so that a writer is not closed; one that fails at its start need not hurry. */
+/** systemd restarts the agent at once, so that a primary is not closed. An agent that fails at its start can wait. */
 const restBeforeEnd = async ({ env, paths, signal }: CommandContext): Promise<void> => {
   if (env['NOTIFY_SOCKET'] === undefined) return;
   const clock = systemClock();
@@ -101,7 +101,7 @@ export const command: Command = {
       await act(ctx, log);
       return 'ok';
     } catch (error) {
-      // Where /run is full it cannot rest; why it ended is told all the same.
+      // If /run is full the delay fails. The original error is still reported.
       await restBeforeEnd(ctx).catch(() => undefined);
       throw error;
     }

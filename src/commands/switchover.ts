@@ -1,4 +1,4 @@
-/** `agent switchover [--to HOST] [--dry-run] [--yes] [--timeout DURATION]`: moves the writes to another host. */
+/** `agent switchover [--to HOST] [--dry-run] [--yes] [--timeout DURATION]`: makes another host the primary. */
 
 import { type Command, type CommandContext, emit, optionFlag, optionText } from '../cli/command.ts';
 import type { Exit } from '../model/errors.ts';
@@ -7,9 +7,9 @@ import { needDaemon } from './daemon-client.ts';
 import { naming } from './naming.ts';
 import { timeoutOf, watch } from './watch.ts';
 
-/** The writes have moved: how long the rest is watched, ms. */
+/** How long to watch the remaining steps once the primary has moved, ms. */
 const restMs = 30_000;
-/** A plan is made from a whole cycle, ms. */
+/** Timeout, ms. The plan takes a whole cycle. */
 const planMs = 60_000;
 
 const ask = async (ctx: CommandContext, go: boolean): Promise<SwitchoverReport> => {
@@ -42,7 +42,7 @@ const follow = (ctx: CommandContext, first: SwitchoverReport): Promise<Switchove
   });
 };
 
-/** What came of it, in one line. */
+/** The exit code and message for the result. */
 const endOf = ({
   begun,
   from,

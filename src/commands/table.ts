@@ -1,4 +1,4 @@
-/** Every verb, one line each, in the order of help. The module of a verb loads when it is used. */
+/** The table of all commands, in the order of the help. A command's module loads only when it is used. */
 import type { CommandEntry } from '../cli/command.ts';
 
 export const table: readonly CommandEntry[] = [

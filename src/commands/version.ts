@@ -4,13 +4,13 @@ import { type Command, emit } from '../cli/command.ts';
 declare const HOSTKEEL_VERSION: string | undefined;
 declare const HOSTKEEL_COMMIT: string | undefined;
 
-/** Baked in by the build; run from the sources they are not known. */
+/** Baked in by the build. Unknown when the program runs from its sources. */
 export const version = {
   version: typeof HOSTKEEL_VERSION === 'string' ? HOSTKEEL_VERSION : '0.0.0-dev',
   commit: typeof HOSTKEEL_COMMIT === 'string' ? HOSTKEEL_COMMIT : 'unknown',
 };
 
-/** In one word; equal programs say the same. */
+/** Version and commit as one string, which is equal for equal programs. */
 export const programVersion = `${version.version}+${version.commit}`;
 
 export const command: Command = {

@@ -1,11 +1,11 @@
-/** Watches what the daemon does on a person's order: each step is told once, when it is first seen. */
+/** Follows an operation that the daemon runs for an operator. Prints each step once, when it is first seen. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CommandContext, optionText } from '../cli/command.ts';
 import { parseDuration } from '../lib/quantity.ts';
 import { OperatorError } from '../model/errors.ts';
 
 const defaultTimeoutMs = 3 * 60_000;
-/** Between two looks, ms. */
+/** Polling interval, ms. */
 const lookMs = 500;
 
 export const timeoutOf = ({ options }: Pick<CommandContext, 'options'>): number => {
@@ -25,7 +25,7 @@ export interface Watched<Report, Step> {
 
 const elapsed = (ms: number): string => `${(ms / 1_000).toFixed(1).padStart(6)} s  `;
 
-/** Until it is over, or for as long as `--timeout` says; answers what was seen last. */
+/** Polls until the operation is over or `--timeout` has passed. Returns the last report. */
 export const watch = async <Report, Step>(
   ctx: CommandContext,
   first: Report,
