@@ -1,4 +1,4 @@
-/** What a verb of the command line is made of. */
+/** The types that define a command of the CLI, and helpers for its options and output. */
 import type { Paths } from '../model/config.ts';
 import type { Exit } from '../model/errors.ts';
 
@@ -6,9 +6,9 @@ export interface OptionSpec {
   /** Without the dashes: `detailed-exitcode`. */
   readonly name: string;
   readonly type: 'string' | 'boolean';
-  /** What stands for the value in help: `FILE`. Shells complete FILE and DIR as paths. */
+  /** The value's placeholder in help: `FILE`. Shells complete FILE and DIR as paths. */
   readonly value?: string;
-  /** The only values that are taken. */
+  /** The only values that are accepted. */
   readonly choices?: readonly string[];
   readonly multiple?: boolean;
   readonly summary: string;
@@ -19,7 +19,7 @@ export interface Options {
   readonly [name: string]: OptionValue;
 }
 
-/** Where results and messages go. Writing after the reader has left is no error. */
+/** Where results and messages go. Writing after the reader has closed the pipe is no error. */
 export interface Sink {
   write(text: string): unknown;
 }
@@ -32,7 +32,7 @@ export interface CommandContext {
   readonly format: 'text' | 'json';
   readonly logLevel: LogLevel;
   readonly paths: Paths;
-  /** Every verb of the program: help and completion speak of the others. */
+  /** All commands of the program, which help and completion need. */
   readonly table: readonly CommandEntry[];
   /** Results. */
   readonly stdout: Sink;
@@ -40,7 +40,7 @@ export interface CommandContext {
   readonly stderr: Sink;
   /** True when stdout is a terminal and NO_COLOR is not set. */
   readonly colour: boolean;
-  /** True when stderr is a terminal: a line there may be written over. */
+  /** True when stderr is a terminal, so that a line there can be overwritten. */
   readonly live?: boolean;
   readonly env: { readonly [name: string]: string | undefined };
   /** Aborted by the first SIGINT or SIGTERM. */
@@ -54,16 +54,16 @@ export type LogLevel = (typeof logLevels)[number];
 export interface Command {
   /** What follows `agent NAME`, one line for each form. */
   readonly usage: readonly string[];
-  /** More than the table's summary says; optional paragraphs of help. */
+  /** Optional paragraphs of help, beyond the table's summary. */
   readonly about?: string;
   readonly options: readonly OptionSpec[];
   /** Words that the first argument may be, with a summary each: completed, and checked before `run`. */
   readonly actions?: { readonly [word: string]: string };
-  /** Most positional arguments; more are wrong usage. Default 0, with actions 1. */
+  /** Maximum number of positional arguments; more are a usage error. Default 0, or 1 with actions. */
   readonly maxArgs?: number;
   /**
-   * Throws OperatorError for what a person can mend, UsageError for a wrong call. Whatever else is thrown is
-   * a bug: exit 70 with its stack.
+   * Throws OperatorError for what an operator can fix, UsageError for a wrong call. Anything else that is thrown is a bug:
+   * exit 70 with its stack.
    */
   run(ctx: CommandContext): Promise<Exit>;
 }

@@ -1,4 +1,4 @@
-/** One call of the program, with everything it touches handed in: tests run it without a process. */
+/** Runs one invocation of the program. Everything it touches is passed in, so tests can run it without a process. */
 import { makePaths } from '../config/paths.ts';
 import { didYouMean } from '../lib/suggest.ts';
 import { type Exit, exitCodes } from '../model/errors.ts';

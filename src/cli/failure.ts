@@ -1,4 +1,4 @@
-/** What a person sees when something fails: the subject, the value and the remedy; for bugs, the stack. */
+/** Formats a failure for the user: the subject, the value and the remedy; for bugs, the stack. */
 import { type Exit, OperatorError } from '../model/errors.ts';
 import type { CommandContext } from './command.ts';
 
@@ -9,13 +9,13 @@ export interface Failure {
 
 const indented = (text: string): string => text.replaceAll('\n', '\n  ');
 
-/** The kernel refused a path to somebody who is not root: whichever code asked, that is no bug. */
+/** The path that the kernel refused to a user other than root. That is no bug, whichever code asked. */
 const deniedPath = (error: unknown): string | undefined => {
   const { code, path } = (error ?? {}) as NodeJS.ErrnoException;
   return code === 'EACCES' && process.geteuid?.() !== 0 ? path : undefined;
 };
 
-/** An abort is what the person asked for; whatever else is unforeseen is a bug of ours. */
+/** An abort is what the user asked for. Any other unexpected error is a bug. */
 export const describeFailure = (error: unknown, signal: AbortSignal): Failure => {
   if (error instanceof OperatorError) {
     return { exit: error.exit, text: `agent: ${error.message}\n  remedy: ${indented(error.remedy)}\n` };
@@ -39,7 +39,7 @@ export const describeFailure = (error: unknown, signal: AbortSignal): Failure =>
   };
 };
 
-/** For a bug that ends a part of the work: the result names it, and its stack is shown here. */
+/** Prints the stack of a bug that ended a part of the work. The result only names the bug. */
 export const bugTeller =
   ({ stderr, signal }: Pick<CommandContext, 'stderr' | 'signal'>) =>
   (error: unknown): void =>

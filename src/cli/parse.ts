@@ -1,4 +1,4 @@
-/** argv → verb, options and arguments; everything wrong with it is a UsageError that names the nearest. */
+/** Parses argv into verb, options and arguments. Any mistake is a UsageError that suggests the nearest valid word. */
 import { parseArgs } from 'node:util';
 import { didYouMean } from '../lib/suggest.ts';
 import { type Command, logLevels, type OptionSpec, type Options } from './command.ts';
@@ -42,10 +42,7 @@ type Token = ReturnType<typeof tokenize>['tokens'][number];
 const tokenize = (argv: readonly string[], specs: readonly OptionSpec[]) =>
   parseArgs({ args: [...argv], options: config(specs), strict: false, allowPositionals: true, tokens: true });
 
-/**
- * The verb is the first word that is no option and no global option's value; what stands before it are
- * global options.
- */
+/** The verb is the first word that is neither an option nor a global option's value. Only global options may precede it. */
 export const findVerb = (
   argv: readonly string[],
 ): { readonly verb: string | undefined; readonly rest: readonly string[] } => {
@@ -75,7 +72,7 @@ const checkOption = (
     if (token.value !== undefined) throw new UsageError(`option --${spec.name} takes no value`, verb);
     return;
   }
-  // An option's name where its value should be means that the value was forgotten; an empty path, that a variable was.
+  // An option's name in place of a value means a forgotten value. An empty path means an unset shell variable.
   const isForgotten = token.value === '' && (spec.value === 'FILE' || spec.value === 'DIR');
   if (
     token.value === undefined ||
@@ -104,7 +101,7 @@ export const parseOptions = (argv: readonly string[], verb?: string, command?: C
   return { args: positionals, options: values as Options };
 };
 
-/** Arguments that the command does not take. */
+/** Throws a UsageError for arguments that the command does not take. */
 export const checkArguments = (args: readonly string[], verb: string, command: Command): void => {
   const { actions } = command;
   const words = Object.keys(actions ?? {});

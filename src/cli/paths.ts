@@ -1,7 +1,7 @@
-/** Paths that a person names in a call. */
+/** Checks paths that the user gives on the command line. */
 import { statSync } from 'node:fs';
 
-/** Throws only where this user may not look. */
+/** Throws only if this user has no permission to look. */
 export const isDirectory = (path: string): boolean => {
   try {
     return statSync(path).isDirectory();

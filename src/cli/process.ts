@@ -1,16 +1,16 @@
-/** The real process: its streams, its signals, its end. */
+/** Connects the CLI to the real process: its streams, its signals and its exit. */
 import { exitCodes } from '../model/errors.ts';
 import type { World } from './dispatch.ts';
 
 interface Ending {
   readonly world: World;
-  /** Ends the process once all output has left it. */
+  /** Exits once all output has been flushed. */
   leave(code: number): void;
 }
 
 /**
- * A reader that leaves early (`agent plan | head`) is no error of ours: what comes after is dropped and the
- * exit code stays what the command says. An answer that cannot be written for another reason (a full disk) is one.
+ * A reader that leaves early (`agent plan | head`) is no error: later output is dropped, and the command's exit code stays.
+ * Failing to write the result for another reason, such as a full disk, is an error.
  */
 const quietSink = (target: NodeJS.Process, name: 'stdout' | 'stderr'): { write(text: string): void } => {
   const stream = target[name];
@@ -28,7 +28,7 @@ const quietSink = (target: NodeJS.Process, name: 'stdout' | 'stderr'): { write(t
   };
 };
 
-/** SIGINT and SIGTERM ask the command to end; a second one ends the process as if nobody listened. */
+/** SIGINT and SIGTERM ask the command to end. A second one has the default effect and ends the process. */
 const endingSignal = (target: NodeJS.Process): AbortSignal => {
   const controller = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM'] as const) {
@@ -57,7 +57,7 @@ export const processWorld = (target: NodeJS.Process): Ending => ({
   },
   leave: (code) => {
     void Promise.all([drained(target.stdout), drained(target.stderr)]).then(() =>
-      // A stream tells a moment later that its last write failed.
+      // A stream reports a failed last write only a moment later.
       setImmediate(() => target.exit(target.exitCode ?? code)),
     );
   },
