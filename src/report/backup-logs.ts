@@ -1,4 +1,4 @@
-/** Binary logs for people: `agent backup logs`. */
+/** The report of `agent backup logs`, and its text. */
 import { showSize } from '../lib/quantity.ts';
 import { counted, type Style } from './style.ts';
 
@@ -6,12 +6,12 @@ export interface LogsReport {
   readonly schema: 'hostkeel/backup-logs/1';
   readonly target: string;
   readonly cluster: string;
-  /** How many were stored now. */
+  /** How many logs this run stored. */
   readonly logs: number;
   readonly storedBytes: number;
-  /** GTID up to which they go; absent where nothing was ever written. */
+  /** The GTID that the stored logs reach; absent if nothing was ever written. */
   readonly position?: string;
-  /** The last transaction before those that no server has any more, and the last of these. */
+  /** A gap of transactions that no server has any more: the last transaction before it, and the last one in it. */
   readonly hole?: { readonly from: string; readonly to: string };
 }
 

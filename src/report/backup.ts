@@ -1,4 +1,4 @@
-/** Backups for people: `agent backup`. */
+/** The reports of `agent backup` and `agent restore`, and their text. */
 import { columns } from '../lib/columns.ts';
 import { showDuration, showSize } from '../lib/quantity.ts';
 import type { RestorePlan } from './restore-plan.ts';
@@ -6,7 +6,7 @@ import { counted, type Style } from './style.ts';
 
 export interface BackupLine {
   readonly id: string;
-  /** Why it cannot be restored; absent when nothing speaks against it. What its data is worth, only a restore tells. */
+  /** Why the backup cannot be restored; absent if no problem is known. Only a restore shows whether its data is good. */
   readonly problem?: string;
   readonly began?: string;
   readonly ended?: string;
@@ -23,7 +23,7 @@ export interface BackupLine {
   readonly encrypted?: boolean;
 }
 
-/** What a directory for backups lies on. */
+/** The disk that holds a backup directory. */
 export interface BackupDisk {
   /** Its mount point. */
   readonly mount: string;
@@ -35,13 +35,13 @@ interface Reached {
   readonly at: string;
 }
 
-/** A moment between backups, by the binary logs. */
+/** A point in time between backups, reached through the binary logs. */
 export interface Until {
-  /** Everything before it is there. */
+  /** Everything written before this time is included. */
   readonly at: string;
   /** GTIDs up to which the data goes. */
   readonly position: string;
-  /** Of a restore: the last transaction that was replayed, and the first that was left out. */
+  /** For a restore: the last transaction that was replayed, and the first that was left out. */
   readonly last?: Reached;
   readonly next?: Reached;
 }
@@ -50,21 +50,21 @@ export interface BackupReport {
   readonly schema: 'hostkeel/backup/1';
   readonly target: string;
   readonly cluster: string;
-  /** Of `list`: the present one. */
+  /** For `list`: the current incarnation. */
   readonly incarnation?: string;
-  /** The newest last; of `now` and `verify` the one that it is about. */
+  /** The newest comes last. For `now` and `verify`: only the backup in question. */
   readonly backups: readonly BackupLine[];
-  /** Of `now`: ids of old ones that are gone. */
+  /** For `now`: ids of the old backups that were removed. */
   readonly removed?: readonly string[];
-  /** Of `now` where the target is a directory. */
+  /** For `now`, if the target is a directory. */
   readonly disk?: BackupDisk;
-  /** Of a restore: what it was to do. */
+  /** For a restore: its plan. */
   readonly plan?: RestorePlan;
-  /** Of a restore that was done: where the data is now. */
+  /** For a finished restore: where the data is now. */
   readonly directory?: string;
-  /** Of `list`: up to when one can go back. Of a restore to a moment, and a proof with logs: up to where the data goes. */
+  /** For `list`: the latest restorable point. For a point-in-time restore, or `verify` with logs: how far the data goes. */
   readonly until?: Until;
-  /** Of `verify`: how many tables were read. */
+  /** For `verify`: how many tables were read. */
   readonly tables?: number;
 }
 
@@ -86,7 +86,7 @@ const row = (line: BackupLine, now: number, style: Style, names: boolean): reado
 
 const second = (iso: string): string => iso.slice(0, 19).replace('T', ' ');
 
-/** The first that can be named after it. */
+/** Rounds a time up to a whole second, the first that `--to` can name. */
 const nextSecond = (iso: string): string =>
   second(new Date(Math.ceil(Date.parse(iso) / 1_000) * 1_000).toISOString());
 
@@ -131,7 +131,7 @@ export const provedText = ({ backups, tables = 0, until }: BackupReport, style: 
     .map((line) => style.good(line))
     .join('\n');
 
-/** Where a second is cut, or none was named, the data goes beyond its beginning. */
+/** If the restore ends within a second, or no second was named, the data goes beyond that second's start. */
 const untilText = ({ at, position, last, next }: Until): readonly string[] => [
   last !== undefined && second(last.at) >= second(at)
     ? `its last transaction is ${last.position} of ${second(last.at)} UTC`
@@ -139,7 +139,7 @@ const untilText = ({ at, position, last, next }: Until): readonly string[] => [
   ...(next === undefined ? [] : [`the next one, ${next.position} of ${second(next.at)}, is left out`]),
 ];
 
-/** A server on restored data that nobody else reaches, and a dump of a table out of it. */
+/** Commands that start an isolated server on restored data, and dump a table from it. */
 const startOf = {
   mariadb: {
     server: 'mariadbd',
@@ -149,12 +149,12 @@ const startOf = {
   mysql: {
     server: 'mysqld',
     alone: '--skip-networking --skip-grant-tables --skip-replica-start --skip-log-bin',
-    // Else the dump would say of the writer that it has all transactions of the backup.
+    // Otherwise, loading the dump would tell the primary that it has all the backup's transactions.
     dump: 'mysqldump --set-gtid-purged=OFF',
   },
 } as const;
 
-/** With the next thing to type: nobody remembers it on the day on which it is needed. */
+/** Includes the next commands to type, because nobody remembers them on the day they are needed. */
 export const restoredText = ({ backups, directory = '', until }: BackupReport, style: Style): string => {
   const { server, alone, dump } = startOf[backups[0]?.dialect ?? 'mariadb'];
   return [

@@ -1,4 +1,4 @@
-/** What the checks found, as other programs read it: monitoring plugins, test reports, Prometheus' text files. Pure. */
+/** Formats check results for other programs: monitoring plugins, test reports, Prometheus text files. Pure. */
 import type { Exit } from '../model/errors.ts';
 import type { Outcome, Verdict } from '../model/verdict.ts';
 import type { CheckReport } from './check.ts';
@@ -7,7 +7,7 @@ import { counted } from './style.ts';
 
 export interface CheckFormat {
   readonly text: (report: CheckReport) => string;
-  /** Where a format has exit codes of its own. */
+  /** Only for a format that has its own exit codes. */
   readonly exit?: (report: CheckReport) => Exit;
 }
 
@@ -18,7 +18,7 @@ const nameOf = ({ service, check }: Verdict): string => `${service}/${check}`;
 const states: { readonly [outcome in Outcome]: readonly [state: string, exit: Exit] } = {
   pass: ['OK', 'ok'],
   degraded: ['WARNING', 'failed'],
-  // 2 is all that counts there.
+  // `pending` is used only because its exit code is 2.
   fail: ['CRITICAL', 'pending'],
   unknown: ['UNKNOWN', 'unknown'],
 };
@@ -26,7 +26,7 @@ const states: { readonly [outcome in Outcome]: readonly [state: string, exit: Ex
 /** A | would begin the performance data. */
 const plain = (text: string): string => text.replaceAll('|', '/').replaceAll(/\s+/g, ' ');
 
-/** The first line is what a pager shows: the worst finding in it, then a line for each other one that did not pass. */
+/** A pager shows the first line, so it has the worst finding. Each other check that did not pass gets its own line. */
 const nagiosText = ({ outcome, verdicts }: CheckReport): string => {
   const [state] = states[outcome];
   const bad = verdicts
@@ -60,7 +60,7 @@ const testCase = (v: Verdict): string => {
   return `${head}><${kind} type="${v.outcome}" message="${xml(v.because)}">${xml(detail)}</${kind}></testcase>`;
 };
 
-/** A check that could not look is an error, one that is degraded a failure: both are red, as in the exit code. */
+/** An unknown check is an error, and a degraded one a failure. Both are red, as in the exit code. */
 const junitText = ({ verdicts }: CheckReport): string => {
   const errors = verdicts.filter((v) => v.outcome === 'unknown').length;
   const failures = verdicts.filter((v) => v.outcome === 'fail' || v.outcome === 'degraded').length;

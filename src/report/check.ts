@@ -7,12 +7,12 @@ import { counted, type Style, shownOutcome } from './style.ts';
 
 export interface CheckReport {
   readonly schema: 'hostkeel/check/1';
-  /** The worst of all; `unknown` when nothing was asked. */
+  /** The worst outcome of all checks; `unknown` if there were none. */
   readonly outcome: Outcome;
   readonly verdicts: readonly Verdict[];
 }
 
-// A thing that is surely wrong outweighs one that could not be seen.
+// A certain failure outweighs a check whose result is unknown.
 const byWeight: readonly Outcome[] = ['fail', 'unknown', 'degraded', 'pass'];
 
 export const worst = (verdicts: readonly Verdict[]): Outcome =>

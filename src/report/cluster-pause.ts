@@ -1,13 +1,13 @@
-/** A pause of the whole cluster: in `agent status` and `agent peers`, and what came of asking for one. */
+/** Reports a pause of the whole cluster: in `agent status` and `agent peers`, and as the result of requesting one. */
 import type { Reading } from '../model/reading.ts';
 import type { ClusterPause } from '../model/roles.ts';
 import type { Style } from './style.ts';
 
-/** In force. */
+/** A pause that is in force. */
 export interface ClusterPauseView {
   readonly by: string;
   readonly reason: string;
-  /** Where it was said. */
+  /** The instance on which the pause was requested. */
   readonly instance: string;
   /** ISO 8601. */
   readonly since: string;
@@ -19,7 +19,7 @@ export interface ClusterPauseReport {
   /** Absent when none is in force. */
   readonly pause?: ClusterPauseView;
   readonly recoveries: 'enabled' | 'disabled' | 'unknown';
-  /** Why that is not known, or not yet as it was asked for. */
+  /** Why `recoveries` is unknown, or not yet as requested. */
   readonly because?: string;
 }
 

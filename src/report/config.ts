@@ -7,7 +7,7 @@ export interface ConfigFinding {
   /** Path of the key; empty for the file as a whole. */
   readonly subject: string;
   readonly message: string;
-  /** All of it in one line. */
+  /** The whole finding in one line. */
   readonly text: string;
 }
 

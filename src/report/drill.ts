@@ -1,4 +1,4 @@
-/** A rehearsed failover in words and as JSON. Pure. */
+/** The report of `agent drill`, a simulated failover, as text and as JSON. Pure. */
 import { columns } from '../lib/columns.ts';
 import type { Drill, DrillAction, DrillCase, DrillDecision, DrillFence, DrillHost } from '../model/drill.ts';
 import type { Voter } from '../model/roles.ts';
@@ -6,14 +6,14 @@ import type { Objection } from '../model/switchover.ts';
 
 export interface DrillReport {
   readonly schema: 'hostkeel/drill/1';
-  /** `one-writer`: whoever Orchestrator names; `blocked`: not so; `refused`: there is nothing to rehearse. */
+  /** `one-writer`: ends with one primary, whomever Orchestrator names. `blocked`: does not. `refused`: nothing to drill. */
   readonly outcome: 'one-writer' | 'blocked' | 'unknown' | 'refused';
-  /** Why it could not be looked, or there is nothing to rehearse. */
+  /** Why the outcome is unknown, or why there is nothing to simulate. */
   readonly reasons: readonly Objection[];
   readonly drill?: Drill;
 }
 
-/** Whoever the arbiter names, there is one writer in the end. */
+/** Whether there is exactly one primary in the end, whomever the arbiter names. */
 const endsWell = ({ blocks, cases }: Drill): boolean =>
   blocks.length === 0 && cases.length > 0 && cases.every(({ ends }) => ends);
 

@@ -1,4 +1,6 @@
-/** The record of epochs with what this host knows of each, and the others told: what `agent failovers` puts between the hooks. */
+/**
+ * The role record's epochs, with what this host and its peers know of each. `agent failovers` merges them with the hooks.
+ */
 import { formerAddressOf } from '../membership/listed.ts';
 import type { Facts } from '../model/facts.ts';
 import type { Outcome, StageResult } from '../model/plan.ts';
@@ -17,26 +19,26 @@ export interface EpochReport {
   readonly recoveryUid: string | null;
   /** By the claimant's clock. */
   readonly claimedAt: string;
-  /** Absent while nobody may have written in it. */
+  /** Absent until the epoch opens. Before that, nobody can have written in it. */
   readonly opened?: Pick<OpenedEntry, 'previousClosed' | 'at'>;
-  /** What was done about it, by the clock of who did it. `by`: the instance, when that is another one. */
+  /** The actions taken for this epoch, timed by the acting host's clock. `by`: that instance, if it is not this one. */
   readonly effects: readonly ({ readonly name: string; readonly by?: string } & EffectRecord)[];
 }
 
 export interface EpochsReport {
   readonly schema: 'hostkeel/epochs/1';
-  /** Why the record is not known, or not known anew. */
+  /** Why the role record could not be read, or not read again. */
   readonly unread?: string;
   readonly epochs: readonly EpochReport[];
   /** Highest epoch that each agent is known to have persisted. */
   readonly acknowledged: readonly { readonly instance: string; readonly epoch: number }[];
-  /** For what this host's role waits. */
+  /** What this host's role is waiting for. */
   readonly waiting?: string;
   /** Why this host's server has no role: it was refused, or setting it up failed. */
   readonly trouble?: { readonly because: string; readonly remedy?: string };
 }
 
-/** This host's, and what the other agents told of theirs. */
+/** This host's effects, and those that the other agents reported. */
 const effectsOf = (facts: Facts, epoch: number): EpochReport['effects'] => {
   const incarnation = lastKnown(facts.members)?.value.incarnation;
   const { effects } = facts.state;

@@ -1,4 +1,4 @@
-/** Why things are as they are, stage by stage: `agent explain [SERVICE]`. */
+/** The report of `agent explain [SERVICE]`: why each stage is in its current state. */
 import type { Outcome, Plan, PlannedStage, Skip, StageResult, Stop } from '../model/plan.ts';
 import { describeStep } from './step.ts';
 import { type Style, sinceText } from './style.ts';
@@ -14,7 +14,7 @@ export interface ExplainReport {
     readonly reason: string;
     readonly remedy?: string;
     readonly waitingFor: readonly string[];
-    /** ms since the epoch. */
+    /** Unix time, ms. */
     readonly waitingSince?: number;
     /** What still would be done, each with its reason. */
     readonly steps: readonly Skip[];
@@ -49,7 +49,7 @@ const explainStage = (planned: PlannedStage, result: StageResult | undefined): S
   };
 };
 
-/** The last cycle's plan with what came of it. */
+/** The last cycle's plan with its outcome. */
 export const explainReport = (cycle: { readonly plan: Plan; readonly outcome?: Outcome }): ExplainReport => ({
   schema: 'hostkeel/explain/1',
   stages: cycle.plan.stages.map((s) =>

@@ -1,4 +1,4 @@
-/** Failovers as people read them: one recovery or epoch a block, with everything that this host knows of it in order. */
+/** The report of `agent failovers`: one block for each recovery or epoch, with all that this host knows of it, in order. */
 
 import { factsOf, showEndpoint } from '../failover/recovery/decode.ts';
 import type { EpochReport, EpochsReport } from './epochs.ts';
@@ -11,7 +11,7 @@ export interface Failover {
   readonly type: string;
   readonly failed: string;
   readonly successor: string;
-  /** The epoch that came of it. */
+  /** The epoch that resulted from it. */
   readonly epoch?: number;
   readonly events: readonly ShownEvent[];
   readonly timeline: readonly TimelineEntry[];
@@ -22,7 +22,7 @@ type Facts = ReturnType<typeof factsOf>;
 const firstOf = (facts: readonly Facts[], pick: (f: Facts) => string | undefined): string =>
   facts.map(pick).find((v) => v !== undefined && v !== '') ?? '';
 
-/** What has no UID of its recovery belongs to the next one of the same server within this time, ms. */
+/** An event without its recovery's UID belongs to the same server's next recovery within this time, ms. */
 const leadMs = 10 * 60_000;
 const leads: ReadonlySet<string> = new Set(['detection', 'pre-graceful']);
 
@@ -41,7 +41,7 @@ const startOf = ({ events }: Group): number => Math.min(...events.map(({ at }) =
 const failedOf = ({ events }: Group): string =>
   firstOf(events.map(factsOf), (facts) => showEndpoint(facts.failed));
 
-/** A detection has a UID of its own, and a planned takeover's first hook has none: they begin the recovery that follows. */
+/** Joins leading events to the recovery that follows. A detection has its own UID; a takeover's first hook has none. */
 const joined = (groups: readonly Group[]): readonly Group[] => {
   const recoveries = groups.filter((group) => !isLead(group));
   const followed = (lead: Group): Group | undefined =>
@@ -108,7 +108,7 @@ const troubleLines = ({ trouble }: EpochsReport): readonly string[] => [
   ...(trouble?.remedy === undefined ? [] : [`  remedy: ${trouble.remedy}`]),
 ];
 
-/** `known`: what the running agent tells of the record; undefined when none runs. */
+/** `known`: the running agent's report of the role record; undefined if no agent runs. */
 export const failoversText = (failovers: readonly Failover[], known?: EpochsReport): string => {
   const unread =
     known === undefined ? 'no agent runs here: only the hooks of this host are shown' : known.unread;

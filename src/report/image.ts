@@ -6,7 +6,7 @@ export interface ImageReport {
   readonly schema: 'hostkeel/image-verify/1' | 'hostkeel/image-seal/1';
   readonly image: string;
   readonly findings: readonly ImageFinding[];
-  /** Of a seal: the paths that are gone now. */
+  /** For `seal`: the paths that were removed. */
   readonly removed?: readonly string[];
 }
 

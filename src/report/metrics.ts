@@ -1,4 +1,4 @@
-/** Prometheus text: one prefix, base units, few labels; numeric state codes are never re-used. */
+/** Formats metrics as Prometheus text: one prefix, base units, few labels. Numeric state codes are never reused. */
 import type { Verdict } from '../model/verdict.ts';
 
 export interface Sample {
@@ -33,7 +33,7 @@ export const metricsText = (samples: readonly Sample[]): string =>
     })
     .join('');
 
-/** One series a check; codes: 0 pass, 1 degraded, 2 fail, 3 unknown. */
+/** One series for each check; codes: 0 pass, 1 degraded, 2 fail, 3 unknown. */
 export const verdictSample = (verdicts: readonly Verdict[]): Sample => ({
   name: 'check_outcome',
   help: 'Outcome of a health check: 0 pass, 1 degraded, 2 fail, 3 unknown.',
@@ -44,7 +44,7 @@ export const verdictSample = (verdicts: readonly Verdict[]): Sample => ({
   })),
 });
 
-/** What checks measured that has a metric of its own. */
+/** The checks' measurements that have their own metric. */
 export const measureSamples = (verdicts: readonly Verdict[]): readonly Sample[] =>
   verdicts.flatMap(({ service, measure }) => {
     if (measure === undefined) return [];

@@ -26,7 +26,7 @@ const colourOf = (stage: StageResult, style: Style): ((text: string) => string) 
 
 const pendingLine = (p: Skip): string => `    pending: ${p.subject}: ${p.because}`;
 
-/** For whom, and since when: what waits for long needs somebody's look. */
+/** What the stage waits for, and for how long so far. A long wait needs an operator's attention. */
 const waitingLines = ({ waitingFor, waitedMs = 0 }: StageResult): readonly string[] => {
   if (waitingFor.length === 0) return [];
   const time = waitedMs < 1_000 ? '' : `, ${showDuration(waitedMs)} so far`;
@@ -51,7 +51,7 @@ const isQuiet = (stage: StageResult): boolean =>
 export const outcomeText = (report: OutcomeReport, style: Style): string =>
   `${[report.sentence, ...report.stages.filter((s) => !isQuiet(s)).flatMap((s) => stageLines(s, style))].join('\n')}\n`;
 
-/** Required stages decide: the first failure's own exit, then `tempfail` while something is waited for. */
+/** Only required stages count: the first failure's exit code, or else `tempfail` while one is waiting. */
 export const outcomeExit = (outcome: Outcome): Exit => {
   const required = outcome.stages.filter((s) => s.required);
   const failed = required.find((s) => s.result === 'failed');

@@ -42,7 +42,7 @@ const stageReport = (stage: PlannedStage): StageReport => ({
   diffs: stage.diffs,
 });
 
-/** No content of files but in redacted diffs; secrets by their names. */
+/** Shows file contents only in redacted diffs, and secrets only by name. */
 export const planReport = (plan: Plan): PlanReport => ({
   schema: 'hostkeel/plan/1',
   empty: isEmpty(plan),

@@ -1,4 +1,4 @@
-/** A promotion in words and as JSON: what would happen, or everything that is missing, and how far it has come. Pure. */
+/** The report of `agent promote`, as text and as JSON: what would happen or what is missing, and the progress. Pure. */
 import type { Lacked, PromotionDecision, PromotionProgress, PromotionStep } from '../model/promotion.ts';
 import type { Voter } from '../model/roles.ts';
 import type { Objection } from '../model/switchover.ts';
@@ -8,19 +8,19 @@ export interface PromotionReport {
   readonly schema: 'hostkeel/promotion/1';
   readonly decision: PromotionDecision['kind'];
   readonly reasons: readonly Objection[];
-  /** That is to be claimed, or is held already. */
+  /** The epoch that is to be claimed, or is already held. */
   readonly epoch?: number;
   readonly from?: readonly Voter[];
   readonly to?: Voter;
   readonly givesUp?: readonly Lacked[];
   readonly sentences: readonly string[];
-  /** Absent while none was begun. */
+  /** Absent until a promotion has started. */
   readonly begun?: Omit<PromotionProgress, 'result'> & {
-    /** `dropped`: something speaks against it by now, and nothing was claimed: see `reasons`. */
+    /** `dropped`: the promotion has since been refused, and nothing was claimed. See `reasons`. */
     readonly result?: PromotionProgress['result'] | 'dropped';
-    /** ms since it was begun. */
+    /** ms since it started. */
     readonly elapsedMs: number;
-    /** For what this host's role waits. */
+    /** What this host's role is waiting for. */
     readonly waiting?: string;
   };
 }

@@ -4,17 +4,17 @@ import { copyReserve } from '../model/copy.ts';
 import type { RebuildPlan } from '../model/rebuild.ts';
 import type { Objection } from '../model/switchover.ts';
 
-/** What is known of the old data, and whether a person gives it up for good. */
+/** The size of the old data, if known, and whether the operator discards it. */
 export interface RebuildRoom {
   readonly dataBytes?: number;
   readonly discards: boolean;
 }
 
-/** Of one whose size nobody knows: it is no larger than all that is on the disk. */
+/** Size of the old data. If that is unknown, the disk's used space is the upper bound. */
 const oldBytes = ({ totalBytes, freeBytes }: RebuildPlan, { dataBytes }: RebuildRoom): number =>
   dataBytes ?? totalBytes - freeBytes;
 
-/** What the new data takes: a replica that stood for long has less than the others by now. */
+/** Size of the new data. A replica that has been stopped for long has less data than the others have now. */
 export const newBytes = (plan: RebuildPlan, room: RebuildRoom): number =>
   Math.max(oldBytes(plan, room), plan.comingBytes ?? 0);
 
@@ -24,7 +24,7 @@ const usable = ({ freeBytes, totalBytes }: RebuildPlan): number => freeBytes - c
 export const keepsData = (plan: RebuildPlan, room: RebuildRoom): boolean =>
   !room.discards && usable(plan) >= newBytes(plan, room);
 
-/** The old data is not given up for new that has no room either. */
+/** Whether the rebuild fits. The old data is not discarded if the new data would still not fit. */
 export const hasRoom = (plan: RebuildPlan, room: RebuildRoom): boolean =>
   room.discards ? usable(plan) + oldBytes(plan, room) >= (plan.comingBytes ?? 0) : keepsData(plan, room);
 

@@ -1,4 +1,7 @@
-/** A rebuild in words and as JSON: what it would lose, where the old data goes, who gives the new, and how far it is. Pure. */
+/**
+ * The report of `agent rebuild`, as text and as JSON: what would be lost, where the old data goes, which host supplies the
+ * new data, and the progress. Pure.
+ */
 import { showDuration, showSize } from '../lib/quantity.ts';
 import type { RebuildDecision, RebuildPlan, RebuildStep } from '../model/rebuild.ts';
 import type { Voter } from '../model/roles.ts';
@@ -8,34 +11,34 @@ import { objectionText } from './switchover.ts';
 
 export interface RebuildReport {
   readonly schema: 'hostkeel/rebuild/1';
-  /** `going`: begun before, maybe by an agent that ended since. `forget`: it is about what earlier ones have kept. */
+  /** `going`: started earlier, maybe by an agent that has since exited. `forget`: about data kept by earlier rebuilds. */
   readonly decision: RebuildDecision['kind'] | 'going' | 'forget';
   readonly reasons: readonly Objection[];
   readonly writer?: Voter;
-  /** Who gives a copy; absent where the writer's binary logs hold everything. */
+  /** The host that supplies a copy; absent if the primary's binary logs hold everything. */
   readonly from?: Voter;
   readonly datadir?: string;
-  /** Transactions that the writer lacks; absent where that cannot be told. */
+  /** Transactions that the primary lacks; absent if that is unknown. */
   readonly errant?: readonly string[];
-  /** Since when they are seen. */
+  /** When they were first seen. */
   readonly since?: string;
   readonly dataBytes?: number;
   readonly freeBytes?: number;
   /** The old data stays on this host. */
   readonly keeps?: boolean;
   readonly sentences: readonly string[];
-  /** Directories with data that was given up. */
+  /** Directories with old data from rebuilds. */
   readonly kept: readonly string[];
-  /** `forget`: they are being removed. */
+  /** For `forget`: the kept directories are being removed. */
   readonly forgets?: boolean;
-  /** Absent while none was begun. */
+  /** Absent until a rebuild has started. */
   readonly begun?: {
     readonly steps: readonly RebuildStep[];
-    /** `dropped`: something speaks against it by now, and the server has its old data: see `reasons`. */
+    /** `dropped`: the rebuild has since been refused, and the server still has its old data. See `reasons`. */
     readonly result?: 'done' | 'dropped';
-    /** ms since it was begun. */
+    /** ms since it started. */
     readonly elapsedMs: number;
-    /** For what the server waits. */
+    /** What the server is waiting for. */
     readonly waiting?: string;
   };
 }
@@ -63,7 +66,7 @@ const roomOf = (plan: RebuildPlan, room: RebuildRoom): string => {
   return `${old} is removed for good before the new comes`;
 };
 
-/** A fair network and disk, where nobody said how fast it may be. */
+/** Bytes per second of a fair network and disk. Assumed if no rate is configured. */
 const usualRate = 100 * 1024 ** 2;
 
 const sourceOf = (plan: RebuildPlan, room: RebuildRoom): string => {
@@ -95,7 +98,7 @@ const aboutPlan = (plan: RebuildPlan, room: RebuildRoom) => {
   };
 };
 
-/** Without a decision it was begun before, or is about what was kept. */
+/** Without a `decision`, the report is about a rebuild that started earlier, or about kept data. */
 export const rebuildReport = (
   decision: RebuildDecision | undefined,
   { kept, begun, forgets, room = { discards: false } }: RebuildShown,
@@ -142,7 +145,7 @@ const forgetText = ({ kept, forgets }: RebuildReport): string => {
   return [title, ...kept.map((path) => `  ${path}`)].join('\n');
 };
 
-/** How far it is, for somebody who only asks. */
+/** The progress, for a call that only asks and starts nothing. */
 export const goingText = (report: RebuildReport): string => {
   const { steps = [], waiting } = report.begun ?? {};
   const words = steps.map((step) => `  ${rebuildStepText(step, report)}`);
@@ -172,6 +175,6 @@ export const rebuildText = (report: RebuildReport): string => {
   return [first, ...reasons.map(objectionText), ...lines, ...keptText(kept)].join('\n');
 };
 
-/** The reason of a stage that waits is a sentence without its subject; that of one that failed is not. */
+/** A waiting stage's reason is a sentence without its subject ("waits …"). A failed stage's reason is not. */
 export const waitingText = (reason: string): string =>
   reason.startsWith('waits ') ? `it ${reason}` : `it waits: ${reason}`;

@@ -1,4 +1,4 @@
-/** What a restore is about to do, for people who may still think better of it. */
+/** Describes what a restore is about to do, while the operator can still cancel it. */
 import { showMoment } from '../lib/moment.ts';
 import { showSize } from '../lib/quantity.ts';
 import { counted } from './style.ts';
@@ -8,13 +8,13 @@ export interface RestorePlan {
   readonly directory: string;
   /** How many binary logs are replayed on the backup; absent where none was asked for. */
   readonly logs?: number;
-  /** What they have was written before this moment, or at it where the last one is taken whole. */
+  /** The logs' transactions were written before this time, or at it if the last log is replayed in full. */
   readonly until?: string;
   /** The GTID that was named as the last one. */
   readonly through?: string;
-  /** A binary log was never stored: what the later ones have cannot be had. */
+  /** A binary log was never stored, so the later ones cannot be replayed. */
   readonly isCut?: true;
-  /** Of the disk that the directory is on. */
+  /** Space on the disk that holds the directory. */
   readonly neededBytes: number;
   readonly freeBytes: number;
 }

@@ -1,4 +1,4 @@
-/** One cycle in one sentence: what a person wants to know first stands first. */
+/** Summarizes one cycle in one sentence, with the most important part first. */
 import type { Outcome, StageResult } from '../model/plan.ts';
 import { counted, sinceText } from './style.ts';
 
@@ -17,7 +17,7 @@ const part = (
 ): readonly string[] => (stages.length === 0 ? [] : [`${label}: ${stages.map(say).join(', ')}`]);
 
 /**
- * Pure, without the present time or durations, so that the same state is the same sentence and silence can follow it:
+ * Pure. Has no current time and no durations, so the same state gives the same sentence and the log can skip repeats:
  * "waiting: mysql/role for i-0c… (10.77.0.13) since 2026-01-02T03:00:00Z: 1 of 3 not heard; 2 stages completed".
  */
 export const cycleSentence = (outcome: Outcome): string => {

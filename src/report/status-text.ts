@@ -1,4 +1,4 @@
-/** `agent status` for people. */
+/** The text output of `agent status`. */
 import { columns } from '../lib/columns.ts';
 import { showDuration } from '../lib/quantity.ts';
 import { withNames } from '../membership/names.ts';
@@ -91,7 +91,7 @@ const selfLine = ({ self }: StatusReport): string => {
   return `this host: ${who}${freshnessText(self)}`;
 };
 
-/** What only this host knows, and what makes the cluster no less healthy. */
+/** Notes that only this host knows, and that do not affect the cluster's health. */
 const remarks = ({ pending, image, stages }: StatusReport): readonly string[] => [
   ...waitingStages(stages).flatMap(({ name, required, reason }) =>
     required ? [] : [`here, ${name} ${reason}`],
@@ -119,7 +119,7 @@ export const glanceText = (
   return `${[...overviewLines(overview, style), '', ...said, style.dim(foot.join(' · '))].join('\n')}\n`;
 };
 
-/** This host in all detail. `now`: ms since the epoch, to say how long ago the cycle was. */
+/** This host in full detail. `now`: Unix time in ms, to say how long ago the cycle was. */
 export const statusText = (report: StatusReport, style: Style, now: number): string => {
   const ago = showDuration(now - report.at);
   const word = report.converged ? style.good('as configured') : style.warn('not as configured yet');

@@ -19,14 +19,14 @@ export interface CycleView {
   readonly outcome: Outcome;
   readonly durationMs: number;
   readonly converged: boolean;
-  /** Of the checks at its end. */
+  /** The results of the checks at the cycle's end. */
   readonly verdicts?: readonly Verdict[];
 }
 
-/** Whether it could be looked at in that cycle, and how old the newest complete answer was then. */
+/** Whether a source could be read in that cycle, and how old its newest complete answer was then. */
 export interface Freshness {
   readonly known: boolean;
-  /** Why it could not be looked at. */
+  /** Why it could not be read. */
   readonly because?: string;
   /** Age of the last good answer when the cycle ended, ms; absent when there never was one. */
   readonly ageMs?: number;
@@ -34,7 +34,7 @@ export interface Freshness {
 
 export interface StatusReport {
   readonly schema: 'hostkeel/status/1';
-  /** Start of the cycle, ms since the epoch. */
+  /** Start of the cycle, Unix time in ms. */
   readonly at: number;
   readonly durationMs: number;
   readonly converged: boolean;
@@ -61,7 +61,7 @@ export interface StatusReport {
     readonly voters?: readonly string[];
     /** Highest epoch that this agent persisted. */
     readonly acknowledged: number;
-    /** Of this host's server; absent where it neither has one nor was closed for the lack of one. */
+    /** The lease of this host's server; absent if it has none and was not closed for lack of one. */
     readonly lease?: { readonly held: boolean; readonly because: string };
   };
   readonly stages: readonly StageResult[];
@@ -188,7 +188,7 @@ export const statusReport = (cycle: CycleView, refused?: string, image?: ImageRe
   };
 };
 
-/** `known`, or why not with the age of the last good answer. */
+/** A suffix for a reading: its age if that is a second or more; if unknown, the reason and the last good answer's age. */
 export const freshnessText = (f: Freshness): string => {
   if (f.known)
     return f.ageMs === undefined || f.ageMs < 1000 ? '' : ` (read ${showDuration(f.ageMs)} before)`;

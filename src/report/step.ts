@@ -1,4 +1,4 @@
-/** What a step does, in a few words: never a file's content or an open secret. */
+/** Describes a step in a few words. Never shows a file's content or a secret's value. */
 import { describeText } from '../model/secret.ts';
 import type { Step, StepKind, StepOf } from '../model/step.ts';
 
@@ -36,5 +36,5 @@ const describers: { readonly [K in StepKind]: (step: StepOf<K>) => string } = {
 };
 
 export const describeStep = (step: Step): string =>
-  // The map has a describer for the very kind that the step is of.
+  // The cast is safe: the map has a describer for exactly this step's kind.
   (describers[step.kind] as (s: Step) => string)(step);

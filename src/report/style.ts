@@ -36,7 +36,7 @@ export const counted = (count: number, one: string, many = `${one}s`): string =>
 export const sinceText = (at: number | undefined): string =>
   at === undefined ? '' : ` since ${new Date(at).toISOString().slice(0, 19)}Z`;
 
-/** Every line after the first moved right as well. */
+/** Indents every line that is not empty. */
 export const indented = (text: string, by: number): string =>
   text
     .split('\n')

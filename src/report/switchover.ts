@@ -1,4 +1,4 @@
-/** A switchover in words and as JSON: what would happen or why not, and how far it has come. Pure. */
+/** The report of `agent switchover`, as text and as JSON: what would happen or why not, and the progress. Pure. */
 import type {
   Objection,
   Place,
@@ -11,17 +11,17 @@ import type {
 export interface SwitchoverReport {
   readonly schema: 'hostkeel/switchover/1';
   readonly decision: SwitchoverDecision['kind'];
-  /** Why it may not begin, or could not be looked. */
+  /** Why the switchover is refused, or why that could not be decided. */
   readonly reasons: readonly Objection[];
   readonly epoch?: number;
   readonly from?: Place;
   readonly to?: Place;
   readonly sentences: readonly string[];
-  /** Absent while none was begun. */
+  /** Absent until a switchover has started. */
   readonly begun?: SwitchoverProgress & {
-    /** ms since it was begun. */
+    /** ms since it started. */
     readonly elapsedMs: number;
-    /** Orchestrator's, once it has come. */
+    /** Orchestrator's answer, once it has come. */
     readonly answer?: TakeoverAnswer;
   };
 }

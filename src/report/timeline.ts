@@ -1,4 +1,6 @@
-/** One failover from its first sign to the last thing that followed from it, in order. Times are of several clocks. */
+/**
+ * Builds the timeline of one failover, from its first sign to its last effect. The times come from several hosts' clocks.
+ */
 import { isFromTakeover } from '../failover/record/epochs.ts';
 import { factsOf, showEndpoint } from '../failover/recovery/decode.ts';
 import { showDuration } from '../lib/quantity.ts';
@@ -15,9 +17,9 @@ export interface ShownEvent {
 }
 
 export interface TimelineEntry {
-  /** ms since the epoch. */
+  /** Unix time, ms. */
   readonly at: number;
-  /** ms since the first sign of it. */
+  /** ms since the failover's first sign. */
   readonly afterMs: number;
   /** `lost`, `hook …`, `claimed`, `fence wait`, `opened`, or the name of an effect. */
   readonly what: string;
@@ -45,14 +47,14 @@ const closings: { readonly [how: string]: string } = {
 const nameOf = ({ holder, address }: EpochReport): string =>
   address === undefined ? holder : `${holder} (${address})`;
 
-/** A recovery's UID begins with the time of its start, ns since the epoch [R]: it stands in the record, for every host. */
+/** A recovery's UID begins with its start as Unix time in ns [R]. The UID is in the role record, so every host has it. */
 const startOf = ({ recoveryUid }: EpochReport): number =>
   Math.floor(Number(/^(\d{19}):/.exec(recoveryUid ?? '')?.[1]) / 1e6);
 
-/** When Orchestrator saw it; the hook that tells of that ran before the recovery, on one host. */
+/** When Orchestrator saw the primary dead. The hook that reports this ran before the recovery, on one host only. */
 const lostEntry = (events: readonly ShownEvent[], epoch: EpochReport): readonly Entry[] => {
   if (epoch.recoveryUid === null || isFromTakeover(epoch)) return [];
-  // Before it is dead it may be unreachable, or without replicas, and that may pass.
+  // Only `Dead…` counts. Earlier detections (unreachable, no replicas) may be transient.
   const seen = events.findLast((e) => e.phase === 'detection' && factsOf(e).failureType?.startsWith('Dead'));
   const at = seen?.at ?? startOf(epoch);
   return [{ at, what: 'lost', detail: `Orchestrator sees the writer dead: ${epoch.reason}` }];
@@ -60,12 +62,12 @@ const lostEntry = (events: readonly ShownEvent[], epoch: EpochReport): readonly 
 
 const effectEntry = ({ name, at, result, detail, by }: EpochReport['effects'][number]): Entry => {
   const said = detail === undefined ? result : `${result}: ${detail}`;
-  // Noted once the server is seen open, on a living lease.
+  // This effect is recorded once the server is seen open with a valid lease.
   const words = name === 'open' && result === 'done' ? '/primary is 200' : said;
   return { at, what: name, detail: by === undefined ? words : `${words} (${by})` };
 };
 
-/** Counted from the majority's last acknowledgement. */
+/** The fence wait starts at the acknowledgement that completes the majority. */
 const fenceEntry = ({ opened, effects }: EpochReport): readonly Entry[] => {
   const from = effects.find(({ name }) => name === 'acknowledged by a majority');
   if (from === undefined || opened?.previousClosed !== 'lease') return [];
@@ -88,7 +90,7 @@ const epochEntries = (epoch: EpochReport): readonly Entry[] => {
   return [claimed, ...(open === undefined ? [] : [open]), ...effects.map(effectEntry), ...fenceEntry(epoch)];
 };
 
-/** Pure. Whatever of it is known to this host. */
+/** Pure. Includes as much of the failover as this host knows. */
 export const timelineOf = (
   events: readonly ShownEvent[],
   epoch: EpochReport | undefined,
@@ -101,13 +103,13 @@ export const timelineOf = (
   return entries.map((entry) => ({ ...entry, afterMs: entry.at - first }));
 };
 
-/** Tenths of a second are what one failover differs from the next by. */
+/** Shows tenths of a second, because that is how much failovers differ. */
 const showAfter = (ms: number): string => (ms < 60_000 ? `${(ms / 1000).toFixed(1)}s` : showDuration(ms));
 
 const line = ({ at, afterMs, what, detail }: TimelineEntry): string =>
   `  ${new Date(at).toISOString()}  ${`+${showAfter(afterMs)}`.padStart(7)}  ${what}${detail === '' ? '' : `: ${detail}`}`;
 
-/** What a newest epoch that is not open waits for. */
+/** What the newest epoch waits for, if it is not open. */
 const missing = (epoch: EpochReport | undefined, known: EpochsReport | undefined): readonly string[] => {
   if (epoch === undefined || known === undefined || epoch.opened !== undefined) return [];
   if (known.epochs.some((other) => other.epoch > epoch.epoch)) return ['  never opened'];
@@ -118,7 +120,7 @@ const missing = (epoch: EpochReport | undefined, known: EpochsReport | undefined
   ];
 };
 
-/** The journal of hooks is not told to other agents; who acknowledged the recovery led then. */
+/** Agents do not share their hook journals. The host that acknowledged the recovery was the raft leader at that time. */
 const hooksElsewhere = (events: readonly ShownEvent[], epoch: EpochReport | undefined): readonly string[] => {
   const leader = epoch?.effects.find(({ name }) => name === `acknowledge ${epoch.recoveryUid}`)?.by;
   return leader === undefined || events.length > 0
