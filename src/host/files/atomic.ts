@@ -1,4 +1,4 @@
-/** Replacing a file so that every reader, and every crash, sees the old one or the new one. */
+/** Replaces a file atomically: a reader, or a restart after a crash, sees either the old file or the new one. */
 import { constants } from 'node:fs';
 import { type FileHandle, mkdir, open, rename, unlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -11,8 +11,8 @@ export interface Look {
 }
 
 /**
- * One fixed name for each file: what a killed write left is found again by the next one. It ends in nothing
- * that MariaDB, systemd or cron would read as a file of theirs.
+ * Each file has one fixed temporary name, so the next write finds what a killed write left behind. MariaDB, systemd and cron
+ * do not read files with this suffix.
  */
 export const temporaryName = (real: string): string => join(dirname(real), `.${basename(real)}.hostkeel-new`);
 
@@ -36,7 +36,7 @@ export const removeIfThere = async (real: string): Promise<boolean> => {
   }
 };
 
-/** Owner first: changing it would take away set-id bits. */
+/** Sets owner and mode. The owner comes first, because chown clears set-id bits. */
 export const dress = async (handle: FileHandle, look: Look): Promise<void> => {
   const now = await handle.stat();
   if (now.uid !== look.uid || now.gid !== look.gid) await handle.chown(look.uid, look.gid);
@@ -56,8 +56,8 @@ const writeNew = async (temporary: string, content: string | Buffer, look: Look)
 };
 
 /**
- * Temporary file with the final mode and owner before any byte, write, fsync, rename, fsync of the directory.
- * Missing parents are made, 0755. On any error the old file stands and nothing is left beside it.
+ * Creates a temporary file with the final mode and owner, writes it, fsyncs, renames, and fsyncs the directory. Missing
+ * parents are created with 0755. On any error the old file stays and the temporary file is removed.
  */
 export const replaceFile = async (real: string, content: string | Buffer, look: Look): Promise<void> => {
   const temporary = temporaryName(real);

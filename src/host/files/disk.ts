@@ -1,4 +1,4 @@
-/** Files of this machine, below a root. */
+/** The `Files` adapter for this machine's disk, below a root directory. */
 import { constants, type Dirent } from 'node:fs';
 import { chmod, lstat, mkdir, open, readdir, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -12,13 +12,13 @@ import { previousVersions } from './previous.ts';
 import { type Locate, locator } from './rooted.ts';
 import { codeOf, explained } from './trouble.ts';
 
-/** Bytes: what `read` takes at most. The agent's own files are small. */
+/** The most bytes that `read` accepts. The agent's own files are small. */
 const MAX_READ = 16 * 1024 * 1024;
 
 const sameLook = (state: { mode?: number; owner?: string; group?: string }, want: typeof state): boolean =>
   state.mode === want.mode && state.owner === want.owner && state.group === want.group;
 
-/** Sets mode and owner of what is there, without touching its content or its mtime. */
+/** Sets mode and owner of an existing path, without changing its content or its mtime. */
 const dressInPlace = async (real: string, look: Look, extra: number): Promise<void> => {
   const handle = await open(real, readFlags | extra);
   try {
@@ -44,7 +44,7 @@ const writer =
       return { wrote: true };
     });
 
-/** Whoever owns something below them must get there, whatever the agent's own umask is. */
+/** Parents get 0755 whatever the agent's umask is, so that the owner of a path below them can reach it. */
 const makeParents = async (real: string): Promise<void> => {
   const first = await mkdir(dirname(real), { recursive: true });
   if (first === undefined) return;
@@ -61,7 +61,7 @@ const directoryMaker =
       const look = { mode, ...(await owners.ids(owner, group, path)) };
       if (now.type === 'absent') {
         await makeParents(real);
-        // Nobody else gets in before it has its owner.
+        // Mode 0700 keeps others out until the directory has its owner.
         await mkdir(real, { mode: 0o700 });
       }
       await dressInPlace(real, look, constants.O_DIRECTORY);
@@ -116,7 +116,7 @@ export interface DiskOptions {
 }
 
 export interface DiskFiles extends Files {
-  /** Removes what killed writes left behind. Once, at the start, under the lock. Answers the paths. */
+  /** Removes the temporary files of killed writes, and returns their targets. Call it once at startup, under the lock. */
   sweep(): Promise<readonly string[]>;
 }
 

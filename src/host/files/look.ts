@@ -1,4 +1,4 @@
-/** Reading a file as it is, without following a link at its end. */
+/** Reads a file's metadata and content. A symbolic link as the last part of the path is not followed. */
 
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
@@ -8,13 +8,13 @@ import type { FileState } from '../../model/files.ts';
 import type { Owners } from './owners.ts';
 import { codeOf } from './trouble.ts';
 
-/** Bytes. A longer file is hashed piece by piece, and its text is not given. */
+/** In bytes. A larger file is hashed as a stream, and its text is not returned. */
 const MAX_WHOLE = 4 * 1024 * 1024;
 
 export const sha256 = (content: string | Buffer): string =>
   createHash('sha256').update(content).digest('hex');
 
-/** Never blocks at a pipe that somebody put in the file's place. */
+/** Non-blocking, in case somebody replaced the file with a named pipe. */
 export const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 
 export const typeOf = (stat: Stats | Dirent): Exclude<FileState['type'], 'absent'> => {
@@ -29,14 +29,14 @@ const hashStream = async (handle: FileHandle): Promise<string> => {
   return hash.digest('hex');
 };
 
-/** A directory that is missing or is a file on the way means the same: not there. */
+/** A path is also missing if one of its parent directories is missing or is a file. */
 const isMissing = (error: unknown): boolean => codeOf(error) === 'ENOENT' || codeOf(error) === 'ENOTDIR';
 
-/** Undefined for what is no text. */
+/** Undefined for binary content. */
 const shown = (whole: Buffer): string | undefined =>
   isUtf8(whole) && !whole.includes(0) ? whole.toString('utf8') : undefined;
 
-/** Bytes by which a program or an archive is known, so that it need not be read. */
+/** The first bytes, enough to recognize a program or an archive without reading all of it. */
 const BEGINNING = 4096;
 
 export const textAt = async (real: string): Promise<string | undefined> => {

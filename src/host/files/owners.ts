@@ -1,4 +1,4 @@
-/** Names of users and groups, from the root's own passwd and group files: the machine's may number them otherwise. */
+/** Maps user and group names to ids by the passwd and group files of `--root`. This machine's own ids may differ. */
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
@@ -23,7 +23,7 @@ export const parseNames = (text: string): NameTable => {
 
 const emptyTable = parseNames('');
 
-/** Reads again only when the file changed: a package installed in this very run brings its own user. */
+/** Rereads the file only when it has changed. A package installed during this run may add a user. */
 const cached = (path: string): (() => Promise<NameTable>) => {
   let key = '';
   let table = emptyTable;

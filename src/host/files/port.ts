@@ -1,3 +1,4 @@
+/** The port for reading and writing this host's files. */
 import type { Entry, FileState, NewFile } from '../../model/files.ts';
 import type { Text } from '../../model/secret.ts';
 
@@ -12,22 +13,22 @@ export interface Space {
 export interface Files {
   /** Never throws for an absent path; does not follow a link at the end. */
   inspect(path: string, want?: { readonly text: boolean }): Promise<FileState>;
-  /** Whether anything is there, without a look at its content. Rejects like `inspect`. */
+  /** Whether the path exists, without reading its content. Rejects like `inspect`. */
   exists(path: string): Promise<boolean>;
-  /** When its content was written last, ms since 1970, without a look at it; undefined when absent. */
+  /** The mtime in ms since 1970, without reading the content; undefined when absent. */
   changedAt(path: string): Promise<number | undefined>;
-  /** Hex sha256 of what the text would be when opened, without writing it. */
+  /** Hex sha256 of the text with its secrets revealed. Nothing is written. */
   fingerprint(content: Text): string;
   /**
-   * Keeps the present version (or that there is none) beside the state, for `restore`, instead of what was
-   * kept before. Apart from `write`, so that the intent can be recorded between the two.
+   * Saves the current version (or the fact that there is none) for `restore`, replacing the one saved before. It is separate
+   * from `write`, so that the caller can record its intent between the two.
    */
   keep(path: string): Promise<void>;
   /** Text of the kept previous version; undefined when none is kept, or when there was no file. */
   kept(path: string): Promise<string | undefined>;
   /**
-   * Atomic: temporary file with the final mode and owner before any byte, fsync, rename, fsync of the
-   * directory. Untouched when content, mode and owner are equal. Answers whether it wrote.
+   * Atomic: a temporary file with the final mode and owner, fsync, rename, fsync of the directory. Does nothing if content,
+   * mode and owner already match. Returns whether it wrote.
    */
   write(file: NewFile): Promise<{ readonly wrote: boolean }>;
   /** Puts the kept previous version back (or removes the file when there was none before). */
@@ -41,11 +42,11 @@ export interface Files {
   }): Promise<{ readonly changed: boolean }>;
   /** Whole content, undefined when absent; a link at the end is refused. For the agent's own small files. */
   read(path: string): Promise<string | undefined>;
-  /** Of a regular file of up to 4 MiB; undefined when it is absent or no text. Quicker than `inspect`, which hashes every file. */
+  /** Text of a regular file up to 4 MiB; undefined if absent or binary. Faster than `inspect`, which hashes. */
   text(path: string): Promise<string | undefined>;
   list(path: string): Promise<readonly string[]>;
-  /** The same with the type of each, without a look at it. */
+  /** Like `list`, with the type of each entry. The entries themselves are not read. */
   entries(path: string): Promise<readonly Entry[]>;
-  /** Of the file system that holds the path (or its nearest existing parent). */
+  /** Space on the file system that holds the path, or its nearest existing parent. */
   space(path: string): Promise<Space>;
 }

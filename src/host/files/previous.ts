@@ -1,4 +1,4 @@
-/** The one previous version of each file that a stage changes, kept beside the state for roll back. */
+/** Keeps one previous version of each file that a stage changes, in the state directory, for rollback. */
 import { lstat, mkdir, open, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Look, removeIfThere, replaceFile } from './atomic.ts';
@@ -8,11 +8,11 @@ import { codeOf } from './trouble.ts';
 interface Kept extends Look {
   readonly v: 1;
   readonly path: string;
-  /** False: there was no file, so putting back means removing. */
+  /** False if there was no file. Restoring then removes the file. */
   readonly existed: boolean;
 }
 
-/** Old versions may hold old secrets: root alone reads them. */
+/** Old versions may hold old secrets, so only root may read them. */
 const privately = (): Look => ({ mode: 0o600, uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 });
 
 const parse = (text: string): Kept | undefined => {
@@ -35,7 +35,7 @@ const parse = (text: string): Kept | undefined => {
 
 const present = async (real: string): Promise<(Look & { content: Buffer }) | undefined> => {
   const stat = await lstat(real).catch(() => undefined);
-  // What is no plain file (a link that is being replaced) is not brought back.
+  // Only regular files are kept. A link that is being replaced is not restored.
   if (stat?.isFile() !== true) return undefined;
   const handle = await open(real, readFlags);
   try {
@@ -50,7 +50,7 @@ export const previousVersions = (directory: string) => {
   const base = (path: string): string => join(directory, sha256(path).slice(0, 32));
   const ready = (): Promise<string | undefined> => mkdir(directory, { recursive: true, mode: 0o700 });
 
-  /** Content before description: a description without its content would put back nothing. */
+  /** Writes the content before its metadata, because metadata without content could not be restored. */
   const keep = async (path: string, real: string): Promise<void> => {
     await ready();
     const now = await present(real);
@@ -85,7 +85,7 @@ export const previousVersions = (directory: string) => {
     return kept?.existed === true ? readFile(`${base(path)}.content`, 'utf8') : undefined;
   };
 
-  /** The paths that were ever kept: where a killed write may have left its temporary file. */
+  /** All paths that were ever kept. A killed write may have left a temporary file next to any of them. */
   const paths = async (): Promise<readonly string[]> => {
     const names = await readdir(directory).catch(() => []);
     const kept = await Promise.all(

@@ -1,4 +1,4 @@
-/** Where a path lies below the root that the agent acts on. */
+/** Resolves paths below the root directory that the agent acts on. */
 import { lstat, readlink } from 'node:fs/promises';
 import { dirname, isAbsolute, join, normalize } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
@@ -10,7 +10,7 @@ const linkAt = async (path: string): Promise<string | undefined> => {
   return stat?.isSymbolicLink() === true ? readlink(path) : undefined;
 };
 
-/** Follows the links in the directories of a path as a process inside of the root would. */
+/** Follows the symbolic links in a directory path as a process in a chroot would. */
 const resolveDirectory = async (root: string, directory: string): Promise<string> => {
   let parts = directory.split('/').filter((part) => part !== '');
   let here = '/';
@@ -36,12 +36,12 @@ const resolveDirectory = async (root: string, directory: string): Promise<string
   return here;
 };
 
-/** Answers the real path for an absolute path below the root; the last part's own link is not followed. */
+/** Returns the real path for an absolute path below the root. A link in the last part is not followed. */
 export type Locate = (path: string) => Promise<string>;
 
 /**
- * With another root than `/` an absolute link inside of it (`/var/run` → `/run`) must not lead out of it.
- * `..` cannot climb above it: paths are normalised as absolute ones first.
+ * If the root is not `/`, an absolute link inside it (`/var/run` → `/run`) must not lead out of it. `..` cannot escape
+ * either, because paths are first normalised as absolute paths.
  */
 export const locator = (root: string): Locate => {
   const clean = (path: string): string => {

@@ -1,4 +1,4 @@
-/** What the kernel's answers mean for a person. */
+/** Turns file system error codes into messages with a remedy. */
 import { dirname } from 'node:path';
 import { type Exit, OperatorError } from '../../model/errors.ts';
 
@@ -61,7 +61,7 @@ const meanings: { readonly [code: string]: Meaning } = {
 export const codeOf = (error: unknown): string =>
   error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';
 
-/** An OperatorError for what is known to happen to disks; anything else stays as it is: a bug shows its stack. */
+/** Returns an OperatorError for known disk errors. Any other error is unchanged, so that a bug shows its stack. */
 export const fileTrouble = (verb: string, path: string, error: unknown): unknown => {
   const meaning = meanings[codeOf(error)];
   if (meaning === undefined) return error;
@@ -70,7 +70,7 @@ export const fileTrouble = (verb: string, path: string, error: unknown): unknown
   });
 };
 
-/** Runs it and turns the kernel's errors into ours. */
+/** Runs `body`, and turns file system errors into OperatorErrors. */
 export const explained = async <T>(verb: string, path: string, body: () => Promise<T>): Promise<T> => {
   try {
     return await body();

@@ -1,4 +1,4 @@
-/** Fetches a file whose content is known before: by http or https, or from this machine. */
+/** Downloads a file and verifies its sha256. The URL may be http, https or file. */
 import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -12,7 +12,7 @@ import { messageOf } from '../../lib/message.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Downloads } from './port.ts';
 
-/** Releases are kept behind one or two. */
+/** Release downloads usually take one or two redirects. */
 const maxRedirects = 5;
 
 const answerOf = (url: URL, signal: AbortSignal): Promise<IncomingMessage> => {
@@ -33,7 +33,7 @@ const open = async (url: URL, signal: AbortSignal, redirects = 0): Promise<Reada
   throw new Error(`${url.origin} answered ${statusCode}`);
 };
 
-/** Answers the sha256 of what it wrote. */
+/** Returns the sha256 of what it wrote. */
 const save = async (url: string, to: string, signal: AbortSignal): Promise<string> => {
   const hash = createHash('sha256');
   const source = await open(new URL(url), signal);

@@ -10,7 +10,7 @@ const defaultMaxBytes = 1024 * 1024;
 
 class TooLong extends Error {}
 
-/** Without user, password and query: those may be nobody's business. */
+/** Leaves out user, password and query, which may be confidential. */
 const describe = (request: HttpRequest, url: URL): string => `${request.method} ${url.origin}${url.pathname}`;
 
 const parse = (request: HttpRequest): URL => {
@@ -55,7 +55,7 @@ const readBody = async (answer: IncomingMessage, maxBytes: number): Promise<stri
 const exchange = async (request: HttpRequest, url: URL, signal: AbortSignal): Promise<HttpAnswer> => {
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const send = url.protocol === 'https:' ? https.request : http.request;
-  // A connection of its own: a kept one that the other side closed looks like an outage.
+  // No keep-alive: a reused connection that the other side has closed would look like an outage.
   const outgoing = send(url, {
     method: request.method,
     headers: headersOf(request),

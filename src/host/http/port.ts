@@ -1,3 +1,4 @@
+/** The ports for HTTP requests and for downloads. */
 import type { CallContext } from '../../model/call.ts';
 import type { Text } from '../../model/secret.ts';
 
@@ -9,7 +10,7 @@ export interface HttpRequest {
   readonly headers?: { readonly [name: string]: string };
   /** `user:password` for HTTP basic. */
   readonly auth?: Text;
-  /** A token, instead. */
+  /** A bearer token, instead of `auth`. */
   readonly bearer?: Text;
   readonly body?: string;
   /** Bytes; a longer answer is an error. */
@@ -22,17 +23,17 @@ export interface HttpAnswer {
   readonly body: string;
 }
 
-/** What is fetched counts only when it is what was meant: anything else is removed again and an OperatorError. */
+/** A download with a different sha256 is deleted, and the call fails with an OperatorError. */
 export interface Download {
   readonly url: string;
   readonly sha256: string;
-  /** The file to make, readable for everybody. */
+  /** The file to create. It is world-readable. */
   readonly to: string;
 }
 
 export type Downloads = (download: Download, ctx: CallContext) => Promise<void>;
 
-/** Any status is an answer; only no answer is a ProviderError (unreachable, timeout). */
+/** Every HTTP status is returned as an answer. A request without an answer is a ProviderError (unreachable, timeout). */
 export interface Http {
   request(request: HttpRequest, ctx: CallContext): Promise<HttpAnswer>;
 }

@@ -1,4 +1,4 @@
-/** The lease's file: `key=value` lines, because a shell must be able to read what closing needs. Pure. */
+/** The format of the lease file: `key=value` lines, so that a shell can read what it needs to close the server. Pure. */
 import { isFields, parseJson } from '../../lib/json.ts';
 import type { ClosedRecord, Guarded, LeaseRecord } from '../../model/lease.ts';
 
@@ -25,7 +25,7 @@ const isClosed = (v: unknown): v is ClosedRecord =>
   typeof v['because'] === 'string' &&
   isNote(v['note']);
 
-/** `end`, `unit` and `start` stand alone for the launcher. */
+/** `end`, `unit` and `start` have their own lines, for the shell launcher. */
 export const encodeLease = ({ guarded, end, pid }: LeaseRecord): string =>
   [
     'v=1',
@@ -50,7 +50,7 @@ export const decodeLease = (text: string): LeaseRecord | undefined => {
   return isOurs && isGuarded(guarded) ? { guarded, end, pid } : undefined;
 };
 
-/** Of a text that `decodeLease` does not understand: `end` stands in it in every version. 0 where it does not. */
+/** The lease's end in a text that `decodeLease` rejects. Every format version has `end`. 0 if it is missing. */
 export const endLeft = (text: string): number => Number(/^end=(\d{1,15})$/m.exec(text)?.[1] ?? 0);
 
 export const encodeClosed = (record: ClosedRecord): string => `${JSON.stringify({ v: 1, ...record })}\n`;

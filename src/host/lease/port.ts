@@ -1,17 +1,18 @@
+/** The port for the files that the agent shares with the closing unit. */
 import type { ClosedRecord, LeaseRecord } from '../../model/lease.ts';
 
 /**
- * The lease as it stands for who closes when the agent is dead, and what that one did. In memory only: after a boot every
- * server is closed. Calls do not wait: a dead disk must not hold them up.
+ * The lease file, which the closing unit reads when the agent is dead, and that unit's record of what it closed. Both are in
+ * memory only, because every server is closed after a boot. Calls are synchronous, so that a dead disk cannot delay them.
  */
 export interface LeaseFile {
-  /** Undefined when there is none, or none that can be understood. */
+  /** Undefined if there is no lease, or it cannot be decoded. */
   read(): LeaseRecord | undefined;
-  /** Ms since boot: the end of one that stands there and cannot be understood, 0 when that cannot be read either. */
+  /** The end of a lease that exists but cannot be decoded, in ms since boot. 0 if the end is unreadable too. */
   left(): number | undefined;
   write(record: LeaseRecord): void;
   remove(): void;
-  /** What the closing unit did. It stands until it is noted on disk: an agent that dies before would forget it. */
+  /** What the closing unit did. It is kept until the agent has noted it on disk, in case the agent dies first. */
   closed(): ClosedRecord | undefined;
   leaveClosed(record: ClosedRecord): void;
   removeClosed(): void;

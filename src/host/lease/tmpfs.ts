@@ -1,4 +1,7 @@
-/** The lease in the runtime directory, which is memory: written at once and whole, without the threads that a dead disk holds. */
+/**
+ * Keeps the lease in the runtime directory (tmpfs). Writes are atomic and synchronous, because a dead disk blocks Node's
+ * file threads.
+ */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeClosed, decodeLease, encodeClosed, encodeLease, endLeft } from './codec.ts';

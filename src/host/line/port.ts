@@ -1,3 +1,4 @@
+/** The port for simple TCP protocols: one request, one answer. */
 import type { CallContext } from '../../model/call.ts';
 import type { Text } from '../../model/secret.ts';
 
@@ -5,44 +6,44 @@ export interface LineQuestion {
   readonly host: string;
   readonly port: number;
   /**
-   * Sent before `line` on the same connection, without waiting: `['AUTH ', password, '\r\n']`. Its secrets go as UTF-8. The
-   * answer begins with what the service says to it. A refusal may quote the login, so show no such answer to anybody.
+   * Sent before `line` on the same connection, without waiting: `['AUTH ', password, '\r\n']`. Secrets are sent as UTF-8.
+   * The answer begins with the reply to the login. A refusal may quote the login, so never show such an answer.
    */
   readonly login?: Text;
   /** Sent as it is, with no end of line added. */
   readonly line: string;
-  /** Bytes of the longest answer; 64 KiB when absent. */
+  /** The longest accepted answer, in bytes. Default: 64 KiB. */
   readonly maxBytes?: number;
-  /** `latin1`: each character is one byte, there and back, for a service that speaks no text. */
+  /** `latin1` is for binary protocols: each character is one byte, in both directions. */
   readonly encoding?: 'utf8' | 'latin1';
   /**
-   * The answer is one packet, its length in four bytes before it, and the service keeps the connection open: `answer` comes
-   * with its last byte.
+   * The answer is one packet with a four-byte length prefix, and the service keeps the connection open. The call returns
+   * `answer` when the packet's last byte arrives.
    */
   readonly packet?: true;
 }
 
-/** How far it came. Each kind has another cause and another remedy, so none of them is an exception. */
+/** How far the exchange got. Each kind has its own cause and remedy, so all are returned and none is thrown. */
 export type LineAnswer =
-  /** All that came until the other side closed; at least one byte. */
+  /** Everything received until the other side closed; at least one byte. */
   | { readonly kind: 'answer'; readonly text: string }
   /** Nothing listens. */
   | { readonly kind: 'refused' }
-  /** No way there: no route, no such name. */
+  /** No route, or the name does not resolve. */
   | { readonly kind: 'unreachable'; readonly because: string }
-  /** No connection within the deadline: dropped on the way, or the queue of a process that stands still is full. */
+  /** No connection within the deadline: packets are dropped, or a stalled process has a full accept queue. */
   | { readonly kind: 'unconnected'; readonly afterMs: number }
-  /** Connected by the kernel, and the process said nothing within the deadline. */
+  /** The kernel accepted the connection, but the process sent nothing within the deadline. */
   | { readonly kind: 'silent'; readonly afterMs: number }
-  /** It began to answer and had not closed within the deadline. */
+  /** The service began to answer, but had not closed within the deadline. */
   | { readonly kind: 'unfinished'; readonly afterMs: number; readonly text: string }
   /** Closed or reset without a byte. */
   | { readonly kind: 'closed' }
-  /** Reset in the middle: what came may not be all. */
+  /** Reset during the answer, which may be incomplete. */
   | { readonly kind: 'dropped'; readonly text: string }
   | { readonly kind: 'too-long'; readonly maxBytes: number; readonly text: string };
 
-/** Asks a service one line on a connection of its own. Rejects only when the caller aborts, with its reason. */
+/** Sends one line to a service on a new connection. Rejects only when the caller aborts, with the caller's reason. */
 export interface Lines {
   ask(question: LineQuestion, ctx: CallContext): Promise<LineAnswer>;
 }

@@ -1,4 +1,4 @@
-/** One line to a TCP service and its answer until it closes: one connection, one deadline, a bounded answer. */
+/** Sends one line to a TCP service and reads the answer, with one connection, one deadline and a size limit. */
 
 import { connect, type Socket } from 'node:net';
 import type { CallContext } from '../../model/call.ts';
@@ -15,7 +15,7 @@ const words: { readonly [code: string]: string } = {
 
 const codeOf = (error: Error): string => ('code' in error ? String(error.code) : error.message);
 
-/** What came so far, in a form that can be counted and read. */
+/** The bytes received so far. */
 class Received {
   readonly #chunks: Buffer[] = [];
   readonly #encoding: 'utf8' | 'latin1';
@@ -30,7 +30,7 @@ class Received {
     this.size += chunk.length;
   }
 
-  /** As much as its first four bytes announce. */
+  /** True once as many bytes have arrived as the four-byte prefix announces. */
   get isPacket(): boolean {
     return this.size >= 4 && this.size >= 4 + Buffer.concat(this.#chunks).readUInt32BE(0);
   }
@@ -73,7 +73,7 @@ const converse = (
   const timer = setTimeout(() => answer(late(deadlineMs, connected, received)), Math.max(0, deadlineMs));
   socket.once('connect', () => {
     connected = true;
-    // Our side stays open: some services drop a question whose asker has closed.
+    // Our side stays open: some services drop a request from a client that has half-closed.
     socket.write(bytesOf(question));
   });
   socket.on('data', (chunk: Buffer) => {
@@ -84,7 +84,7 @@ const converse = (
   socket.once('end', () =>
     answer(received.size === 0 ? { kind: 'closed' } : { kind: 'answer', text: received.text() }),
   );
-  // It stays: an error that comes after the answer must not end the process.
+  // This listener is never removed: an error after the answer must not crash the process.
   socket.on('error', (error: Error) => answer(broken(error, connected, received)));
   return () => clearTimeout(timer);
 };

@@ -28,8 +28,8 @@ const openLock = (path: string): number => {
 };
 
 /**
- * `path` is a real path. Throws an OperatorError (`tempfail`) that names the holder when another agent
- * acts. The file stays after the release: removing it would let two agents lock two files of one name.
+ * `path` is a real path. If another agent holds the lock, throws an OperatorError (`tempfail`) that names the holder. The
+ * file stays after the release: removing it would let two agents lock two different files of the same name.
  */
 export const acquireLock = (path: string): Lock => {
   const fd = openLock(path);

@@ -1,4 +1,4 @@
-/** Machine facts of a Linux host: systeminformation for sizes, the kernel's own files for identities. */
+/** Reads the facts of a Linux host: sizes from systeminformation, identities from the system's files. */
 import { readFile } from 'node:fs/promises';
 import { availableParallelism, hostname } from 'node:os';
 import { join } from 'node:path';
@@ -13,15 +13,15 @@ const textOf = async (path: string): Promise<string> => {
   }
 };
 
-/** This folder and those above it, down to the mount point. */
+/** The mount point, and each folder below it down to `own`. */
 const upwards = (mount: string, own: string): readonly string[] => {
   const parts = own.split('/').filter((p) => p !== '' && p !== '..');
   return [mount, ...parts.map((_, i) => join(mount, ...parts.slice(0, i + 1)))];
 };
 
 /**
- * The smallest limit from this process's control group up to the root, bytes: memory.max of the unified hierarchy,
- * memory.limit_in_bytes of the older one (which says a huge number for none).
+ * The smallest memory limit from this process's cgroup up to the root, in bytes. It is memory.max in cgroup v2, and
+ * memory.limit_in_bytes in v1, where a huge number means no limit.
  */
 const cgroupLimit = async (kernel: string): Promise<number> => {
   const groups = await textOf(join(kernel, 'proc/self/cgroup'));
@@ -41,7 +41,7 @@ const distribution = (text: string): HostFacts['distribution'] => {
   return { id: value('ID'), version: value('VERSION_ID') };
 };
 
-/** `root`: of the distribution's files; `kernel`: where /proc and /sys are, which no other root moves. */
+/** `root` holds the distribution's files. `kernel` holds /proc and /sys, which `--root` does not move. */
 export const linuxMachine = (root: string, kernel = '/'): Machine => ({
   async facts(configured) {
     const { default: si } = await import('systeminformation/lib/memory.js');

@@ -1,6 +1,7 @@
+/** The port for this machine's identity and size. */
 import type { HostFacts } from '../../model/host.ts';
 
-/** What this machine is: read anew each time, because a resize or a rename may have happened. */
+/** The facts of this machine. They are read anew each time, because it may have been resized or renamed. */
 export interface Machine {
   facts(configuredMemoryBytes: number | undefined): Promise<HostFacts>;
 }

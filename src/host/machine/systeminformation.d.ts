@@ -1,4 +1,4 @@
-/** The part of systeminformation that is loaded: its index runs twenty modules, and Linux memory needs one. */
+/** Types for the memory module of systeminformation. Only that one is loaded; the package's index loads twenty. */
 declare module 'systeminformation/lib/memory.js' {
   import type { Systeminformation } from 'systeminformation';
 

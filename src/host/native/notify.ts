@@ -1,4 +1,4 @@
-/** sd_notify(3): Node has no unix datagrams, and a spawned systemd-notify is not the process that systemd asks. */
+/** Native sd_notify(3). Node has no unix datagrams, and a spawned systemd-notify is not the process systemd expects. */
 import { errno, libc } from './libc.ts';
 
 const AF_UNIX = 1;

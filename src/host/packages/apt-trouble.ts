@@ -1,4 +1,4 @@
-/** What apt's complaints mean for a person: three causes that look alike in its exit code, 100. */
+/** Turns apt's error output into a cause and a remedy. Its exit code is 100 for all of them. */
 import { type Exit, OperatorError } from '../../model/errors.ts';
 import { complaint } from '../processes/failed.ts';
 import type { RunResult } from '../processes/port.ts';
@@ -49,7 +49,7 @@ const meanings: readonly Meaning[] = [
   },
 ];
 
-/** dpkg was cut off in an earlier run. */
+/** Whether an earlier run of dpkg was interrupted. */
 export const interrupted = (result: RunResult): boolean =>
   /dpkg was interrupted|dpkg --configure -a/.test(result.stderr);
 

@@ -1,4 +1,7 @@
-/** apt and dpkg: read in the agent's own process, changed in transient units outside of its sandbox. */
+/**
+ * The `Packages` adapter for apt and dpkg. Queries run as child processes; changes run in transient units, outside the
+ * agent's sandbox.
+ */
 import type { CallContext } from '../../model/call.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { complaint, succeeded } from '../processes/failed.ts';
@@ -7,9 +10,9 @@ import { aptTrouble, interrupted } from './apt-trouble.ts';
 import { changesBy, contentsBy, inventoryBy } from './dpkg.ts';
 import type { Packages } from './port.ts';
 
-/** Nothing may ask, and nothing may start a pager. */
+/** Prevents prompts and pagers. */
 const quiet = { DEBIAN_FRONTEND: 'noninteractive', APT_LISTCHANGES_FRONTEND: 'none', NEEDRESTART_MODE: 'l' };
-/** s that apt waits for another run of itself before it says that the lock is held. */
+/** Seconds that apt waits for the lock before it fails. */
 const LOCK_WAIT = 30;
 
 const apt = (...args: readonly string[]): readonly string[] => [
@@ -18,7 +21,7 @@ const apt = (...args: readonly string[]): readonly string[] => [
   '-y',
   '-o',
   `DPkg::Lock::Timeout=${LOCK_WAIT}`,
-  // A configuration file that the agent wrote before the package came stays the agent's.
+  // Keeps a configuration file that the agent wrote before the package was installed.
   '-o',
   'Dpkg::Options::=--force-confdef',
   '-o',
@@ -26,7 +29,7 @@ const apt = (...args: readonly string[]): readonly string[] => [
   ...args,
 ];
 
-/** `ii  name version`: only what is unpacked and configured counts, whatever is wanted of it: `hi` is on hold. */
+/** Parses `ii  name version`. A package counts if it is unpacked and configured, in any desired state (`hi`: on hold). */
 export const parseInstalled = (text: string): ReadonlyMap<string, string> => {
   const lines = text.split('\n').map((line) => line.split('\t'));
   return new Map(
@@ -36,7 +39,7 @@ export const parseInstalled = (text: string): ReadonlyMap<string, string> => {
   );
 };
 
-/** Names whose block has a candidate. apt-cache says nothing at all about names that it never heard of. */
+/** The names that have an installation candidate. apt-cache prints nothing for unknown names. */
 export const parsePolicy = (text: string): readonly string[] =>
   text.split(/^(?=\S)/m).flatMap((block) => {
     const name = /^(\S+):$/m.exec(block)?.[1];
@@ -52,7 +55,7 @@ const installedBy =
     const format = '--showformat=${db:Status-Abbrev}\\t${Package}\\t${Version}\\n';
     const admin = root === '/' ? [] : [`--admindir=${root}/var/lib/dpkg`];
     const result = await processes.run(['dpkg-query', ...admin, '-W', format, '--', ...names], {}, ctx);
-    // 1: some of the names are unknown, the others are answered.
+    // Exit code 1: some names are unknown, and the others are listed.
     if (result.code === 0 || result.code === 1) return parseInstalled(result.stdout);
     throw new OperatorError(
       'failed',
@@ -68,7 +71,7 @@ const refused = (root: string): OperatorError =>
     `install them in the image itself: chroot ${root} apt-get install …`,
   );
 
-/** A machine that lost power amid an installation heals here instead of waiting for a person. */
+/** Repairs an interrupted installation, as after a power loss, and retries, so that no person is needed. */
 const healed = async (
   change: (argv: readonly string[], ctx: CallContext) => Promise<RunResult>,
   argv: readonly string[],
@@ -81,8 +84,8 @@ const healed = async (
 };
 
 /**
- * `root` other than `/`: only reading. `scratch`: directories that packages find empty while they are installed, and
- * whose content does not stay.
+ * With a `root` other than `/`, only queries work. `scratch` lists directories that appear empty to packages during
+ * installation. What packages write there is discarded.
  */
 export const aptPackages = (
   root: string,

@@ -1,4 +1,7 @@
-/** dnf and rpm: read in the agent's own process, changed in transient units outside of its sandbox. */
+/**
+ * The `Packages` adapter for dnf and rpm. Queries run as child processes; changes run in transient units, outside the
+ * agent's sandbox.
+ */
 import type { CallContext } from '../../model/call.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { complaint, succeeded } from '../processes/failed.ts';
@@ -8,10 +11,10 @@ import type { Packages } from './port.ts';
 
 const format = '%{NAME}\\t%{VERSION}-%{RELEASE}\\t%{SHA256HEADER}\\n';
 
-/** Packages asked about at once: what a program says is cut off after 4 MiB. */
+/** Packages per query, because a child's output is cut off after 4 MiB. */
 const portion = 20;
 
-/** Other lines say of a name that it is not installed. */
+/** Lines with another number of columns report that a package is not installed. */
 const rowsOf = ({ stdout }: RunResult): readonly (readonly string[])[] =>
   stdout
     .split('\n')
@@ -25,7 +28,7 @@ const trouble = (what: string, result: RunResult): OperatorError =>
     'run dnf by hand to see more; the repositories are in /etc/yum.repos.d',
   );
 
-/** `root` other than `/`: only reading. `scratch` as for apt. */
+/** With a `root` other than `/`, only queries work. `scratch` is as for apt. */
 export const dnfPackages = (
   root: string,
   processes: Processes,
@@ -58,7 +61,7 @@ export const dnfPackages = (
       return names.filter((name) => known.has(name));
     },
     refresh: (ctx) => change('read the package lists', ['makecache'], ctx),
-    // `name=version` is apt's way to say it; here a dash stands between them.
+    // `name=version` is apt's syntax; dnf uses a dash.
     install: (names, ctx) =>
       change(`install ${names.join(', ')}`, ['install', ...names.map((n) => n.replace('=', '-'))], ctx),
     inventory: async (ctx) => {
@@ -80,7 +83,7 @@ export const dnfPackages = (
       }
       return paths;
     },
-    // Its exit code counts the packages that differ.
+    // The exit code is ignored: it counts the packages that differ.
     changes: async (ctx) => parseVerify((await rpm(['-Va', '--nodeps'], ctx)).stdout),
   };
 };

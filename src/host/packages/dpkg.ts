@@ -1,4 +1,4 @@
-/** What dpkg knows of everything that is installed: versions, what each package brought, and what became of it. */
+/** Asks dpkg about all installed packages: their versions, their files, and which of those have changed. */
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,13 +9,13 @@ import { complaint } from '../processes/failed.ts';
 import type { Processes } from '../processes/port.ts';
 import type { PackageChange } from './port.ts';
 
-/** `??5?????? c /etc/x`, `missing   c /etc/y`: dpkg -V and rpm -V say it alike. */
+/** Parses `??5?????? c /etc/x` and `missing   c /etc/y`. dpkg -V and rpm -V use the same format. */
 export const parseVerify = (text: string): readonly PackageChange[] =>
   text.split('\n').flatMap((line): readonly PackageChange[] => {
     const [, flags = '', config, path = ''] =
       /^(missing|[.?\w]{8,9})\s+(?:(c)\s+|[dglr]\s+)?(\/.*)$/.exec(line) ?? [];
     const isMissing = flags === 'missing';
-    // Content alone: owners and times change where nothing does, and a cache may be emptied at any time.
+    // Only content counts: owners and times change without meaning, and a cache may be emptied at any time.
     if (path === '' || path.startsWith('/var/cache/') || !(isMissing || flags[2] === '5')) return [];
     const where = isMissing ? path.replace(/ \(.*\)$/, '') : path;
     return [{ path: where, what: isMissing ? 'missing' : 'changed', config: config === 'c' }];
@@ -23,7 +23,7 @@ export const parseVerify = (text: string): readonly PackageChange[] =>
 
 const database = 'var/lib/dpkg';
 
-/** The list of checksums that came with the package; one of another architecture is kept under its full name. */
+/** A hash of the package's list of checksums. For another architecture, that list is named `name:architecture`. */
 const digestOf = async (root: string, name: string, architecture: string): Promise<string> => {
   const folder = join(root, database, 'info');
   const read = (of: string): Promise<string> => readFile(join(folder, `${of}.md5sums`), 'utf8');
@@ -60,7 +60,7 @@ export const inventoryBy =
     );
   };
 
-/** `<md5>  lib/x`: in today's Debian that lies below /usr. */
+/** Parses `<md5>  lib/x`. With Debian's merged /usr, that file is below /usr. */
 const pathOf = (line: string): string => `/${line.slice(34)}`.replace(/^\/(bin|sbin|lib\w*)\//, '/usr$&');
 
 export const contentsBy = (root: string) => async (): Promise<ReadonlySet<string>> => {

@@ -7,7 +7,7 @@ import { dnfPackages } from './dnf.ts';
 import type { Packages } from './port.ts';
 import { rememberInstalled } from './remembered.ts';
 
-/** Debian can have dnf installed; only what lives on rpm has no dpkg. */
+/** Debian can have dnf installed too, so dnf is chosen only where there is no dpkg database. */
 export const systemPackages = (
   root: string,
   processes: Processes,

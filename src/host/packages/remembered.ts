@@ -1,9 +1,9 @@
-/** What is installed, asked again only when dpkg has changed it: its query reads the whole database, and each pass asks. */
+/** Caches the installed versions until dpkg's database changes. Every pass asks, and each query reads the whole database. */
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Packages } from './port.ts';
 
-/** dpkg replaces the first; until then its changes are files in the second. */
+/** dpkg replaces `status`. Until it does, its changes are files in `updates`. */
 const written = ['var/lib/dpkg/status', 'var/lib/dpkg/updates'];
 
 const stampOf = async (path: string): Promise<string> => {
@@ -11,7 +11,7 @@ const stampOf = async (path: string): Promise<string> => {
   return `${ino} ${size} ${mtimeNs}`;
 };
 
-/** Undefined where that cannot be told: then it is asked each time. */
+/** A stamp of dpkg's database. Undefined if it cannot be read; nothing is cached then. */
 const versionOf = async (root: string): Promise<string | undefined> => {
   const stamps = await Promise.all(written.map((path) => stampOf(join(root, path)))).catch(() => undefined);
   return stamps?.join(' ');
@@ -23,7 +23,7 @@ export const rememberInstalled = (root: string, packages: Packages): Packages =>
   return {
     ...packages,
     async installed(names, ctx) {
-      // Before the question: a change in the middle of it makes the next one ask again.
+      // Stamped before the query, so that a change during the query invalidates the cache.
       const version = await versionOf(root);
       if (version !== read) known.clear();
       read = version;

@@ -1,9 +1,9 @@
-/** Packages as an image needs them: their services are not started when they are installed. */
+/** Installs packages without starting their services, for building an image. */
 import type { CallContext } from '../../model/call.ts';
 import type { Files } from '../files/port.ts';
 import type { Packages } from './port.ts';
 
-/** Asked by every Debian package before it starts or stops anything: 101 forbids it. */
+/** Debian packages run this script before they start or stop a service. Exit code 101 forbids it. */
 const policy = {
   path: '/usr/sbin/policy-rc.d',
   mode: 0o755,
@@ -12,7 +12,7 @@ const policy = {
   content: ['#!/bin/sh\nexit 101\n'],
 };
 
-/** The lists are read once: an image is made of one state of the repositories. */
+/** The package lists are refreshed only once, so that an image is built from one state of the repositories. */
 export const unstarted = (packages: Packages, files: Files): Packages => {
   let lists: Promise<void> | undefined;
   const refresh = (ctx: CallContext): Promise<void> => {

@@ -1,4 +1,4 @@
-/** One child process from start to its certain end: bounded output, TERM, then KILL for its whole group. */
+/** Runs one child process to its end, with bounded output. To stop it, its process group gets TERM and then KILL. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { OperatorError } from '../../model/errors.ts';
 import type { RunResult } from './port.ts';
@@ -7,10 +7,10 @@ import type { RunResult } from './port.ts';
 const MAX_OUTPUT = 4 * 1024 * 1024;
 /** ms between TERM and KILL. */
 export const KILL_AFTER = 5_000;
-/** ms that output may still come after the process itself ended (a grandchild may hold the pipe for ever). */
+/** How long to wait for output after the process has exited, in ms. A grandchild may hold the pipe forever. */
 const DRAIN = 250;
 
-/** Nothing of the agent's own environment: NOTIFY_SOCKET, credentials and tokens stay with it. */
+/** Children inherit none of the agent's environment, such as NOTIFY_SOCKET, credentials and tokens. */
 export const baseEnvironment = {
   PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
   LC_ALL: 'C.UTF-8',
@@ -39,11 +39,11 @@ export const killGroup = (child: ChildProcess, signal: NodeJS.Signals): void => 
   try {
     process.kill(-child.pid, signal);
   } catch {
-    // It ended in between.
+    // The process has already ended.
   }
 };
 
-/** Answers a function that stops the clock. */
+/** Stops the child at the deadline or on abort. Returns a function that cancels this. */
 const stopper = (child: ChildProcess, options: ChildOptions, onTimeout: () => void): (() => void) => {
   let hard: NodeJS.Timeout | undefined;
   const stop = (): void => {
@@ -69,7 +69,7 @@ const ended = (child: ChildProcess): Promise<{ code: number | null; signal: stri
     code: number | null;
     signal: string | null;
   }>();
-  // It may tell of a second one, when it cannot be killed.
+  // `on`, not `once`: a second error follows if the child cannot be killed.
   child.on('error', reject);
   child.once('close', (code, signal) => resolve({ code, signal }));
   child.once('exit', (code, signal) => setTimeout(() => resolve({ code, signal }), DRAIN).unref());
@@ -85,8 +85,8 @@ export const notStarted = (command: string, error: unknown): OperatorError =>
   );
 
 /**
- * Resolves when the process has ended, also after a time-out (`timedOut`); rejects with the signal's reason
- * when the caller gave up, after the process ended, and with an OperatorError when it could not be started.
+ * Resolves when the process has ended, also after a timeout (`timedOut`). If the caller aborts, rejects with the signal's
+ * reason once the process has ended. Rejects with an OperatorError if the process cannot be started.
  */
 export const runChild = async (argv: readonly string[], options: ChildOptions): Promise<RunResult> => {
   options.signal.throwIfAborted();
@@ -94,7 +94,7 @@ export const runChild = async (argv: readonly string[], options: ChildOptions): 
   const child = spawn(command, rest, {
     env: { ...baseEnvironment, ...options.env },
     stdio: [options.input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
-    // A group of its own: TERM reaches what it started, and a Ctrl-C at the agent does not reach it first.
+    // Its own process group: TERM reaches its children too, and a Ctrl-C at the agent does not reach it first.
     detached: true,
   });
   let timedOut = false;
@@ -102,7 +102,7 @@ export const runChild = async (argv: readonly string[], options: ChildOptions): 
     timedOut = true;
   });
   const [stdout, stderr] = [collect(child.stdout), collect(child.stderr)];
-  // A child that never reads its input ends with EPIPE here, and its own exit code says more.
+  // A child that never reads its input causes EPIPE here. Its exit code says more.
   child.stdin?.on('error', () => undefined).end(options.input);
   try {
     const end = await ended(child).catch((error: unknown) => {

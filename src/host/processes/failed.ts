@@ -1,10 +1,10 @@
-/** What to tell a person about a command that failed. */
+/** Describes a failed command for an operator. */
 import type { RunResult } from './port.ts';
 
-/** Characters; the end of a long complaint says what was wrong. */
+/** In characters. The end of a long message is kept, because it names the error. */
 const MAX_COMPLAINT = 400;
 
-/** Last lines of what it said, on one line: `exit code 5: Unit x.service not found.` */
+/** How the command ended and its last output, on one line: `exit code 5: Unit x.service not found.` */
 export const complaint = (result: RunResult): string => {
   const said = (result.stderr.trim() === '' ? result.stdout : result.stderr)
     .trim()

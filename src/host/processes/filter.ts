@@ -1,11 +1,11 @@
-/** A child process between two streams. What comes out of it ends only when all went in and it has exited with 0. */
+/** Pipes a stream through a child process. The output ends normally only if all input went in and it exited with 0. */
 import { spawn } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { baseEnvironment } from './child.ts';
 import { lastWords, left, stop, troubleOf } from './stream.ts';
 
-/** Whoever stops reading ends the process and what feeds it. */
+/** If the consumer stops reading, the process and its input are stopped. */
 export async function* filtered(
   argv: readonly string[],
   input: AsyncIterable<Buffer>,
@@ -24,7 +24,7 @@ export async function* filtered(
   );
   try {
     yield* child.stdout as AsyncIterable<Buffer>;
-    // A source that fails closes the pipe, which to the process looks like its end.
+    // A failing input closes the pipe, which the process takes for a normal end of input.
     const broken = await fed;
     const complaint = await trouble;
     const error = left.has(broken?.code ?? '') ? (complaint ?? broken) : (broken ?? complaint);

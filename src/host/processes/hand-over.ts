@@ -1,23 +1,23 @@
-/** Gives a connection to a unit of its own, which lives on when the agent ends. No byte of it comes back. */
+/** Hands a connection to a transient unit, which outlives the agent. No further byte passes through the agent. */
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { baseEnvironment, notStarted } from './child.ts';
 
 export interface HandOverOptions {
-  /** Its name allows only one at a time, whichever agent began it. */
+  /** systemd runs only one unit of this name at a time, whichever agent started it. */
   readonly unit: string;
   readonly description: string;
 }
 
-/** Characters of what the unit said. */
+/** Characters kept of the unit's stderr. */
 const MAX_SAID = 2_000;
 
-/** After everybody else: the host's own work comes first, and it is the first to go when memory is short. */
+/** Low priority: the host's own work comes first, and this unit is killed first when memory is short. */
 const properties = ['Nice=10', 'IOSchedulingPriority=7', 'CPUWeight=20', 'IOWeight=20', 'OOMScoreAdjust=500'];
 
 /**
- * Starts the unit with the connection as its standard input. Until the unit speaks, the other side has to be silent: what this
- * process has read is lost to it. Resolves at the unit's end to what it complained of; empty after exit 0.
+ * Starts the unit with the connection as its stdin. The peer must send nothing until the unit has spoken, because the unit
+ * never sees bytes that this process has read. Resolves when the unit ends, to its error output; empty after exit 0.
  */
 export const handOver = (
   argv: readonly string[],
@@ -39,7 +39,7 @@ export const handOver = (
     stdio: [socket, 'ignore', 'pipe'],
     detached: true,
   });
-  // The child has its own hold of it.
+  // The child has its own descriptor of the socket.
   socket.destroy();
   let said = '';
   child.stderr?.on('data', (chunk: Buffer) => {

@@ -1,6 +1,6 @@
 /**
- * Two processes, the second of which reads what the first one writes by a pipe of the kernel's: none of it passes through this
- * process. Neither passes for done unless both are.
+ * Runs two processes joined by a kernel pipe, so that the data between them does not pass through this process. The pair
+ * succeeds only if both do.
  */
 import type { ChildProcess } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
@@ -15,7 +15,7 @@ import {
 } from './stream.ts';
 
 export interface Piped extends Produced {
-  /** The last words of the second process; complete once the output has ended. */
+  /** The end of the second process's stderr; complete once the output has ended. */
   readonly told: () => string;
   /** Bytes that the second process has read so far, a few of its own files included; undefined once it has ended. */
   readonly taken: () => Promise<number | undefined>;
@@ -27,9 +27,9 @@ const readBy = async ({ pid }: ChildProcess): Promise<number | undefined> => {
   return read === undefined ? undefined : Number(read);
 };
 
-/** Reads what `source` writes. */
+/** Starts a process that reads the stdout of `source`. */
 const behind = (source: ChildProcess, argv: readonly string[]): ChildProcess => {
-  // A process that could not be started has none.
+  // A process that could not be started has no stdout.
   const stdout = source.stdout ?? undefined;
   try {
     return started(argv, {}, stdout ?? 'ignore');
@@ -37,7 +37,7 @@ const behind = (source: ChildProcess, argv: readonly string[]): ChildProcess => 
     stop(source);
     throw error;
   } finally {
-    // In the same turn, before anything is read here. With this end open, the first would write on after the death of the second.
+    // Closed in the same tick, before anything is read here. Else the first would keep writing after the second died.
     stdout?.destroy();
   }
 };
@@ -56,9 +56,9 @@ export const producePiped = (
   const filter = behind(source, second);
   const told = lastWords(filter);
   const ends = [troubleOf(filter, second[0] ?? '', told), its] as const;
-  // It may write nothing for hours, and not see that nobody reads.
+  // The first may write nothing for hours, and so not notice that its reader is gone.
   void ends[0].then((error) => error !== undefined && stop(source));
-  // Of a second that failed, the first complains, too.
+  // When the second fails, the first fails too, so the second's error is the one to report.
   const trouble = Promise.all(ends).then(([its, other]) => its ?? other);
   const stopAll = (): void => {
     stop(source);

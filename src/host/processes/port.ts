@@ -1,3 +1,4 @@
+/** The port for running commands. */
 import type { CallContext } from '../../model/call.ts';
 
 export interface RunResult {
@@ -9,23 +10,23 @@ export interface RunResult {
   readonly timedOut: boolean;
 }
 
-/** Child processes: the only folder with child_process. Environment is scrubbed to what is given. */
+/** Runs child processes. Only this folder uses child_process. The agent's own environment is not passed on. */
 export interface Processes {
   run(
     argv: readonly string[],
     options: { env?: { readonly [key: string]: string }; input?: string },
     ctx: CallContext,
   ): Promise<RunResult>;
-  /** In a transient unit outside the agent's sandbox, with one of its own (systemd-run --wait --pipe --collect). */
+  /** Runs in a transient unit with its own sandbox, outside the agent's (systemd-run --wait --pipe --collect). */
   runTransient(
     argv: readonly string[],
     options: {
       user?: string;
       description: string;
       env?: { readonly [key: string]: string };
-      /** Directories that are empty to it, and whose content ends with it. */
+      /** Directories that appear empty to the command. What it writes there is discarded. */
       scratch?: readonly string[];
-      /** The only directory that it changes anything in. */
+      /** The only directory that the command may write to. */
       writes?: string;
       /** Without a sandbox: for packages and accounts. */
       unconfined?: true;

@@ -1,24 +1,24 @@
-/** What has to be known of a directory before it is put aside, asked without reading its files. */
+/** Measures a data directory before it is moved aside, without reading its files. */
 import { lstat, readFile, realpath } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { runChild } from './child.ts';
 
 export interface Measure {
-  /** On the disk, without what was given up there earlier; absent where nobody could say in time. */
+  /** Size on disk, without `lost+found`. Absent if it could not be measured in time. */
   readonly bytes?: number;
-  /** The same without binary and relay logs, which no copy brings. */
+  /** The same without binary and relay logs, which a copy does not include. */
   readonly copyBytes?: number;
   /** File systems that are mounted inside: they cannot be moved. */
   readonly mounts: readonly string[];
-  /** The directory is a link to this one. */
+  /** The target, if the directory is a symbolic link. */
   readonly link?: string;
 }
 
 const askMs = 30_000;
-/** Named by the agent's own settings. */
+/** The agent's settings give the logs these names. */
 const logs = ['binlog.[0-9]*', 'relay.[0-9]*'];
 
-/** A program of its own: a server may have very many files. */
+/** Runs du in a child process, because a server may have very many files. */
 const bytesIn = async (
   directory: string,
   without: readonly string[],
@@ -27,12 +27,12 @@ const bytesIn = async (
   const excluded = ['lost+found', ...without].map((name) => `--exclude=${name}`);
   const argv = ['/usr/bin/du', '-s', '--block-size=1', ...excluded, '--', directory];
   const told = await runChild(argv, { signal, deadlineMs: askMs }).catch(() => undefined);
-  // Files that went away meanwhile make it fail, and are none of the sum.
+  // The exit code is ignored: du fails if files vanish meanwhile, and just leaves them out of the sum.
   const bytes = /^(\d+)\s/.exec(told?.stdout ?? '')?.[1];
   return told?.timedOut === true || bytes === undefined ? undefined : Number(bytes);
 };
 
-/** `table`: as the kernel has it, with spaces and the like as octal numbers. */
+/** `table` is the text of /proc/self/mountinfo, which escapes spaces and the like as octal numbers. */
 export const mountsBelow = (directory: string, table: string): readonly string[] =>
   table
     .split('\n')
@@ -43,7 +43,7 @@ export const mountsBelow = (directory: string, table: string): readonly string[]
     .filter((path) => path.startsWith(`${directory}/`));
 
 export const measure = async (directory: string, signal: AbortSignal): Promise<Measure> => {
-  // A slash at the end would look behind the link.
+  // With a trailing slash, lstat would follow the link.
   const isLink = (await lstat(resolve(directory))).isSymbolicLink();
   const real = await realpath(directory);
   const [bytes, copyBytes, table] = await Promise.all([

@@ -1,6 +1,6 @@
 /**
- * Child processes at an end of a stream. A process that dies closes its output as one that is done does, and one that has
- * given up reading may still exit with 0: here neither passes for success.
+ * Child processes that produce or consume a stream. A process that dies closes its output just like one that has finished,
+ * and one that stops reading may still exit with 0. Neither counts as success here.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { type Readable, Transform } from 'node:stream';
@@ -8,9 +8,9 @@ import { pipeline } from 'node:stream/promises';
 import { OperatorError } from '../../model/errors.ts';
 import { baseEnvironment, KILL_AFTER, killGroup, notStarted } from './child.ts';
 
-/** Characters kept of what a process says: its last words tell how it ended. */
+/** Characters kept of the end of a process's stderr, which tells how it ended. */
 const MAX_SAID = 16_384;
-/** Bytes on their way between two processes. */
+/** Bytes buffered between two processes. */
 const BUFFER = 1024 * 1024;
 
 export interface StreamedOptions {
@@ -19,15 +19,15 @@ export interface StreamedOptions {
 }
 
 export interface Produced {
-  /** Ends only after the process has exited with 0, else it fails with its last words. Destroying it ends the process. */
+  /** Ends after the process exits with 0; otherwise fails with the end of its stderr. Destroying it stops the process. */
   readonly output: Readable;
-  /** The last words on stderr; complete once the output has ended. */
+  /** The end of stderr; complete once the output has ended. */
   readonly said: () => string;
-  /** For who reads no further: resolves once nothing of it runs any more. */
+  /** Call this to stop reading early. Resolves once all processes have ended. */
   readonly end: () => Promise<void>;
 }
 
-/** `stdin`: also the output of another process, of which this one then sees nothing. */
+/** `stdin` may be another process's output. That data then does not pass through this process. */
 export const started = (
   argv: readonly string[],
   { env }: Pick<StreamedOptions, 'env'>,
@@ -53,7 +53,7 @@ export const stop = (child: ChildProcess): void => {
   child.once('exit', () => clearTimeout(hard));
 };
 
-/** Resolves to what was wrong; undefined after exit 0. */
+/** Resolves when the child has ended: to its error, or to undefined after exit 0. */
 export const troubleOf = (
   child: ChildProcess,
   name: string,
@@ -71,13 +71,13 @@ export const troubleOf = (
 };
 
 interface Delivery {
-  /** Resolves at the end of all processes that are behind the output. */
+  /** Resolves when all processes that feed the output have ended. */
   readonly trouble: Promise<Error | undefined>;
   readonly stopAll: () => void;
   readonly signal: AbortSignal;
 }
 
-/** What a process writes. Ends only when there was no trouble; destroying it, or the signal, ends the processes. */
+/** A process's output as a stream that ends normally only on success. Destroying it, or an abort, stops the processes. */
 export const deliver = (
   child: ChildProcess,
   { trouble, stopAll, signal }: Delivery,
@@ -91,7 +91,7 @@ export const deliver = (
       done(error);
     },
   });
-  // Whoever comes to read later hears of it all the same.
+  // Avoids an unhandled error. A consumer that starts reading later still gets the error.
   output.on('error', () => undefined);
   const abort = (): void => void output.destroy(new Error('it was stopped', { cause: signal.reason }));
   signal.addEventListener('abort', abort, { once: true });
@@ -106,7 +106,7 @@ export const deliver = (
   return { output, end };
 };
 
-/** Starts a process whose output is read; back-pressure holds it. */
+/** Starts a process and returns its output as a stream, with back-pressure. */
 export const produce = (argv: readonly string[], options: StreamedOptions): Produced => {
   const { signal } = options;
   signal.throwIfAborted();
@@ -116,10 +116,10 @@ export const produce = (argv: readonly string[], options: StreamedOptions): Prod
   return { ...deliver(child, { trouble, stopAll: () => stop(child), signal }), said };
 };
 
-/** How a pipe breaks whose reader has ended. */
+/** The error codes of a pipe whose reader has ended. */
 export const left = new Set(['EPIPE', 'ECONNRESET', 'ERR_STREAM_PREMATURE_CLOSE']);
 
-/** Feeds a process all of `input`; resolves to its last words when it took everything and exited with 0. */
+/** Feeds all of `input` to a process. Resolves to the end of its stderr if it read everything and exited with 0. */
 export const consume = async (
   argv: readonly string[],
   input: Readable,
@@ -134,7 +134,7 @@ export const consume = async (
     () => undefined,
     (error: NodeJS.ErrnoException) => error,
   );
-  // Its own complaint says more than the pipe that it left.
+  // If the process closed the pipe, its own error says more than the broken pipe.
   const isLeft = left.has(broken?.code ?? '');
   if (broken !== undefined && !isLeft) stop(child);
   const complaint = await trouble;

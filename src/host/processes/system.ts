@@ -1,4 +1,4 @@
-/** Child processes of the agent, and transient units for what must outlive its sandbox. */
+/** The `Processes` adapter: child processes, and transient units for what must run outside the agent's sandbox. */
 import type { CallContext } from '../../model/call.ts';
 import { runChild } from './child.ts';
 import type { Processes } from './port.ts';
@@ -10,7 +10,7 @@ const transient: Processes['runTransient'] = async (argv, options, ctx) => {
   serial += 1;
   const unit = `hostkeel-run-${process.pid}-${serial}.service`;
   const full = [...runArguments(unit, ctx, options), ...argv];
-  // A little longer than the unit itself, whose own end is the better answer.
+  // The deadline is a little longer than the unit's own, because the unit's result is more informative.
   const started = performance.now();
   const result = await runChild(full, { ...ctx, deadlineMs: ctx.deadlineMs + 2_000 }).catch(
     async (error: unknown) => {
@@ -23,7 +23,7 @@ const transient: Processes['runTransient'] = async (argv, options, ctx) => {
   return { ...result, timedOut: result.timedOut || late };
 };
 
-/** Ending systemd-run does not end what it asked for. */
+/** Killing systemd-run does not stop the unit that it started. */
 const stopUnit = async (unit: string): Promise<void> => {
   const limits: CallContext = { signal: new AbortController().signal, deadlineMs: 5_000 };
   await runChild(['systemctl', 'stop', '--no-block', unit], limits).catch(() => undefined);

@@ -1,8 +1,8 @@
-/** What systemd-run is told of a transient unit: its limits and its sandbox. Pure. */
+/** Builds the arguments of systemd-run for a transient unit: its limits and its sandbox. Pure. */
 import type { CallContext } from '../../model/call.ts';
 import type { Processes } from './port.ts';
 
-/** systemd wants a number for RuntimeMaxSec=; more than a day is no bound worth having. */
+/** The cap for RuntimeMaxSec=, which must be a finite number. A longer limit would be useless. */
 const DAY_MS = 86_400_000;
 
 const withoutKernel = [
@@ -16,11 +16,12 @@ const withoutKernel = [
 ];
 
 /**
- * A program of a service or an operator finds open what it may well need: /etc, /var and homes, where it keeps what is its own,
- * the network, disks, and /tmp, where others have their sockets and a full disk has no room for another one.
+ * The sandbox leaves open what a service's or an operator's program is likely to need: /etc, /var and homes for its own
+ * files, the network, disks, and /tmp. /tmp is shared because others have sockets there, and a full disk has no room for a
+ * private one.
  *
- * Packages and accounts have no sandbox: their scripts write programs and setuid files, set the kernel up, load modules and look
- * for disks to boot from.
+ * Package and account commands have no sandbox. Their scripts write programs and setuid files, configure the kernel, load
+ * modules and look for boot disks.
  */
 const sandboxOf = ({ unconfined, writes }: Parameters<Processes['runTransient']>[1]): readonly string[] => {
   if (unconfined) return [];
@@ -35,7 +36,7 @@ export const runArguments = (
   options: Parameters<Processes['runTransient']>[1],
 ): readonly string[] => {
   const properties = [
-    // The unit ends in time by itself, also when the agent that asked is long dead.
+    // systemd enforces the deadline, even if the agent that started the unit has died.
     `RuntimeMaxSec=${Math.ceil(Math.min(deadlineMs, DAY_MS) / 1000)}`,
     ...(options.scratch ?? []).map((path) => `TemporaryFileSystem=${path}`),
     ...sandboxOf(options),

@@ -1,14 +1,14 @@
 /**
- * Keeps what this program is made of within reach while it runs. A package's upgrade takes the files of the old version
- * away and starts the new one when it has configured everything else, which may be minutes later: until then the old one
- * loads what it has not needed yet from files that have no name any more.
+ * Keeps the program's bundles open while it runs. A package upgrade removes the old files, and may start the new version
+ * only minutes later, after it has configured everything else. Until then, the old agent loads any code that it still needs
+ * from the deleted files.
  */
 import { existsSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
-/** Of a folder of bundles; the sources of a checkout are not held. Opened files cost no memory of ours. */
+/** `folder` holds the bundles; the sources of a checkout are not held. Open files cost this process no memory. */
 export const holdProgram = (folder: string): void => {
   const names = readdirSync(folder).filter((name) => name.endsWith('.mjs'));
   if (names.length === 0) return;
@@ -22,9 +22,9 @@ export const holdProgram = (folder: string): void => {
     },
     load: (url, context, next) => {
       const file = held.get(url);
-      // Their names tell their contents: one that is still there is the same.
+      // A bundle's name depends on its content, so a file that still exists is unchanged.
       if (file === undefined || existsSync(fileURLToPath(url))) return next(url, context);
-      // Read from where the file stands: once, because a module is loaded once.
+      // Reads from the descriptor's current offset. That works once, and a module is loaded only once.
       return { format: 'module', source: readFileSync(file), shortCircuit: true };
     },
   });

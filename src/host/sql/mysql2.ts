@@ -1,4 +1,4 @@
-/** SQL by mysql2, which is loaded at the first statement: most readings need it, `agent version` does not. */
+/** The `Sql` adapter. It loads mysql2 at the first statement, because commands like `agent version` do not need it. */
 import type { Connection, ConnectionOptions, TypeCastField } from 'mysql2/promise';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -21,10 +21,10 @@ const cast = (field: TypeCastField): string | number | null => {
 
 const optionsFor = (endpoint: SqlEndpoint, tls: boolean, ctx: CallContext): ConnectionOptions => {
   const common: ConnectionOptions = {
-    // Nothing is prepared here, and by default each connection makes room for 16 000 statements: half a megabyte.
+    // Nothing is prepared here. By default each connection allocates half a megabyte for 16 000 statements.
     maxPreparedStatements: 1,
     typeCast: (field: TypeCastField) => cast(field),
-    // The deadline around it all is the one that counts; this one only frees the socket.
+    // The caller's overall deadline is what counts. This timeout only frees the socket.
     connectTimeout: Number.isFinite(ctx.deadlineMs) ? Math.max(1, ctx.deadlineMs) : 10_000,
   };
   if ('socket' in endpoint) {
@@ -32,7 +32,7 @@ const optionsFor = (endpoint: SqlEndpoint, tls: boolean, ctx: CallContext): Conn
   }
   const { host, port, credential } = endpoint;
   const login = { host, port, user: credential.username, password: reveal([credential.password]) };
-  // Servers make their own certificates; TLS here is against listening, identity is the login's matter.
+  // Servers use self-signed certificates. TLS only prevents eavesdropping; identity is left to the login.
   return {
     ...common,
     ...login,
@@ -40,15 +40,15 @@ const optionsFor = (endpoint: SqlEndpoint, tls: boolean, ctx: CallContext): Conn
   };
 };
 
-/** CommonJS: bundled, its names are on the default export alone. */
+/** mysql2 is CommonJS. In a bundle, its names are only on the default export. */
 const client = async () => {
   const { default: mysql2 } = await import('mysql2/promise');
-  // It keeps a parser for each kind of answer and makes room for 15 000 at once; a host asks for a few dozen.
+  // mysql2 caches a parser per kind of result and preallocates 15 000 slots. A host needs a few dozen.
   mysql2.setMaxParserCache(256);
   return mysql2;
 };
 
-/** TLS where the server offers it. It says so before any password is sent. */
+/** Uses TLS if the server offers it. The server announces that before any password is sent. */
 const connect = async (endpoint: SqlEndpoint, ctx: CallContext): Promise<Connection> => {
   const mysql2 = await client();
   try {
@@ -68,14 +68,14 @@ const one = async (
 ): Promise<readonly Row[]> => {
   try {
     const [rows] = await connection.query(reveal(statement));
-    // What is no SELECT answers a header instead of rows.
+    // A statement without a result set returns a header instead of rows.
     return Array.isArray(rows) ? (rows as readonly Row[]).map((row) => ({ ...row })) : [];
   } catch (error) {
     throw statementTrouble(endpoint, statement, error);
   }
 };
 
-/** Closes the socket at once when the caller leaves: a hanging server gets no polite goodbye. */
+/** Destroys the socket at once when the caller aborts, because an orderly close would wait for a hung server. */
 const talk = async (
   endpoint: SqlEndpoint,
   statements: readonly Text[],
@@ -83,7 +83,7 @@ const talk = async (
 ): Promise<readonly (readonly Row[])[]> => {
   const connection = await connect(endpoint, ctx);
   const destroy = (): void => connection.destroy();
-  // An error between two statements belongs to the next one, not to the process.
+  // An error between two statements must fail the next statement, not crash the process.
   connection.on('error', () => undefined);
   if (ctx.signal.aborted) destroy();
   ctx.signal.addEventListener('abort', destroy, { once: true });

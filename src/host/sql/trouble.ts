@@ -1,4 +1,4 @@
-/** What a failed connection or statement means, without a byte of a statement's secret. */
+/** Turns a failed connection or statement into a ProviderError, without revealing any secret in the statement. */
 import { ProviderError, type ProviderFault } from '../../model/errors.ts';
 import { describeText, hasSecret, type Text } from '../../model/secret.ts';
 import type { SqlEndpoint } from './port.ts';
@@ -43,7 +43,7 @@ const away = new Set([
   'EACCES',
 ]);
 
-/** The server's own answers have a number; what the network says has only a code. */
+/** Errors from the server have an errno. Network errors have only a code. */
 const faultOf = (cause: Cause, sent: boolean): ProviderFault => {
   if (denied.has(cause.code)) return 'denied';
   if (cause.code === 'ETIMEDOUT') return 'timeout';
@@ -62,8 +62,8 @@ const remedies: { readonly [fault in ProviderFault]?: string } = {
 const label = (cause: Cause): string => [cause.code || 'error', cause.errno ?? ''].join(' ').trim();
 
 /**
- * The server echoes parts of a statement that it does not understand, cut anywhere: with a secret in the
- * statement its words are left out, and only its code is told.
+ * The server echoes arbitrary parts of a statement that it cannot parse. So if the statement contains a secret, only the
+ * error code is reported, not the server's message.
  */
 export const statementTrouble = (endpoint: SqlEndpoint, statement: Text, error: unknown): ProviderError => {
   const cause = causeOf(error);
@@ -73,7 +73,7 @@ export const statementTrouble = (endpoint: SqlEndpoint, statement: Text, error: 
   return new ProviderError(fault, `${nameOf(endpoint)}: ${shown}: ${said}`, remedies[fault] ?? '');
 };
 
-/** Nothing was sent yet but the login. */
+/** For a failure when only the login has been sent. */
 export const connectTrouble = (endpoint: SqlEndpoint, error: unknown): ProviderError => {
   const cause = causeOf(error);
   const fault = faultOf(cause, false);

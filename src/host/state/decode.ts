@@ -1,4 +1,4 @@
-/** state.json from text, checked by hand: the state is read at every start, and a schema library costs more than it. */
+/** Decodes state.json. It is validated by hand, because it is read at every start and a schema library costs more. */
 import { isFields, parseJson } from '../../lib/json.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { AgentState } from '../../model/state.ts';
@@ -63,7 +63,7 @@ const isClosed = (value: unknown): boolean =>
   Array.isArray(value['epochs']) &&
   value['epochs'].every((epoch) => typeof epoch === 'number');
 
-/** The first thing that is wrong, or undefined. */
+/** The name of the first invalid field, or undefined. */
 const problem = (value: { readonly [key: string]: unknown }): string | undefined => {
   const checks: readonly (readonly [string, boolean])[] = [
     ['loaded', entriesAre(value['loaded'], isLoaded)],
@@ -85,7 +85,7 @@ const problem = (value: { readonly [key: string]: unknown }): string | undefined
   return checks.find(([, fine]) => !fine)?.[0];
 };
 
-/** Why a text is no state. `newer` is kept as it is and acted upon by nobody. */
+/** The state, or why the text is unusable. A `newer` file is left unchanged, and the agent does not act on it. */
 export type Decoded =
   | { readonly kind: 'state'; readonly state: AgentState }
   | { readonly kind: 'newer'; readonly version: string }

@@ -10,7 +10,7 @@ import type { StateStore } from './port.ts';
 
 const keepCopy = async (path: string): Promise<string> => {
   const copy = `${path}.broken`;
-  // The first copy is the one worth having; later ones would be of the same file.
+  // Only the first copy is kept. Later ones would be of the same file.
   await copyFile(path, copy, constants.COPYFILE_EXCL).catch(() => undefined);
   return copy;
 };

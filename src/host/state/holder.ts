@@ -1,19 +1,19 @@
-/** The agent's state in memory and on disk: changed by one at a time, saved only when it differs. */
+/** Holds the agent's state in memory and saves it to disk. Changes apply one at a time; an unchanged state is not saved. */
 import { isDeepStrictEqual } from 'node:util';
 import type { AgentState } from '../../model/state.ts';
 import type { StateStore } from './port.ts';
 
 export type Change = (state: AgentState) => AgentState;
 
-/** What has resolved is on disk. */
+/** When the promise of `update` resolves, the change is on disk. */
 export interface StateHolder {
   readonly now: () => AgentState;
-  /** What is on disk: only that may be told to others. */
+  /** The state that is on disk. Only this may be reported to other agents. */
   readonly saved: () => AgentState;
   readonly update: (change: Change) => Promise<void>;
 }
 
-/** Changes that come while one save runs share the next one. */
+/** Changes that arrive during a save are written together by the next save. */
 export const stateHolder = (store: StateStore, initial: AgentState): StateHolder => {
   let state = initial;
   let saved = initial;
@@ -33,7 +33,7 @@ export const stateHolder = (store: StateStore, initial: AgentState): StateHolder
     return running;
   };
   const queue = (): Promise<void> => {
-    // First: between the end of one save and the start of the queued one nothing else may start.
+    // Checked first: no other save may start between the end of one save and the start of the queued one.
     if (next !== undefined) return next;
     if (running === undefined) return run();
     next = running

@@ -1,4 +1,4 @@
-/** Which commands systemd would run for a unit, whatever its drop-ins have made of them. */
+/** Reads the commands that systemd would run for a unit, with its drop-ins applied. */
 import type { CallContext } from '../../model/call.ts';
 import type { UnitCommands } from '../../model/units.ts';
 import { blocksOf, loadOf } from './show.ts';
@@ -8,7 +8,7 @@ const properties = ['LoadState', 'ExecStart', 'ExecStopPost'] as const;
 /** An argument may have several lines. */
 const nextProperty = new RegExp(`\\n(?=(?:${properties.join('|')})=)`);
 
-/** Of `{ path=/bin/a ; argv[]=/bin/a b ; ignore_errors=no ; … }`. A command in words of a newer systemd is one all the same. */
+/** Parses `{ path=/bin/a ; argv[]=/bin/a b ; ignore_errors=no ; … }`. A newer systemd's format is returned whole. */
 const argvOf = (value: string): string => / ; argv\[\]=(.*?) ; ignore_errors=/s.exec(value)?.[1] ?? value;
 
 const commandsOf = (block: string): UnitCommands => {

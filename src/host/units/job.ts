@@ -1,4 +1,4 @@
-/** One job of systemd: enqueued without waiting, then awaited by what the unit became. */
+/** Runs one systemd job: enqueues it with --no-block, then polls the unit's state for the result. */
 import type { CallContext } from '../../model/call.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Clock } from '../clock/port.ts';
@@ -8,13 +8,13 @@ import { type Systemctl, show } from './systemctl.ts';
 
 export type Verb = 'start' | 'stop' | 'restart' | 'reload';
 
-/** ms between two looks: quick at first, because most jobs are. */
+/** Ms between polls. They are short at first, because most jobs are quick. */
 const LOOKS: readonly number[] = [20, 40, 80, 120];
 const SLOW_LOOK = 200;
 /** Lines of the journal that go with a failure. */
 const JOURNAL_LINES = 15;
 
-/** systemd tells a job's result only to who listened on the bus; afterwards the unit's own state says it. */
+/** systemd reports a job's result only to listeners on D-Bus. So the result is derived from the unit's state. */
 export const resultOf = (verb: Verb, { state, reloadResult }: Shown): string => {
   if (verb === 'stop') {
     return state.active === 'inactive' || state.active === 'failed' ? 'done' : 'canceled';
@@ -28,7 +28,7 @@ export const resultOf = (verb: Verb, { state, reloadResult }: Shown): string => 
   return 'done';
 };
 
-/** A oneshot that did its work and a unit whose dependency failed are both just inactive; the journal knows. */
+/** A finished oneshot and a unit whose dependency failed are both inactive. The journal tells them apart. */
 const refinedBy = (result: string, { state }: Shown, journal: readonly string[]): string => {
   if (result !== 'done' || state.active !== 'inactive') return result;
   return /: Job \S+ failed with result '(\w+)'/.exec(journal.at(-1) ?? '')?.[1] ?? result;
@@ -46,7 +46,7 @@ const one = async (tools: Tools, unit: string, ctx: CallContext): Promise<Shown>
   return shown;
 };
 
-/** A service between two tries of Restart= has no job, and is not there yet either. */
+/** A service between two attempts of Restart= has no job, but is not running yet either. */
 const settled = (verb: Verb, { busy, state }: Shown): boolean =>
   !busy && (verb === 'stop' || (state.active !== 'deactivating' && state.active !== 'reloading'));
 

@@ -1,6 +1,6 @@
 /**
- * One look at systemd for all who ask in the same moment. Each look costs a process here and milliseconds of systemd's own time,
- * and the profiles of a host and its plan ask for the same few units in each pass.
+ * Shares one query of systemd among callers that ask at about the same time. Each query costs a process and milliseconds of
+ * systemd's time, and the profiles and the plan ask for the same few units in every pass.
  */
 import { withDeadline } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -8,11 +8,11 @@ import type { UnitState } from '../../model/units.ts';
 import type { Clock } from '../clock/port.ts';
 import type { Units } from './port.ts';
 
-/** ms for which a look counts as the present, within one pass. What the agent itself does to a unit ends it at once. */
+/** How long a result is reused within a pass, in ms. Any action of the agent on a unit invalidates it at once. */
 const freshMs = 500;
-/** ms for which a unit is looked at along with others after somebody asked for it. */
+/** After somebody asks for a unit, it is included in other queries for this many ms. */
 const alongMs = 10_000;
-/** ms that one look may take: whoever has less time leaves, and it goes on for the others. */
+/** The timeout of one query, in ms. A caller with a shorter deadline gives up, and the query continues for the others. */
 const lookMs = 5_000;
 
 interface Look {
@@ -21,11 +21,11 @@ interface Look {
 }
 
 export interface SharedUnits {
-  /** For what acts on units: it always sees them as they are. */
+  /** For callers that act on units: never cached. */
   readonly units: Units;
-  /** For what only reads. */
+  /** For callers that only read: shares recent results. */
   readonly seen: Units;
-  /** Whoever reads from now on sees what is: something else may have changed it. */
+  /** Drops the shared results, because something else may have changed the units. */
   readonly forget: () => void;
 }
 
@@ -65,7 +65,7 @@ class Looks {
       .then((found) => new Map(found.map((state) => [state.name, state] as const)));
     const look = { at: now, states };
     for (const name of names) this.#looks.set(name, look);
-    // Who asks after a failure has a look of its own.
+    // A failed query is not reused.
     states.catch(() => {
       for (const name of names) if (this.#looks.get(name) === look) this.#looks.delete(name);
     });
@@ -74,7 +74,10 @@ class Looks {
 
 export const shareLooks = (units: Units, clock: Pick<Clock, 'now'>): SharedUnits => {
   const looks = new Looks(units, clock);
-  /** Who read in the middle of it has read neither what was nor what is. */
+  /**
+   * Drops the shared results before and after an action. A result read during the action is neither the old nor the new
+   * state.
+   */
   const around =
     <A extends readonly unknown[], R>(act: (...args: A) => Promise<R>) =>
     async (...args: A): Promise<R> => {

@@ -1,4 +1,4 @@
-/** Units below another root: their files can be enabled and disabled, and nothing runs. */
+/** The `Units` adapter for a root other than `/`. Units can be enabled and disabled there, but not run. */
 import type { CallContext } from '../../model/call.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { LoadState, UnitState } from '../../model/units.ts';
@@ -33,7 +33,7 @@ export const offlineUnits = (root: string, processes: Processes): Units => {
     );
   };
   const one = async (name: string, ctx: CallContext): Promise<UnitState> => {
-    // is-enabled exits 1 for `disabled` and for a missing unit alike; only the word tells them apart.
+    // is-enabled exits with 1 both for `disabled` and for a missing unit. Only its output tells them apart.
     const result = await processes.run(
       ['systemctl', `--root=${root}`, 'is-enabled', '--', name],
       {},
@@ -43,7 +43,7 @@ export const offlineUnits = (root: string, processes: Processes): Units => {
   };
   return {
     states: (names, ctx) => Promise.all(names.map((name) => one(name, ctx))),
-    // Nothing runs them.
+    // No systemd runs these units, so they have no commands.
     commands: async (names, ctx) =>
       (await Promise.all(names.map((name) => one(name, ctx)))).map(({ load }) => ({
         load,

@@ -1,3 +1,4 @@
+/** The port for querying and controlling systemd units. */
 import type { CallContext } from '../../model/call.ts';
 import type { UnitCommands, UnitState } from '../../model/units.ts';
 
@@ -13,7 +14,7 @@ export interface JobResult {
 export interface Units {
   /** All of them in one call. A name that systemd does not know has `load: 'not-found'`. */
   states(names: readonly string[], ctx: CallContext): Promise<readonly UnitState[]>;
-  /** All of them in one call, as systemd has them in force, with their drop-ins. */
+  /** Reads all units in one call, as systemd has loaded them, with their drop-ins. */
   commands(names: readonly string[], ctx: CallContext): Promise<readonly UnitCommands[]>;
   /** Starts, stops, …: enqueued with --no-block and awaited by its result. */
   start(unit: string, ctx: CallContext): Promise<JobResult>;

@@ -1,4 +1,4 @@
-/** The answer of `systemctl show`, one block of properties for each name asked, in their order. */
+/** Parses the output of `systemctl show`: one block of properties for each unit, in the order asked. */
 import type { ActiveState, LoadState, UnitState } from '../../model/units.ts';
 
 export const properties = [
@@ -19,7 +19,7 @@ export const properties = [
 
 type Block = ReadonlyMap<string, string>;
 
-/** What the port tells, and what only waiting for a job needs. */
+/** A unit's state, plus the fields that are only needed to wait for a job. */
 export interface Shown {
   readonly state: UnitState;
   /** A job is queued or runs. */
@@ -44,7 +44,7 @@ export const parseTimestamp = (text: string): number | undefined => {
   return Date.parse(`${found[1]}T${found[2]}Z`) + Number(found[3] ?? 0) * 1000;
 };
 
-/** One for each name, in their order. An argument of a command may have empty lines, too. */
+/** One block for each name, in order. A command's argument may contain empty lines too. */
 export const blocksOf = (names: readonly string[], text: string): readonly string[] => {
   const blocks = text.split(/\n\n(?=\w+=)/).filter((block) => block.trim() !== '');
   if (blocks.length === names.length) return blocks;
@@ -56,7 +56,7 @@ const propertiesOf = (block: string): Block => {
   return new Map(lines.map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]));
 };
 
-/** Words of a systemd newer than this agent: not usable, and said so, rather than taken for stopped. */
+/** An unknown load state, from a newer systemd, is reported as `error`. It must not be taken for a stopped unit. */
 export const loadOf = (word: string): LoadState => loadStates.find((state) => state === word) ?? 'error';
 
 /** A unit without processes (a timer, a target) started when it became active. */

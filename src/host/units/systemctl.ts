@@ -1,11 +1,11 @@
-/** Calls of systemctl, with its refusals in words. */
+/** Runs systemctl, and turns its failures into messages with a remedy. */
 import type { CallContext } from '../../model/call.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { complaint, succeeded } from '../processes/failed.ts';
 import type { Processes } from '../processes/port.ts';
 import { parseShow, properties, type Shown } from './show.ts';
 
-/** ms that one call may take: systemd itself answers in a few. */
+/** The timeout of one call, in ms. systemd normally answers in a few ms. */
 const CALL_MS = 15_000;
 
 export const bounded = (ctx: CallContext): CallContext => ({

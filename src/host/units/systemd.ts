@@ -1,4 +1,4 @@
-/** The running systemd of this machine. */
+/** The `Units` adapter for this machine's running systemd. */
 import type { CallContext } from '../../model/call.ts';
 import type { Clock } from '../clock/port.ts';
 import { succeeded } from '../processes/failed.ts';
@@ -20,7 +20,7 @@ const journalBy =
       `--unit=${unit}`,
     ];
     const result = await processes.run(argv, {}, bounded(ctx));
-    // A journal that cannot be read must not hide the failure that it was to explain.
+    // An unreadable journal must not hide the failure that it was meant to explain.
     if (!succeeded(result)) return [];
     return result.stdout.split('\n').filter((line) => line.trim() !== '');
   };

@@ -7,7 +7,7 @@ import { complaint, succeeded } from '../processes/failed.ts';
 import type { Processes } from '../processes/port.ts';
 import type { Users } from './port.ts';
 
-/** useradd(8): the name is in use. Somebody else, a package perhaps, was quicker: it is as wanted. */
+/** useradd's exit code for a name in use. Something else, perhaps a package, created the user first, which is fine. */
 const EXISTS = 9;
 
 const useradd = (home: string): readonly string[] => [
