@@ -1,4 +1,4 @@
-/** Every AWS action that the code calls, by port and provider: `callAws` takes no other. */
+/** Every AWS action that the code calls, by port and provider. No other action can be called. */
 
 export const iamActions = {
   cloud: {
@@ -35,7 +35,7 @@ export const iamActions = {
     ],
     directory: [],
   },
-  // An operator's, for `agent compact`: no host has them all.
+  // For an operator who runs `agent compact`. No host has all of these.
   compaction: {
     'aws-asg': ['autoscaling:DescribeAutoScalingGroups', 'ec2:DescribeInstances'],
     ssm: ['ssm:DeleteParameters', 'ssm:GetParametersByPath', 'ssm:PutParameter'],
@@ -49,7 +49,7 @@ type ActionsOf<Port> = Port extends { readonly [provider: string]: readonly (inf
 
 export type IamAction = ActionsOf<Table[keyof Table]>;
 
-/** What of a configuration decides which actions it needs. */
+/** The parts of a configuration that decide which actions it needs. */
 export interface Providers {
   readonly cluster: {
     readonly provider: keyof Table['cloud'];
@@ -69,11 +69,11 @@ export const hooksOf = ({
 }: Pick<Providers['cluster'], 'launchHook' | 'terminationHook'>): readonly string[] =>
   [launchHook, terminationHook].filter((name) => name !== undefined);
 
-/** Who removes no old backups needs no right to remove any. */
+/** A host that deletes no old backups needs no permission to delete. */
 export const backupActions = (removes: boolean): readonly IamAction[] =>
   iamActions.backups.s3.filter((action) => removes || action !== 's3:DeleteObject');
 
-/** The actions that a configuration needs, sorted. Those of backups are apart: each has a target of its own. */
+/** The actions that a configuration needs, sorted. Backup actions are listed separately, for each target. */
 export const actionsFor = (config: Providers): readonly IamAction[] =>
   [
     ...iamActions.cloud[config.cluster.provider],

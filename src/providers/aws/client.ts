@@ -1,4 +1,4 @@
-/** The AWS clients: loaded when first needed, one per region, each with time-outs and few attempts. */
+/** The AWS clients. They are loaded on first use, once per region, with timeouts and few attempts. */
 import { withDeadline } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
@@ -31,7 +31,7 @@ const lazy = <T>(make: () => Promise<T>): (() => Promise<T>) => {
 
 const build = (region: string, env: Environment) => {
   const settings = settingsFor(region, 3, env);
-  // A create must know of each attempt whether it may have had its effect: it repeats itself.
+  // Creates get no SDK retries. They retry by themselves, to know whether each attempt may have had an effect.
   const once = settingsFor(region, 1, env);
   return {
     region,
@@ -60,7 +60,7 @@ const build = (region: string, env: Environment) => {
 
 export type AwsClients = ReturnType<typeof build>;
 
-/** One region under one deadline: what an operation of several calls is given. */
+/** Access to one region under one deadline, for an operation that makes several calls. */
 export interface AwsSource {
   readonly clients: AwsClients;
   /** Rejects with a ProviderError, or with the caller's reason for aborting. */
@@ -70,7 +70,7 @@ export interface AwsSource {
 }
 
 export interface Aws {
-  /** `left` says what is left of the operation's deadline. Without a region the environment's is taken. */
+  /** `left` returns the rest of the operation's deadline. Without a region, the environment's is used. */
   source(region: string | undefined, left: () => CallContext): AwsSource;
 }
 
@@ -86,7 +86,7 @@ const regionOf = (region: string | undefined, env: Environment): string => {
 };
 
 export const createAws = (env: Environment = process.env): Aws => {
-  // The SDK's own credential provider would else fall back to metadata v1 when a token is refused.
+  // Otherwise the SDK's credential provider would fall back to IMDSv1 when a token is refused.
   process.env.AWS_EC2_METADATA_V1_DISABLED = 'true';
   const regions = new Map<string, AwsClients>();
   const clientsIn = (region: string): AwsClients => {

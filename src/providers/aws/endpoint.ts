@@ -1,4 +1,4 @@
-/** Where a service is asked, for messages: the SDK itself reads the same variables. */
+/** Works out a service's endpoint, for messages only. The SDK reads the same variables by itself. */
 import type { IamAction } from './actions.ts';
 import { partitionOf } from './partition.ts';
 
@@ -13,7 +13,7 @@ const variables: { readonly [service: string]: string } = {
   s3: 'AWS_ENDPOINT_URL_S3',
 };
 
-/** Their addresses differ by service and region: the SDK alone knows them. */
+/** The addresses of these variants differ by service and region, and only the SDK knows them. */
 const variants = { AWS_USE_FIPS_ENDPOINT: 'FIPS', AWS_USE_DUALSTACK_ENDPOINT: 'dual-stack' } as const;
 
 const ownEndpoint = (service: string, region: string, env: Environment): string => {

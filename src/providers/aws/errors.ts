@@ -1,4 +1,4 @@
-/** What an SDK error means to a person. Pure. */
+/** Turns an error of the AWS SDK into a message with a remedy. Pure. */
 import { DeadlineExceeded } from '../../lib/deadline.ts';
 import { ProviderError, type ProviderFault } from '../../model/errors.ts';
 import type { IamAction } from './actions.ts';
@@ -6,17 +6,17 @@ import type { IamAction } from './actions.ts';
 export interface AwsCall {
   readonly action: IamAction;
   readonly endpoint: string;
-  /** The variable that names a proxy on the way there. */
+  /** The name of the environment variable that sets a proxy for this endpoint. */
   readonly proxy?: string | undefined;
 }
 
-/** As far as one can tell from outside: the SDK's errors are not all of one class. */
+/** The fields of an SDK error, read by shape, because the SDK's errors have no common class. */
 interface Shape {
   readonly name: string;
   readonly message: string;
   readonly code: string;
   readonly status: number;
-  /** The service itself said so; other errors may quote a response body and are never shown. */
+  /** The error came from the service. Other errors may quote a response body, so their message is never shown. */
   readonly fromService: boolean;
 }
 
@@ -85,7 +85,7 @@ const remedies: { readonly [F in ProviderFault]: (call: AwsCall) => string } = {
   doubt: () => 'nothing to do: it is read again before anything follows from it',
 };
 
-/** Where the right to the action itself would not help: by AWS's name or words for the error. */
+/** Remedies for errors that allowing the action would not fix. They are matched by AWS's error name or message. */
 const otherCauses: readonly (readonly [RegExp, (call: AwsCall) => string])[] = [
   [
     /^CredentialsProviderError:/,
@@ -125,8 +125,8 @@ const remedyFor = ({ name, message }: Shape, fault: ProviderFault, call: AwsCall
   (otherCauses.find(([words]) => words.test(`${name}: ${message}`))?.[1] ?? remedies[fault])(call);
 
 /**
- * The error that a person reads: action, endpoint, what was said, remedy. It has no cause, because an SDK error
- * may quote a response in which a secret stands.
+ * The error for an operator: action, endpoint, message and remedy. It has no `cause`, because an SDK error may quote a
+ * response that contains a secret.
  */
 export const toProviderError = (error: unknown, call: AwsCall): ProviderError => {
   const shape = shapeOf(error);
@@ -138,7 +138,7 @@ export const toProviderError = (error: unknown, call: AwsCall): ProviderError =>
   );
 };
 
-/** Whether asking again may help without anybody doing anything. */
+/** Whether the error is transient, so that a retry may succeed. */
 export const isPassing = (error: unknown): boolean =>
   ['throttled', 'unreachable', 'timeout'].includes(faultOf(error, shapeOf(error)));
 
@@ -146,8 +146,8 @@ export const isPassing = (error: unknown): boolean =>
 export const nameOf = (error: unknown): string => (error instanceof Error ? error.name : '');
 
 /**
- * Whether a failed change certainly did not happen: AWS refused it, or it never left this host. Anything else
- * may have had its effect.
+ * Whether a failed change certainly did not happen: AWS refused it, or the request never left this host. After any other
+ * failure it may have happened.
  */
 export const surelyWithoutEffect = (error: unknown): boolean => {
   const { status, code, name } = shapeOf(error);

@@ -1,4 +1,4 @@
-/** Lists that come in pages. */
+/** Reads paginated lists. */
 import { ProviderError } from '../../model/errors.ts';
 
 export interface Page<Item> {
@@ -6,7 +6,7 @@ export interface Page<Item> {
   readonly next: string | undefined;
 }
 
-/** Follows tokens to the end. A page may be empty and still have a next one; the same token twice is no answer. */
+/** Follows tokens to the end. An empty page may still have a next one. A repeated token is an error. */
 export const allPages = async <Item>(
   what: string,
   read: (token: string | undefined) => Promise<Page<Item>>,

@@ -1,11 +1,11 @@
-/** AWS's partitions, each with names of its own for resources and addresses. A test holds them to the SDK's table. Pure. */
+/** AWS's partitions, with the ARN name and domain of each. A test compares them with the SDK's table. Pure. */
 
 export interface Partition {
   readonly name: string;
   readonly domain: string;
 }
 
-/** By the beginning of their regions' names. */
+/** By the prefix of their region names. */
 const partitions: { readonly [beginning: string]: Partition } = {
   'cn-': { name: 'aws-cn', domain: 'amazonaws.com.cn' },
   'us-gov-': { name: 'aws-us-gov', domain: 'amazonaws.com' },

@@ -1,14 +1,14 @@
-/** The least policy for a host's instance profile: the table's actions, each with what its calls name. Pure. */
+/** Builds the least-privilege policy for a host's instance profile, with each action limited to its resources. Pure. */
 import { removableKinds } from '../roles/removable.ts';
 import { actionsFor, backupActions, type IamAction, iamActions, type Providers } from './actions.ts';
 import { partitionOf } from './partition.ts';
 
-/** What the calls of a configuration name; `*` stands for what only the host itself knows. */
+/** The resource names in a configuration. `*` stands for a name that only the running host knows. */
 export interface PolicyNames extends Providers {
   readonly cluster: Providers['cluster'] & { readonly name: string; readonly group?: string };
   readonly secrets: Providers['secrets'] & { readonly credentials: string };
   readonly roles: Providers['roles'] & { readonly path: string; readonly table: string };
-  /** Buckets for backups, each with the folders of this cluster's own. */
+  /** The backup buckets, each with this cluster's folders. */
   readonly buckets?: readonly Bucket[];
   /** Absent: in any region of AWS's main partition. */
   readonly region?: string | undefined;
@@ -29,7 +29,7 @@ interface Scope {
   };
 }
 
-/** What a service asks of KMS in the host's name, where a key of the customer's encrypts what it stores. */
+/** KMS actions that a service calls on the host's behalf, if a customer managed key encrypts its data. */
 type KeyAction = 'kms:Decrypt' | 'kms:GenerateDataKey';
 
 export interface Statement extends Scope {
@@ -48,10 +48,10 @@ const arn = ({ region = '*' }: PolicyNames, service: string, resource: string): 
 const recordOf = ({ roles, cluster }: PolicyNames): string =>
   `${roles.path.replace(/\/+$/, '')}/${cluster.name}/*`;
 
-/** AWS has no narrower resource for them. */
+/** AWS has no resource-level permissions for these Describe actions. */
 const group = (): Scope => ({ Sid: 'ReadGroup', Resource: '*' });
 
-/** Hooks have no names of their own here: each is its group's. */
+/** A lifecycle hook has no ARN of its own in a policy. The resource is its group. */
 const hook = (names: PolicyNames): Scope => ({
   Sid: 'LeaveGroup',
   Resource: arn(
@@ -61,7 +61,7 @@ const hook = (names: PolicyNames): Scope => ({
   ),
 });
 
-/** Secrets Manager puts a dash and six characters behind each name. */
+/** Secrets Manager appends a dash and six characters to each name. */
 const secret = (names: PolicyNames): Scope => {
   const { credentials } = names.secrets;
   const Resource = credentials.startsWith('arn:')
@@ -91,7 +91,7 @@ const files = (names: PolicyNames): Scope => ({
   Resource: inFolders(names).map((folder) => `${bucketArn(names)}/${folder}`),
 });
 
-/** By action: one that the table has and this lacks does not compile. */
+/** The scope of each action. An action in `iamActions` that is missing here is a compile error. */
 const scopes: { readonly [A in IamAction]: (names: PolicyNames) => Scope } = {
   'autoscaling:DescribeAutoScalingGroups': group,
   'autoscaling:DescribeAutoScalingInstances': group,
@@ -102,7 +102,7 @@ const scopes: { readonly [A in IamAction]: (names: PolicyNames) => Scope } = {
   'ssm:GetParameter': readParameters,
   'ssm:GetParameters': readParameters,
   'ssm:GetParametersByPath': readParameters,
-  // What stands in the record stays as it is: not even this host may change it.
+  // Record entries must never change, so not even this host may overwrite one.
   'ssm:PutParameter': (names) => ({
     Sid: 'AddToRecord',
     Resource: parameters(names),
@@ -132,7 +132,7 @@ const scopes: { readonly [A in IamAction]: (names: PolicyNames) => Scope } = {
     Resource: bucketArn(names),
     Condition: { StringLike: { 's3:prefix': inFolders(names) } },
   }),
-  // AWS has no condition for what it lists.
+  // AWS has no prefix condition for this action.
   's3:ListBucketMultipartUploads': (names) => ({ Sid: 'ListUploads', Resource: bucketArn(names) }),
 };
 
@@ -147,7 +147,7 @@ const statementsOf = (actions: readonly IamAction[], names: PolicyNames): readon
   });
 };
 
-/** Nobody tells which key it is: any, but only through that service and for that resource. */
+/** The key is not known, so any key is allowed, but only through that service and for that resource. */
 const keyUse = (
   names: PolicyNames,
   service: string,
@@ -165,7 +165,7 @@ const decryptSecret = (names: PolicyNames): Statement => ({
   ...keyUse(names, 'secretsmanager', { 'kms:EncryptionContext:SecretARN': secret(names).Resource }),
 });
 
-/** S3 names the object to KMS, or with a bucket key the bucket. */
+/** S3 passes the object's ARN to KMS as the encryption context, or the bucket's ARN with a bucket key. */
 const encryptBackups = (names: PolicyNames): Statement => ({
   Sid: 'EncryptBackups',
   Effect: 'Allow',
@@ -196,7 +196,7 @@ export const compactionPolicyFor = (names: PolicyNames): Policy => {
   const actions = [...(names.cluster.provider === 'aws-asg' ? cloud : []), ...ssm];
   const all = parameters(names);
   const resources: { readonly [Sid: string]: Scope['Resource'] } = {
-    // A reading is authorized on its path, which here is the cluster's own.
+    // A read by path is authorized on that path, which here is the cluster's own.
     ReadRecord: [all.slice(0, -'/*'.length), all],
     AddToRecord: `${all}/voters/*`,
   };

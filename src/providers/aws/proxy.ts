@@ -1,19 +1,19 @@
-/** The way to AWS through a proxy. The SDK reads no proxy variables; the instance metadata is never asked this way. */
+/** Reaches AWS through an HTTP proxy, since the SDK ignores proxy variables. The instance metadata is never proxied. */
 import { ProviderError } from '../../model/errors.ts';
 
 type Environment = { readonly [name: string]: string | undefined };
 
-/** As Node reads them: the lower case wins. */
+/** As in Node, the lower-case variable wins. */
 const variableFor = (scheme: string, env: Environment): string | undefined =>
   [`${scheme}_proxy`, `${scheme.toUpperCase()}_PROXY`].find((name) => env[name]);
 
-/** The variable by which an endpoint may be reached, for messages: its value may hold a password. */
+/** The name of the proxy variable for an endpoint. Messages show only the name: the value may hold a password. */
 export const proxyVariableOf = (endpoint: string, env: Environment): string | undefined =>
   variableFor(endpoint.startsWith('http:') ? 'http' : 'https', env);
 
 const addressIn = (name: string, env: Environment): string => {
   const value = env[name] ?? '';
-  // As curl takes it.
+  // As in curl, the scheme is optional.
   const address = value.includes('://') ? value : `http://${value}`;
   if (/^https?:$/.test(URL.parse(address)?.protocol ?? '')) return address;
   throw new ProviderError(
@@ -23,7 +23,10 @@ const addressIn = (name: string, env: Environment): string => {
   );
 };
 
-/** For the SDK's request handler; empty without a proxy. Whole agents: given options, it leaves them out for large uploads. */
+/**
+ * HTTP agents for the SDK's request handler; empty without a proxy. They are complete agents, because the SDK ignores agent
+ * options for large uploads.
+ */
 export const agentsFor = (env: Environment) => {
   const names = ['http', 'https'].flatMap((scheme) => variableFor(scheme, env) ?? []);
   if (names.length === 0) return {};

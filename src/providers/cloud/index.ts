@@ -1,4 +1,4 @@
-/** The cloud that the configuration names. */
+/** Creates the cloud provider that the configuration names. */
 import type { Clock } from '../../host/clock/port.ts';
 import type { Http } from '../../host/http/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
@@ -14,7 +14,7 @@ export interface CloudDeps {
   readonly aws: Aws;
   /** /etc/machine-id: tells static members apart. */
   readonly machineId?: string;
-  /** Ids of the last good list from before a restart: those that have left are asked for. */
+  /** Instance ids of the last good list before a restart. The cloud is asked about those that have left since. */
   readonly seen?: () => readonly string[];
   readonly tagsSeen?: AwsAsgOptions['tagsSeen'];
   readonly env?: { readonly [name: string]: string | undefined };

@@ -1,34 +1,35 @@
+/** The port to the cloud: identity, members, tags and lifecycle hooks. */
 import type { CallContext } from '../../model/call.ts';
 import type { Identity, MemberList } from '../../model/membership.ts';
 
-/** A member for whose word the cloud waits. */
+/** A member that a lifecycle hook is holding. */
 export interface Awaited {
   readonly instance: string;
   readonly region?: string;
   readonly group?: string;
 }
 
-/** What the cloud knows that waiting by. */
+/** The lifecycle hook that holds a member. */
 export interface Hook {
   readonly name: string;
   readonly rehearsed?: true;
-  /** It was completed for this member before: where the cloud waits by another hook only, there is nothing to do. */
+  /** This hook was already completed for the member. It is then no error if only another hook still holds it. */
   readonly again?: true;
 }
 
-/** Where this host runs, and with whom. Incomplete or empty answers are a ProviderError, never a list. */
+/** This host's identity and its cluster's members. An incomplete or empty answer is a ProviderError, never a list. */
 export interface Cloud {
   identify(ctx: CallContext): Promise<Identity>;
   /**
-   * Whether the cloud has begun to take this host away, by what the machine itself is told: it costs no call of the API, so it
-   * may be asked every few seconds.
+   * Whether the cloud has begun to terminate this host, according to the instance metadata. That costs no API call, so it
+   * may be polled every few seconds.
    */
   departs(ctx: CallContext): Promise<boolean>;
-  /** All pages, addresses by batched ids, sorted by id. */
+  /** All members, sorted by id. Reads every page, and looks up the addresses in batches. */
   members(identity: Identity, ctx: CallContext): Promise<MemberList>;
   /**
-   * Sets one tag of a member; may be repeated. A cloud without tags rejects with a ProviderError. `rehearsed`: only
-   * asks whether it might.
+   * Sets one tag of a member; idempotent. A cloud without tags rejects with a ProviderError. With `rehearsed`, it only tests
+   * the permission.
    */
   tag(
     member: { readonly instance: string; readonly region?: string },
@@ -36,10 +37,10 @@ export interface Cloud {
     ctx: CallContext,
   ): Promise<void>;
   /**
-   * Tells the cloud that it need not wait for a member any longer, one that leaves or one that is new. Rejects where it does
-   * not wait for this hook. `rehearsed`: only asks whether it might; the cloud goes on waiting for whom it waits.
+   * Completes the hook of a leaving or new member. Rejects if this hook is not holding the member. With `rehearsed`, it only
+   * tests the permission, and releases no member.
    */
   release(member: Awaited, hook: Hook, ctx: CallContext): Promise<void>;
-  /** Asks the cloud to wait for it once more as long as it would at most. Otherwise like `release`. */
+  /** Restarts the hook's timeout for the member. Otherwise like `release`. */
   prolong(member: Awaited, hook: Hook, ctx: CallContext): Promise<void>;
 }

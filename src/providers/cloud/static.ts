@@ -1,4 +1,4 @@
-/** A cluster whose members stand in the configuration: no cloud is asked, none can prove that one is gone. */
+/** The provider for members that are listed in the configuration. No cloud is asked, so nothing proves a member gone. */
 import { hostname, networkInterfaces } from 'node:os';
 import type { ClusterConfig, StaticMember } from '../../model/config.ts';
 import { ProviderError } from '../../model/errors.ts';
@@ -23,7 +23,7 @@ const looksLikeMachineId = (id: string): boolean => /^[0-9a-f]{32}$/.test(id);
 const listing = (members: readonly StaticMember[]): string =>
   members.map((m) => `${m.id} (${m.address})`).join(', ');
 
-/** By machine-id, else by address: the one entry of the list that is this machine. */
+/** Finds this machine among the members, by machine-id or else by address. */
 const findSelf = (cluster: ClusterConfig, local: Local): StaticMember => {
   const byId = cluster.members.find((m) => m.id === local.machineId);
   const self = byId ?? cluster.members.find((m) => local.addresses.includes(m.address));
@@ -33,7 +33,7 @@ const findSelf = (cluster: ClusterConfig, local: Local): StaticMember => {
       `none of the members of ${cluster.name} is this host: ${listing(cluster.members)}; its addresses are ${local.addresses.join(', ')}`,
       'add this host to cluster.members, by its private address',
     );
-  // An id that is a machine-id says which machine is meant: its address on another one is a stranger.
+  // An id that is a machine-id names one machine. Another machine at that address is not the member.
   if (byId === undefined && looksLikeMachineId(self.id) && local.machineId !== undefined)
     throw new ProviderError(
       'invalid',
@@ -50,7 +50,7 @@ const withoutHooks = (instance: string): ProviderError =>
     'remove cluster.termination_hook and cluster.launch_hook',
   );
 
-/** `local` is read at each call: an address may come late at boot. */
+/** `local` is read at each call, because an address may appear late during boot. */
 export const createStatic = (cluster: ClusterConfig, local: () => Local): Cloud => ({
   async identify(ctx) {
     ctx.signal.throwIfAborted();

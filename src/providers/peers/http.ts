@@ -1,4 +1,4 @@
-/** Asks the other members' agents, all at once: one that does not answer costs nobody else's answer. */
+/** Queries the other members' agents in parallel, so that one that does not answer does not affect the other answers. */
 import { randomBytes } from 'node:crypto';
 import type { Http } from '../../host/http/port.ts';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
@@ -42,26 +42,26 @@ const askOne = async (
     return silent('its answer is signed with another key: do both read the same version of the secret?');
   const status = decodeStatus(answer.body);
   if ('because' in status) return silent(status.because);
-  // An address that was given to a replacement answers in the replacement's name.
+  // A replacement that was given this address answers with its own instance id.
   if (status.instance !== peer.instance) return silent(`its address answers as ${status.instance}`);
   return { ...peer, status };
 };
 
 /**
- * Who did not answer in time the last time is waited for so long, ms: a host without power costs every pass. An agent answers from
- * memory. The question itself has all its time, so that a slow one is heard again.
+ * How long to wait for a peer that timed out last time, in ms. Otherwise a host without power would slow every pass. A live
+ * agent answers from memory. The request itself keeps its full deadline, so that a slow peer is noticed again.
  */
 const silentMs = 300;
 
-/** A host without power, once ARP has given it up. One that refuses the connection is there. */
+/** The errors for a host without power, once ARP has given up. A host that refuses the connection is up. */
 const absent = new Set(['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH']);
 
 const isSilence = ({ fault, cause }: ProviderError): boolean =>
   fault === 'timeout' || (cause instanceof Error && 'code' in cause && absent.has(String(cause.code)));
 
-/** Never rejects but with the caller's reason for aborting: who does not answer is told by `because`. */
+/** Rejects only if the caller aborts. A peer that does not answer gets a `because` instead of a status. */
 export const createHttpPeers = (options: HttpPeersOptions): Peers => {
-  /** Instances that did not answer in time when they were asked last. */
+  /** Instances that did not answer in time at the last request. */
   const silent = new Set<string>();
   const askInFull = async (question: Question, ctx: CallContext): Promise<PeerAnswer> => {
     const { instance, address } = question.peer;
@@ -82,7 +82,7 @@ export const createHttpPeers = (options: HttpPeersOptions): Peers => {
     const wasSilent = silent.has(instance);
     const asked = askInFull(question, ctx);
     if (!wasSilent) return asked;
-    // Nobody may wait for it any more when it ends.
+    // It may reject after the caller has stopped waiting for it.
     asked.catch(() => undefined);
     try {
       return await withDeadline({ ...ctx, deadlineMs: Math.min(ctx.deadlineMs, silentMs) }, () => asked);

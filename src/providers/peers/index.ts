@@ -1,4 +1,4 @@
-/** The way to the other agents. */
+/** Creates the client for the other agents. */
 import type { Http } from '../../host/http/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import { createHttpPeers } from './http.ts';

@@ -1,13 +1,14 @@
+/** The port for asking the other agents for their status. */
 import type { CallContext } from '../../model/call.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 
 export interface PeerQuestion {
-  /** Its loop comes round at once. */
+  /** Makes the peer start a cycle at once. */
   readonly wake: boolean;
-  /** The writer's epoch, where the answer is to prolong its lease: who answers remembers when. */
+  /** The writer's epoch, if the answer is meant to renew its lease. The peer remembers when it answered. */
   readonly lease?: number;
-  /** It looks at its server first, and tells what that does. */
+  /** The peer queries its server first, and reports what the server is doing. */
   readonly look?: true;
 }
 

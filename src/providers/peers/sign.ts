@@ -9,7 +9,7 @@ import type { SecretBundle } from '../../model/secret.ts';
 export const peerPurpose = 'peer';
 /** Answer header with the signature over nonce and body. */
 export const signatureHeader = 'x-hostkeel-signature';
-/** Request header with the signature over nonce and the word `wake`: nobody else may wake an agent. */
+/** Request header with a signature over the nonce and the word `wake`, so that only agents can wake an agent. */
 export const wakeHeader = 'x-hostkeel-wake';
 
 /** What a nonce looks like; the listener refuses others. */
@@ -26,11 +26,11 @@ const keyOf = (bundle: SecretBundle): string => {
   return reveal([credential.password]);
 };
 
-/** The use is signed too, so that an answer can never pass for a wake. */
+/** The purpose is signed too, so that an answer's signature is never valid for a wake-up. */
 const sign = (use: 'peer' | 'wake', nonce: string, body: string, bundle: SecretBundle): string =>
   createHmac('sha256', keyOf(bundle)).update(`hostkeel/${use}/1\n${nonce}\n${body}`).digest('hex');
 
-/** By bytes: a header may hold characters of more than one, which must not end in an exception. */
+/** Compares byte lengths: a header may hold multi-byte characters, which must not cause an exception. */
 const same = (a: string, b: string): boolean => {
   const [x, y] = [Buffer.from(a), Buffer.from(b)];
   return x.length === y.length && timingSafeEqual(x, y);
@@ -45,16 +45,16 @@ export const verifyPeer = (body: string, nonce: string, bundle: SecretBundle, si
 
 export const signWake = (nonce: string, bundle: SecretBundle): string => sign('wake', nonce, '', bundle);
 
-/** For the listener: whether a request's wake header was made by one who has the key. */
+/** For the listener: whether a request's wake header was signed with the key. */
 export const verifyWake = (nonce: string, bundle: SecretBundle, signature: string): boolean =>
   same(signWake(nonce, bundle), signature);
 
-/** Whom a copy of MySQL's data logs in as; undefined without such an entry. */
+/** The login for copying MySQL's data; undefined if the secret has no `replication` entry. */
 export const copyLoginOf = ({ credentials }: SecretBundle): CopyLogin | undefined => {
   const login = credentials['replication'];
   return login && { username: login.username, password: reveal([login.password]) };
 };
 
-/** What copies of data are encrypted with, 32 bytes in hex: of no use for anything else that agents say. */
+/** The key that encrypts copies of data, 32 bytes in hex. It is derived, and useless for other traffic between agents. */
 export const copyKeyOf = (bundle: SecretBundle): string =>
   Buffer.from(hkdfSync('sha256', keyOf(bundle), '', 'hostkeel/copy/1', 32)).toString('hex');

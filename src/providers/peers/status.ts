@@ -1,4 +1,4 @@
-/** A peer's body → PeerStatus: signed, but perhaps of another version. Pure. */
+/** Decodes a peer's answer into a PeerStatus. The body is signed, but may come from another version. Pure. */
 import { isFields, parseJson } from '../../lib/json.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 
@@ -15,7 +15,7 @@ const isGovernor: Check = (v) =>
   v.wants.every(isText) &&
   (v.ticket === undefined || isTicket(v.ticket));
 
-/** Shown and not acted upon: no word of a newer agent makes its answer worthless. */
+/** Effects are only displayed, so any `result` is accepted. A newer agent's value must not invalidate its answer. */
 const isEffect: Check = (v) => isFields(v) && typeof v.at === 'number' && isText(v.result);
 const isEffects: Check = (v) =>
   isFields(v) && Object.values(v).every((done) => isFields(done) && Object.values(done).every(isEffect));
@@ -27,7 +27,7 @@ const isAbsentOr =
 const hasTexts = (v: unknown, ...names: readonly string[]): boolean =>
   isFields(v) && names.every((name) => isText(v[name]));
 
-/** These are only shown: one that cannot be read is left out, and the rest of the answer counts. */
+/** Fields that are only displayed. An invalid one is dropped, and the rest of the answer still counts. */
 const shown: { readonly [K in 'about' | 'serving']: Check } = {
   about: (v) =>
     isFields(v) &&
@@ -76,7 +76,7 @@ const fields: { readonly [K in Exclude<keyof PeerStatus, keyof typeof shown>]-?:
 const isStatus = (value: unknown): value is PeerStatus =>
   isFields(value) && Object.entries(fields).every(([name, check]) => check(value[name]));
 
-/** The status, or why it is none. Fields that this version does not know are left alone. */
+/** The status, or why the body is not one. Fields that this version does not know are ignored. */
 export const decodeStatus = (body: string): PeerStatus | { readonly because: string } => {
   const value = parseJson(body);
   if (isStatus(value)) return readable(value);

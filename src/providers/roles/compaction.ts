@@ -1,10 +1,10 @@
-/** Compaction of a cluster's records: a plan from one reading, which may be old, and the steps that carry it out. */
+/** Compacts a cluster's records: makes a plan from one reading, which may be stale, and carries it out. */
 import { batches } from '../../lib/batches.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import type { StoreEntry } from './port.ts';
 import { type Contents, contentsOf, sealAt } from './removable.ts';
 
-/** The records of all incarnations of one cluster. Only an operator has this; agents remove nothing. */
+/** The records of all incarnations of one cluster. Only an operator uses this; agents delete nothing. */
 export interface Records {
   /** By incarnation. Any entry may be missing from it. */
   read(): Promise<ReadonlyMap<string, readonly StoreEntry[]>>;
@@ -16,9 +16,9 @@ export interface Records {
 
 export const removedAtOnce = 10;
 
-/** What is known of who may still use a record. */
+/** Tells who may still use a record. */
 export interface Users {
-  /** Who uses that incarnation by name, in words; undefined for nobody. */
+  /** A description of who uses that incarnation; undefined if nobody does. */
   userOf(incarnation: string): Promise<string | undefined>;
   /** `unknown`: the cloud says that there is no such instance. `unproved`: no cloud can be asked about it. */
   fateOf(instance: string): Promise<'exists' | 'terminated' | 'unknown' | 'unproved'>;
@@ -35,10 +35,13 @@ export interface RecordPlan {
   readonly remove: readonly string[];
 }
 
-/** EC2 knows neither an instance that ended over an hour ago nor, for a while, a new one. One that voted this long ago is not new; ms. */
+/**
+ * EC2 does not know an instance that ended over an hour ago, nor, for a while, a new one. An instance that became a voter
+ * this many ms ago cannot be new.
+ */
 const notNewMs = 24 * 3_600_000;
 
-/** The newest voters come first: in a cluster that lives, one question is enough. */
+/** Checks the newest voters first, so that one call is enough for a live cluster. */
 const whoMayVote = async ({ voters }: RoleRecord, users: Users, now: number): Promise<string | undefined> => {
   const isOld = now - Date.parse(voters.at(-1)?.at ?? '') >= notNewMs;
   const all = new Set(voters.toReversed().flatMap(({ members }) => members.map(({ instance }) => instance)));
@@ -86,8 +89,8 @@ export const planCompaction = async (
 };
 
 /**
- * Answers what was done. Only the create of the seal proves that the reading had the newest list of voters. It may be stopped at any
- * step: the next plan finds the seal and goes on.
+ * Returns what was done. Only a successful create of the seal proves that the reading had the newest list of voters. It can
+ * be interrupted at any step: the next plan finds the seal and continues.
  */
 export const compact = async (records: Records, plan: RecordPlan): Promise<RecordPlan> => {
   const { seal, ...rest } = plan;

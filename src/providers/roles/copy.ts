@@ -1,6 +1,6 @@
 /**
- * This host's copy of a long record. The agent of an open writer has seconds to start, and reading thousands of entries takes longer. It only
- * saves calls: one that is missing, damaged or of another record is none.
+ * A local cache of a long record. An open writer's agent has only seconds to start, and reading thousands of entries takes
+ * longer. The cache only saves calls. It is ignored if it is missing, damaged or from another record.
  */
 import { readFile } from 'node:fs/promises';
 import { replaceFile } from '../../host/files/atomic.ts';
@@ -17,11 +17,11 @@ export interface RecordCopy {
 
 export interface CopyPlace {
   readonly path: string;
-  /** Only the daemon does: commands that look change nothing. */
+  /** Only the daemon writes the cache. Read-only commands change nothing. */
   readonly writes: boolean;
 }
 
-/** For a disk that stands still, ms. */
+/** The timeout for loading, in case the disk has stalled, in ms. */
 const loadMs = 1_000;
 
 const isEntry = (value: unknown): value is StoreEntry =>

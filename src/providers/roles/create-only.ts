@@ -1,4 +1,4 @@
-/** A conditional create in AWS, repeated, that knows what may have happened. */
+/** Retries a conditional create in AWS, and tracks whether a failed attempt may have succeeded. */
 import type { Clock } from '../../host/clock/port.ts';
 import { backoffMs } from '../../lib/backoff.ts';
 import { ProviderError } from '../../model/errors.ts';
@@ -13,7 +13,7 @@ export interface Creation {
   readonly clock: Clock;
   /** Sends once, without a retry of its own; rejects with the SDK's error. */
   readonly send: (signal: AbortSignal) => Promise<unknown>;
-  /** The error by which the store says that there is an entry already. */
+  /** The name of the error with which the store reports that the entry exists. */
   readonly exists: string;
 }
 
@@ -28,8 +28,8 @@ const inDoubt = (creation: Creation, cause: unknown): ProviderError =>
   );
 
 /**
- * `created` or `exists`. Once an attempt may have had its effect, every later failure is ProviderError `doubt`;
- * so is an abort or a deadline while a request is under way.
+ * Returns `created` or `exists`. Once an attempt may have succeeded, every later failure is the ProviderError `doubt`. So is
+ * an abort or a timeout while a request is in flight.
  */
 export const createOnly = async (creation: Creation): Promise<'created' | 'exists'> => {
   let doubtful = false;

@@ -44,7 +44,7 @@ const get = async (source: AwsSource, options: DynamoOptions, key: string): Prom
   return answer.Item === undefined ? undefined : told(key, answer.Item.value?.S);
 };
 
-/** The end of a page is a key of the table; as a token it is carried as JSON. */
+/** DynamoDB marks the end of a page with a table key. It is passed as a JSON token. */
 const list = async (source: AwsSource, options: DynamoOptions): Promise<readonly StoreEntry[]> => {
   const action = 'dynamodb:Query';
   const { sdk, client } = await source.clients.dynamodb();
@@ -63,7 +63,7 @@ const list = async (source: AwsSource, options: DynamoOptions): Promise<readonly
   return found.map((item) => ({ key: item.sk?.S ?? '', value: item.value?.S ?? '' })).sort(byKey);
 };
 
-/** DynamoDB says that something is not there, and not what: it can only be the table, which the agent never makes. */
+/** DynamoDB does not say what was not found. It can only be the table, which the agent never creates. */
 const withTable = async <T>(table: string, answer: Promise<T>): Promise<T> => {
   try {
     return await answer;

@@ -8,7 +8,7 @@ import { bounded } from '../bounded.ts';
 import { byKey, checkedKey } from './key.ts';
 import type { RoleStore, StoreEntry } from './port.ts';
 
-/** Never part of a key. */
+/** The prefix of temporary files. No key can contain it. */
 const temporary = '.new-';
 
 const codeOf = (error: unknown): string =>
@@ -56,8 +56,8 @@ const writeWhole = async (path: string, value: string): Promise<void> => {
 };
 
 /**
- * A link to a complete, synced file: as exclusive as O_EXCL, but a crash never leaves an empty entry behind.
- * The directory is synced on `exists` too: the one who made it may have died before it was.
+ * Creates the entry as a hard link to a complete, synced file. That is as exclusive as O_EXCL, but a crash never leaves an
+ * empty entry. The directory is synced on `exists` too, because the entry's creator may have died before it synced.
  */
 const createFile = async (path: string, value: string): Promise<'created' | 'exists'> => {
   const directory = dirname(path);
@@ -103,7 +103,7 @@ const isAlive = (pid: number): boolean => {
   }
 };
 
-/** Drafts of processes that died while they created an entry: whoever may, takes them away. */
+/** Removes the drafts of processes that died while creating an entry, if permissions allow. */
 const sweep = async (drafts: readonly string[]): Promise<void> => {
   for (const draft of drafts) {
     const pid = Number(/\.new-(\d+)-/.exec(draft)?.[1]);
@@ -143,7 +143,7 @@ export const createFileStore = (prefix: string): RoleStore => {
       try {
         return await run(ctx, () => createFile(path, value));
       } catch (error) {
-        // Behind an abort or a deadline the write goes on.
+        // After an abort or a timeout, the write continues in the background.
         const goesOn = !(error instanceof ProviderError) || error.fault === 'timeout';
         throw goesOn ? inDoubt(path, error) : error;
       }

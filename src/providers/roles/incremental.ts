@@ -1,6 +1,7 @@
 /**
- * Reads a record of any length by a call or two: all of it once, then only what can come next. SSM gives ten entries a call, and 40 calls a second
- * to a whole account. Only for a store that lags anyway: nothing rests on what its answers lack (docs/roles.md, what a store proves).
+ * Reads a record of any length in one or two calls: in full once, and then only the keys that can come next. SSM returns ten
+ * entries per call, and allows 40 calls per second per account. Use this only for a store that lags anyway, where a missing
+ * entry proves nothing (docs/roles.md, what a store proves).
  */
 import { batches } from '../../lib/batches.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -14,30 +15,30 @@ import type { StoreEntry } from './port.ts';
 /** Entries of one call, asked for by page or by name. */
 export const pageSize = 10;
 
-/** Two ways to ask, for one reading and under its deadline. */
+/** The two kinds of query, by page and by name. They serve one reading and share its deadline. */
 export interface Questions {
   /** For messages. */
   readonly where: string;
   page(token: string | undefined): Promise<Page<StoreEntry>>;
-  /** Those of them that are there. */
+  /** The entries with these keys that exist. */
   named(keys: readonly string[]): Promise<readonly StoreEntry[]>;
 }
 
-/** Between two pages of the slow walk through all of it, which finds what no number foretells, ms. */
+/** Ms between two pages of a slow background walk through the record. It finds keys that cannot be predicted. */
 const walkMs = 60_000;
-/** For how long a host that may not ask by name reads whole records before it tries again, ms. */
+/** If reading by name is denied, whole records are read for this many ms before it is tried again. */
 const deniedMs = 60_000;
 
-/** From so many entries on a record is worth a copy. */
+/** A record with at least this many entries is cached on disk. */
 const longRecord = 100;
 
 const hasFault = (error: unknown, fault: ProviderError['fault']): boolean =>
   error instanceof ProviderError && error.fault === fault;
 
-/** Names in each reading that are left for what is less likely. */
+/** Names reserved in each reading for less likely keys. */
 const spareNames = 2;
 
-/** The newest epoch of a writer, else an epoch of another kind. Each has its time in it, so no other record has the same. */
+/** An entry that identifies the record: the newest writer epoch, or else another kind. Its timestamp makes it unique. */
 const witnessIn = (entries: readonly StoreEntry[]): StoreEntry | undefined =>
   newestOf('writer/', entries) ?? newestOf('slots/', entries) ?? newestOf('once/', entries);
 
@@ -52,10 +53,10 @@ export class IncrementalReader {
   readonly #mono: () => number;
   readonly #copy: RecordCopy | undefined;
   readonly #known = new Map<string, string>();
-  /** Said to exist, and not read yet. */
+  /** Keys that are known to exist, but were not read yet. */
   readonly #expected = new Set<string>();
   #wasWhole = false;
-  /** Where the first reading, and after it the walk, goes on. */
+  /** The page token at which the first reading, and later the walk, continues. */
   #token: string | undefined;
   #walkedMono = 0;
   #deniedMono = Number.NEGATIVE_INFINITY;
@@ -69,7 +70,7 @@ export class IncrementalReader {
     this.#mono = mono;
   }
 
-  /** The store has said that there is such an entry: the next reading asks for it. */
+  /** The store has reported that this entry exists, so the next reading asks for it. */
   expect(key: string): void {
     if (!this.#known.has(key)) this.#expected.add(key);
   }
@@ -88,7 +89,7 @@ export class IncrementalReader {
     return entries;
   }
 
-  /** It counts where the store has the same witness: somebody may have deleted the record, and a new one begun in its place. */
+  /** Loads the cache if the store has the same witness. The record may have been deleted and a new one begun. */
   async #takeCopy(questions: Questions, ctx: CallContext): Promise<void> {
     const entries = (await this.#copy?.load(ctx)) ?? [];
     const witness = witnessIn(entries);
@@ -104,7 +105,7 @@ export class IncrementalReader {
     this.#walkedMono = this.#mono();
   }
 
-  /** Answers whether any is news. */
+  /** Returns whether any entry is new. */
   #keep(entries: readonly StoreEntry[]): boolean {
     const before = this.#known.size;
     for (const { key, value } of entries) {
@@ -121,13 +122,13 @@ export class IncrementalReader {
       this.#token = page.next || undefined;
       return page;
     } catch (error) {
-      // A token does not hold for ever.
+      // Page tokens expire.
       if (hasFault(error, 'invalid')) this.#token = undefined;
       throw error;
     }
   }
 
-  /** A long record takes longer than one deadline, and is throttled on the way: the next try goes on where this one ended. */
+  /** A long record takes more than one deadline and gets throttled, so the next try continues where this one ended. */
   async #readFirst(questions: Questions): Promise<void> {
     const from = this.#token;
     await allPages(questions.where, (token) => this.#nextPage(questions, token ?? from));
@@ -140,11 +141,11 @@ export class IncrementalReader {
     const result = await this.#readNext(questions);
     if (result === 'read') return;
     this.#keep(await allPages(questions.where, questions.page));
-    // Only now: credentials that fail for a moment are denied, too, and a long record may never be read whole in time.
+    // Set only now: briefly failing credentials are also `denied`, and a full read of a long record may always time out.
     if (result === 'denied') this.#deniedMono = this.#mono();
   }
 
-  /** Undefined where a whole reading is as short, or the only way. What is less likely fills the calls, in turns. */
+  /** The keys to ask for; less likely ones fill the calls in turn. Undefined if a full read is as short, or needed. */
   #names(): readonly string[] | undefined {
     const isDenied = this.#mono() - this.#deniedMono < deniedMs;
     const next = isDenied ? undefined : nextKeys(this.#known);
@@ -158,7 +159,7 @@ export class IncrementalReader {
     return [...new Set([...first, ...inTurn])].slice(0, room);
   }
 
-  /** Unless it is `read`, the record has to be read whole instead. */
+  /** For any result but `read`, the caller must read the whole record instead. */
   async #readNext(questions: Questions): Promise<'read' | 'denied' | 'unforeseeable'> {
     for (let isNews = true; isNews; ) {
       const names = this.#names();
@@ -174,7 +175,7 @@ export class IncrementalReader {
     if (this.#mono() - this.#walkedMono < walkMs) return 'read';
     this.#walkedMono = this.#mono();
     await this.#nextPage(questions, this.#token).catch((error: unknown) => {
-      // The reading itself is done.
+      // A failed page of the walk is ignored, because the reading itself has succeeded.
       if (!(error instanceof ProviderError)) throw error;
     });
     return 'read';

@@ -1,4 +1,4 @@
-/** The role store that the configuration names. */
+/** Creates the role store that the configuration names. */
 import type { Clock } from '../../host/clock/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Aws } from '../aws/client.ts';

@@ -1,24 +1,24 @@
-/** Which entries a record can get next: its keys are numbered, and its entries never change. Pure. */
+/** Predicts which keys a record can get next. That works because keys are numbered and entries never change. Pure. */
 
-/** Each number follows the one before. */
+/** Kinds whose numbers are consecutive. */
 const counted = ['writer', 'voters', 'ticket', 'pause'] as const;
-/** Servers that come together leave gaps between their numbers: at most one for each other voter. */
+/** Servers that join together leave gaps between their ids: at most one for each other voter. */
 const serverGap = 7;
-/** Epochs below the highest that may still be opened late, in a row of failovers. */
+/** How many epochs below the highest may still be opened late, during a series of failovers. */
 const recentEpochs = 3;
 
 const numbered =
   /^(writer|opened|voters|server-id|ticket|ticket-done|pause|pause-lifted|doctor)\/([1-9]\d{0,5})$/;
 
-/** A series of epochs: of one slot of a service, or of what a service does once. */
+/** Keys in a series of epochs: for one slot of a service, or for something that a service does once. */
 const inSeries = /^(slots\/[^/]+\/[1-9]\d?|once\/[^/]+)\/([1-9]\d{0,5})$/;
 /** Slots that an ensemble may begin with, which are taken in any order. */
 const firstSlots = 7;
 
 export interface NextKeys {
-  /** What a failover, a change of voters, a turn or a pause adds, eight at most; and the next epoch of each series. */
+  /** The keys that a failover, change of voters, turn or pause adds (eight at most), and each series' next epoch. */
   readonly likely: readonly string[];
-  /** What was skipped, or comes out of its order. */
+  /** Keys that were skipped, or may come out of order. */
   readonly possible: readonly string[];
 }
 
@@ -41,7 +41,7 @@ const seriesOf = (kinds: readonly string[]) => {
   return { near, far };
 };
 
-/** Undefined for a record with other kinds of keys: what follows those, only a whole reading shows. */
+/** Undefined if the record has other kinds of keys. Only a full read shows what follows those. */
 export const nextKeys = (known: ReadonlyMap<string, unknown>): NextKeys | undefined => {
   const highest = new Map<string, number>();
   for (const key of known.keys()) {

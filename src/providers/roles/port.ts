@@ -1,3 +1,4 @@
+/** The port to the role store, which holds the record of epochs and voters. */
 import type { CallContext } from '../../model/call.ts';
 
 export interface StoreEntry {
@@ -9,16 +10,16 @@ export interface StoreEntry {
 /** A store with create-only entries below one prefix (the record rule in docs/roles.md). Never overwrites or deletes. */
 export interface RoleStore {
   /**
-   * Its answers may lack what was created before the question, for any time, and then have it again: what is absent proves
-   * nothing. Unset: an answer has all that was created before it was asked for.
+   * Set if answers may lack an existing entry, for any length of time, and then show it again. Absence then proves nothing.
+   * If unset, an answer has every entry that was created before the request.
    */
   readonly lags?: true;
   /** Atomic. `exists` whatever the present value is. A create that may have happened: ProviderError `doubt`. */
   create(key: string, value: string, ctx: CallContext): Promise<'created' | 'exists'>;
-  /** Undefined only when the store says that there is no such entry: a proof (the lease rule), unless it lags. */
+  /** Undefined only if the store reports no such entry. That is a proof (the lease rule), unless the store lags. */
   get(key: string, ctx: CallContext): Promise<string | undefined>;
   /** Every entry below the prefix, all pages (an empty page with a token is not the end), sorted by key. */
   list(ctx: CallContext): Promise<readonly StoreEntry[]>;
-  /** Of a store that reads a long record in fewer calls where it may: rejects where it may not. */
+  /** Only for a store that can read a long record in fewer calls. Rejects if that is not permitted. */
   tryShortReading?(ctx: CallContext): Promise<void>;
 }

@@ -1,8 +1,8 @@
-/** A store that lags, with a memory: what it has shown once it shows always. */
+/** Wraps a lagging store, so that an entry that was seen once is always returned. */
 import { byKey } from './key.ts';
 import type { RoleStore } from './port.ts';
 
-/** Entries never change and never go: one that an answer had and the next one lacks is only not everywhere yet. */
+/** Entries never change or disappear. If a later answer lacks one, it just has not propagated everywhere yet. */
 export const remembering = (store: RoleStore): RoleStore => {
   const seen = new Map<string, string>();
   return {

@@ -1,6 +1,6 @@
 /**
- * Which entries of a record may be removed. A number that is free again could be claimed twice by a host with an old reading, so no
- * such number is freed while anybody could win a majority with it. The argument is in docs/aws.md, "Why compaction is safe". Pure.
+ * Decides which entries of a record may be deleted. A host with a stale reading could claim a freed number a second time, so
+ * no number is freed while anybody could win a majority with it. See docs/aws.md, "Why compaction is safe". Pure.
  */
 import { decodeRecord } from '../../failover/record/entries.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
@@ -18,12 +18,12 @@ export const removableKinds: readonly string[] = [
   'writer',
 ];
 
-/** Any host takes a turn to restart, voter or not: a seal does not protect these. */
+/** Any host may take a turn to restart, voter or not. So a seal does not make these safe to delete. */
 const ticketKinds = ['ticket', 'ticket-done'];
 
 const kindOf = (key: string): string => /^([a-z-]+)\/\d+$/.exec(key)?.[1] ?? '';
 
-/** It takes the place of the next list of voters. It has no members, so every release refuses to act on a record that shows it. */
+/** A seal takes the key of the next list of voters. It has no members, so every release refuses to act on the record. */
 export const sealAt = (number: number, at: string): StoreEntry => ({
   key: roleKeys.voters(number),
   value: JSON.stringify({ v: 1, number, sealed: true, at }),
@@ -37,15 +37,18 @@ const isSeal = ({ key, value }: StoreEntry): boolean => {
 export interface Contents {
   readonly record: RoleRecord;
   readonly isSealed: boolean;
-  /** Why no seal would make it safe to clear; undefined where one would. */
+  /** Why the record cannot be cleared safely even with a seal; undefined if it can. */
   readonly unsealable: string | undefined;
-  /** What may go from any record, in use or not. */
+  /** Keys that may be deleted from any record, even one in use. */
   readonly spare: readonly string[];
-  /** What may go once it is sealed. */
+  /** Keys that may be deleted once the record is sealed. */
   readonly afterSeal: readonly string[];
 }
 
-/** Only the newest pause is asked whether it was lifted, and `doctor/1` is there to try a create. A second create of either changes nothing. */
+/**
+ * Only the newest pause's `pause-lifted` is ever read, and `doctor/1` only tests a create. Creating either a second time
+ * changes nothing.
+ */
 const spareIn = (keys: readonly string[], { pauses = [] }: RoleRecord): readonly string[] => [
   ...keys.filter((key) => key === 'doctor/1' && keys.length > 1),
   ...pauses.slice(0, -1).flatMap(({ number, lifted }) => (lifted ? [roleKeys.pauseLifted(number)] : [])),
@@ -71,7 +74,7 @@ export const contentsOf = (entries: readonly StoreEntry[]): Contents => {
     isSealed,
     unsealable: whyUnsealable(keys, record),
     spare: spareIn(keys, record),
-    // Without the first list, blank hosts could form a cluster here anew.
+    // voters/1 stays. Without it, blank hosts could form a new cluster in this record.
     afterSeal: keys.filter((key) => removableKinds.includes(kindOf(key)) && key !== roleKeys.voters(1)),
   };
 };

@@ -1,4 +1,7 @@
-/** All records of a cluster in SSM, for compaction. It goes slowly: running clusters share the account's rate limits. */
+/**
+ * Access to all records of a cluster in SSM, for compaction. It is paced, because running clusters share the account's rate
+ * limits.
+ */
 import type { Clock } from '../../host/clock/port.ts';
 import type { AwsSource } from '../aws/client.ts';
 import { allPages } from '../aws/pages.ts';
@@ -15,7 +18,7 @@ export interface SsmRecordsOptions {
   readonly signal: AbortSignal;
 }
 
-/** Pauses between calls, ms: a quarter of the account's 40 readings a second, and fewer than three deletions. */
+/** Ms between calls: a quarter of the account's 40 reads per second, and fewer than three deletions per second. */
 const readPauseMs = 100;
 const removePauseMs = 400;
 

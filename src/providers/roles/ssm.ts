@@ -19,7 +19,7 @@ export interface AwsStoreOptions {
   readonly region: string | undefined;
   readonly aws: Aws;
   readonly clock: Clock;
-  /** Where SSM's record is kept on this host. */
+  /** Where this host caches the record. */
   readonly copy?: CopyPlace | undefined;
 }
 
@@ -56,7 +56,7 @@ export const put = async (
     clock: options.clock,
     send: (signal) =>
       send(tier, signal).catch((error: unknown) => {
-        // An account has 10,000 standard parameters in a region, whoever made them. Without a new entry no server opens.
+        // The limit of 10,000 standard parameters is per account and region. Without a new entry no server opens.
         if (tier === 'Standard' && nameOf(error) === 'ParameterLimitExceeded')
           return send('Advanced', signal);
         throw error;
@@ -111,7 +111,7 @@ export const questionsOf = (source: AwsSource, prefix: string): Questions => {
   };
 };
 
-/** AWS promises no bound for how far a reading is behind, and a parameter just written may be "not found". */
+/** SSM lags: AWS gives no bound for how stale a read is, and a new parameter may be "not found". */
 export const createSsmStore = (options: AwsStoreOptions): RoleStore => {
   const mono = (): number => options.clock.now().mono;
   const source = (ctx: CallContext): AwsSource => options.aws.source(options.region, budget(ctx, mono));

@@ -26,7 +26,7 @@ const read = async (options: AwsSecretsOptions, ctx: CallContext): Promise<Secre
     budget(ctx, () => options.clock.now().mono),
   );
   const { sdk, client } = await source.clients.secretsManager();
-  // The stage is named always: a get without it may answer an older version.
+  // Always name the stage: without it, the call may return an older version.
   const command = new sdk.GetSecretValueCommand({ SecretId: options.secret, VersionStage: 'AWSCURRENT' });
   const answer = await source.call(action, (abortSignal) => client.send(command, { abortSignal }));
   const text =

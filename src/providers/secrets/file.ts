@@ -30,7 +30,7 @@ const openFile = async (path: string): Promise<FileHandle> => {
   }
 };
 
-/** Looked at on the open file, so that it cannot be exchanged in between. */
+/** Checks owner and mode on the open file, so that it cannot be swapped between the check and the read. */
 const readChecked = async (
   file: FileHandle,
   path: string,
@@ -59,7 +59,7 @@ const readChecked = async (
       `${path} is longer than ${maxSecretBytes} bytes`,
       'correct secrets.credentials',
     );
-  // Not a hash of the content: a version is shown, and a short password could be guessed from its hash.
+  // Not a hash of the content: the version is displayed, and a short password could be guessed from its hash.
   const version = `${info.ino.toString(36)}-${info.ctimeNs.toString(36)}`;
   return parseBundle(await file.readFile('utf8'), path, version, keys);
 };

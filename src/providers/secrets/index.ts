@@ -1,4 +1,4 @@
-/** The secrets provider that the configuration names. */
+/** Creates the secrets provider that the configuration names. */
 import type { Clock } from '../../host/clock/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Aws } from '../aws/client.ts';

@@ -1,11 +1,11 @@
 /**
- * Where a JSON text goes wrong, and which keys it has twice. JSON.parse tells neither: its message quotes what it read, often
- * has no position, and the last of two keys wins. Nothing that is answered here holds a value of the text. Pure.
+ * Finds the position of a JSON syntax error, and duplicate keys. JSON.parse cannot: its message quotes the input and often
+ * has no position, and the last duplicate silently wins. No result here contains a value from the text. Pure.
  */
 import { isUtf16, lineAndColumn, oddCharacter } from '../../lib/characters.ts';
 
 export interface Duplicate {
-  /** The keys that lead to it, itself last. They are text of the secret: only known ones may be shown. */
+  /** The path to the key, including the key. It is text from the secret, so only known keys may be shown. */
   readonly path: readonly string[];
   readonly first: string;
   readonly again: string;
@@ -19,10 +19,10 @@ export interface JsonFaults {
 
 const blank = /[ \t\n\r]*/y;
 const literal = /true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
-/** A string as far as it is right. */
+/** Matches the valid beginning of a string. */
 const opened = /"(?:[ !#-[\]-\uffff]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*/y;
 
-/** Far more than any secret has; the stack is bounded. */
+/** Far deeper than any secret. The limit bounds the stack. */
 const maxDepth = 200;
 const maxDuplicates = 10;
 
@@ -33,7 +33,7 @@ const strangers: readonly (readonly [RegExp, string])[] = [
   [/^'/, 'JSON has only double quotes: write " for this one'],
 ];
 
-/** What is wrong with what stands outside of all strings, where that says more than what was expected. */
+/** A specific hint for an unexpected character outside strings, if there is a better one than "expected …". */
 const strangerIn = (rest: string): string | undefined => {
   const odd = oddCharacter(rest);
   if (odd === undefined) return strangers.find(([shape]) => shape.test(rest))?.[1];
@@ -84,7 +84,7 @@ class Walk {
     return isThere;
   }
 
-  /** A fault is told at the opening quote: its own column would say where in a password which character stands. */
+  /** Errors point at the opening quote. The exact column would reveal where a character is in a password. */
   #string(): string | undefined {
     const start = this.#at;
     const taken = this.#take(opened);

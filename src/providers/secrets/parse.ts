@@ -1,6 +1,7 @@
 /**
- * A credentials secret's text → logins. Only keys that the agents use are looked at: what makes and rotates secrets adds others,
- * of any shape. No error says a byte of it but such a key: names may be pasted, too.
+ * Parses the credentials secret into logins. Only the keys that agents use are read, because tools that create and rotate
+ * secrets add others of any shape. Errors quote nothing from the secret except those keys: a password may have been pasted
+ * as a key.
  */
 import { invisible } from '../../lib/characters.ts';
 import { isFields } from '../../lib/json.ts';
@@ -32,7 +33,7 @@ const wrong = (name: string, what: string): ProviderError =>
 
 const isFilled = (value: unknown): value is string => typeof value === 'string' && value !== '';
 
-/** The user name where none is given is the purpose. Undefined: neither of the two shapes. */
+/** The user name defaults to the purpose. Undefined if the value is neither a password nor {username, password}. */
 const loginOf = (purpose: string, value: unknown): { username: string; password: string } | undefined => {
   if (isFilled(value)) return { username: purpose, password: value };
   if (!isFields(value)) return undefined;
@@ -41,7 +42,7 @@ const loginOf = (purpose: string, value: unknown): { username: string; password:
   return isFilled(user) && isFilled(password) ? { username: user, password } : undefined;
 };
 
-/** Without a byte of it. */
+/** Says why a value is unusable, without quoting it. */
 const unfit = (value: unknown): string => {
   const forms = 'neither a password nor {username, password}';
   if (value === '') return `${forms}: it is empty`;
@@ -60,10 +61,10 @@ const parseObject = (text: string, name: string): { readonly [key: string]: unkn
   return parsed;
 };
 
-/** Accounts of the same servers: of two with one name, the one that is written last has its password. */
+/** Accounts on the same servers. If two share a user name, the one written last overwrites the password. */
 const accounts = ['orchestrator', 'replication', 'monitor'] as const;
 
-/** A key that is not ours may be a password in the wrong place: it is named only where it hardly differs from one of ours. */
+/** An unknown key may be a misplaced password. So it is named only if it is nearly the same as a known key. */
 const misspelt = (ours: readonly string[], keys: readonly string[]): readonly string[] =>
   ours.flatMap((purpose) => {
     const letters = purpose.length < 8 ? 1 : 2;
@@ -74,7 +75,10 @@ const misspelt = (ours: readonly string[], keys: readonly string[]): readonly st
     return found === undefined ? [] : [`key "${found}" is not read: rename it if "${purpose}" is meant`];
   });
 
-/** It is used as it is, since a cluster may run with it. A client that is given the password as it looks is refused. */
+/**
+ * Warns of odd characters. The login is still used, since a cluster may depend on it. But a client that is given the
+ * password as it looks is refused.
+ */
 const damaged = (key: string, value: unknown): readonly string[] => {
   const { username = '', password = '' } = loginOf(key, value) ?? {};
   const has = (shape: RegExp): boolean => shape.test(username) || shape.test(password);
@@ -98,7 +102,7 @@ const doubtsOf = (
   return [...misspelt(ours, keys), ...shared];
 };
 
-/** A key that is not ours may be a password in the wrong place. */
+/** Names only known keys, because an unknown key may be a misplaced password. */
 const twice = (ours: readonly string[], { path, first, again }: Duplicate): string => {
   const [top = '', inner, ...deeper] = path;
   const isOurs = ours.includes(top) && deeper.length === 0 && /^(username|password|)$/.test(inner ?? '');

@@ -1,10 +1,11 @@
+/** The port for reading the cluster's credentials. */
 import type { CallContext } from '../../model/call.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 
 export interface Secrets {
   /**
-   * The credentials secret. JSON: purpose → password, or `{ "username", "password" }` (the purpose is
-   * the default user name); other keys are left alone. Not that shape: ProviderError `invalid`, without a byte of the content.
+   * Reads the credentials secret. It is JSON: purpose → password, or `{ "username", "password" }`. The user name defaults to
+   * the purpose, and other keys are ignored. Any other shape is a ProviderError `invalid` that quotes none of the content.
    */
   bundle(ctx: CallContext): Promise<SecretBundle>;
 }

@@ -1,2 +1,2 @@
-/** What is used of this client, by name, so that the bundle carries no more. Reached only by `import()`. */
+/** Re-exports only the parts of this SDK client that are used, to keep the bundle small. Loaded only by `import()`. */
 export { DynamoDBClient, GetItemCommand, PutItemCommand, QueryCommand } from '@aws-sdk/client-dynamodb';

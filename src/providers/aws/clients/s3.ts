@@ -1,4 +1,4 @@
-/** What is used of this client, by name, so that the bundle carries no more. Reached only by `import()`. */
+/** Re-exports only the parts of this SDK client that are used, to keep the bundle small. Loaded only by `import()`. */
 export {
   AbortMultipartUploadCommand,
   CompleteMultipartUploadCommand,

@@ -1,4 +1,4 @@
-/** What Auto Scaling says of the group, or of the groups with certain tags: every page, or an error. */
+/** Reads an Auto Scaling group by name, or several by their tags. The result has every page, or is an error. */
 import { batches } from '../../../lib/batches.ts';
 import { ProviderError } from '../../../model/errors.ts';
 import type { AwsSource } from '../../aws/client.ts';
@@ -16,12 +16,12 @@ export const nameOfSelection = (selection: Selection): string =>
         .join(' ');
 
 export interface GroupReading {
-  /** Of the first group. */
+  /** The unique part of the first group's ARN. */
   readonly unique: string;
   readonly names: ReadonlySet<string>;
-  /** What all of them want together. */
+  /** The sum of the groups' desired sizes. */
   readonly desired: number;
-  /** Instance id → its group's lifecycle word, with zone. */
+  /** Instance id → its lifecycle state in the group, and its zone. */
   readonly instances: ReadonlyMap<string, { readonly state: string; readonly zone?: string }>;
 }
 
@@ -63,7 +63,7 @@ const describe = async (source: AwsSource, asked?: Asked) => {
 
 type SdkGroup = Awaited<ReturnType<typeof describe>>[number];
 
-/** Looked at again here: whoever ignores a filter would give this cluster the hosts of all others. */
+/** Checks the filter again. If the API ignored it, this cluster would get the hosts of all other groups. */
 const isSelected = (selection: Selection, { AutoScalingGroupName, Tags = [] }: SdkGroup): boolean =>
   'name' in selection
     ? AutoScalingGroupName === selection.name
@@ -111,7 +111,7 @@ export const readGroup = async (source: AwsSource, selection: Selection): Promis
   return { unique, desired, instances, names: new Set(parts.map((part) => part.AutoScalingGroupName ?? '')) };
 };
 
-/** Those of these groups that are the cluster's: an answer by tags may have left one out. */
+/** The cluster's groups, including any in `asked` that belong to it. A query by tags may have missed one. */
 export const ownGroups = async (
   source: AwsSource,
   selection: Selection,
@@ -137,10 +137,10 @@ export const readAllGroups = async (source: AwsSource): Promise<ReadonlyMap<stri
     ]),
   );
 
-/** That Auto Scaling takes in one question. */
+/** The most ids that Auto Scaling accepts in one call. */
 const mostIds = 50;
 
-/** Which of the instances are in which group, by another question than `readGroup`'s. */
+/** Instance id → group name. It uses a different API call than `readGroup`. */
 export const readGroupNames = async (
   source: AwsSource,
   ids: readonly string[],

@@ -1,4 +1,4 @@
-/** What the group is told of an instance for which a lifecycle hook of it waits. */
+/** Completes and extends the lifecycle hooks that hold an instance. */
 import { messageOf } from '../../../lib/message.ts';
 import { ProviderError } from '../../../model/errors.ts';
 import type { AwsSource } from '../../aws/client.ts';
@@ -15,14 +15,14 @@ interface Hook {
   readonly again?: boolean;
 }
 
-/** AWS makes a random one for each instance that waits: nobody is ever let go by this one. */
+/** For testing the permission. AWS gives each waiting instance a random token, so this one never releases any. */
 const nobodysToken = '00000000-0000-0000-0000-000000000000';
 
-/** It looked for who waits by this hook, so it had allowed the call. */
+/** AWS found no waiting instance for this hook. That also shows that the call was permitted. */
 const isNobody = (error: unknown): boolean =>
   nameOf(error) === 'ValidationError' && /^No active Lifecycle Action/i.test(messageOf(error));
 
-/** The error of AWS is the same for a hook that was completed a moment ago and for one of another name. */
+/** AWS returns the same error for a hook that was just completed and for a wrong hook name. */
 const explain = async (hook: Hook, calling: Promise<unknown>): Promise<void> => {
   try {
     await calling;
@@ -41,7 +41,7 @@ const inputOf = ({ instance, group }: Waiting, { name, rehearsed = false }: Hook
   ...(rehearsed ? { LifecycleActionToken: nobodysToken } : { InstanceId: instance }),
 });
 
-/** The instance is shown as waiting until the last hook of the group is completed, whichever that is. */
+/** Ignores "no active action" in a test or a repeat. An instance shows as waiting until all its hooks are completed. */
 const tolerate = async (
   { rehearsed = false, again = false }: Hook,
   sending: Promise<unknown>,
@@ -53,7 +53,7 @@ const tolerate = async (
   }
 };
 
-/** The group need not wait any longer. Rejects where the instance does not wait for this hook. */
+/** Lets the group continue. Rejects if this hook is not holding the instance. */
 export const completeHook = async (source: AwsSource, waiting: Waiting, hook: Hook): Promise<void> => {
   const { sdk, client } = await source.clients.autoScaling();
   const input = { ...inputOf(waiting, hook), LifecycleActionResult: 'CONTINUE' };
@@ -64,7 +64,7 @@ export const completeHook = async (source: AwsSource, waiting: Waiting, hook: Ho
   await explain(hook, call);
 };
 
-/** The hook's time-out begins anew. Rejects likewise. */
+/** Restarts the hook's timeout. Rejects like `completeHook`. */
 export const prolongHook = async (source: AwsSource, waiting: Waiting, hook: Hook): Promise<void> => {
   const { sdk, client } = await source.clients.autoScaling();
   const command = new sdk.RecordLifecycleActionHeartbeatCommand(inputOf(waiting, hook));

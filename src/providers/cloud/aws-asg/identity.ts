@@ -1,4 +1,4 @@
-/** Who this instance is, from its metadata. */
+/** Reads this instance's identity from the instance metadata. */
 import type { CallContext } from '../../../model/call.ts';
 import { ProviderError } from '../../../model/errors.ts';
 import type { Identity } from '../../../model/membership.ts';
@@ -25,7 +25,7 @@ const addressOf = (value: string | undefined): string => {
   );
 };
 
-/** Empty where instance tags are not enabled in the metadata, as by default: 404 is the answer then. */
+/** Empty if instance tags are not enabled in the metadata, which is the default. The service then answers 404. */
 const readTags = async (metadata: Metadata, ctx: CallContext): Promise<Identity['tags']> => {
   const list = (await metadata.get('tags/instance', ctx)) ?? '';
   const keys = list.split('\n').filter((key) => key !== '');
@@ -37,7 +37,7 @@ const readTags = async (metadata: Metadata, ctx: CallContext): Promise<Identity[
   return Object.fromEntries(pairs);
 };
 
-/** `group` is set only where the tag tells it. */
+/** `group` is set only if the metadata has the group's tag. */
 export const readIdentity = async (metadata: Metadata, ctx: CallContext): Promise<Identity> => {
   const instance = must(await metadata.get('instance-id', ctx), 'instance-id');
   const [address, hostname, region, zone, tags] = await Promise.all([

@@ -20,7 +20,7 @@ export interface AwsAsgOptions {
   readonly http: Http;
   readonly clock: Clock;
   readonly aws: Aws;
-  /** Of the metadata service, without a slash at the end. */
+  /** The URL of the metadata service, without a trailing slash. */
   readonly metadata: string;
   /** Ids of the last good list, kept from before a restart of the agent. */
   readonly seen?: () => readonly string[];
@@ -28,12 +28,12 @@ export interface AwsAsgOptions {
   readonly tagsSeen?: (instance: string) => Identity['tags'] | undefined;
 }
 
-/** For EC2 where the tags of before can stand in, ms: the agent of an open writer has few seconds to start. */
+/** The timeout for EC2 if remembered tags can stand in, in ms. An open writer's agent has only seconds to start. */
 const briefMs = 1_500;
 
 const targetState = 'autoscaling/target-lifecycle-state';
 
-/** No list of a group has the instances of its warm pool: only the instance itself is told. */
+/** Rejects for an instance in a warm pool. The group does not list those; only the instance's metadata shows it. */
 const refuseWarmed = async (metadata: Metadata, instance: string, ctx: CallContext): Promise<void> => {
   const state = await metadata.get(targetState, ctx);
   if (!state?.startsWith('Warmed:')) return;
@@ -73,7 +73,7 @@ const readOwnGroup = async (source: AwsSource, cluster: ClusterConfig, identity:
   throw withoutSelf(nameOfSelection(selection), identity.instance);
 };
 
-/** The API's word, else the configuration's, which also stands in where the API may not be asked. */
+/** The group according to the API, or else the configuration. The configured one is also used if the call fails. */
 const groupOf = async (
   source: AwsSource,
   identity: Identity,
@@ -88,7 +88,7 @@ const groupOf = async (
   return configured === undefined ? {} : { group: configured };
 };
 
-/** Where the metadata shows no tags the API is asked for them and for the group, once: a reload asks anew. */
+/** If the metadata shows no tags, the API is asked for the tags and the group. That happens once, and after a reload. */
 const identifier = (options: AwsAsgOptions, metadata: Metadata): Cloud['identify'] => {
   const { cluster, aws, clock } = options;
   let asked: string | undefined;
@@ -115,7 +115,7 @@ export const createAwsAsg = (options: AwsAsgOptions): Cloud => {
   const { cluster, aws } = options;
   const mono = (): number => options.clock.now().mono;
   const metadata = createMetadata({ http: options.http, clock: options.clock, endpoint: options.metadata });
-  /** Ids of the last list: only by asking for them again does one learn that a member is gone for good. */
+  /** Ids of the last list. Only asking for them again shows that a member is gone for good. */
   let before: readonly string[] = [];
   const identify = identifier(options, metadata);
 

@@ -1,17 +1,17 @@
-/** What the words of Auto Scaling and EC2 mean for the cluster. Pure. */
+/** Maps the states of Auto Scaling and EC2 to a member's lifecycle. Pure. */
 import type { Lifecycle } from '../../../model/membership.ts';
 
-/** By meaning: `Pending:Wait` under a launch hook joins as much as `Pending` does. */
+/** Substates count like their state: `Pending:Wait` under a launch hook is joining, just like `Pending`. */
 const meanings: readonly (readonly [RegExp, Lifecycle])[] = [
   [/^Warmed:/, 'reserve'],
   [/^Pending(:|$)/, 'joining'],
   [/^InService$/, 'active'],
   [/^(EnteringStandby|Standby)$/, 'standby'],
-  // Terminated and Detached are about the group; whether the machine is gone only EC2 says.
+  // Terminated and Detached are states in the group. Only EC2 can say that the machine is gone.
   [/^(Terminating(:|$)|Terminated$|Detaching$|Detached$)/, 'leaving'],
 ];
 
-/** EC2's word goes before the group's where the machine itself ends. */
+/** EC2's state takes precedence over the group's if the instance is shutting down or terminated. */
 export const classify = (group: string, machine: string): Lifecycle => {
   if (machine === 'terminated') return 'gone';
   if (machine === 'shutting-down') return 'leaving';

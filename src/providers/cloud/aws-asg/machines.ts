@@ -1,6 +1,6 @@
 /**
- * What EC2 says of the machines. While a zone is disrupted it fails each question that names an id of that zone, or none at all; and
- * one id that it does not know, new or long gone, fails the question for all others.
+ * Reads instances from EC2. While a zone is disrupted, EC2 fails every call that names an id in that zone, or no id at all.
+ * A single unknown id, new or long gone, also fails the whole call.
  */
 import { batches } from '../../../lib/batches.ts';
 import { DeadlineExceeded } from '../../../lib/deadline.ts';
@@ -10,14 +10,14 @@ import { allPages } from '../../aws/pages.ts';
 
 export interface Machine {
   readonly id: string;
-  /** EC2's word: pending, running, stopping, stopped, shutting-down, terminated. */
+  /** EC2's state: pending, running, stopping, stopped, shutting-down, terminated. */
   readonly state: string;
   readonly address?: string;
   readonly zone?: string;
   readonly tags: { readonly [key: string]: string };
 }
 
-/** Ids in one question: small enough for a URL, few enough questions for the shared token bucket. */
+/** Ids per call: few enough for a URL, and enough to keep the calls within the shared rate limit. */
 const batchSize = 100;
 const action = 'ec2:DescribeInstances';
 
@@ -59,14 +59,14 @@ const readBatch = async (source: AwsSource, selection: Selection): Promise<reado
 
 export interface Machines {
   readonly found: ReadonlyMap<string, Machine>;
-  /** Nothing was learnt of these. Whoever is in neither is not known to EC2. */
+  /** Ids whose call got no answer. An id that is neither here nor in `found` is unknown to EC2. */
   readonly unanswered: ReadonlySet<string>;
 }
 
 const hasFault = (error: unknown, ...faults: readonly ProviderFault[]): boolean =>
   error instanceof ProviderError && faults.includes(error.fault);
 
-/** Those that EC2 knows: it says only that one is not, so the question is halved. */
+/** The instances that EC2 knows. One unknown id fails the whole call, so the list is then split in halves. */
 const readKnown = async (source: AwsSource, ids: readonly string[]): Promise<readonly Machine[]> => {
   let found: readonly Machine[];
   try {
@@ -90,7 +90,7 @@ const readKnown = async (source: AwsSource, ids: readonly string[]): Promise<rea
 export const readMachine = async (source: AwsSource, id: string): Promise<Machine | undefined> =>
   (await readKnown(source, [id]))[0];
 
-/** For the others once one question has its answer, ms: a failover does not wait for the zone that it leaves. */
+/** How long the other calls get once one has answered, in ms. A failover must not wait for the failed zone. */
 const graceMs = 2_000;
 
 interface Question {
@@ -98,7 +98,7 @@ interface Question {
   readonly ask: (source: AwsSource) => Promise<readonly Machine[]>;
 }
 
-/** Side by side. `outage` is why the first of those failed that got no answer; any other error rejects. */
+/** Runs the calls in parallel. `outage` is the error of the first one without an answer. Any other error rejects. */
 const askAll = async (source: AwsSource, questions: readonly Question[], isUp: boolean) => {
   const late = new AbortController();
   const hurried = until(source, late.signal);
@@ -127,7 +127,7 @@ const askAll = async (source: AwsSource, questions: readonly Question[], isUp: b
   };
 };
 
-/** The same source, whose calls end as timed out with the signal. */
+/** The same source, but its calls end as timed out when the signal aborts. */
 const until = (source: AwsSource, signal: AbortSignal): AwsSource => ({
   ...source,
   call: (name, run) =>
@@ -154,8 +154,8 @@ export const readMachines = async (
 };
 
 /**
- * Those that have left the group, and whose zones nobody tells any more; after `readMachines`. A filter passes over unknown ids,
- * and fails while any zone is disrupted: then each is asked for by itself.
+ * Looks up instances that have left the group, so that their zones are unknown. Call it after `readMachines`. It uses a
+ * filter, which skips unknown ids. A filter fails while any zone is disrupted; each id is then asked for separately.
  */
 export const findMachines = async (
   source: AwsSource,

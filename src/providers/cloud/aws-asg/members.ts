@@ -1,4 +1,4 @@
-/** One complete reading of the group, with what became of those that were there before. */
+/** Reads the group's complete member list, and what became of earlier members. */
 import { ProviderError } from '../../../model/errors.ts';
 import type { Member, MemberList } from '../../../model/membership.ts';
 import type { AwsSource } from '../../aws/client.ts';
@@ -22,7 +22,7 @@ const toMember = (machine: Machine, state: string, zone: string | undefined): Me
   };
 };
 
-/** The group's word alone. What EC2 said of it before is added where lists are joined. */
+/** A member that only Auto Scaling reports. EC2's earlier data about it is added later, when lists are merged. */
 const toUndescribed = (
   id: string,
   state: string,
@@ -34,7 +34,7 @@ const toUndescribed = (
   undescribed: true,
 });
 
-/** Two questions say that it is not in the group, and EC2 that it does not run. */
+/** An instance that is not in the group by two separate calls, and that EC2 reports as not running. */
 const toOutsider = (machine: Machine): Member => {
   const member = toMember(machine, 'no longer in the group', undefined);
   return machine.state === 'stopped' ? { ...member, lifecycle: 'gone' } : member;
@@ -43,7 +43,7 @@ const toOutsider = (machine: Machine): Member => {
 const hasEnded = (machine: Machine): boolean =>
   machine.state === 'terminated' || machine.state === 'shutting-down';
 
-/** An instance that runs on outside the list was detached, or the list is partial: Auto Scaling is asked. */
+/** A running instance that is missing from the list was detached, or the list is partial. Rejects if it is partial. */
 const refusePartial = async (
   source: AwsSource,
   selection: Selection,
@@ -63,8 +63,8 @@ const refusePartial = async (
 };
 
 /**
- * Members sorted by id. `before` are ids of earlier lists: one that is terminated, or stopped outside of the group, is
- * `gone`; one that EC2 no longer knows, or does not answer for, is named.
+ * The members, sorted by id. `before` holds the ids of earlier lists. Of those, an instance that is terminated, or stopped
+ * outside the group, is `gone`. One that EC2 no longer knows is `forgotten`, and one without an answer is `unanswered`.
  */
 export const readMembers = async (
   source: AwsSource,

@@ -1,4 +1,4 @@
-/** The instance metadata service, version 2 only: a token first, always. */
+/** A client for the instance metadata service. It uses IMDSv2 only, so it always gets a token first. */
 import type { Clock } from '../../../host/clock/port.ts';
 import type { Http, HttpAnswer, HttpRequest } from '../../../host/http/port.ts';
 import { backoffMs } from '../../../lib/backoff.ts';
@@ -22,9 +22,9 @@ export interface MetadataOptions {
 export const metadataEndpoint = (env: { readonly [name: string]: string | undefined }): string =>
   (env.AWS_EC2_METADATA_SERVICE_ENDPOINT ?? 'http://169.254.169.254').replace(/\/+$/, '');
 
-/** The longest that the service grants, seconds; renewed when a tenth of it is left. */
+/** The longest token lifetime that the service grants, in seconds. A token is renewed when a tenth is left. */
 const tokenTtlS = 21_600;
-/** ms for one attempt: the service is on this machine's own link. */
+/** The timeout of one attempt, in ms. The service is link-local. */
 const attemptMs = 2_000;
 const pause = { firstMs: 100, capMs: 2_000 };
 
@@ -34,10 +34,10 @@ const remedy = (endpoint: string): string =>
 const refused = (endpoint: string, what: string, status: number): ProviderError =>
   new ProviderError('denied', `metadata service ${endpoint}: ${what} answered ${status}`, remedy(endpoint));
 
-/** Statuses that pass: a service that starts, a burst of 401 while a token is replaced, a limit. */
+/** Transient statuses: the service is starting, a token is being replaced (401), or a rate limit applies. */
 const passing = (status: number): boolean => status === 401 || status === 429 || status >= 500;
 
-/** Asks until there is an answer that does not pass, or the deadline is over: late at boot is normal. */
+/** Retries until an answer is not transient, or until the deadline. At boot the service is often late. */
 const persist = async (
   options: MetadataOptions,
   what: string,

@@ -1,4 +1,4 @@
-/** Tags of one instance, by EC2's API. */
+/** Reads and sets an instance's tags through the EC2 API. */
 import { ProviderError } from '../../../model/errors.ts';
 import type { Identity } from '../../../model/membership.ts';
 import type { AwsSource } from '../../aws/client.ts';
@@ -7,8 +7,8 @@ import { groupTag } from './identity.ts';
 import { readMachine } from './machines.ts';
 
 /**
- * Which services a host runs depends on them, so it does not go on without. `remembered` stands in while EC2 fails, and for an
- * instance that its group is taking away: that has lost all of its tags.
+ * The tags decide which services a host runs, so this rejects if they are unknown. `remembered` is used while EC2 fails, and
+ * for an instance that its group is removing, which has lost all its tags.
  */
 export const readOwnTags = async (
   source: AwsSource,
@@ -20,7 +20,7 @@ export const readOwnTags = async (
     throw error;
   });
   if (machine?.tags[groupTag] !== undefined) return machine.tags;
-  // Of a new instance EC2 may show the machine before its tags.
+  // EC2 may show a new instance before its tags.
   const tags = remembered ?? (isInGroup ? undefined : machine?.tags);
   if (tags !== undefined) return tags;
   throw new ProviderError(
@@ -32,7 +32,7 @@ export const readOwnTags = async (
 
 const action = 'ec2:CreateTags';
 
-/** Setting a tag to what it is already is no error: it may be repeated. */
+/** Idempotent: setting a tag to its current value is no error. */
 export const writeTag = async (
   source: AwsSource,
   instance: string,
@@ -48,7 +48,7 @@ export const writeTag = async (
     try {
       await client.send(command, { abortSignal });
     } catch (error) {
-      // EC2's way to say that it would have done it.
+      // This error means that the dry run would have succeeded.
       if (nameOf(error) !== 'DryRunOperation') throw error;
     }
   });

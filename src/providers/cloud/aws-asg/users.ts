@@ -1,4 +1,4 @@
-/** Who may still use a record, by the word of Auto Scaling and EC2 in this account and region. */
+/** Asks Auto Scaling and EC2, in this account and region, whether any group or instance may still use a record. */
 import type { AwsSource } from '../../aws/client.ts';
 import type { Users } from '../../roles/compaction.ts';
 import { readAllGroups } from './group.ts';
@@ -7,7 +7,7 @@ import { readMachine } from './machines.ts';
 /** A static member of an earlier incarnation may have any id. */
 const ec2Id = /^i-([0-9a-f]{8}|[0-9a-f]{17})$/;
 
-/** A question that gets no answer rejects: it never counts as "gone". */
+/** A call without an answer rejects. It never counts as "gone". */
 export const usersInAws = (source: AwsSource): Users => {
   let groups: Promise<ReadonlyMap<string, string>> | undefined;
   return {
