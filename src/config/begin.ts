@@ -1,4 +1,4 @@
-/** What a new cluster begins with, as people write it. */
+/** Parses `backup.begin`, the backup that a new cluster starts from. */
 import { parseMoment } from '../lib/moment.ts';
 import { type Begin, isBackupId } from '../model/backup.ts';
 

@@ -1,4 +1,4 @@
-/** One YAML file as a value that knows where each of its parts stands. */
+/** Parses one YAML file into a value, with the line and column of each part. */
 import {
   type Document,
   isAlias,
@@ -21,7 +21,7 @@ import type { Problem } from './problem.ts';
 import { colonAdvice, lacksSpace, slipOf, slipsIn } from './slips.ts';
 import type { SourceFile } from './source.ts';
 
-/** Where a key stands, and where its value begins. */
+/** The positions of a key and of its value. */
 export interface Place {
   readonly key: Origin;
   readonly value: Origin;
@@ -30,18 +30,18 @@ export interface Place {
 export interface ConfigDocument {
   readonly file: string;
   readonly value: Json | undefined;
-  /** By shown path; containers too. */
+  /** By shown path, including lists and mappings. */
   readonly places: ReadonlyMap<string, Place>;
   readonly problems: readonly Problem[];
-  /** Not valid YAML, or not what it looks like: what was read of it is guesswork, so nothing else is said about this file. */
+  /** The file is invalid YAML, or does not mean what it appears to. Its value is a guess, so it is not validated. */
   readonly broken: boolean;
 }
 
-/** A whole number that would be rounded stays as it is written: servers take 18446744073709551615, and nothing above it. */
+/** An integer that would be rounded is kept as text. Servers accept 18446744073709551615, but nothing above it. */
 const exactly = ({ value, source }: Scalar): unknown =>
   Number.isInteger(value) && !Number.isSafeInteger(value) && /^\d+$/.test(source ?? '') ? source : value;
 
-/** A block scalar: a script or a file of somebody else, in which every character is meant. */
+/** A block scalar holds a script or another program's file, so every character in it is intended. */
 const isVerbatim = ({ type }: Scalar): boolean => type === 'BLOCK_LITERAL' || type === 'BLOCK_FOLDED';
 
 const verbatimIn = (document: Document): readonly (readonly [number, number])[] => {
@@ -131,7 +131,7 @@ class Reader {
       return [];
     }
     if (isScalar(pair.key)) this.#slips(pair.key, path);
-    // In braces `{ cycle:5s }` is one key without a value.
+    // In braces, `{ cycle:5s }` parses as one key without a value.
     if (pair.value === null && lacksSpace(written))
       this.#slip(offset + written.indexOf(':'), path, colonAdvice);
     const inner = [...path, written];
@@ -142,10 +142,10 @@ class Reader {
   }
 }
 
-/** Never throws: whatever is wrong with the text is a problem with its place. */
+/** Never throws. Each error in the text is returned as a problem with its position. */
 export const parseConfigDocument = (source: SourceFile): ConfigDocument => {
   const lines = new LineCounter();
-  // The parser knows neither a carriage return alone, as old Macs end lines, nor CRLF that was converted twice.
+  // The parser accepts neither a lone CR (old Macs) nor a CRLF that was converted twice.
   const text = source.text.replace(/^\ufeff/, '').replaceAll(/\r\r?\n|\r/g, '\n');
   const document = parseDocument(text, {
     lineCounter: lines,
@@ -164,7 +164,7 @@ export const parseConfigDocument = (source: SourceFile): ConfigDocument => {
   for (const { offset, message } of slips) reader.problem(offset, [], message);
   const { places, problems } = reader;
   const file = source.path;
-  // What the parser makes of them is no help.
+  // The slips are the cause. The parser's own errors would only confuse.
   if (areCause) return { file, value: undefined, places, problems, broken: true };
   for (const error of [...document.errors, ...document.warnings]) {
     reader.problem(error.pos[0], [], yamlMessage(error.code, error.message));

@@ -1,4 +1,4 @@
-/** Says what a schema found wrong the way a person would: expected, found, and what was probably meant. */
+/** Turns a schema error into a plain message: what was expected, what was found, and what was probably meant. */
 import type { z } from 'zod';
 import { didYouMean } from '../lib/suggest.ts';
 import { colonAdvice, dashAdvice, lacksDash, lacksSpace } from './slips.ts';
@@ -21,7 +21,7 @@ const names: { readonly [type: string]: string } = {
   tuple: 'a list',
 };
 
-/** What stands there, short; never the content of a key that sounds like a secret. */
+/** A short description of a value. It hides the value of a key whose name suggests a secret. */
 export const describeFound = (value: unknown, path: readonly PropertyKey[] | undefined = []): string => {
   if (value === undefined || value === null) return 'nothing';
   if (Array.isArray(value)) return 'a list';
@@ -72,7 +72,7 @@ const unitOf = (origin: string, count: number): string => {
 const outOfBounds = (word: string, bound: number, issue: Found & { readonly origin: string }): string =>
   `must be ${word} ${bound}${unitOf(issue.origin, bound)}, found ${describeFound(issue.input)}`;
 
-/** What each branch of a union would have taken: the forms in one sentence. */
+/** Lists the forms that the branches of a union accept, in one sentence. */
 const wrongUnion = (issue: Found & { readonly errors: readonly (readonly z.core.$ZodIssue[])[] }): string => {
   const branches = issue.errors;
   const shallow = branches.flatMap((b) => b.filter((i) => i.path.length === 0));
@@ -85,7 +85,7 @@ const wrongUnion = (issue: Found & { readonly errors: readonly (readonly z.core.
       ? `is missing: expected ${forms.join(' or ')}`
       : `expected ${forms.join(' or ')}, found ${describeFound(issue.input, issue.path)}`;
   }
-  // A branch whose kind fits, but something inside of it does not, is the one that was meant.
+  // The intended branch is the one whose type fits, and whose errors are further inside.
   const [nearest = []] = branches
     .filter((b) => b.every((i) => i.path.length > 0))
     .concat([...branches].sort((a, b) => a.length - b.length));
@@ -93,7 +93,7 @@ const wrongUnion = (issue: Found & { readonly errors: readonly (readonly z.core.
   return inner.length === 0 ? 'fits none of the allowed forms' : inner.join('; ');
 };
 
-/** One issue as a sentence's end: the subject stands before it. */
+/** The message for one issue. The caller puts the key's path before it. */
 export const explainIssue = (issue: RawIssue): string => {
   switch (issue.code) {
     case 'invalid_type':

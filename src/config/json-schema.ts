@@ -1,4 +1,4 @@
-/** The configuration as JSON Schema, for editors, and the defaults that stand in it. */
+/** Generates the configuration's JSON Schema for editors, and fills in defaults from it. */
 import * as z from 'zod';
 import type { Json, JsonObject } from '../model/json.ts';
 import { isObject } from './merge.ts';
@@ -6,7 +6,7 @@ import type { ProfileSchema } from './profiles.ts';
 import { sections, serviceName, serviceShape } from './schema.ts';
 
 const serviceOf = (profile: ProfileSchema): z.ZodType => {
-  // Options may stay out only where the profile needs none.
+  // `options` may be left out only if the profile requires none.
   const optional = profile.options.safeParse({}).success;
   return z
     .strictObject({
@@ -28,7 +28,7 @@ export const configJsonSchema = (profiles: readonly ProfileSchema[]): JsonObject
     })
     .describe('hostkeel agent configuration');
   const schema = z.toJSONSchema(whole, { io: 'input', unrepresentable: 'any' });
-  // What zod adds for its own use is no JSON.
+  // Drops zod's internal properties, which are not JSON.
   return JSON.parse(JSON.stringify(schema)) as JsonObject;
 };
 
@@ -50,7 +50,7 @@ export const withDefaults = (schema: Json | undefined, value: Json | undefined):
   const start = value ?? chosen['default'];
   const properties = chosen['properties'];
   const extra = chosen['additionalProperties'];
-  // What may be absent and has no default is not in force.
+  // An optional key without a default stays absent.
   if (!isObject(start)) return start;
   return filled(start, isObject(properties) ? properties : {}, extra);
 };

@@ -1,4 +1,4 @@
-/** Everything that can be said of a configuration whose references are resolved. Pure. */
+/** Resolves a configuration's references, validates it, and collects all errors and warnings. Pure. */
 import * as z from 'zod';
 import type { AgentConfig, ServiceConfig } from '../model/config.ts';
 import type { Json, JsonObject } from '../model/json.ts';
@@ -24,7 +24,7 @@ export interface Judged {
   readonly rendered: readonly string[];
 }
 
-/** Known before the host is: whoever lists the members says who this host is. */
+/** Keys that cannot hold references. They are needed to learn who this host is. */
 const early: readonly string[] = ['cluster.provider', 'cluster.group', 'cluster.members'];
 
 const referencesTooEarly = ({ leaves }: Resolved): readonly Finding[] =>
@@ -36,7 +36,7 @@ const referencesTooEarly = ({ leaves }: Resolved): readonly Finding[] =>
       message: 'no reference can stand here: it is read before this host knows what it is',
     }));
 
-/** Gathers what is wrong in all parts, so that one run shows everything. */
+/** Collects the problems of all parts, so that one run shows everything. */
 class Judge {
   readonly findings: Finding[] = [];
   readonly #whole: ReadonlySet<string>;
@@ -49,7 +49,7 @@ class Judge {
     this.#offline = offline;
   }
 
-  /** `lenient`: what a placeholder does not satisfy the fact may, so it is judged when the fact is known. */
+  /** `lenient`: ignores errors on placeholders. The real value may be valid, and is checked once it is known. */
   part<T>(schema: z.ZodType<T>, value: Json | undefined, base: Path, lenient = false) {
     const typed = validateTyped(schema, value, { base, whole: this.#whole, offline: this.#offline });
     const forgiven = (path: Path): boolean => lenient && this.#offline && this.#referring.has(showPath(path));
@@ -57,7 +57,7 @@ class Judge {
     return typed;
   }
 
-  /** What a profile found; of a placeholder nothing is said. Answers whether anything is left. */
+  /** Adds a profile's findings, except those about placeholders. Returns whether any were added. */
   found(findings: readonly Finding[]): boolean {
     const known = findings.filter(({ path }) => !this.#offline || !this.#referring.has(showPath(path)));
     this.findings.push(...known);
@@ -82,7 +82,7 @@ const judgeSections = (judge: Judge, value: Json): Sections => ({
 
 interface JudgedService {
   readonly config: ServiceConfig | undefined;
-  /** Undefined while options are wrong, or hold a reference that only the host can answer. */
+  /** Undefined if the options are invalid, or hold a reference that can only be resolved on the host. */
   readonly check: ((config: AgentConfig) => readonly Finding[]) | undefined;
   readonly advise: ((config: AgentConfig) => readonly Finding[]) | undefined;
   readonly render: ((config: AgentConfig) => Rehearsed) | undefined;
@@ -90,7 +90,7 @@ interface JudgedService {
 
 const unjudged = { check: undefined, advise: undefined, render: undefined };
 
-/** The profile's own schema judges the options even when the rest of the service is wrong. */
+/** The profile's schema validates the options even if the rest of the service is invalid. */
 const judgeService = (
   judge: Judge,
   value: Json,
@@ -119,7 +119,7 @@ const judgeService = (
   };
 };
 
-/** "pass_through.RaftNodes: is reserved" belongs to that key, when there is such a key. */
+/** Attaches a message like "pass_through.RaftNodes: is reserved" to that key, if the key exists. */
 const place = (value: Json, service: string, message: string): Finding => {
   const base: Path = ['services', service, 'options'];
   const [named, rest] = [/^([\w.-]+): /.exec(message)?.[1] ?? '', message.replace(/^[\w.-]+: /, '')];
@@ -169,7 +169,7 @@ export const judge = (
   };
 };
 
-/** The profile's own word, then the files of what it found nothing wrong with. Answers their paths. */
+/** Runs the profile's validation and, if that passes, renders its files as a test. Returns their paths. */
 const tryOut = (judge: Judge, config: AgentConfig, { check, render }: JudgedService): readonly string[] => {
   if (judge.found(check?.(config) ?? []) || render === undefined) return [];
   const { paths, findings } = render(config);

@@ -1,4 +1,4 @@
-/** From files to one validated configuration, or all of its problems at once. */
+/** Loads the configuration files into one validated configuration, or reports all its problems at once. */
 import type { AgentConfig, Origin } from '../model/config.ts';
 import type { HostFacts } from '../model/host.ts';
 import type { JsonObject } from '../model/json.ts';
@@ -19,16 +19,16 @@ export interface LoadedConfig {
   /** The files merged, references as they are written. */
   readonly raw: JsonObject;
   readonly files: readonly string[];
-  /** Tells whether the files are still the same. */
+  /** Changes when the files change. */
   readonly digest: string;
-  /** Shown path → where the leaf was set. What was not set, and so has its default, is not in it. */
+  /** Shown path → where the leaf was set. Leaves that have their default are not listed. */
   readonly origins: ReadonlyMap<string, Origin>;
   readonly warnings: readonly Problem[];
-  /** Shown paths of the leaves that hold a reference; when empty, `config` is what `resolve` answers. */
+  /** Shown paths of the leaves that hold a reference. If there are none, `resolve` returns `config`. */
   readonly references: readonly string[];
   /** Paths of the files that the services would write with their settings. */
   readonly rendered: readonly string[];
-  /** With what is known of this host. Throws ConfigProblems. Pure. */
+  /** Resolves the references with this host's facts. Throws ConfigProblems. Pure. */
   resolve(identity: Identity, host: HostFacts): AgentConfig;
 }
 
@@ -47,7 +47,7 @@ const originsOf = (merged: Merged): ReadonlyMap<string, Origin> =>
     }),
   );
 
-/** Throws when anything is wrong; a judged configuration without findings is whole. */
+/** Returns the configuration, or throws with all problems. Without findings, the configuration is complete. */
 const accept = (
   path: string,
   judged: Judged,
@@ -62,8 +62,8 @@ const accept = (
 };
 
 /**
- * Reads `path` and conf.d/*.yaml beside it, in lexical order, the later winning leaf by leaf. Throws
- * OperatorError `config` for a file that cannot be read, ConfigProblems for what is wrong in them.
+ * Reads `path`, then conf.d/*.yaml next to it in lexical order. Later files win, leaf by leaf. Throws OperatorError `config`
+ * for an unreadable file, and ConfigProblems for invalid content.
  */
 export const loadConfig = async (
   path: string,

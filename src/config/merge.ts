@@ -1,4 +1,4 @@
-/** Several files become one value; the later wins, leaf by leaf, and each part knows who set it. */
+/** Merges several files into one value. Later files win, leaf by leaf, and each part records where it was set. */
 import type { Json, JsonObject } from '../model/json.ts';
 import type { ConfigDocument, Place } from './document.ts';
 import { type Path, showPath } from './path.ts';
@@ -12,8 +12,8 @@ export const isObject = (value: unknown): value is JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /**
- * Lists and scalars are replaced as a whole, mappings are merged key by key. A key with nothing behind it is an empty mapping
- * where another file has one: it takes nothing away.
+ * Lists and scalars are replaced whole, and mappings are merged key by key. A key without a value leaves an earlier file's
+ * mapping unchanged.
  */
 const mergeInto = (
   base: Json | undefined,
@@ -54,7 +54,7 @@ export const mergeDocuments = (documents: readonly ConfigDocument[]): Merged => 
   return { raw: isObject(raw) ? raw : {}, places };
 };
 
-/** The place to show for a path: its own, or that of the nearest part around it that some file wrote. */
+/** The position to show for a path: its own, or that of its nearest parent that some file sets. */
 export const placeOf = (
   places: ReadonlyMap<string, Place>,
   path: Path,

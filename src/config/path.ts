@@ -1,9 +1,9 @@
-/** Where a value stands inside of the configuration. */
+/** Paths to values inside the configuration. */
 import type { Json } from '../model/json.ts';
 
 export type Path = readonly (string | number)[];
 
-/** `services.mysql.options["a.b"][0]`: what people see, and the key of every map by path. */
+/** The "shown path", such as `services.mysql.options["a.b"][0]`. It is used in messages and as the key of maps. */
 export const showPath = (path: Path): string =>
   path.reduce<string>((shown, part) => {
     if (typeof part === 'number') return `${shown}[${part}]`;
@@ -11,7 +11,7 @@ export const showPath = (path: Path): string =>
     return shown === '' ? part : `${shown}.${part}`;
   }, '');
 
-/** The value at a path; undefined where there is none. Asks only own keys. */
+/** The value at a path, or undefined. Inherited properties are ignored. */
 export const valueAt = (root: unknown, path: Path): unknown =>
   path.reduce<unknown>((value, part) => {
     if (Array.isArray(value))

@@ -1,11 +1,11 @@
-/** Where the agent's own things are. */
+/** The locations of the agent's own files and directories. */
 import { join, resolve } from 'node:path';
 import type { Paths } from '../model/config.ts';
 import { inboxDirectory, runtimeDirectory, stateDirectory } from '../model/places.ts';
 
 const defaultConfigPath = '/etc/hostkeel/agent.yaml';
 
-/** `--config`, else HOSTKEEL_CONFIG, else the default. `--root` moves everything but that. */
+/** The configuration is `--config`, else HOSTKEEL_CONFIG, else the default. `--root` moves all other paths. */
 export const makePaths = (
   options: { readonly config?: string | undefined; readonly root?: string | undefined },
   env: { readonly [name: string]: string | undefined },

@@ -1,4 +1,4 @@
-/** What is wrong with a configuration: all of it at once, each with its place. */
+/** Problems in a configuration, each with its position, and the error that reports them all at once. */
 import type { Origin } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 
@@ -26,7 +26,7 @@ const place = (p: Problem): readonly [string, number, number] => [
   p.at?.column ?? 0,
 ];
 
-/** By file, line and column, as one works through them; each once. */
+/** Sorts by file, line and column, and removes duplicates. */
 export const sortProblems = (problems: readonly Problem[]): readonly Problem[] => {
   const once = new Map(problems.map((p) => [showProblem(p), p]));
   return [...once.values()].sort((a, b) => {

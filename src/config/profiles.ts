@@ -8,30 +8,30 @@ export interface ProfileSchema {
   readonly name: string;
   readonly summary: string;
   readonly options: z.ZodType;
-  /** Hosts of such a service decide by majority, so there must be an odd number of them. */
+  /** Hosts of this service decide by majority, so their number must be odd. */
   readonly votes?: boolean;
   /**
-   * Problems that the schema cannot say. A method, so that a profile whose options have a type of their own
-   * fits: `options` is always what that profile's own schema made.
+   * Problems that the schema cannot express. It is a method so that profiles with their own options type fit this interface.
+   * `options` is always the output of that profile's schema.
    */
   validate(input: {
     readonly service: string;
     readonly options: unknown;
     readonly config: AgentConfig;
   }): readonly string[];
-  /** What is allowed, but probably not meant: said as a warning, in the form of `validate`. */
+  /** Warnings about what is allowed but probably unintended, in the same form as `validate`. */
   advise?(input: {
     readonly service: string;
     readonly options: unknown;
     readonly config: AgentConfig;
   }): readonly string[];
-  /** The keys of the secret that such a service reads: the made-up host has a login for each. */
+  /** The keys of the secret that the service reads. The made-up host of `render` gets a login for each. */
   secretKeys?(input: {
     readonly service: string;
     readonly options: unknown;
     readonly config: AgentConfig;
   }): readonly string[];
-  /** Every file that such a service writes with its settings, for a made-up host. Pure; asked only when all is valid. */
+  /** Every file that the service writes with its settings, for a made-up host. Pure. Called only if all is valid. */
   render(input: {
     readonly service: string;
     readonly options: unknown;

@@ -1,10 +1,10 @@
-/** Reads a rendered file as its program will, and says which lines would not mean what was written. Pure. */
+/** Reads a rendered file as its program will, and finds lines that the program would misread. Pure. */
 import { messageOf } from '../lib/message.ts';
 
 export interface Flaw {
   /** From 1; 0 for the file as a whole. */
   readonly line: number;
-  /** The key that stands in the line, as it stands there. */
+  /** The key in that line, as it is spelled there. */
   readonly key?: string;
   readonly message: string;
 }
@@ -65,6 +65,6 @@ const readers: readonly (readonly [RegExp, Reader])[] = [
   [/\/systemd\/.*\.(service|conf)$/, byLine(unitFlaw)],
 ];
 
-/** By the name of the file; one of no known kind has no flaws. */
+/** The file's name decides its format. A file of unknown format is not checked. */
 export const readBack = (path: string, text: string): readonly Flaw[] =>
   readers.find(([pattern]) => pattern.test(path))?.[1](text) ?? [];

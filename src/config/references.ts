@@ -1,6 +1,6 @@
 /**
- * References to facts inside of texts: `${instance.tags.NAME}`, `${instance.address}`, `${host.memory}`, …;
- * `$${` is a literal `${`. Resolved as data, never by a shell.
+ * Resolves references to facts in strings: `${instance.tags.NAME}`, `${instance.address}`, `${host.memory}`, … `$${` is a
+ * literal `${`. They are resolved as data, never by a shell.
  */
 import { didYouMean } from '../lib/suggest.ts';
 import type { HostFacts } from '../model/host.ts';
@@ -8,7 +8,7 @@ import type { Json } from '../model/json.ts';
 import type { Identity } from '../model/membership.ts';
 import { leavesOf, type Path, withValueAt } from './path.ts';
 
-/** Every reference but the tags, with what stands for it where `validate` works offline. */
+/** All references except tags, each with the placeholder that offline validation uses. */
 export const referenceNames = {
   'instance.id': { placeholder: 'i-00000000000000000', summary: 'the instance id, or the static member id' },
   'instance.address': { placeholder: '192.0.2.1', summary: 'the private IPv4 address' },
@@ -21,7 +21,7 @@ export const referenceNames = {
 type ReferenceName = keyof typeof referenceNames;
 const tagPrefix = 'instance.tags.';
 
-/** Answers a value, or why there is none. */
+/** Returns a reference's value, or why it has none. */
 export type Lookup = (
   reference: string,
 ) => { readonly value: string | number } | { readonly missing: string };
@@ -33,19 +33,19 @@ export interface ReferenceProblem {
 
 export interface Resolved {
   readonly value: Json;
-  /** Leaves that held a reference. `whole`: nothing but one reference, so that it may change its type. */
+  /** Leaves that held a reference. `whole`: the leaf is exactly one reference, so its type may change. */
   readonly leaves: readonly { readonly path: Path; readonly whole: boolean }[];
   readonly problems: readonly ReferenceProblem[];
 }
 
 const isReferenceName = (name: string): name is ReferenceName => Object.hasOwn(referenceNames, name);
 
-/** Without facts: something of the right type for each reference. */
+/** The lookup for offline validation: a placeholder of the right type for each reference. */
 export const placeholders: Lookup = (reference) => ({
   value: isReferenceName(reference) ? referenceNames[reference].placeholder : 'placeholder',
 });
 
-/** What is known of this host. Pure. */
+/** The lookup with this host's real facts. Pure. */
 export const factsLookup =
   (identity: Identity, host: HostFacts): Lookup =>
   (reference) => {
@@ -69,7 +69,7 @@ const tag = (identity: Identity, name: string): ReturnType<Lookup> => {
   return { missing: `instance ${identity.instance} has no tag "${name}"${meant}` };
 };
 
-/** A literal `$${`, a reference, or a `${` that nobody closes. */
+/** A literal `$${`, a reference, or an unclosed `${`. */
 const pattern = /\$\$\{|\$\{([^}]*)\}|\$\{/g;
 
 const checkName = (written: string): string | undefined => {
@@ -79,12 +79,12 @@ const checkName = (written: string): string | undefined => {
   const known = [...Object.keys(referenceNames), `${tagPrefix}NAME`];
   const meant = didYouMean(name, known);
   if (meant !== '') return `unknown reference \${${written}}${meant}`;
-  // A shell's variable, or an action's: those are written so in scripts.
+  // A plain name is probably a variable of a shell script or an action.
   const literal = /^\w+$/.test(name) ? `; write $\${${written}} when it is meant literally` : '';
   return `unknown reference \${${written}}: known are ${known.join(', ')}${literal}`;
 };
 
-/** One text. A whole reference keeps its type: `${host.memory}` becomes a number. */
+/** Resolves one string. A string that is exactly one reference gets its type: `${host.memory}` becomes a number. */
 const resolveText = (text: string, lookup: Lookup) => {
   const problems: string[] = [];
   let found = 0;
@@ -106,7 +106,7 @@ const resolveText = (text: string, lookup: Lookup) => {
   return { value: whole && only !== undefined ? only : value, found, whole, problems };
 };
 
-/** Every reference in every text; keys are left alone. Pure. */
+/** Resolves the references in all string values. Keys are left alone. Pure. */
 export const resolveWith = (raw: Json, lookup: Lookup): Resolved => {
   let value = raw;
   const leaves: { path: Path; whole: boolean }[] = [];

@@ -1,4 +1,4 @@
-/** Renders what a service would write, on a made-up host, before any host does: what breaks is a problem here. Pure. */
+/** Renders a service's files for a made-up host, so that errors show during validation and not on a real host. Pure. */
 import { messageOf } from '../lib/message.ts';
 import type { Json } from '../model/json.ts';
 import { describeText } from '../model/secret.ts';
@@ -8,18 +8,18 @@ import { readBack } from './read-back.ts';
 import type { Finding } from './rules.ts';
 
 export interface Rehearsed {
-  /** Of the files that can be written. */
+  /** The paths of the files that could be rendered. */
   readonly paths: readonly string[];
   readonly findings: readonly Finding[];
 }
 
-/** Dashes and case are another way to write the same name. */
+/** Names are compared without regard to case, or to dashes versus underscores. */
 const normal = (key: string | number | undefined): string =>
   String(key ?? '')
     .toLowerCase()
     .replaceAll('-', '_');
 
-/** The option that a line of a file came from: the one of that name. */
+/** Finds the option that a rendered line came from, by its name. */
 const optionOf = (options: Json, key: string | undefined): Path | undefined =>
   key === undefined
     ? undefined

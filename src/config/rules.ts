@@ -1,6 +1,6 @@
 /**
- * Rules between keys. They look at the value as it is written, not at what the schema made of it, so that
- * one wrong key hides no other problem.
+ * Validation rules that span several keys. They read the raw value, not the schema's output, so that one invalid key hides
+ * no other problem.
  */
 import { showDuration } from '../lib/quantity.ts';
 import type { AgentConfig } from '../model/config.ts';
@@ -13,7 +13,7 @@ export interface Finding {
   readonly message: string;
 }
 
-/** The sections that are right in themselves. */
+/** The sections that passed their own schema. */
 export type Sections = { readonly [K in keyof Omit<AgentConfig, 'services'>]?: AgentConfig[K] | undefined };
 
 type Rule = (value: unknown, sections: Sections) => readonly Finding[];
@@ -60,7 +60,7 @@ const staticMembers: Rule = (value) => {
   return findings;
 };
 
-/** Where `expected` is written, it is that number that is judged. */
+/** Checks the number of static members. If `expected` is a number, that number is checked instead. */
 const staticVoters: Rule = (value) => {
   const count = membersOf(value).length;
   const isStatic = valueAt(value, ['cluster', 'provider']) === 'static';
@@ -119,7 +119,7 @@ const providerCombinations: Rule = (value) => {
 const hasSeveralGroups = (value: unknown): boolean =>
   valueAt(value, ['cluster', 'provider']) === 'aws-asg' && has(value, ['cluster', 'group_tags']);
 
-/** Groups come one after another, and no single one of them tells how many voters there are to be. */
+/** Groups may be created one after another, so no group's size gives the number of voters. */
 const votersOfGroups: Rule = (value) => {
   if (!hasSeveralGroups(value) || typeof valueAt(value, ['cluster', 'expected']) === 'number') return [];
   const why = 'is missing: with cluster.group_tags the groups may come one after another';
@@ -147,7 +147,7 @@ const fileRoles: Rule = (value) => {
   return findings;
 };
 
-/** What AWS would refuse at the first write. References are replaced before. */
+/** Rejects paths that AWS would refuse at the first write. References are already resolved here. */
 const awsRoles: Rule = (_value, { roles }) => {
   if (roles === undefined || roles.provider === 'file') return [];
   const wrong = (message: string) => [finding(['roles', 'path'], message)];
@@ -182,7 +182,7 @@ const shortSettle: Rule = (_value, { cluster, timing }) => {
   return [finding(['cluster', 'settle'], why)];
 };
 
-/** A group's hook is for one of the two transitions. */
+/** A lifecycle hook is either for launches or for terminations. */
 const sameHook: Rule = (_value, { cluster }) => {
   const { launchHook, terminationHook } = cluster ?? {};
   if (launchHook === undefined || launchHook !== terminationHook) return [];
@@ -197,7 +197,7 @@ const noServices: Rule = (value) => {
   return [finding(['services'], `${why}, and closes a database server of its own that is open here`, 'key')];
 };
 
-/** What is allowed, but probably not meant. */
+/** Warnings about what is allowed but probably unintended. */
 export const adviceOf = (value: unknown, sections: Sections): readonly Finding[] =>
   [noServices, shortSettle].flatMap((rule) => rule(value, sections));
 

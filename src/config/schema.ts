@@ -1,4 +1,4 @@
-/** The configuration's shape and every default, written once; `agent config schema` is made from it. */
+/** The configuration's schema with all its defaults. `agent config schema` is generated from it. */
 import * as z from 'zod';
 import type { ServiceConfig } from '../model/config.ts';
 import type { Json } from '../model/json.ts';
@@ -133,7 +133,7 @@ export const serviceShape = {
 
 const options: z.ZodType<{ readonly [key: string]: Json }> = z.record(z.string(), z.json());
 
-/** Any service; its options are judged by its profile. */
+/** The schema of any service. Its profile validates the options. */
 export const serviceSchema = z
   .strictObject({ ...serviceShape, options: options.default({}) })
   .transform(({ depends_on, ...rest }): ServiceConfig => ({ ...rest, dependsOn: depends_on }));

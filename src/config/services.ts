@@ -1,4 +1,4 @@
-/** Which services there are, in which order they can start, and which of them this host runs. */
+/** Validates the services' profiles and dependencies, and selects the services that this host runs. */
 import { didYouMean } from '../lib/suggest.ts';
 import type { AgentConfig } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
@@ -11,7 +11,7 @@ const servicesTag = 'hostkeel:services';
 
 type Graph = ReadonlyMap<string, readonly string[]>;
 
-/** The first cycle that is reachable from a service, as the path that closes it; each cycle once. */
+/** The dependency cycles, each once, as a path that ends where it began. */
 export const findCycles = (graph: Graph): readonly (readonly string[])[] => {
   const done = new Set<string>();
   const cycles: (readonly string[])[] = [];
@@ -34,7 +34,7 @@ const dependenciesOf = (value: unknown, service: string): readonly string[] => {
   return Array.isArray(listed) ? listed.filter((d) => typeof d === 'string') : [];
 };
 
-/** Unknown names, cycles, unknown profiles: from the value as it is written. */
+/** Finds unknown dependencies, cycles and unknown profiles in the raw value. */
 export const checkServices = (value: unknown, profiles: readonly string[]): readonly Finding[] => {
   const services = valueAt(value, ['services']);
   const names = isObject(services) ? Object.keys(services) : [];

@@ -1,4 +1,4 @@
-/** The configuration as it is in force, defaults included, with where each leaf was set. */
+/** Shows the effective configuration, with defaults, and where each leaf was set. */
 import { Document, isScalar, visit } from 'yaml';
 import type { JsonObject } from '../model/json.ts';
 import { configJsonSchema, withDefaults } from './json-schema.ts';
@@ -14,7 +14,7 @@ export interface ShownConfig {
   readonly origins: { readonly [path: string]: string };
 }
 
-/** In the words of the files: durations as they are written, references unresolved. */
+/** In the files' own notation: durations as written, references unresolved. */
 export const shownConfig = (loaded: LoadedConfig, profiles: readonly ProfileSchema[]): ShownConfig => {
   const complete = withDefaults(configJsonSchema(profiles), loaded.raw);
   const config = isObject(complete) ? complete : loaded.raw;
@@ -25,7 +25,7 @@ export const shownConfig = (loaded: LoadedConfig, profiles: readonly ProfileSche
   return { config, origins: Object.fromEntries(origins) };
 };
 
-/** YAML; `origin` writes behind each leaf where it was set. */
+/** As YAML. With `origin`, a comment after each leaf says where it was set. */
 export const shownConfigText = ({ config, origins }: ShownConfig, origin: boolean): string => {
   const document = new Document(config);
   if (origin) {
@@ -42,6 +42,6 @@ export const shownConfigText = ({ config, origins }: ShownConfig, origin: boolea
       },
     });
   }
-  // The comment of an empty list would stand on a line of its own.
+  // Without this, the comment of an empty list would be on a line of its own.
   return document.toString({ lineWidth: 0 }).replaceAll(/:\n *(\[\]|\{\})\n *(#.*)/g, ': $1 $2');
 };

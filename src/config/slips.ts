@@ -1,4 +1,7 @@
-/** What typing, pasting and saving do to YAML, each named as the cause: the parser only says what follows from it. Pure. */
+/**
+ * Finds "slips": damage that typing, pasting or saving does to YAML. It names the cause, where the parser would only report
+ * a consequence. Pure.
+ */
 import { curlyQuotes, invisible, oddCharacter, oddSpaces } from '../lib/characters.ts';
 
 export interface Slip {
@@ -24,24 +27,24 @@ const key = String.raw`[A-Za-z_][\w.-]*`;
 const odd = `[${oddSpaces}]`;
 const curly = `[${curlyQuotes}]`;
 
-/** `name:orders`, and no URL. */
+/** Matches `name:orders`, but not a URL. */
 export const lacksSpace = (text: string): boolean => shape(String.raw`^${key}:(?!//)\S`).test(text);
 /** `-mysql`, or what a word processor makes of `- mysql`. */
 export const lacksDash = (text: string): boolean => /^(-[^\s-]|[\u2010-\u2015\u2212\u2022])/u.test(text);
 
 interface Rule {
-  /** Its first group is what stands in the line before the slip. */
+  /** Its first group matches the part of the line before the slip. */
   readonly shape: RegExp;
-  /** From the rest of the line. */
+  /** Builds the message from the rest of the line. */
   readonly says: (found: string) => string;
-  /** Valid YAML has such lines too: it is the cause only where the parser stumbles beside it. */
+  /** Valid YAML can have such lines too. They are blamed only if the parser reports an error nearby. */
   readonly isGuess?: true;
 }
 
 const rule = (source: string, says: Rule['says']): Rule => ({ shape: shape(source), says });
 const guess = (source: string, message: string): Rule => ({ ...rule(source, () => message), isGuess: true });
 
-/** The first that fits a line counts. */
+/** The first rule that matches a line wins. */
 const rules: readonly Rule[] = [
   rule('^( *)(```|~~~)', () => 'this is the fence of a Markdown code block: delete the line'),
   rule(
@@ -66,20 +69,20 @@ const rules: readonly Rule[] = [
   guess('^()ya?ml *$', 'this is the label of a Markdown code block: delete the line'),
 ];
 
-/** Nobody types a longer line; what is searched is bounded. */
+/** Only this much of each line is searched. Nobody types a longer one. */
 const maxLine = 1_000;
 
 type Span = readonly [from: number, to: number];
 
 interface Slips {
   readonly slips: readonly Slip[];
-  /** The parser stumbled at one of them: what else it says only follows from that. */
+  /** The parser failed at one of the slips, so its other errors are only consequences. */
   readonly areCause: boolean;
 }
 
 /**
- * In a text that is no YAML: the first slip of each line. `errors`: where the parser stumbled; `verbatim`: block scalars, in
- * which everything is meant.
+ * The first slip of each line, in a text that is not valid YAML. `errors` are the places where the parser failed. `verbatim`
+ * are the block scalars, which are not searched.
  */
 export const slipsIn = (text: string, errors: readonly Span[], verbatim: readonly Span[]): Slips => {
   let next = 0;
@@ -91,7 +94,7 @@ export const slipsIn = (text: string, errors: readonly Span[], verbatim: readonl
     const fits = rules.find((one) => one.shape.test(head));
     if (fits === undefined) return [];
     const before = fits.shape.exec(head)?.[1]?.length ?? 0;
-    // The parser may stumble at the first word of the next line.
+    // The parser may report the error at the first word of the next line.
     const end = next + Math.max(0, text.slice(next, next + maxLine).search(/\S/));
     const isBlamed = errors.some(([from, to]) => from <= end && to >= start);
     return [{ offset: start + before, message: fits.says(line.slice(before)), isBlamed, fits }];
@@ -103,13 +106,13 @@ export const slipsIn = (text: string, errors: readonly Span[], verbatim: readonl
 
 const atEnd = shape(`${odd}$`);
 const atBeginning = shape(`^-?(${odd})`);
-/** Where it keeps a key from its value, or a comment from being one. */
+/** An odd space after a key's colon or before a `#`, which then loses its meaning. */
 const atJoint = shape(`(?<=^${key}:)${odd}|${odd}#`);
-/** In a name that is plain ASCII but for it. */
+/** A typographic dash in a name that is otherwise plain ASCII. */
 const oddHyphen = /(?<=^[!-~]+)[\u2010-\u2014\u2212](?=[!-~\u2010-\u2014\u2212]+$)/u;
 const inCurly = shape(`^${curly}.*(${curly}|["'])$`);
 
-/** In a key or a value as it is written, which YAML takes and reads otherwise than it looks. In quotes spaces are meant. */
+/** A slip in a key or value that is valid YAML, but is not what it looks like. Spaces in quotes are intended. */
 export const slipOf = (written: string, isPlain: boolean): Slip | undefined => {
   const hidden = written.search(invisible);
   if (hidden >= 0) return { offset: hidden, message: unseen(written.slice(hidden)) };

@@ -18,7 +18,7 @@ const maxBytes = 4 * 1024 * 1024;
 
 const refused = (code: string, line?: number): Error => Object.assign(new Error(code), { code, line });
 
-/** Looked at on the open file: a device would fill the memory, and a text with a wrong byte would be another text. */
+/** Checks the open file first. Reading a device would fill the memory, and invalid UTF-8 would silently change the text. */
 const readText = async (file: FileHandle): Promise<string> => {
   const stat = await file.stat();
   if (stat.isDirectory()) throw refused('EISDIR');
@@ -63,10 +63,10 @@ const reasons: { readonly [code: string]: readonly [string, string] } = {
   utf16: ['it is UTF-16 text, as PowerShell saves it', 'save it as UTF-8 (iconv -f UTF-16 -t UTF-8)'],
 };
 
-/** What a file is to whoever named it. */
+/** How messages describe a kind of file. */
 export interface FileKind {
   readonly name: string;
-  /** The remedy where there is none. */
+  /** The remedy if the file does not exist. */
   readonly absent: string;
 }
 
@@ -93,7 +93,7 @@ export const readOne = async (source: ConfigSource, path: string, kind?: FileKin
   }
 };
 
-/** All names in it; no directory is as good as an empty one. */
+/** All names in the directory. A missing directory counts as empty. */
 const listNames = async (source: ConfigSource, directory: string): Promise<readonly string[]> => {
   try {
     return await source.list(directory);
@@ -103,7 +103,7 @@ const listNames = async (source: ConfigSource, directory: string): Promise<reado
   }
 };
 
-/** In lexical order. What is meant as a fragment and named otherwise would be missed by nobody. */
+/** The fragments in lexical order. A misnamed one (.yml) is an error, because nobody would notice that it is ignored. */
 const listFragments = async (source: ConfigSource, directory: string): Promise<readonly string[]> => {
   const names = (await listNames(source, directory)).filter((name) => !name.startsWith('.'));
   const misnamed = names.find((name) => /\.ya?ml$/i.test(name) && !name.endsWith('.yaml'));
@@ -128,7 +128,7 @@ export const readSources = async (path: string, source: ConfigSource): Promise<r
   return [main, ...(await Promise.all(fragments.map((p) => readOne(source, p))))];
 };
 
-/** Equal for equal files of equal names. */
+/** A hash of the files' paths and contents. */
 export const digestOf = (files: readonly SourceFile[]): string =>
   createHash('sha256')
     .update(JSON.stringify(files.map(({ path, text }) => [path, text])))

@@ -1,4 +1,4 @@
-/** Validates a value that holds resolved references: a tag is text, what it stands for need not be. */
+/** Validates a value with resolved references, and converts their types: a tag is text, but may stand for a number. */
 import type { z } from 'zod';
 import { didYouMean } from '../lib/suggest.ts';
 import type { Json } from '../model/json.ts';
@@ -20,7 +20,7 @@ type Issue = z.core.$ZodIssue;
 const asPath = (path: readonly PropertyKey[]): Path =>
   path.map((p) => (typeof p === 'number' ? p : String(p)));
 
-/** What the schema would rather have at this place, or undefined when nothing is known to fit. */
+/** A value of the type that the schema wants here, or undefined if none is known to fit. */
 const fitting = (issue: Issue, current: unknown, offline: boolean): Json | undefined => {
   const example: unknown = issue.code === 'custom' ? issue.params?.['example'] : undefined;
   const wanted = issue.code === 'invalid_type' ? issue.expected : typeof example;
@@ -40,13 +40,13 @@ const fitting = (issue: Issue, current: unknown, offline: boolean): Json | undef
 };
 
 /**
- * `settings:` with nothing or only comments below it. Where the keys are known it stays a problem: `write_probe:` may be meant
- * as on or as off.
+ * A free-form mapping with nothing or only comments below it, such as `settings:`. A mapping with fixed keys remains an
+ * error, because `write_probe:` could mean on or off.
  */
 const isEmptyRecord = (issue: Issue, found: unknown): boolean =>
   found === null && issue.code === 'invalid_type' && issue.expected === 'record';
 
-/** Only empty records and leaves that are one reference change; what a person wrote is never guessed at. */
+/** Converts only empty mappings and leaves that are exactly one reference. Literal values are never reinterpreted. */
 const adapt = (
   issues: readonly Issue[],
   value: Json,
@@ -63,8 +63,8 @@ const adapt = (
   }, value);
 
 /**
- * `base` is where `value` stands in the configuration, `whole` the shown paths of leaves that are one
- * reference and nothing else. `offline`: references hold placeholders, which give way to what fits.
+ * `base` is the path of `value` in the configuration. `whole` holds the shown paths of leaves that are exactly one
+ * reference. With `offline`, references hold placeholders, which are replaced by values that fit the schema.
  */
 export const validateTyped = <T>(
   schema: z.ZodType<T>,

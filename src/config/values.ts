@@ -1,11 +1,10 @@
-/** Schemas of the kinds of values that a configuration is made of; profiles use them for their options too. */
+/** Schemas for the kinds of values in a configuration. Profiles use them for their options too. */
 import * as z from 'zod';
 import { parseDuration, parseSize, showDuration, showSize } from '../lib/quantity.ts';
 import { describeFound } from './explain.ts';
 
 /**
- * A schema for text (and perhaps numbers) with its own parser. `example` stands for the value where a
- * reference to a fact is validated offline.
+ * A schema for text (and optionally numbers) with its own parser. `example` replaces a reference during offline validation.
  */
 export const parsed = <T>(
   input: 'text' | 'text or number',
@@ -35,7 +34,7 @@ export const parsed = <T>(
 const bounded = (value: number | undefined, minimum: number): number | undefined =>
   value === undefined || value < minimum ? undefined : value;
 
-/** `30s`, `5m`, `500ms` → ms. A bare number is refused, since nobody knows its unit. */
+/** `30s`, `5m`, `500ms` → ms. A bare number is refused, because its unit is unknown. */
 export const duration = (minimumMs = 1) => {
   const least = minimumMs > 1 ? ` of at least ${showDuration(minimumMs)}` : '';
   const wanted = `a duration such as 500ms, 30s, 5m or 2h${least}`;
@@ -109,7 +108,7 @@ export const name = (what: string) => {
   );
 };
 
-/** Text that says something. */
+/** Text that is not blank. */
 export const text = (what: string) =>
   parsed('text', { wanted: what, example: 'placeholder' }, (v) => textOf(v, (t) => t.trim() !== ''));
 
