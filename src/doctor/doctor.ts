@@ -1,6 +1,6 @@
 /**
- * What stands between this host and its work: each thing the agent needs is tried, one by one, and what
- * is wrong comes with its remedy. Nothing is changed, but that an empty record gets an entry that nobody reads.
+ * Runs the probes of `agent doctor`. Each tests one thing that the agent needs, and a failure comes with its remedy. Nothing
+ * is changed, except that an empty record gets one entry that no agent reads.
  */
 import { messageOf } from '../lib/message.ts';
 import { OperatorError } from '../model/errors.ts';
@@ -12,7 +12,7 @@ export interface Finding {
   readonly remedy?: string;
 }
 
-/** One thing to try. `needs`: subjects that must be ok first; else this one is unknown, not bad. */
+/** One test. If a subject in `needs` is not ok, this one is skipped and counts as unknown, not bad. */
 export interface Probe {
   readonly subject: string;
   readonly needs: readonly string[];
@@ -41,14 +41,14 @@ const one = async (probe: Probe, before: readonly Finding[], timeoutMs: number):
   }
 };
 
-/** In the order given, because later probes stand on earlier ones. `timeoutMs` for each. */
+/** Runs the probes in order, because later ones depend on earlier ones. `timeoutMs` applies to each. */
 export const examine = async (probes: readonly Probe[], timeoutMs: number): Promise<readonly Finding[]> => {
   const findings: Finding[] = [];
   for (const probe of probes) findings.push(await one(probe, findings, timeoutMs));
   return findings;
 };
 
-/** bad → failed; only unknown or warnings → unknown or ok. */
+/** `failed` if any finding is bad, else `unknown` if any is unknown. Warnings count as ok. */
 export const exitOf = (findings: readonly Finding[]): 'ok' | 'failed' | 'unknown' => {
   if (findings.some((f) => f.outcome === 'bad')) return 'failed';
   return findings.some((f) => f.outcome === 'unknown') ? 'unknown' : 'ok';

@@ -1,4 +1,4 @@
-/** Whether the secret has all that this host's services need of it. The services say so themselves, as they do in each cycle. */
+/** Tests whether the secret has all keys that this host's services need. The services report that, as in each cycle. */
 import type { Collector } from '../facts/collect.ts';
 import { lastKnown } from '../model/reading.ts';
 import type { AgentState } from '../model/state.ts';
@@ -6,7 +6,7 @@ import type { BoundService } from '../services/bind.ts';
 import type { Probe } from './doctor.ts';
 
 const fresh = { membersMs: 0, secretsMs: 0, rolesMs: 0 };
-/** For each of the readings in turn, ms. What is silent has a probe of its own. */
+/** The timeout of each reading, in ms. A source that does not answer is reported by its own probe. */
 const readingMs = 4_000;
 
 export const keysProbe = (

@@ -8,7 +8,7 @@ interface Needing {
   readonly package?: PackageWant | undefined;
 }
 
-/** A warning at most: the lists of a fresh host are empty, and reading them anew would be a change. */
+/** At most a warning: a fresh host's package lists are empty, and refreshing them would change the host. */
 const probe = (packages: Packages, name: string, { anyOf, source }: PackageWant): Probe => ({
   subject: `package of ${name}`,
   needs: [],

@@ -32,7 +32,7 @@ type Result = Omit<Finding, 'subject'>;
 const ok = (found: string): Result => ({ outcome: 'ok', found });
 const ctx = (signal: AbortSignal): CallContext => ({ signal, deadlineMs: 10_000 });
 
-/** No agent reads it. */
+/** The entry that tests a create in an empty record. No agent reads it. */
 const triedEntry = { key: 'doctor/1', value: '{"v":1}' };
 
 /** A tenth of the standard parameters that an account has in a region. */
@@ -41,8 +41,8 @@ const fewerParameters =
   'beyond 10,000 parameters in this account and region each new entry is a paid, advanced one: agent compact shows what can be removed, such as the records of clusters that are gone';
 
 /**
- * Each call that the store has. An entry is created once more, which AWS refuses as existing only to those who may create; an
- * empty record gets one for it, which stays.
+ * Tests each call of the store. It creates an existing entry again: AWS answers "exists" only to callers that may create. An
+ * empty record gets a test entry, which stays.
  */
 const tryStore = async (store: RoleStore, incarnation: string, signal: AbortSignal): Promise<Result> => {
   const entries = await store.list(ctx(signal));
@@ -66,16 +66,16 @@ const mib = 1024 * 1024;
 
 /** Below this much free space a rotation, a log or the journal soon fails, bytes. */
 const lowOnDisk = 256 * mib;
-/** A few small files lie in memory, of which a small host has less to give. */
+/** The limit for the runtime directory. It holds a few small files in memory, which a small host has little of. */
 const lowInMemory = 16 * mib;
 
-/** What was learnt on the way. */
+/** Results that earlier probes pass to later ones. */
 interface Seen {
   identity?: Identity;
   members?: MemberList;
 }
 
-/** What this host does to the cloud one day, and has to be allowed before that. */
+/** Tests the permissions for cloud calls that this host will need later: tags and lifecycle hooks. */
 const rehearsals = ({ cloud, tags }: DoctorPorts, { cluster }: AgentConfig, seen: Seen): readonly Probe[] => {
   const rehearse = (
     subject: string,
@@ -205,7 +205,7 @@ const spaceProbe = (files: Files, path: string, low: number): Probe => ({
   },
 });
 
-/** What can be looked at on this host, whoever it is. */
+/** The local probes, which do not need the host's identity. */
 export const insideProbes = (
   ports: Pick<DoctorPorts, 'files' | 'units' | 'http'>,
   config: AgentConfig,
@@ -213,7 +213,7 @@ export const insideProbes = (
 ): readonly Probe[] => {
   const space = [spaceProbe(ports.files, state, lowOnDisk), spaceProbe(ports.files, runtime, lowInMemory)];
   if (root !== '/') return space;
-  // What is said of the agent that runs here says nothing of what lies below another root.
+  // systemd and the listener belong to the running agent, so they say nothing about another root.
   return [systemdProbe(ports.units), ...space, listenerProbe(ports, config.api.listen)];
 };
 
