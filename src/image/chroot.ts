@@ -1,4 +1,4 @@
-/** Refuses a chroot: it has no systemd of its own, and what is asked of systemd there happens on the machine around it. */
+/** Refuses to run in a chroot. It has no systemd of its own, so calls to systemd would change the outer machine. */
 import { stat } from 'node:fs/promises';
 import { OperatorError } from '../model/errors.ts';
 
@@ -8,9 +8,9 @@ const identity = (path: string): Promise<string | undefined> =>
     () => undefined,
   );
 
-/** `first`: the root of the first process. Who may not look there, or has no /proc, is not refused. */
+/** `first` is the root directory of PID 1. If that cannot be read (no permission, no /proc), nothing is refused. */
 export const refuseChroot = async (root: string, first = '/proc/1/root'): Promise<void> => {
-  // Nothing is asked of systemd for an image that is mounted.
+  // For a mounted image, the agent does not call systemd.
   if (root !== '/') return;
   const [own, machine] = await Promise.all([identity(root), identity(first)]);
   if (machine === undefined || own === machine) return;

@@ -1,4 +1,4 @@
-/** From an image specification to wants, as a profile makes them of its settings. Pure. */
+/** Turns an image specification into wants, as a profile does with its settings. Pure. */
 import type { ImageSpec, Place } from '../model/image.ts';
 import type { DesiredStage, UnitWant, Want } from '../model/want.ts';
 import { kernelFiles } from './kernel.ts';
@@ -14,7 +14,7 @@ const directory = ({ path, owner, group, mode }: Place): Want => ({
   because,
 });
 
-/** Only whether it starts at boot: nothing is started or stopped while an image is made. */
+/** Sets only whether the unit starts at boot. Nothing is started or stopped while an image is built. */
 const unit = (name: string, enabled: boolean): UnitWant => ({
   kind: 'unit',
   name,
@@ -29,7 +29,7 @@ const unit = (name: string, enabled: boolean): UnitWant => ({
   because,
 });
 
-/** `running`: the image became a host. Whose data lies there, and how, is its services' matter from then on. */
+/** `running`: the image has booted as a host. Its data directories then belong to its services. */
 export const imageWants = (spec: ImageSpec, running: boolean): readonly Want[] => [
   ...spec.packages.map(({ name, ...exact }): Want => ({ kind: 'package', anyOf: [name], exact, because })),
   ...spec.users.map(({ name, home }): Want => ({ kind: 'user', name, home, because })),

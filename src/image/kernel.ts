@@ -1,4 +1,4 @@
-/** Settings of the kernel: the files that set them at boot, and what is read once they are set. Pure. */
+/** Kernel settings of an image: the files that apply them at boot, and how to read them back. Pure. */
 import type { KernelSpec } from '../model/image.ts';
 import type { FileWant } from '../model/want.ts';
 
@@ -31,7 +31,10 @@ export const escapePath = (path: string): string =>
 
 const units = '/etc/systemd/system';
 
-/** A unit's own `Options=` would take the place of those in fstab, nosuid and nodev among them; mount(8) adds to them. */
+/**
+ * Remounts with mount(8), which adds to fstab's options. A mount unit's `Options=` would replace them, including nosuid and
+ * nodev.
+ */
 const remounting = [
   '[Unit]',
   'Description=write nothing for reading on %f',
@@ -40,7 +43,7 @@ const remounting = [
   'Before=hostkeel-image.service',
   '[Service]',
   'Type=oneshot',
-  // Once for each time that it is mounted, and not for each start of a service that needs it.
+  // Runs once per mount, and not at each start of a service that needs the volume.
   'RemainAfterExit=yes',
   'ExecStart=/bin/mount -o remount,noatime %f',
 ];
@@ -60,7 +63,7 @@ const noatimeFiles = (paths: readonly string[]): readonly FileWant[] => [
   ),
 ];
 
-/** The files that systemd applies at each boot. Nothing is set on the machine that the image is made on. */
+/** The files that systemd applies at each boot. Nothing is set on the machine that builds the image. */
 export const kernelFiles = (kernel: KernelSpec): readonly FileWant[] => {
   const { sysctl, hugepages: pages, openFiles, noatime } = kernel;
   return [
@@ -83,24 +86,24 @@ export const kernelFiles = (kernel: KernelSpec): readonly FileWant[] => {
   ];
 };
 
-/** Where a setting is read, and what it says when it is in force. */
+/** Where to read a setting back, and the value that it should have. */
 export interface KernelAnswer {
   readonly subject: string;
   readonly path: string;
   readonly wanted: string;
-  /** Undefined: the kernel does not say. */
+  /** Undefined if the kernel does not report it. */
   readonly found: (text: string) => string | undefined;
 }
 
-/** Of whoever reads it. */
+/** The limits of the process that reads this file. */
 export const limitsPath = '/proc/self/limits';
 
-/** The hard limit: Node raises its own soft one to it. */
+/** The hard limit, because Node raises its own soft limit to it. */
 const openFilesIn = (text: string): string | undefined => /^Max open files +\S+ +(\S+)/m.exec(text)?.[1];
 
 const plain = (text: string): string => text.trim().replaceAll(/\s+/g, ' ');
 
-/** `/proc/self/mounts`: device, place, type, options. A volume that is not mounted has none. */
+/** Parses `/proc/self/mounts`: device, mount point, type, options. A volume that is not mounted has no line. */
 const atime =
   (path: string) =>
   (text: string): string | undefined => {

@@ -1,4 +1,4 @@
-/** From the specification's file to a valid value, or all of its problems at once, each with its place. */
+/** Loads and validates an image specification. It reports all problems at once, each with its position. */
 import { parseConfigDocument } from '../config/document.ts';
 import { mergeDocuments, placeOf } from '../config/merge.ts';
 import { showPath } from '../config/path.ts';
@@ -13,7 +13,7 @@ const remedy = `correct the lines named above; ${docPage('images')} describes ev
 
 const kind = { name: 'image specification', absent: 'name the YAML file that describes the image' };
 
-/** Two that contradict each other would be brought about in turns for ever. */
+/** Units that are both enabled and disabled. The agent would switch them back and forth forever. */
 const contradictions = ({ units }: ImageSpec): readonly string[] =>
   units.disabled.filter((unit) => units.enabled.includes(unit));
 

@@ -1,17 +1,17 @@
-/** Walks through the parts of an image in which a machine, its users and its services leave something. */
+/** Searches an image for what the build machine, its users and its services have left behind. */
 import type { Files } from '../host/files/port.ts';
 import type { Entry, FileState } from '../model/files.ts';
 import type { ImageFinding, ImageSpec } from '../model/image.ts';
 import { secretIn } from './secrets.ts';
 import { traceOf } from './traces.ts';
 
-/** The kernel's, and what each boot makes anew. */
+/** Directories that the kernel provides, or that each boot recreates. */
 const passing = ['/dev', '/proc', '/run', '/sys'];
 
 /** The package managers' own records. */
 const records = ['/var/lib/dpkg', '/var/lib/rpm'];
 
-/** There what came with a package is passed over: it is compared with the package apart from this. */
+/** Package files below these paths are skipped. They are compared with their packages separately. */
 const forPackages = /^\/(boot|usr\/(?!local\/))/;
 
 async function* filesBelow(
@@ -29,20 +29,20 @@ async function* filesBelow(
 export interface Remains {
   /** What the seal removes. */
   readonly clear: readonly string[];
-  /** What it must not: the reasons to refuse. */
+  /** What the seal must not remove. These are the reasons to refuse sealing. */
   readonly refuse: readonly ImageFinding[];
 }
 
 export const machineId = '/etc/machine-id';
 
-/** A log that its service could not make again: only root makes files in /var/log itself. Undefined for any other file. */
+/** A log that its service could not recreate, since only root can create files in /var/log. Otherwise undefined. */
 export const lastingLog = async (files: Files, path: string): Promise<FileState | undefined> => {
   if (!/^\/var\/log\/[^/]+$/.test(path)) return undefined;
   const state = await files.inspect(path);
   return state.type === 'file' && state.owner !== 'root' ? state : undefined;
 };
 
-/** A new volume has its lost+found; data that a rebuild has kept lies there, too. */
+/** Ignores `lost+found`, which every new volume has, except for data that a rebuild has kept there. */
 const namesIn = async (files: Files, path: string): Promise<readonly string[]> => {
   const names = await files.list(path);
   const found = names.includes('lost+found') ? await files.list(`${path}/lost+found`) : [];
@@ -72,7 +72,7 @@ const reasonsIn = async (files: Files, { path, type }: Entry): Promise<readonly 
   ];
 };
 
-/** Reading only. `contents`: what packages brought. */
+/** Changes nothing. `contents` are the paths that packages installed. */
 export const lookForRemains = async (
   files: Files,
   spec: ImageSpec,
@@ -86,7 +86,7 @@ export const lookForRemains = async (
     if (traceOf(entry.path)?.fate !== 'clear') refuse.push(...(await reasonsIn(files, entry)));
     else if ((await lastingLog(files, entry.path))?.size !== 0) clear.push(entry.path);
   }
-  // Absent or `uninitialized` it means a first boot, at which systemd enables what its presets do not forbid: machine-id(5).
+  // It must be empty. Absent or `uninitialized` means a first boot, at which systemd applies presets: machine-id(5).
   if ((await files.read(machineId)) !== '') clear.push(machineId);
   return { clear, refuse };
 };

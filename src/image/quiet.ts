@@ -1,15 +1,15 @@
-/** Keeps the machine that an image is made on from writing back, when it is shut down, what the seal removes. */
+/** Keeps the build machine from writing back, at its shutdown, what the seal has removed. */
 import type { Files } from '../host/files/port.ts';
 import { complaint, succeeded } from '../host/processes/failed.ts';
 import type { Processes } from '../host/processes/port.ts';
 import type { CallContext } from '../model/call.ts';
 import { OperatorError } from '../model/errors.ts';
 
-/** Both end with this machine: what is masked for its runtime stands in /run, and no image has that. */
+/** Neither change gets into the image. A runtime mask is stored in /run. */
 const commands = [
-  // Its stop saves a seed, with which every host of the image would begin. Masked it has no stop, and nobody starts it anew.
+  // Stopping it saves a seed that all hosts of the image would share. Masked, it neither saves nor starts again.
   ['systemctl', 'mask', '--runtime', '--quiet', 'systemd-random-seed.service'],
-  // journald makes its files anew when they are removed; from now on it writes to /run.
+  // journald recreates its files when they are removed. From now on it writes to /run.
   ['journalctl', '--relinquish-var'],
 ] as const;
 

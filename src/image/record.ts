@@ -1,4 +1,4 @@
-/** What an image keeps of its making. */
+/** Reads and writes the record of how an image was built. */
 import type { Files } from '../host/files/port.ts';
 import { OperatorError } from '../model/errors.ts';
 import { type ImageRecord, type Inventory, recordPath, specPath } from '../model/image.ts';
@@ -14,7 +14,7 @@ const decode = (text: string): ImageRecord | undefined => {
   }
 };
 
-/** Undefined where no image was made. */
+/** Undefined if no image was built here. */
 export const readRecord = async (files: Files): Promise<ImageRecord | undefined> => {
   const text = await files.read(recordPath);
   const record = text === undefined ? undefined : decode(text);

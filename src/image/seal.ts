@@ -1,4 +1,4 @@
-/** Takes away what belongs to the machine that an image was made on, by name, and makes sure that it is gone. */
+/** Seals an image: removes the listed traces of the build machine, and verifies that they are gone. */
 import type { Files } from '../host/files/port.ts';
 import { OperatorError } from '../model/errors.ts';
 import { lastingLog, machineId, type Remains } from './look.ts';
@@ -11,7 +11,7 @@ const remove = async (files: Files, path: string): Promise<unknown> => {
   return log === undefined ? files.remove(path) : files.write({ ...emptied, ...log });
 };
 
-/** Answers what it removed, or emptied where a file has to be. Only for an image in which nothing is refused. */
+/** Returns the paths that it removed, or emptied if the file must exist. Call it only if nothing was refused. */
 export const clearTraces = async (
   files: Files,
   paths: readonly string[],

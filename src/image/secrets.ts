@@ -1,25 +1,27 @@
-/** Tells what kind of secret stands in the text of a file. Pure. */
+/** Detects secrets in the text of a file, and names their kind. Pure. */
 import { parseBundle } from '../providers/secrets/parse.ts';
 
 type Rule = readonly [shape: RegExp, what: string];
 
-/** `passwd` alone is the database of users, `PWD` alone a directory, `bypass` a word. */
+/** Key names that suggest a secret. `passwd` alone is the user database, `PWD` a directory, and `bypass` a word. */
 const key =
   /(password|passphrase|(?<=[\w.-])passwd|(?<=[_.-])(pwd|pass)|secret_?(access_?)?key|(client|api|app)_?secret|api_?key|(auth|access|api|refresh)_?token)/
     .source;
 
 /**
- * What refers to another place is no secret: `${X}`, `$(x)`, `` `x` ``, `$X`, `<x>`, `%(x)s`, `%{x}`, `%X%`, `{{ x }}`, `file:/x`,
- * `arn:x`.
+ * A reference to another place is not a secret: `${X}`, `$(x)`, `` `x` ``, `$X`, `<x>`, `%(x)s`, `%{x}`, `%X%`, `{{ x }}`,
+ * `file:/x`, `arn:x`.
  */
 const reference = /(\$[{(]|\$[A-Za-z_]+(?![^\s"',;)&])|<[^>\n]{0,200}>|%[({]|%\w+%|[{[(`]|file:|arn:)/.source;
 const value = `(?!${reference})[^\\s"']{6,}`;
 
-/** Wherever it begins: `export DB_PASSWORD=x`, `{"a": 1, "password": "x"}`. */
+/** An assignment anywhere in a line: `export DB_PASSWORD=x`, `{"a": 1, "password": "x"}`. */
 const assigned = (quote: string): RegExp => new RegExp(`${key}["']?[ \\t]*[=:][ \\t]*${quote}${value}`, 'i');
 const quoted = assigned(`["']`);
 
-/** After words that also stand in prose and before names, such as `--password option` and `DB_SECRET=orders/mysql`. */
+/**
+ * A value with a digit, for keys that also occur in prose or before names: `--password option`, `DB_SECRET=orders/mysql`.
+ */
 const random = `["']?(?=[^\\s"']{0,200}\\d)(?!/)${value}`;
 
 const written: readonly RegExp[] = [
@@ -35,14 +37,14 @@ const written: readonly RegExp[] = [
 /** host:port:database:user:password */
 const pgpass = /^([^:\n]*:){4}./m;
 
-/** `--x` at the beginning of a line goes on with a command. */
+/** Comments. `--x` at the start of a line is not one: it continues a command. */
 const comments = /^[ \t]*([#;*!]|\/[/*]|--(?![a-z])|<!--).*|[ \t]#.*/gm;
 
-/** What follows `password =` without quotes is a name there. */
+/** Source files. There, an unquoted word after `password =` is a variable. */
 const program = /\.(py|js|mjs|ts|java|go|c|h|php|rb|p[lm])$/;
-/** Orchestrator's package brings `orchestrator-sample.conf.json`, with passwords that nobody has. */
+/** Sample files have dummy passwords, such as `orchestrator-sample.conf.json` in Orchestrator's package. */
 const sample = /[.-](sample|example)\b[^/]*$/;
-/** What a library says of itself, with secrets that nobody has. */
+/** The documentation of libraries has dummy secrets. */
 const manual = /\/(node_modules|\w+-packages)\/.*\.(md|rst|html)$/;
 
 const secrets: readonly Rule[] = [
@@ -60,10 +62,10 @@ const hasPassword = (path: string, text: string): boolean => {
   return written.some((shape) => shape.test(said)) || (path.endsWith('/.pgpass') && pgpass.test(said));
 };
 
-/** Keys by which a file is known for the secret of a cluster. */
+/** Keys that identify a file as a cluster's secret. */
 const purposes = ['orchestrator', 'orchestrator-api', 'replication', 'monitor', 'peer', 'pulsar-client'];
 
-/** What the agent itself would take: its passwords are named by their purpose alone. */
+/** Whether the agent would accept the text as its secret. Such keys name only a purpose, and do not say "password". */
 const isBundle = (text: string): boolean => {
   try {
     return purposes.some((purpose) => purpose in parseBundle(text, '', '').credentials);
@@ -72,7 +74,7 @@ const isBundle = (text: string): boolean => {
   }
 };
 
-/** Never the secret itself. */
+/** Returns the kind of secret that the text holds, never the secret itself. */
 export const secretIn = (path: string, text: string): string | undefined => {
   if (/^\/etc\/g?shadow-?$/.test(path))
     return /^[^:]+:\$/m.test(text) ? 'the password of a user, which every host would share' : undefined;

@@ -1,6 +1,6 @@
-/** What a machine leaves behind that no image may carry: known by name, and told from what must not be touched. Pure. */
+/** Recognizes, by path, files that an image must not contain, and says whether the seal may remove each. Pure. */
 
-/** `clear`: the seal removes it. `refuse`: somebody has to decide; it is named, never touched. */
+/** `clear`: the seal removes it. `refuse`: a person must decide, so it is reported and left alone. */
 export interface Trace {
   readonly fate: 'clear' | 'refuse';
   readonly what: string;
@@ -8,10 +8,10 @@ export interface Trace {
 
 type Rule = readonly [shape: RegExp, what: string];
 
-/** Of this machine alone; the next one makes them anew. */
+/** Files that are specific to the build machine. A new host recreates them. */
 const cleared: readonly Rule[] = [
   [/^\/etc\/ssh\/ssh_host_\w+_key(\.pub)?$/, 'a host key'],
-  // Services have their homes anywhere.
+  // Service accounts can have their homes anywhere.
   [
     /\/\.ssh\/(authorized_keys2?|known_hosts(\.old)?)$|^\/etc\/ssh\/authorized_keys/,
     'who may log in, or whom it knew',
@@ -31,7 +31,7 @@ const cleared: readonly Rule[] = [
   [/^\/usr\/sbin\/policy-rc\.d$/, 'it keeps packages from starting their services'],
 ];
 
-/** Each belongs to one server, and makes every host of the image that server. */
+/** Each holds the identity or data of one server. Every host of the image would become that server. */
 const refused: readonly Rule[] = [
   [/\/auto\.cnf$/, 'the identity of a MySQL server'],
   [/\/(ibdata1|aria_log_control|mysql\.ibd)$/, 'the data directory of a MySQL or MariaDB server'],

@@ -1,4 +1,4 @@
-/** Whether an image, or a host that was made of one, is as its specification says: the plan that must be empty, and more. */
+/** Verifies that an image, or a host booted from it, matches its specification: an empty plan, packages and kernel. */
 import type { PackageChange, Packages } from '../host/packages/port.ts';
 import type { CallContext } from '../model/call.ts';
 import type { ImageFinding, ImageRecord, ImageSpec } from '../model/image.ts';
@@ -15,8 +15,8 @@ export const planFindings = ({ stages }: Plan): readonly ImageFinding[] =>
   ]);
 
 /**
- * Against what was recorded when the image was made: also a package that only pretends to be the same. What a host has got
- * besides is a matter of its configuration.
+ * Compares the packages with those recorded at build time. It also finds a different package with the same version. On a
+ * running host, additional packages are fine: they come from its configuration.
  */
 const inventoryFindings = async (
   packages: Packages,
@@ -36,11 +36,14 @@ const inventoryFindings = async (
   });
 };
 
-/** Whoever made the machine may have taken away before what the seal would. */
+/** A missing file is fine if the seal would remove it anyway. The base image may have removed it already. */
 const isCleared = ({ path, what }: PackageChange): boolean =>
   what === 'missing' && traceOf(path)?.fate === 'clear';
 
-/** Configuration is the agent's once a host runs, and what the specification writes is compared with it. */
+/**
+ * Changed package files. On a running host, configuration files belong to the agent. Files in the specification are compared
+ * with the specification instead.
+ */
 const changeFindings = async (
   packages: Packages,
   spec: ImageSpec,
@@ -53,7 +56,7 @@ const changeFindings = async (
     .map(({ path, what }) => ({ subject: path, found: `it is ${what} since its package was installed` }));
 };
 
-/** Reads what the kernel says of itself; undefined when it is not this machine's own. */
+/** Reads a file in /proc or /sys. Undefined if the running kernel is not the image's own. */
 export type KernelReader = (path: string) => Promise<string | undefined>;
 
 export const kernelFindings = async (
@@ -70,7 +73,7 @@ export const kernelFindings = async (
   return (await Promise.all(answers)).flat();
 };
 
-/** Against the packages as they came, and as they were recorded; `record` undefined: nothing was made here yet. */
+/** Compares packages with their original files and with the record. `record` is undefined before the first build. */
 export const softwareFindings = async (
   packages: Packages,
   { spec, record, running }: { spec: ImageSpec; record: ImageRecord | undefined; running: boolean },
