@@ -1,10 +1,10 @@
-/** Characters that web pages, word processors and terminals leave in a text, and that nobody sees or tells from plain ones. Pure. */
+/** Detects invisible or look-alike characters that web pages, word processors and terminals leave in a text. Pure. */
 
 /** The insides of character classes, for expressions with the flag `u`. */
 export const oddSpaces = String.raw`\u00a0\u1680\u2000-\u200a\u202f\u205f\u3000`;
 export const curlyQuotes = String.raw`\u2018-\u201f\u00ab\u00bb`;
 
-/** What has no width. Joiners and marks of direction are meant beside the letters of other scripts, and in emoji. */
+/** Zero-width characters. Joiners and direction marks next to other scripts, and in emoji, are intended and not matched. */
 export const invisible =
   /(?![\t\n\r])[\p{Cc}\u00ad\u200b\u2028\u2029\u2060\ufeff]|(?<!\P{ASCII})\p{Cf}+(?!\P{ASCII})/u;
 
@@ -20,7 +20,7 @@ const names: readonly (readonly [RegExp, string])[] = [
   [/\p{Cf}/u, 'an invisible character'],
 ];
 
-/** Of the first character of a text: `a no-break space (U+00A0)`. Undefined for one that speaks for itself. */
+/** Names the first character of a text: `a no-break space (U+00A0)`. Undefined for an ordinary character. */
 export const oddCharacter = (text: string): string | undefined => {
   const [first = ''] = text;
   const code = (first.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
@@ -28,7 +28,7 @@ export const oddCharacter = (text: string): string | undefined => {
   return name === undefined ? undefined : `${name} (U+${code})`;
 };
 
-/** Of bytes that were read as UTF-8: each plain letter of UTF-16 has a zero byte beside it. */
+/** Detects UTF-16 that was decoded as UTF-8: each ASCII letter then has a zero byte next to it. */
 export const isUtf16 = (text: string): boolean => /^\ufffd{0,2}\0?(?:[^\0]\0){2}/u.test(text);
 
 /** Both count from 1. A line ends with LF, CRLF or CR. */

@@ -1,7 +1,7 @@
-/** Times in the five words of a crontab, always in UTC. */
+/** Evaluates five-field cron schedules, always in UTC. */
 import { Cron } from 'croner';
 
-/** Only reckons: without a function to call nothing is scheduled. */
+/** Only computes times. Without a callback, Cron schedules nothing. */
 const patternOf = (words: readonly string[]): Cron => new Cron(words.join(' '), { utcOffset: 0 });
 
 const wordsOf = (text: string): readonly string[] => text.trim().split(/\s+/);
@@ -10,7 +10,7 @@ const day = 24 * 3_600_000;
 const year = 365 * day;
 const someDay = Date.parse('2023-01-01T00:00:00Z');
 
-/** The times from `someDay` on, up to the first one that is at least `span` later: two, if there are any. */
+/** The times from `someDay` up to the first that is at least `span` later. At least two, if there are any. */
 const timesOf = (words: readonly string[], span: number): readonly number[] => {
   const pattern = patternOf(words);
   const times: number[] = [];
@@ -31,15 +31,15 @@ export interface Pauses {
   readonly longest: number;
 }
 
-/** Between two times, ms. Undefined for what are no such words, or name a day that never comes. */
+/** The shortest and longest gap between two runs, in ms. Undefined if the schedule is invalid or never runs. */
 export const pausesOf = (text: string): Pauses | undefined => {
-  // Dates, names such as @reboot, and times with seconds would be taken, too.
+  // The library would also accept dates, names such as @reboot, and a field for seconds.
   const words = wordsOf(text);
-  // A question mark is the moment at which it is read: another one on each host.
+  // A question mark means the time at which the pattern is read, which differs between hosts.
   if (words.length !== 5 || text.includes('?')) return undefined;
   const [minute = '', hour = '', ...date] = words;
   try {
-    // Each day has the same times: so a year of days is enough, where one of minutes would take long.
+    // Every day has the same times, so a year of days is enough. A year of minutes would take long.
     const inDay = between(timesOf([minute, hour, '*', '*', '*'], day));
     const days = between(timesOf(['0', '0', ...date], year));
     const overnight = inDay.at(-1) ?? day;
@@ -50,6 +50,6 @@ export const pausesOf = (text: string): Pauses | undefined => {
   }
 };
 
-/** The first of the times after `moment`: both ms since 1970. */
+/** The schedule's first time after `moment`. Both are in ms since 1970. */
 export const nextAfter = (text: string, moment: number): number =>
   patternOf(wordsOf(text)).nextRun(new Date(moment))?.getTime() ?? Number.POSITIVE_INFINITY;

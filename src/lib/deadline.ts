@@ -1,6 +1,6 @@
 /** One deadline for a whole operation, which holds even where the operation ignores its signal. */
 
-/** The structure of a CallContext: how far a call may go. */
+/** The shape of a CallContext: a call's abort signal and deadline. */
 export interface Limits {
   readonly signal: AbortSignal;
   /** ms from now. */
@@ -48,8 +48,8 @@ export const withDeadline = async <T>(
 };
 
 /**
- * Shares one deadline among the parts of an operation: each call of the result says what is left now, at most
- * `capMs`. `mono` is a monotonic clock in ms.
+ * Shares one deadline among the parts of an operation. Each call of the returned function gives the time that is left, at
+ * most `capMs`. `mono` is a monotonic clock in ms.
  */
 export const budget = (limits: Limits, mono: () => number): ((capMs?: number) => Limits) => {
   const start = mono();

@@ -8,7 +8,7 @@ const named = /^["']?\[secret [^\]]+\]["']?,?$/;
 /** A key that names where a secret lies (`CredentialsConfigFile`) holds a path, not the secret. */
 const pointer = /(?:file|path|name)["']?\s*(?:[:=]|\s)\s*$/i;
 
-/** What stands behind a key that sounds secret is hidden; a secret's printed name may stay. */
+/** Hides the value of a key whose name suggests a secret. A secret's printed name may stay. */
 const hideValue = (line: string): string =>
   line
     .replace(secretKey, (all, key: string, value: string) =>
@@ -16,7 +16,7 @@ const hideValue = (line: string): string =>
     )
     .replace(/(:\/\/[^\s:/@]+:)[^\s@]+@/g, '$1[redacted]@');
 
-/** Lines as they may be shown. Key blocks are hidden as a whole, since each line of them is the secret. */
+/** The lines with secrets hidden. A private key block is hidden whole, since each of its lines is secret. */
 export const redactLines = (text: string): readonly string[] => {
   let inside = false;
   return text.split('\n').map((line) => {

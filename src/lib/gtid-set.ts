@@ -17,7 +17,7 @@ const merge = (intervals: readonly Interval[]): readonly Interval[] => {
   return merged;
 };
 
-/** With one more number; `intervals` itself where that is there. */
+/** Adds one number. Returns `intervals` itself if it already contains the number. */
 export const withNumber = (intervals: readonly Interval[], number: number): readonly Interval[] => {
   const at = intervals.findLastIndex(([from]) => from <= number);
   if ((intervals[at]?.[1] ?? 0) >= number) return intervals;
@@ -51,7 +51,7 @@ export const parseGtidSet = (text: string): GtidSet | undefined => {
   return set;
 };
 
-/** Both are read once: servers may have thousands of gaps. */
+/** One pass over both lists, because a server's set may have thousands of gaps. */
 const subtractIntervals = (own: readonly Interval[], other: readonly Interval[]): readonly Interval[] => {
   const rest: Interval[] = [];
   let next = 0;
@@ -60,7 +60,7 @@ const subtractIntervals = (own: readonly Interval[], other: readonly Interval[])
     for (let cut = other[next]; cut !== undefined && cut[0] <= to; cut = other[next]) {
       if (cut[0] > start) rest.push([start, cut[0] - 1]);
       start = Math.max(start, cut[1] + 1);
-      // It may reach into the next one, too.
+      // This cut may also overlap the next interval.
       if (cut[1] > to) break;
       next += 1;
     }

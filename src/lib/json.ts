@@ -1,8 +1,8 @@
-/** Texts that somebody else wrote, as far as they are JSON. */
+/** Helpers for parsing JSON that comes from outside. */
 
 export type Fields = { readonly [name: string]: unknown };
 
-/** Undefined for a text that is none. */
+/** Undefined if the text is not JSON. */
 export const parseJson = (text: string): unknown => {
   try {
     return JSON.parse(text);
@@ -11,6 +11,6 @@ export const parseJson = (text: string): unknown => {
   }
 };
 
-/** An object, and no list. */
+/** An object that is not an array. */
 export const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,2 +1,2 @@
-/** What an error says, whatever was thrown. */
+/** The message of a thrown value, whether or not it is an Error. */
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

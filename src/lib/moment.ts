@@ -1,6 +1,6 @@
-/** A second as people write it, always in UTC: hosts and people are in time zones of their own. */
+/** Parses and prints a time to the second. It is always UTC, because hosts and people are in different time zones. */
 
-/** ms since 1970, of `2026-12-24 08:15:00`, which is in UTC, or of the same as ISO 8601 has it. */
+/** Parses `2026-12-24 08:15:00` (UTC), or the same in ISO 8601, to ms since 1970. */
 export const parseMoment = (text: string): number | undefined => {
   const [, day, time] = /^(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d(?::\d\d)?)(?:Z| UTC)?$/.exec(text.trim()) ?? [];
   if (day === undefined || time === undefined) return undefined;
