@@ -1,4 +1,6 @@
-/** A profile with its options: what the rest of the agent sees of a service, its types erased. */
+/**
+ * Binds a profile to its options. The rest of the agent sees a service only in this form, with the profile's types erased.
+ */
 import type { ProfileSchema } from '../config/profiles.ts';
 import type { Coordination } from '../membership/governor.ts';
 import type { ArbiterView } from '../model/arbiter.ts';
@@ -25,15 +27,15 @@ export interface BoundService {
   desired(facts: Facts): readonly DesiredStage[];
   publish(facts: Facts): JsonObject;
   check(base: BaseFacts, ports: ServicePorts, ctx: CallContext): Promise<readonly Verdict[]>;
-  /** Nothing when the service cannot tell of the whole cluster. */
+  /** Cluster-wide checks; empty when the service has none. */
   cluster(base: BaseFacts, ports: ServicePorts, ctx: CallContext): Promise<readonly Verdict[]>;
   /** Undefined when the service elects no leader. */
   coordination(facts: Facts): Coordination | undefined;
-  /** Undefined when the service recovers nobody. */
+  /** Undefined when the service does not perform failovers. */
   arbiter(facts: Facts): Reading<ArbiterView> | undefined;
-  /** Undefined when the service makes up for nobody. */
+  /** Whether the service recovers from lost hosts by itself now; undefined when it has no such recovery. */
   recovers(facts: Facts): Reading<boolean> | undefined;
-  /** Undefined when the service recovers nobody. */
+  /** Undefined when the service does not perform failovers. */
   takeover(
     facts: Facts,
     plan: SwitchoverPlan,
@@ -46,23 +48,23 @@ export interface BoundService {
   rebuild(facts: Facts): RebuildView | undefined;
   /** Undefined when the service has no writer. */
   errant(facts: Facts): FindErrant | undefined;
-  /** The program that gives a copy of its data; undefined when there is none to give. */
+  /** The program that sends a copy of the service's data; undefined when there is no data to send. */
   copies(facts: Facts): readonly string[] | undefined;
-  /** It can tell of a server of this host that takes writes. */
+  /** Set when the service can report on a server of this host that takes writes. */
   readonly guards?: true;
   /** Undefined when the service has no server here that takes writes. */
   guarded(facts: Facts, opened?: number): GuardedView;
   /** Undefined when the service has no server here that takes writes. */
   isOpen(ports: ServicePorts, ctx: CallContext): Promise<boolean | undefined>;
-  /** Holds what others need once the host is gone, and sees to it that they can do without when it leaves. */
+  /** The service holds data that other hosts need, and drains it before this host leaves. */
   readonly drains: boolean;
-  /** Whether nobody needs what it holds any more. */
+  /** Whether no other host needs this host's data any more. */
   drained(facts: Facts): boolean;
-  /** The keys of the secret that it reads. */
+  /** The keys of the secret that the service reads. */
   readonly secretKeys?: readonly string[];
-  /** Names of the tags that it sets on members. */
+  /** Names of the tags that the service sets on members. */
   readonly tags: readonly string[];
-  /** Undefined when it needs none from elsewhere. */
+  /** Undefined when the service needs no package from outside the distribution. */
   readonly package?: PackageWant | undefined;
   /** Undefined when its data is not backed up. */
   readonly backup?: BackupSettings | undefined;
@@ -72,19 +74,19 @@ export interface BoundService {
   serving(base: BaseFacts, ports: ServicePorts, ctx: CallContext): Promise<Serving | undefined>;
 }
 
-/** What a registry holds: the types of options and observation stay inside of each profile. */
+/** A profile as the registry holds it: the types of its options and its observation are hidden. */
 export interface AnyProfile extends ProfileSchema {
-  /** Its services elect a leader, whose agent coordinates the cluster's restarts. */
+  /** Services of this profile elect a leader, whose agent coordinates the cluster's restarts. */
   readonly elects: boolean;
-  /** Undefined where no server of such a service takes writes here; whatever the configuration says. */
+  /** Finds a writable server of this profile on the host, regardless of the configuration; undefined when there is none. */
   unspoken(ports: ServicePorts, ctx: CallContext): Promise<Guarded | undefined>;
   bind(service: string, config: AgentConfig): BoundService;
 }
 
-/** By what was observed with it: also a reload's services judge the last observation by what it was made with. */
+/** The options in effect for each observation. After a reload, the last observation is still judged by its own options. */
 const settledBy = new WeakMap<object, Settled<unknown>>();
 
-/** Beside the stages of the service: what waits stops none of them. */
+/** A stage of its own for options that must wait, so that the wait blocks none of the service's stages. */
 const heldStage = (service: string, wait: WaitWant): DesiredStage => ({
   name: `${service}/place`,
   service,
@@ -103,7 +105,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
   options: profile.options,
   votes: profile.votes === true,
   elects: profile.leader !== undefined,
-  // The caller parsed them with this profile's own schema.
+  // The caller parsed the options with this profile's own schema.
   validate: ({ service, options, config }) =>
     profile.validate({ service, options: options as Options, config }),
   advise: ({ service, options, config }) =>
@@ -172,15 +174,15 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
   },
 });
 
-/** Whether any service of the cluster elects a leader, on this host or on others: all must take their turns alike. */
+/** Whether any service of the cluster elects a leader, on any host: all hosts must coordinate restarts the same way. */
 export const hasLeader = (config: AgentConfig, profiles: readonly AnyProfile[]): boolean =>
   Object.values(config.services).some(({ profile }) => profiles.some((p) => p.name === profile && p.elects));
 
-/** Of the one that has a writer. Without one nothing can be compared. */
+/** The errant-transaction finder of the service that has a writer. Without such a service nothing can be compared. */
 export const errantOf = (services: readonly BoundService[], facts: Facts): FindErrant =>
   services.map((service) => service.errant(facts)).find((found) => found !== undefined) ?? (() => undefined);
 
-/** The services of a configuration, in the order in which they stand there. */
+/** The services of a configuration, in the order in which it lists them. */
 export const bindServices = (
   config: AgentConfig,
   profiles: readonly AnyProfile[],

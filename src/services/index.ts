@@ -1,4 +1,4 @@
-/** The registry: one line for each profile. */
+/** The registry of all service profiles. */
 import { type AnyProfile, binder } from './bind.ts';
 import { bookkeeperProfile } from './bookkeeper/index.ts';
 import { brokerProfile } from './broker/index.ts';

@@ -1,4 +1,4 @@
-/** The contract of a profile: what a kind of service needs, and how one tells whether it works. */
+/** The interface of a profile: what a kind of service needs, and how to check that it works. */
 import type { z } from 'zod';
 import type { Files } from '../host/files/port.ts';
 import type { Http } from '../host/http/port.ts';
@@ -22,7 +22,7 @@ import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../model/switch
 import type { Serving, Verdict } from '../model/verdict.ts';
 import type { DesiredStage, FileWant, PackageWant, WaitWant } from '../model/want.ts';
 
-/** What a profile may ask. Reading only: whatever changes the host is a step. */
+/** The I/O that a profile may use, for reading only: every change to the host is a step. */
 export interface ServicePorts {
   readonly files: Files;
   readonly units: Units;
@@ -41,7 +41,7 @@ export interface ProfileInput<Options> {
 /** Facts before any service was observed. */
 export type BaseFacts = Omit<Facts, 'observed' | 'published' | 'arbiter' | 'openness' | 'servers'>;
 
-/** I/O: asks the questions; the verdicts are judged by pure functions beside it. */
+/** A health check. It only does the I/O; pure functions turn the answers into verdicts. */
 export type Check<Options> = (
   input: ProfileInput<Options>,
   base: BaseFacts,
@@ -50,20 +50,20 @@ export type Check<Options> = (
 ) => Promise<readonly Verdict[]>;
 
 /**
- * What a configuration comes to on a host that has a server already: the options by which it would be another one wait until
- * that server is given up, and are until then what it runs with.
+ * The options in effect on a host that already has a server. Options that would describe a different server wait until the
+ * existing one is given up. Until then they keep the values that the server runs with.
  */
 export interface Settled<Options> {
   readonly input: ProfileInput<Options>;
-  /** What waits, and until when; undefined when all of the configuration counts. */
+  /** Which options wait, and until when; undefined when the whole configuration is in effect. */
   readonly held?: WaitWant;
 }
 
-/** What the guard of this host's server has to know of it (the closing and lease rules in docs/roles.md). */
+/** What the lease guard must know about this host's server (the closing and lease rules in docs/roles.md). */
 export interface Guarding<Options, Observed> {
   /**
-   * This host's server while it takes writes or is about to. `opened`: seen open since then, ms since boot, after `facts` had
-   * been read. Pure.
+   * This host's server while it takes writes or is about to. `opened` is the time since which the server has been seen open
+   * after `facts` was read, in ms since boot. Pure.
    */
   readonly view: (
     input: ProfileInput<Options>,
@@ -71,7 +71,7 @@ export interface Guarding<Options, Observed> {
     observed: Observed,
     opened?: number,
   ) => GuardedView;
-  /** I/O, before each observation. May reject: then what counted before goes on to count. */
+  /** I/O, before each observation. If it rejects, the previous options stay in effect. */
   readonly settle: (
     input: ProfileInput<Options>,
     base: BaseFacts,
@@ -79,8 +79,8 @@ export interface Guarding<Options, Observed> {
     ctx: CallContext,
   ) => Promise<Settled<Options>>;
   /**
-   * A server of this agent that takes writes here, told by what is on the host alone: asked where no configured service speaks
-   * of it. Undefined when there is none. I/O, reading only; may reject.
+   * Finds a server of this agent that takes writes, from the host's state alone. Called when no configured service reports
+   * such a server. Undefined when there is none. I/O, reading only; may reject.
    */
   readonly unspoken: (ports: ServicePorts, ctx: CallContext) => Promise<Guarded | undefined>;
 }
@@ -92,23 +92,23 @@ type Says<Options, Observed, Answer> = (
   observed: Observed,
 ) => Answer;
 
-/** All of it follows from the configuration alone. Pure. */
+/** What a service needs, derived from the configuration alone. Pure. */
 export interface Needs<Options> {
-  /** The package that it needs on every host and that no distribution has: `agent doctor` looks for it. */
+  /** The package that the service needs on every host and that no distribution ships. `agent doctor` looks for it. */
   readonly package?: (input: ProfileInput<Options>) => PackageWant;
   /**
-   * The keys of the cluster's secret that it reads, under any names; an option may name them. They are then in
-   * `facts.secrets` and in the specimen. `missingKeys` says which of them it cannot do without.
+   * The keys of the cluster's secret that the service reads. They may have any name, also one that an option gives. They are
+   * then in `facts.secrets` and in the specimen. `missingKeys` says which of them are required.
    */
   readonly secretKeys?: (input: ProfileInput<Options>) => readonly string[];
-  /** The names of the tags that it sets on members: the host needs the permission. */
+  /** The names of the tags that the service sets on members. The host needs permission to set them. */
   readonly tags?: (input: ProfileInput<Options>) => readonly string[];
 }
 
 export interface Writer<Options, Observed> {
   /**
-   * Asked at each probe of a load balancer, so it must answer in 0.5 s from what it reads itself, never from an older
-   * reading. What it cannot see serves nothing.
+   * Called at each load balancer probe, so it must answer in 0.5 s. It reads the server itself and never uses an older
+   * reading. A server whose state cannot be read counts as not serving.
    */
   readonly serving: (
     input: ProfileInput<Options>,
@@ -116,35 +116,35 @@ export interface Writer<Options, Observed> {
     ports: ServicePorts,
     ctx: CallContext,
   ) => Promise<Serving>;
-  /** Whether this host's server lets writes in. Rejects when it does not answer. */
+  /** Whether this host's server is writable. Rejects when the server does not answer. */
   readonly isOpen: (input: ProfileInput<Options>, ports: ServicePorts, ctx: CallContext) => Promise<boolean>;
   readonly guarded: Guarding<Options, Observed>;
-  /** Whether a person may promote this host's server now. Pure. */
+  /** Whether an operator may promote this host's server now. Pure. */
   readonly promotion: (
     input: ProfileInput<Options>,
     facts: Facts,
     observed: Observed,
     wish: PromotionWish,
   ) => PromotionDecision;
-  /** Whether this host's server may begin anew with the data of the others. */
+  /** Whether this host's server may be rebuilt from another server's data. */
   readonly rebuild: Says<Options, Observed, RebuildView>;
-  /** Compares what two of its servers executed. */
+  /** Compares the transactions that two servers have executed. */
   readonly errant: Says<Options, Observed, FindErrant>;
-  /** What `agent drill` has to know of its settings. */
+  /** The settings that `agent drill` needs. */
   readonly drill: Says<Options, Observed, DrillSettings>;
 }
 
 export interface Leader<Options, Observed> {
-  /** Whose agent coordinates the cluster's restarts, and whether nothing speaks against one now. */
+  /** Which host's agent coordinates the cluster's restarts, and whether a restart is safe now. */
   readonly coordination: Says<Options, Observed, Coordination>;
 }
 
 export interface Arbiter<Options, Observed> {
-  /** What it says of the cluster, as evidence for who may write. Of an asking that began after `facts.roles` was read. */
+  /** The arbiter's view of the cluster, as evidence for who may write. The query began after `facts.roles` was read. */
   readonly view: Says<Options, Observed, Reading<ArbiterView>>;
   /**
-   * Moves the writes on a person's order, and nothing else may call it. I/O, the only one here that changes anything; lasts as
-   * long as the move. Never throws.
+   * Performs a switchover that an operator ordered; nothing else may call it. It is the only I/O in a profile that changes
+   * anything, and lasts as long as the switchover. Never throws.
    */
   readonly takeover: (
     input: ProfileInput<Options>,
@@ -153,45 +153,45 @@ export interface Arbiter<Options, Observed> {
     ports: ServicePorts,
     ctx: CallContext,
   ) => Promise<TakeoverAnswer>;
-  /** What `agent drill` has to know of its settings. */
+  /** The settings that `agent drill` needs. */
   readonly drill: Says<Options, Observed, DrillSettings>;
 }
 
 export interface Data<Options, Observed> {
-  /** The program that gives a copy to a new host, on its standard input; undefined while there is nothing to give. */
+  /** The program that sends a copy to a new host, over its standard input; undefined while there is no data to send. */
   readonly copies?: Says<Options, Observed, readonly string[] | undefined>;
-  /** Where it is backed up to; undefined when the options do not say. Pure. */
+  /** Where the data is backed up to; undefined when the options do not say. Pure. */
   readonly backup?: (input: ProfileInput<Options>) => BackupSettings | undefined;
   /**
-   * Whether the service now makes up for lost hosts by itself. A pause of the cluster holds that (the pause rule in
+   * Whether the service now recovers from lost hosts by itself. A pause of the cluster suspends that (the pause rule in
    * docs/roles.md).
    */
   readonly recovers?: Says<Options, Observed, Reading<boolean>>;
   /**
-   * Whether the others can do without this host when it leaves (`drain` in the state, or the cloud's word). What cannot be
-   * seen is needed.
+   * Whether the other hosts can do without this one when it leaves (`drain` in the state, or a notice from the cloud). If
+   * that cannot be read, the host counts as needed.
    */
   readonly drained?: Says<Options, Observed, boolean>;
 }
 
-/** Every service has the members without `?`. The groups at the end are for special kinds of services. */
+/** A kind of service. The optional groups at the end are for special kinds of services. */
 export interface Profile<Options, Observed> {
   readonly name: string;
   /** One line for `config schema` and help. */
   readonly summary: string;
   readonly options: z.ZodType<Options>;
-  /** Its hosts decide by majority, so there must be an odd number of them. */
+  /** The service's hosts decide by majority, so there must be an odd number of them. */
   readonly votes?: true;
   /** Problems that a schema cannot say (a pattern that does not compile, sizes that do not fit). */
   readonly validate: (input: ProfileInput<Options>) => readonly string[];
-  /** What runs, but hardly as it was meant. Pure. */
+  /** Warnings about options that work, but probably not as intended. Pure. */
   readonly advise?: (input: ProfileInput<Options>) => readonly string[];
   /**
-   * The files that `desired` writes with the settings of such a service, for a made-up host: tried before any host has
-   * the configuration. Pure; asked only when `validate` found nothing.
+   * The settings files that `desired` would write, for a made-up host. Used to test a configuration before any host has it.
+   * Pure; called only when `validate` found nothing.
    */
   readonly render: (input: ProfileInput<Options>, specimen: Specimen) => readonly FileWant[];
-  /** I/O, reading only. Must answer in 2 s; what it could not see it says as unknown, it does not throw. */
+  /** I/O, reading only. Must answer in 2 s. Does not throw: what it could not read is reported as unknown. */
   readonly observe: (
     input: ProfileInput<Options>,
     base: BaseFacts,
@@ -206,14 +206,14 @@ export interface Profile<Options, Observed> {
   ) => readonly DesiredStage[];
   /** What peers may learn, without secrets. Pure. */
   readonly publish: (input: ProfileInput<Options>, observed: Observed, facts: Facts) => JsonObject;
-  /** Of the service on this host; asked at the end of each cycle, too. */
+  /** Checks the service on this host. Also runs at the end of each cycle. */
   readonly check: Check<Options>;
   /**
-   * What the service does for its clients in the whole cluster. Asked by people, on any host of the configuration, also on
-   * one that does not run it. Who could not be asked is unknown, and never down.
+   * Checks that the whole cluster serves its clients. Operators run it on any host of the configuration, also on one without
+   * this service. A host that could not be asked counts as unknown, never as down.
    */
   readonly cluster?: Check<Options>;
-  /** What it needs of the world outside the host. */
+  /** What the service needs from outside the host. */
   readonly needs?: Needs<Options>;
   /** For a service of which one server takes the writes. */
   readonly writer?: Writer<Options, Observed>;

@@ -1,18 +1,18 @@
-/** Settings that bound each other: where they are the wrong way round, a server ends at its start. Pure. */
+/** Validates settings that limit each other. A server exits at startup when such settings conflict. Pure. */
 import type { Settings } from './options.ts';
 
-/** A setting, and what holds where nobody gives it. */
+/** A setting and its default. */
 export interface Term {
   readonly key: string;
   readonly preset: number;
-  /** One of it in the unit of the other setting. */
+  /** The factor that converts this setting to the unit of the other one. */
   readonly unit?: number;
 }
 
 export interface Pair {
   readonly smaller: Term;
   readonly larger: Term;
-  /** They may not be the same either. */
+  /** The two must not be equal either. */
   readonly apart?: boolean;
 }
 
@@ -25,7 +25,7 @@ export const numberOf = (settings: Settings, { key, preset }: Term): number =>
 
 const inUnits = (settings: Settings, term: Term): number => numberOf(settings, term) * (term.unit ?? 1);
 
-/** Said of the one that is given. What is no number is not compared. */
+/** Reports the problem on the setting that was given. Values that are not numbers are not compared. */
 const pairProblem = (settings: Settings, { smaller, larger, apart = false }: Pair): string | undefined => {
   const [least, most] = [inUnits(settings, smaller), inUnits(settings, larger)];
   const isWrong = least > most || (apart && least === most);
@@ -43,7 +43,7 @@ export const pairProblems = (settings: Settings, pairs: readonly Pair[]): readon
 
 const isOn = (value: Settings[string] | undefined): boolean => String(value).toLowerCase() === 'true';
 
-/** What is switched on needs others to be on. */
+/** Checks a setting that, when on, requires other settings to be on. */
 export const needProblems = (
   settings: Settings,
   key: string,
@@ -54,7 +54,7 @@ export const needProblems = (
   return missing.length === 0 ? [] : [`settings.${key}: needs ${wanted} beside it: ${ends}`];
 };
 
-/** A part of a whole, which people write in per cent. */
+/** Checks a fraction between 0 and 1, which people tend to write in per cent. */
 export const shareProblems = (settings: Settings, key: string): readonly string[] => {
   const value = settings[key];
   const isShare = value === undefined || (Number(value) > 0 && Number(value) < 1);

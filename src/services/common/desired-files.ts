@@ -1,13 +1,13 @@
-/** Files of a service as text, and a unit for one that brings none. Pure. */
+/** Builds a service's text files, and a systemd unit for a service that ships without one. Pure. */
 import type { FileWant } from '../../model/want.ts';
 import { mib } from './options.ts';
 import { type UnitPlaces, unitPlaces } from './places.ts';
 import { sandbox } from './sandbox.ts';
 
-/** What a distribution brings lacks it. */
+/** Marks a file as the agent's: the files that a distribution ships lack this line. */
 export const heading = '# Written by hostkeel; changes are undone.\n';
 
-/** Root's, readable by all: not for secrets. */
+/** Owned by root and readable by all: not for secrets. */
 export const textFile = (path: string, text: string, because: string): FileWant => ({
   kind: 'file',
   path,
@@ -26,17 +26,17 @@ export interface UnitText {
   readonly description: string;
   /** The unit starts nothing without these files. */
   readonly guard?: { readonly paths: readonly string[]; readonly because: string };
-  /** What it may write to. */
+  /** The paths that the service may write to. */
   readonly volumes: readonly string[];
-  /** Where it runs. */
+  /** The working directory. */
   readonly directory: string;
   readonly user: string;
   readonly command: readonly string[];
   /** Services that it still needs while it stops: when the host shuts down, they stop after it. */
   readonly needs?: readonly string[];
-  /** Longer than the service takes to stop in good order, s. */
+  /** Stop timeout in seconds; longer than a clean shutdown takes. */
   readonly stopSeconds: number;
-  /** It ends by itself when it is done; absent: it is to run for ever. */
+  /** The process exits when its work is done. Absent: it is meant to keep running. */
   readonly ends?: true;
 }
 

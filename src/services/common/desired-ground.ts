@@ -1,7 +1,7 @@
-/** What a service stands on: its user and its directories. Pure. */
+/** The user and the data directories that a service needs. Pure. */
 import type { Want } from '../../model/want.ts';
 
-/** Before anything is put into them. */
+/** These wants come before any that put files into the directories. */
 export const groundwork = (
   { user, home }: { readonly user: string; readonly home: string },
   directories: readonly string[],

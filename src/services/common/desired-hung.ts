@@ -1,7 +1,9 @@
 /**
- * Restarts a process that hangs, where the option `restart_hung` says so: it runs, says nothing on its own port, and is lost for
- * those that hear of it by themselves. Who answers is never restarted, whatever it says: its trouble may be that of others. Since
- * when it hangs, and how often it was restarted for that, outlives the agent in two notes. Pure.
+ * Restarts a hung process if the option `restart_hung` is set. Pure.
+ *
+ * A process hangs when it runs, does not answer on its own port, and counts as lost to the services that track it
+ * themselves. A process that answers is never restarted, whatever the answer: the cause of its trouble may be elsewhere. Two
+ * notes keep the start of the hang and the past restarts across restarts of the agent.
  */
 import { showDuration } from '../../lib/quantity.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -14,19 +16,19 @@ import { note } from './desired-steps.ts';
 
 export interface Hang {
   readonly service: string;
-  /** ms; absent: nobody asked for it. */
+  /** How long the process must hang before a restart, in ms; absent when `restart_hung` is not set. */
   readonly afterMs: number | undefined;
   readonly hangs: boolean;
 }
 
 export const restartsAnHour = 2;
 const hourMs = 3_600_000;
-/** How often it is noted that it still hangs, ms. */
+/** How often the note of a continuing hang is refreshed, in ms. */
 const keepMs = 30_000;
-/** Nobody looked for so long, or the clock was set: it may have answered meanwhile, ms. */
+/** After this long without a look, or a clock change, the hang is timed anew: the process may have answered. In ms. */
 export const gapMs = 120_000;
 
-/** `lost`: neither its port nor those that hear of it by themselves know of a living process. */
+/** `lost`: the process does not answer on its port, and the services that track it do not see it alive. */
 export const hangOf = (
   {
     service,
@@ -45,7 +47,7 @@ const restartsKey = ({ service }: Hang): string => `${service}.hung-restarts`;
 
 const isTime = (value: Json | undefined): value is number => typeof value === 'number';
 
-/** Since when it hangs without a break; undefined where that begins now. */
+/** When the current uninterrupted hang began; undefined when it begins now. */
 const sinceOf = (hang: Hang, { state, at }: Facts): number | undefined => {
   const { since, seen } = state.notes[seenKey(hang)] ?? {};
   if (!isTime(since) || !isTime(seen)) return undefined;
@@ -59,7 +61,7 @@ const recentRestarts = (hang: Hang, { state, at }: Facts): readonly number[] => 
     : [];
 };
 
-/** Only while there is something to note. */
+/** The stage that notes a hang or its end; none while the note is up to date. */
 export const hungStages = (hang: Hang, facts: Facts): readonly DesiredStage[] => {
   const { service, afterMs, hangs } = hang;
   if (afterMs === undefined) return [];
@@ -75,13 +77,13 @@ export const hungStages = (hang: Hang, facts: Facts): readonly DesiredStage[] =>
   return [noteStage(service, 'hung', { [seenKey(hang)]: seen }, because)];
 };
 
-/** `unit` as it is, and to be restarted again where its process hangs: by the same rule, and never without its turn. */
+/** Adds a restart to `unit` when its process hangs. It follows the unit's restart rule and always waits for its turn. */
 export const againWhenHung = (unit: UnitWant, hang: Hang, facts: Facts): UnitWant => {
   const { service, afterMs, hangs } = hang;
   const noted = sinceOf(hang, facts);
   if (afterMs === undefined || !hangs || noted === undefined) return unit;
   const restarts = recentRestarts(hang, facts);
-  // A restart is a beginning, too.
+  // The timeout also starts again at each restart.
   const since = Math.max(noted, ...restarts);
   const because = `its process has not answered since ${new Date(since).toISOString()}`;
   const held = (restartBecause: string): UnitWant => ({

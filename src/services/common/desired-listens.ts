@@ -1,6 +1,7 @@
 /**
- * Where a process listens: as it was started, whatever its options say by now. Another port holds from the next start on, which
- * waits for its turn. Were it asked there before, every host would seem down, and nobody would ever get a turn. Pure.
+ * Tracks the ports that a running process was started with, whatever its options say now. A new port takes effect at the
+ * next restart, which waits for its turn. If the agent used the new port earlier, every host would seem down and none would
+ * get a turn. Pure.
  */
 import type { Reading } from '../../model/reading.ts';
 import type { AgentState } from '../../model/state.ts';
@@ -8,13 +9,13 @@ import type { UnitState } from '../../model/units.ts';
 import type { DesiredStage } from '../../model/want.ts';
 import { noteStage } from './desired-stage.ts';
 
-/** Options that say where it listens, with their values. */
+/** The options that say where the process listens, with their values. */
 export type Places = { readonly [option: string]: string | number };
 
-/** What each of them is called in the service's own settings. */
+/** The name of each such option in the service's own settings. */
 export type Names<P extends Places> = { readonly [option in keyof P]: string };
 
-/** `text`: properties; what they do not say is as `wanted`. */
+/** Reads the options from `text`, a properties file. Those that it lacks keep their value from `wanted`. */
 export const placesIn = <P extends Places>(text: string, names: Names<P>, wanted: P): P => {
   const found = Object.entries(wanted).flatMap(([option, value]) => {
     const start = `${names[option]}=`;
@@ -28,7 +29,7 @@ export const placesIn = <P extends Places>(text: string, names: Names<P>, wanted
 
 const keyOf = (service: string): string => `${service}.listens`;
 
-/** `written`: by the settings on disk, which a start that is not noted yet has just loaded. */
+/** Where the process listens now. `written` is from the settings on disk, which a start not yet noted has just loaded. */
 export const listensAt = <P extends Places>(
   service: string,
   unit: Reading<UnitState>,
@@ -41,7 +42,7 @@ export const listensAt = <P extends Places>(
   return isNoted && typeof places === 'object' ? { ...wanted, ...places } : written;
 };
 
-/** Once for each start, as soon as it has answered there. */
+/** Notes where the process listens: once for each start, as soon as it has answered there. */
 export const listensStages = (
   service: string,
   { notes }: Pick<AgentState, 'notes'>,

@@ -8,14 +8,14 @@ import { create, waitFor } from './desired-steps.ts';
 
 export interface OnceCommand {
   readonly service: string;
-  /** What is so once it ran. */
+  /** The condition that holds once the command has run. */
   readonly until: string;
   readonly subject: string;
   readonly argv: readonly string[];
   readonly user: string;
 }
 
-/** Wanted as long as it is not seen to be done; it must do no harm where it ran before. */
+/** Wanted until the command's result is observed, so the command must be safe to run again. */
 export const onceWants = (
   { service, until, subject, argv, user }: OnceCommand,
   { at, roles, members }: Facts,

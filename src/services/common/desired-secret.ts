@@ -1,4 +1,4 @@
-/** What a stage needs of the cluster's secret. Pure. */
+/** Checks that the cluster's secret has the keys that a stage needs. Pure. */
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { withDoubts } from '../../model/secret.ts';

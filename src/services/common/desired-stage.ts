@@ -1,11 +1,11 @@
-/** The stages of a service, and its unit. Pure. */
+/** Builds the stages of a service and the want for its systemd unit. Pure. */
 import type { AgentState } from '../../model/state.ts';
 import type { DesiredStage, FileWant, UnitWant, Want } from '../../model/want.ts';
 import type { ProfileInput } from '../profile.ts';
 import { note } from './desired-steps.ts';
 import { fingerprintOf } from './fingerprint.ts';
 
-/** The stage with the service's own name, as the configuration has it. */
+/** The service's main stage, named after the service, with the dependencies and timeout from the configuration. */
 export const ownStage = (
   { service, config }: ProfileInput<unknown>,
   prerequisites: DesiredStage['prerequisites'],
@@ -29,11 +29,11 @@ interface Side {
   /** `<service>/<part>`. */
   readonly name: string;
   readonly timeoutMs: number;
-  /** Why it runs. */
+  /** Why the stage runs. */
   readonly because?: string;
 }
 
-/** A stage beside the service's own. It depends on nothing, and a host is whole without it. */
+/** An optional stage next to the service's main stage. It has no dependencies, and the host does not require it. */
 export const sideStage = (
   { service, name, timeoutMs, because = 'the configuration has it' }: Side,
   wants: readonly Want[],
@@ -48,7 +48,7 @@ export const sideStage = (
   wants,
 });
 
-/** Apart from the service's own stage, which rests after it has waited in vain. */
+/** A separate stage for saving notes, because the service's main stage backs off after a wait has timed out. */
 export const noteStage = (
   service: string,
   part: string,
@@ -62,8 +62,8 @@ export const noteStage = (
 };
 
 /**
- * Not enabled: a server comes up only when its agent brings it up, which first looks whether its data is still its own. A
- * restart takes up everything in `files`, and nothing else does.
+ * The unit is not enabled: only the agent starts a server, after checking that the data still belongs to it. Changes to
+ * `files` take effect only through a restart.
  */
 export const runningUnit = (
   name: string,

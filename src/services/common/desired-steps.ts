@@ -1,4 +1,4 @@
-/** Wants that are one step each, with ids that stay the same from plan to plan. Pure. */
+/** Builders for wants that are one step each, with ids that stay the same from plan to plan. Pure. */
 import type { RecordEntry } from '../../failover/record/entries.ts';
 import type { AgentState } from '../../model/state.ts';
 import type { StepOf } from '../../model/step.ts';
@@ -7,7 +7,7 @@ import { waitFor } from './wants.ts';
 
 export { refuse, waitFor } from './wants.ts';
 
-/** A file that tells what is so: a roll back of the stage must not put an older one back. */
+/** Writes a file that records a fact. A rollback of the stage must not restore an older version of it. */
 export const write = (
   stage: string,
   path: string,
@@ -29,7 +29,7 @@ export const write = (
   },
 });
 
-/** Each note takes the place of the one with its key. */
+/** Each note replaces the note with the same key. */
 export const note = (stage: string, notes: AgentState['notes'], because: string): StepOf<'state.note'> => ({
   id: `${stage}/state.note/${Object.keys(notes).join()}`,
   kind: 'state.note',
@@ -38,7 +38,7 @@ export const note = (stage: string, notes: AgentState['notes'], because: string)
   because,
 });
 
-/** Another host may be first: what the store holds is valid, not what was sent. */
+/** Creates an entry in the role store and reads it back. Another host may be first, so only the stored value counts. */
 export const create = (
   stage: string,
   { key, value }: RecordEntry,

@@ -1,4 +1,4 @@
-/** The volumes of a server: whose they are, by a marker on each that goes with the data. Nothing is ever deleted. Pure. */
+/** Decides who owns a server's data volumes, by a marker file that stays with the data. Never deletes anything. Pure. */
 import { createHash } from 'node:crypto';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
@@ -17,18 +17,18 @@ export interface Owner {
   readonly cluster: string;
   readonly incarnation: string;
   readonly self: Identity;
-  /** Whom the service runs as. */
+  /** The user that the service runs as. */
   readonly user: string;
   readonly facts: Pick<Facts, 'at' | 'host'>;
 }
 
 export interface Volumes {
-  /** The first one's marker says whose all of them are. */
+  /** The marker of this volume names the owner of all volumes. */
   readonly main: Volume;
   readonly others: readonly Volume[];
-  /** A server ran on them. */
+  /** A server has run on these volumes. */
   readonly used: boolean;
-  /** What is lost without one of the others. */
+  /** Tells the operator what is lost without the volume at `path`. */
   readonly remedy: (path: string) => string;
 }
 
@@ -36,7 +36,7 @@ const unreadable = 'bring the agent to the version that wrote it, or move the da
 
 const isOurs = (entry: string): boolean => entry === 'lost+found' || entry === markerName;
 
-/** The main one's last: data whose other volumes are missing would be taken for whole. */
+/** The main volume's marker is written last. Otherwise data whose other volumes are missing would pass as complete. */
 export const writeMarkers = (
   { service, user }: Pick<Owner, 'service' | 'user'>,
   paths: readonly string[],
@@ -47,7 +47,7 @@ export const writeMarkers = (
     .toReversed()
     .map((path) => write(service, `${path}/${markerName}`, user, encodeMarker(marker), because));
 
-/** Differs for each volume that is ever made; made of facts, because pure code has no dice. */
+/** A unique id for a new volume. It is a hash of facts, because pure code has no random numbers. */
 const newVolume = ({ facts, self }: Owner, path: string): string =>
   createHash('sha256')
     .update(JSON.stringify([self.instance, facts.host.bootId, facts.at.wall, facts.at.mono, path]))
@@ -83,7 +83,7 @@ const withoutMarker = (owner: Owner, { main, others, used, remedy }: Volumes): r
   ];
 };
 
-/** Why another volume does not belong to the main one; undefined when it does, or has yet to be marked. */
+/** Refuses a volume that does not belong to the main one; undefined when it does, or has yet to be marked. */
 const stranger = (marker: Marker, { main, used, remedy }: Volumes, other: Volume): Want | undefined => {
   if (other.marker.kind === 'broken')
     return refuse(`${other.path}/${markerName} cannot be understood: ${other.marker.because}`, unreadable);
@@ -97,7 +97,7 @@ const stranger = (marker: Marker, { main, used, remedy }: Volumes, other: Volume
 
 export type VolumesTurn =
   | { readonly kind: 'own'; readonly marker: Marker }
-  /** What gives them an identity, or why they are refused. */
+  /** The wants that write the volumes' markers, or that refuse the volumes. */
   | { readonly kind: 'not'; readonly wants: readonly Want[] };
 
 export const volumesTurn = (owner: Owner, volumes: Volumes): VolumesTurn => {

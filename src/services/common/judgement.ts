@@ -1,11 +1,11 @@
-/** What a profile's checks say of one look: judged by pure functions, timed once. */
+/** Helpers for health checks: a profile reads its service once, and pure functions turn that reading into verdicts. */
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Level, Outcome, Verdict } from '../../model/verdict.ts';
 
 export type Judgement = Omit<Verdict, 'service' | 'durationMs'>;
 
-/** A question, and then its answer. */
+/** Describes a check, and returns the function that builds its verdict. */
 export const judge =
   (check: string, level: Level, expected: string, doesNotProve: string) =>
   (outcome: Outcome, found: string, because: string): Judgement => ({
@@ -22,7 +22,7 @@ export const judge =
 export const judgeUnit = (say: ReturnType<typeof judge>, unit: Reading<UnitState>): Judgement => {
   if (unit.kind === 'unknown') return say('unknown', 'not seen', unit.because);
   const { active, sub, result, load } = unit.value;
-  // Its result would be "success": it never ran.
+  // systemd would report the result "success" for a unit that never ran.
   if (load !== 'loaded') return say('fail', load, 'systemd cannot load the unit');
   const found = `${active} (${sub})`;
   if (active === 'active') return say('pass', found, 'systemd says so');
@@ -30,7 +30,7 @@ export const judgeUnit = (say: ReturnType<typeof judge>, unit: Reading<UnitState
   return say(changing ? 'degraded' : 'fail', found, `systemd's result is ${result}`);
 };
 
-/** I/O: one look, all verdicts. They share its duration. */
+/** I/O: runs `look` once, and gives all of its verdicts the same duration. */
 export const timed = async (
   service: string,
   look: () => Promise<readonly Judgement[]>,

@@ -1,4 +1,4 @@
-/** Looks at a service from outside: its unit, its directories, and whether its programs are there. */
+/** Inspects a service from outside: its unit, its directories, and whether its programs are installed. */
 import type { Files } from '../../host/files/port.ts';
 import type { Units } from '../../host/units/port.ts';
 import { messageOf } from '../../lib/message.ts';
@@ -11,7 +11,7 @@ import type { BaseFacts, ServicePorts } from '../profile.ts';
 import { heading } from './desired-files.ts';
 import { listensAt, type Names, type Places, placesIn } from './desired-listens.ts';
 
-/** For one call of several: a server that hangs must not hide the rest. */
+/** Gives one of several calls its own timeout, so that a hung server does not hide the other results. */
 export const within = (ctx: CallContext, ms: number): CallContext => {
   const deadlineMs = Math.min(ms, ctx.deadlineMs);
   return { signal: AbortSignal.any([ctx.signal, AbortSignal.timeout(deadlineMs)]), deadlineMs };
@@ -25,7 +25,7 @@ export const attempt = async <T>(at: Instant, look: () => Promise<T>): Promise<R
   }
 };
 
-/** What a service says of itself. `silent`: it took the question, or did not even do that, and nothing came in time. */
+/** Asks a service for its own state. `silent`: the call timed out, whether or not the service accepted the request. */
 export const askItself = async <T>(
   at: Instant,
   ask: () => Promise<T>,
@@ -44,10 +44,10 @@ export const unitOf = async (units: Units, name: string, ctx: CallContext): Prom
   return state;
 };
 
-/** A service's process as it was started, which its options may have left behind. */
+/** A service's process as it was started. Its options may have changed since. */
 export interface Started<P extends Places> {
   readonly unit: Reading<UnitState>;
-  /** As an earlier pass wrote them; empty where none did. */
+  /** The settings file as an earlier pass wrote it; empty when the agent has not written one. */
   readonly settings: string;
   readonly listens: P;
 }
@@ -55,10 +55,10 @@ export interface Started<P extends Places> {
 interface Wanted<P extends Places> {
   readonly service: string;
   readonly unitName: string;
-  /** Its settings. */
+  /** The path of the settings file. */
   readonly path: string;
   readonly names: Names<P>;
-  /** Where it is to listen. */
+  /** Where the process should listen. */
   readonly listens: P;
 }
 
@@ -79,7 +79,7 @@ export const lookAtProcess = async <P extends Places>(
   return { unit, settings, listens: listensAt(service, unit, state, { wanted, written }) };
 };
 
-/** Sorted; nothing where there is no such directory. */
+/** The sorted entries of a directory; empty when it does not exist. */
 export const listIf = async (files: Files, path: string): Promise<readonly string[]> => {
   const { type } = await files.inspect(path);
   if (type === 'absent') return [];
@@ -87,7 +87,7 @@ export const listIf = async (files: Files, path: string): Promise<readonly strin
   return (await files.list(path)).toSorted();
 };
 
-/** What of these is not there, or cannot be looked at. */
+/** The paths in `needed` that do not exist or cannot be checked. */
 export const missingOf = async (files: Files, needed: readonly string[]): Promise<readonly string[]> => {
   const there = await Promise.all(needed.map((path) => files.exists(path).catch(() => false)));
   return needed.filter((_, i) => there[i] !== true);

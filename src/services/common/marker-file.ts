@@ -1,7 +1,7 @@
-/** Files that tell whose the data beside them is: read strictly, because somebody's data hangs on them. Pure. */
+/** Parses marker files, which name the owner of the data next to them. Strict, because that data is at stake. Pure. */
 import { type Fields, parseJson } from '../../lib/json.ts';
 
-/** `broken`: there is one, and it cannot be understood; it counts as somebody else's. */
+/** `broken`: the file exists but cannot be understood. The data then counts as somebody else's. */
 export type Parsed<T> =
   | { readonly kind: 'ok'; readonly value: T }
   | { readonly kind: 'absent' }

@@ -1,4 +1,4 @@
-/** What stands on a data volume to tell whose it is, and which slot was last claimed for it. Pure. */
+/** The marker file of a data volume: who owns the volume, and which slot was last claimed for it. Pure. */
 import type { Fields } from '../../lib/json.ts';
 import { markerReader, type Parsed } from './marker-file.ts';
 
@@ -7,9 +7,9 @@ export interface Marker {
   readonly cluster: string;
   readonly incarnation: string;
   readonly service: string;
-  /** Identity of the volume: never made twice. */
+  /** The volume's id; never reused. */
   readonly volume: string;
-  /** Who made it, or claimed for it last. */
+  /** The instance that created the volume, or that last claimed a slot for it. */
   readonly instance: string;
   readonly claimed?: { readonly slot: number; readonly epoch: number };
 }

@@ -1,4 +1,4 @@
-/** Options that many services have, and what speaks against them. */
+/** Options that many services share, and their validation. */
 import * as z from 'zod';
 import { duration, size } from '../../config/values.ts';
 
@@ -12,7 +12,7 @@ export const user = z
   .string()
   .regex(/^[a-z_][\w-]*$/, 'the name of a user')
   .optional();
-/** Of a service whose process may be restarted for nothing but its silence. */
+/** The option `restart_hung`, for a service whose process may be restarted just because it does not answer. */
 export const restartHung = duration(10_000)
   .optional()
   .describe('restart a process that has answered nobody for so long, one host at a time; absent: never');
@@ -31,7 +31,7 @@ export const memory = (least: number, preset: string) =>
 
 export type Settings = z.output<typeof settings>;
 
-/** Why the agent keeps a setting to itself; undefined when an operator may set it. */
+/** Why the agent manages a setting itself; undefined when an operator may set it. */
 export type Reserved = (key: string) => string | undefined;
 
 const settingProblem = (key: string, value: Settings[string], reserved: Reserved): string | undefined => {
@@ -50,7 +50,7 @@ export const settingProblems = (given: Settings, reserved: Reserved): readonly s
     return problem === undefined ? [] : [`settings.${key}: ${problem}`];
   });
 
-/** Two of a service's own ports that are the same. */
+/** Reports ports of one service that have the same number. */
 export const portProblems = (ports: { readonly [name: string]: number }): readonly string[] =>
   [...Map.groupBy(Object.entries(ports), ([, number]) => number)].flatMap(([number, same]) =>
     same.length === 1 ? [] : [`${same.map(([name]) => name).join(' and ')}: both are ${number}`],

@@ -1,6 +1,6 @@
 /**
- * Carries out a pause of the cluster and ends it, whatever the service that recovers the cluster (the pause rule in
- * docs/roles.md). Neither a pause of this agent nor a stage that failed holds it back. Pure.
+ * Applies and ends a pause of the cluster, for any service that performs recoveries (the pause rule in docs/roles.md). These
+ * steps run even when this agent is paused or a stage has failed. Pure.
  */
 
 import { encode } from '../../failover/record/entries.ts';
@@ -10,7 +10,7 @@ import type { ClusterPause } from '../../model/roles.ts';
 import type { DoWant, Want } from '../../model/want.ts';
 import { evenPaused } from './wants.ts';
 
-/** What makes the service hold, or go on. */
+/** Builds the step that turns the service's recoveries off or on. */
 export type Switch = (to: 'enable' | 'disable', pause: ClusterPause, because: string) => DoWant;
 
 const lifted = (stage: string, number: number, because: string): DoWant => {
@@ -19,7 +19,7 @@ const lifted = (stage: string, number: number, because: string): DoWant => {
   return { kind: 'do', step: { id, kind: 'store.create', key, value, contested: true, because } };
 };
 
-/** `enabled`: whether it recovers, asked after the record was read. */
+/** `enabled`: whether the service's recoveries are on, read after the role record. */
 export const pauseWants = (
   stage: string,
   { roles, at }: Pick<Facts, 'roles' | 'at'>,

@@ -1,4 +1,4 @@
-/** Where a service's unit and what belongs to it are, by the service's name. */
+/** The name of a service's systemd unit and the paths of its files, derived from the service's name. */
 
 export interface UnitPlaces {
   readonly unitName: string;

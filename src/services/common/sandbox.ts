@@ -1,4 +1,4 @@
-/** What of a unit's sandbox is alike for every service that runs as a user of its own. Pure. */
+/** The systemd sandbox settings shared by every service that runs as its own user. Pure. */
 
 export const sandbox = `PrivateTmp=true
 PrivateDevices=true

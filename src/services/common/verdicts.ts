@@ -1,4 +1,4 @@
-/** What the checks of every service ask alike. Pure. */
+/** Health checks that all services share. Pure. */
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import { type Judgement, judge, judgeUnit } from './judgement.ts';

@@ -1,17 +1,17 @@
-/** Which version each host has of a service, as the agents tell it in `version`. Pure. */
+/** Compares a service's version across hosts, as the agents publish it in `version`. Pure. */
 import { isBefore } from '../../lib/version.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { type Judgement, judge } from './judgement.ts';
 
-/** The first version that knows a setting which the agent counts on. An older one passes over it without a word. */
+/** The first version that supports a setting which the agent relies on. Older versions ignore the setting silently. */
 export interface Least {
   readonly version: readonly [major: number, minor: number];
-  /** What does not hold before it. */
+  /** The guarantee that older versions lack. */
   readonly otherwise: string;
 }
 
-/** `own`: that of this host; undefined where it has none, or does not tell. */
+/** `own`: this host's version; undefined when the host lacks the service or the service reports none. */
 export const judgeVersions = (
   service: string,
   { identity, peers }: Pick<Facts, 'identity' | 'peers'>,

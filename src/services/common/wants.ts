@@ -1,4 +1,4 @@
-/** Wants that every profile says in the same words. Pure. */
+/** Builders for wants that all profiles share. Pure. */
 import type { DoWant, RefuseWant, WaitWant } from '../../model/want.ts';
 
 export const waitFor = (
@@ -15,8 +15,8 @@ export const refuse = (because: string, remedy: string): RefuseWant => ({
   remedy,
 });
 
-/** It makes room on a disk that is too full for the agent's state. */
+/** Lets a step that frees space run even when the disk is too full for the agent's state. */
 export const evenFull = (want: DoWant): DoWant => ({ ...want, step: { ...want.step, evenFull: true } });
 
-/** A pause does not hold it back (the pause rule in docs/roles.md). */
+/** Lets a step run even during a pause (the pause rule in docs/roles.md). */
 export const evenPaused = (want: DoWant): DoWant => ({ ...want, step: { ...want.step, evenPaused: true } });
