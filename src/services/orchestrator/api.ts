@@ -1,4 +1,4 @@
-/** What Orchestrator's API answers, and how it is asked: 200 with a body is an answer, everything else is unknown. */
+/** A client for Orchestrator's API, with the schemas of its answers. Anything but status 200 with a body is unknown. */
 import * as z from 'zod';
 import type { Http } from '../../host/http/port.ts';
 import { messageOf } from '../../lib/message.ts';
@@ -27,17 +27,17 @@ const instanceSchema = z.object({
   MasterKey: instanceKey,
   ClusterName: z.string(),
   SuggestedClusterAlias: z.string(),
-  /** Of the last check that ended: it stays true for seconds while the next one hangs, as after a loss of power. */
+  /** From the last finished check. It stays true for seconds while the next check hangs, as after a power loss. */
   IsLastCheckValid: z.boolean(),
   /** When a check last succeeded. */
   LastSeenTimestamp: z.string(),
   IsDowntimed: z.boolean(),
-  /** `lost-in-recovery` when a recovery set the downtime; else a person's words. */
+  /** `lost-in-recovery` when a recovery set the downtime; otherwise free text from whoever set it. */
   DowntimeReason: z.string(),
   PromotionRule: z.string(),
 });
 export type TopologyInstance = z.output<typeof instanceSchema>;
-/** Nothing is `null`, not an empty list. */
+/** Orchestrator sends `null` instead of an empty list. */
 export const instancesSchema = z
   .array(instanceSchema)
   .nullable()
@@ -47,7 +47,7 @@ export const globalRecoveriesSchema = z
   .object({ Details: z.string() })
   .transform((a) => a.Details === 'enabled');
 
-/** '' while there is no end: what older versions wrote has a zero time then. */
+/** '' while the recovery has not ended. Older versions wrote a zero time for that. */
 const endSchema = z.string().transform((stamp) => (/^000[01]-/.test(stamp) ? '' : stamp));
 
 export const recoveriesSchema = z
@@ -64,7 +64,7 @@ export const recoveriesSchema = z
       RecoveryStartTimestamp: z.string(),
       RecoveryEndTimestamp: endSchema,
       Acknowledged: z.boolean(),
-      /** Of the process that runs it: another one for each start. */
+      /** Identifies the Orchestrator process that runs the recovery; changes at each start. */
       ProcessingNodeToken: z.string(),
     }),
   )
@@ -86,25 +86,25 @@ const healthSchema = z.object({
   }),
 });
 
-/** What the asked node reports of itself. */
+/** What the node reports about itself. */
 export const nodeSchema = healthSchema.transform(({ Details: { Token, AvailableNodes } }) => ({
   version: AvailableNodes?.find((n) => n.Token === Token)?.AppVersion ?? '',
-  /** Which process it is: another one for each start. */
+  /** Identifies the process; changes at each start. */
   token: Token,
 }));
 
 export interface Api {
   readonly http: Http;
-  /** This host's unless another one is named. */
+  /** Default: this host. */
   readonly host?: string;
   readonly port: number;
   readonly auth: Text;
-  /** When the asking began: the answer cannot be newer than it says. */
+  /** When the query began. Answers carry this time, so they never seem newer than they are. */
   readonly at: Instant;
   readonly ctx: CallContext;
 }
 
-/** One line of what a refusal says, for people. */
+/** The first line of an error response, for messages. */
 const firstLine = (body: string): string => body.trim().split('\n')[0]?.slice(0, 200) ?? '';
 
 const parse = <T>(path: string, schema: z.ZodType<T>, body: string, at: Instant): Reading<T> => {
@@ -120,7 +120,7 @@ const parse = <T>(path: string, schema: z.ZodType<T>, body: string, at: Instant)
   return unknown(`${path} answered in an unknown form (${where === '' ? 'the whole answer' : where})`);
 };
 
-/** Whether the API did not take the password. */
+/** Whether the API rejected the password. */
 export const isRefused = (reading: Reading<unknown>): boolean =>
   reading.kind === 'unknown' && reading.denied === true;
 

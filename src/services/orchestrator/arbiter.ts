@@ -1,7 +1,7 @@
 /**
- * What raft's leader says of this cluster's recoveries and servers, for the decision who may write (the claim and opening
- * rules in docs/roles.md). Pure. The leader itself is asked for audit-recovery and all-instances; raft-status is this
- * host's own.
+ * Builds the raft leader's view of this cluster's recoveries and servers, which decides who may write (the claim and opening
+ * rules in docs/roles.md). Pure. audit-recovery and all-instances come from the leader itself; raft-status comes from this
+ * host.
  */
 import type {
   ArbiterView,
@@ -20,7 +20,7 @@ import { orphansOf } from './orphans.ts';
 import { raftLeader } from './raft-leader.ts';
 import { isSeenSince } from './stamps.ts';
 
-/** Nobody is `{ Hostname: '', Port: 0 }`. */
+/** Orchestrator writes "no server" as `{ Hostname: '', Port: 0 }`. */
 const addressOf = ({ Hostname, Port }: InstanceKey): ServerAddress | undefined =>
   Hostname === '' || Port === 0 ? undefined : { host: Hostname, port: Port };
 
@@ -28,7 +28,7 @@ const sameServer = (a: ServerAddress, b: ServerAddress): boolean => a.host === b
 
 type Input = Pick<ProfileInput<OrchestratorOptions>, 'options' | 'config'>;
 
-/** What belongs to this cluster: an Orchestrator may watch others too. */
+/** Identifies this cluster's servers: an Orchestrator may watch other clusters too. */
 interface Cluster {
   readonly name: string;
   readonly addresses: ReadonlySet<string>;
@@ -52,7 +52,7 @@ const concerns = (cluster: Cluster, { AnalysisEntry, SuccessorKey }: Recovery): 
   has(cluster, addressOf(AnalysisEntry.AnalyzedInstanceKey)) ||
   has(cluster, addressOf(SuccessorKey));
 
-/** Those of this cluster. */
+/** The recoveries that concern this cluster. */
 export const ownRecoveries = (
   input: Input,
   facts: Pick<Facts, 'members' | 'roles'>,
@@ -64,8 +64,8 @@ export const ownRecoveries = (
 };
 
 /**
- * The audit shows a takeover as DeadMaster, like a death (recorded). What tells them apart is the old master: a takeover
- * leaves it alive and read-only. A dead one that came back closed reads the same; then it is closed just as well.
+ * The audit shows both a takeover and a crash as DeadMaster (recorded). The old master tells them apart: a takeover leaves
+ * it alive and read-only. A crashed master that came back read-only looks the same, and is fenced just as well.
  */
 const kindOf = (analysis: string, failed: SeenServer | undefined): RecoveryKind => {
   if (analysis.includes('IntermediateMaster')) return 'intermediate';
@@ -74,9 +74,9 @@ const kindOf = (analysis: string, failed: SeenServer | undefined): RecoveryKind 
 };
 
 /**
- * Life needs a proof that is newer than the death: while a check hangs, the one before stays valid (tried: 7 s after a loss
- * of power, 2 s after the recovery). A takeover reads like a death, and its old master, closed just before, need not have
- * been looked at since.
+ * A failed server counts as alive only if it was seen after its recovery began. While a check hangs, the previous one stays
+ * valid (tested: 7 s after a power loss, 2 s after the recovery). A read-only old master is exempt: a takeover looks like a
+ * crash, and Orchestrator may not have checked the master since it was made read-only.
  */
 const isOutlived = (server: TopologyInstance, recoveries: readonly Recovery[]): boolean =>
   recoveries.some(
@@ -139,15 +139,15 @@ const seenRecovery = (
 };
 
 /**
- * One that a hook stopped never gets an end. Orchestrator begins another one of the same server only when the first is no
- * longer active: then it is over, and nothing came of it (recorded).
+ * A recovery that a hook stopped never gets an end time. Orchestrator begins another recovery of the same server only when
+ * the first is no longer active. So the first is then over, and had no effect (recorded).
  */
 const isReplaced = (recovery: SeenRecovery, newer: readonly SeenRecovery[]): boolean =>
   recovery.endedAt === undefined && newer.some((other) => sameServer(other.failed, recovery.failed));
 
 /**
- * Unknown as soon as one of the answers is: half of the evidence is none. The newest 20 recoveries, as the API pages
- * them, newest first.
+ * The view is unknown if any of the answers is: partial evidence is not enough. It has the newest 20 recoveries (one page of
+ * the API), newest first.
  */
 export const arbiter = (
   input: ProfileInput<OrchestratorOptions>,

@@ -1,4 +1,4 @@
-/** Asks this host's Orchestrator and has the answers judged. */
+/** Runs the health checks of this host's Orchestrator. */
 import { clusterPause, pauseWords } from '../../failover/recovery/pause.ts';
 import { countedMembers } from '../../membership/digest.ts';
 import { newestVoters } from '../../membership/listed.ts';

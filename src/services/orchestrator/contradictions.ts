@@ -1,12 +1,14 @@
 /**
- * What the options of the servers say as well. With `fast` there alone a successor would open without waiting for the old
- * writer's lease; with `fast` here alone its agent would close what Orchestrator opened. Pure.
+ * Finds options that must be the same for Orchestrator and MySQL, but differ. Pure.
+ *
+ * With `fast` only for MySQL, a successor would open without waiting for the old writer's lease. With `fast` only for
+ * Orchestrator, the successor's agent would close the server that Orchestrator opened.
  */
 import { optionsSchema as serverOptions } from '../mysql/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import type { OrchestratorOptions } from './options.ts';
 
-/** The name here, and the name there. */
+/** Each option's name in the Orchestrator service and in the MySQL service. */
 const common = [
   ['fencing', 'fencing'],
   ['mysql_port', 'port'],

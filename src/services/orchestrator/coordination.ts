@@ -1,4 +1,4 @@
-/** The raft leader's agent coordinates the cluster's restarts; and how a leader steps aside before its own. */
+/** Makes the raft leader's agent the coordinator of restarts. The leader yields leadership before its own restart. */
 import type { Coordination } from '../../membership/governor.ts';
 import { newestVoters } from '../../membership/listed.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -12,10 +12,10 @@ import type { OrchestratorOptions } from './options.ts';
 import { raftLeader } from './raft-leader.ts';
 import { stampMs } from './stamps.ts';
 
-/** After a recovery everybody needs a moment: none runs, and none ended less than this ago; ms. */
+/** How long restarts wait after a recovery has ended, in ms. */
 const recoveryRestMs = 60_000;
 
-/** One without end runs, unless somebody acknowledged it: an orphan never ends. */
+/** A recovery without an end time counts as running unless it is acknowledged: an orphaned recovery never ends. */
 const recent = ({ RecoveryEndTimestamp: ended, Acknowledged }: Recovery, now: number): boolean => {
   const at = stampMs(ended);
   return Number.isFinite(at) ? now - at < recoveryRestMs : !Acknowledged;
@@ -23,7 +23,7 @@ const recent = ({ RecoveryEndTimestamp: ended, Acknowledged }: Recovery, now: nu
 
 const sameKey = (a: InstanceKey, b: InstanceKey): boolean => a.Hostname === b.Hostname && a.Port === b.Port;
 
-/** Newest first. One without end that a newer one of the same server replaced is over. */
+/** The list is newest first. A recovery without an end time is over once the same server has a newer one. */
 const isReplaced = (recovery: Recovery, newer: readonly Recovery[]): boolean =>
   recovery.RecoveryEndTimestamp === '' &&
   newer.some((other) =>
@@ -34,7 +34,7 @@ const isSteady = ({ recoveries }: Observed, now: number): boolean =>
   recoveries.kind === 'known' &&
   !recoveries.value.some((r, i, all) => recent(r, now) && !isReplaced(r, all.slice(0, i)));
 
-/** The agent beside raft's leader; unknown while there is none with a quorum. */
+/** The coordinator is the agent on the raft leader's host; unknown while no leader has a quorum. */
 export const coordination = (
   _input: ProfileInput<OrchestratorOptions>,
   facts: Facts,
@@ -53,7 +53,7 @@ export const coordination = (
   return { kind: 'known', instance: leader.instance, steady, because };
 };
 
-/** A leader hands over to another voter before it restarts; the others need not wait for an election time-out. */
+/** The leader yields to another voter before it restarts, so that the others need not wait for an election timeout. */
 export const yieldFirst = (
   { service, options }: ProfileInput<OrchestratorOptions>,
   facts: Facts,

@@ -1,4 +1,4 @@
-/** One call of Orchestrator that changes something. */
+/** Builds the step for an Orchestrator API call that changes something. */
 import type { Text } from '../../model/secret.ts';
 import type { EffectRef } from '../../model/state.ts';
 import type { DoWant } from '../../model/want.ts';
@@ -7,14 +7,14 @@ import { urlOf } from './api.ts';
 export interface Caller {
   /** The stage that calls. */
   readonly stage: string;
-  /** This host's unless another one is named. */
+  /** Default: this host. */
   readonly host?: string;
   readonly port: number;
-  /** Of the API. */
+  /** The API's credentials. */
   readonly auth: Text;
 }
 
-/** Only what needs no escaping in a path as Orchestrator routes it: an address, a UID. */
+/** Whether `part` needs no escaping in a path of Orchestrator's API, like an address or a UID. */
 export const isPlain = (part: string): boolean => /^[\w.:-]+$/.test(part);
 
 /** `path` is below /api/. */
@@ -39,12 +39,12 @@ export const call = (
   },
 });
 
-/** The reason of that downtime. */
+/** The downtime reason for a replica that is left out of a takeover. */
 export const leftOut = 'left-out-of-a-takeover';
 
 /**
- * Orchestrator moves no writes while one replica of the writer cannot be moved, unless that is in downtime (read in its
- * source). A takeover is over after these minutes.
+ * Orchestrator refuses a takeover while a replica of the writer cannot be moved, unless that replica is in downtime (read in
+ * its source). The downtime of 3 minutes outlasts a takeover.
  */
 export const leaveOutPath = (host: string, port: number): string =>
   `begin-downtime/${host}/${port}/hostkeel/${leftOut}/3m`;

@@ -1,8 +1,9 @@
 /**
- * Whom Orchestrator may not promote (the pause rule in docs/roles.md): only a voter's agent opens a server, so one whose
- * agent is paused, silent or leaving, or that is no voter, would be a successor that never opens. Orchestrator forgets a
- * rule after 60 minutes, so it is said again. A person's pause does not hold this back: it is what tells Orchestrator of
- * the pause.
+ * Tells Orchestrator which servers it must not promote (the pause rule in docs/roles.md). Only a voter's agent makes a
+ * server writable. So a successor would never open if its host is no voter, or its agent is paused, silent or leaving.
+ *
+ * Orchestrator forgets a rule after 60 minutes, so rules are refreshed. These steps also run during a pause, because they
+ * are how Orchestrator learns of the pause.
  */
 import { isFields } from '../../lib/json.ts';
 import { quorumOf } from '../../membership/digest.ts';
@@ -21,24 +22,24 @@ import { type Caller, call, isPlain } from './desired-call.ts';
 export interface CandidatesInput {
   readonly caller: Caller;
   readonly service: string;
-  /** Of the servers. */
+  /** The MySQL port. */
   readonly port: number;
   readonly facts: Facts;
   readonly self: string;
   readonly voters: readonly Voter[];
   readonly servers: readonly SeenServer[];
   readonly instances: readonly TopologyInstance[];
-  /** The servers' own words decide (DetectPromotionRuleQuery): only what was registered here is taken back. */
+  /** DetectPromotionRuleQuery is set, so the servers state their own rules. The agent reverts only rules it registered. */
   readonly detected: boolean;
 }
 
-/** A host whose agent is silent for so long may not be promoted: one that restarts answers sooner, ms. */
+/** A host whose agent is silent for this long must not be promoted, in ms. A restarting agent answers sooner. */
 export const silenceMs = 30_000;
 export const refreshMs = 10 * 60_000;
 
 const noteKey = (service: string): string => `${service}.candidates`;
 
-/** By address: since when it is unfit, and when that was last registered; ms since the epoch. */
+/** Kept per address: since when the host is unfit, and when its rule was last registered; in Unix ms. */
 interface Noted {
   readonly since: number;
   readonly registered?: number;
@@ -53,11 +54,11 @@ const notedOf = ({ facts, service }: CandidatesInput, host: string): Noted | und
 
 interface Unfit {
   readonly because: string;
-  /** How long it must stay so, ms. */
+  /** How long the host must be unfit before it is barred, in ms. */
   readonly afterMs: number;
 }
 
-/** This host is perhaps the one that is cut off, so silence counts only while a majority of the agents is heard. */
+/** This host may be the one that is cut off, so a peer's silence counts only while a majority of the agents answers. */
 const isHeard = ({ facts, voters, self }: CandidatesInput): boolean => {
   const heard = voters.filter(
     (v) => v.address === self || facts.peers.some((p) => p.instance === v.instance && p.status !== undefined),
@@ -65,7 +66,7 @@ const isHeard = ({ facts, voters, self }: CandidatesInput): boolean => {
   return heard.length >= quorumOf(voters.length);
 };
 
-/** One that answers and never gets as far as its services would open nothing. */
+/** An agent that answers but has never observed its services would not open a server. */
 const hasLooked = (status: PeerStatus | undefined): boolean => {
   const told = Object.values(status?.services ?? {});
   return status !== undefined && (told.length === 0 || told.some((fields) => Object.keys(fields).length > 0));
@@ -80,7 +81,7 @@ const unfitness = (input: CandidatesInput, host: string): Unfit | undefined => {
     const pause = pauseInForce(facts.state.pause, facts.at);
     return pause && { because: `paused by ${pause.by}: ${pause.reason}`, afterMs: 0 };
   }
-  // It never claims, and everybody would wait for it.
+  // A non-voter never claims an epoch, and all hosts would wait for it.
   if (!voters.some((voter) => voter.address === host))
     return { because: `${member?.id ?? host} is no voter`, afterMs: 0 };
   const peer = facts.peers.find((p) => p.address === host);
@@ -108,7 +109,7 @@ interface Outcome {
   readonly wants: readonly Want[];
 }
 
-/** What becomes of one server, and what is to be remembered of it. */
+/** The rule to register for one server, and the note to keep about it. */
 const outcomeOf = (input: CandidatesInput, server: Pick<SeenServer, 'address'>): Outcome => {
   const { facts, instances, detected } = input;
   const { host, port } = server.address;
@@ -122,7 +123,7 @@ const outcomeOf = (input: CandidatesInput, server: Pick<SeenServer, 'address'>):
     const back = rule === 'must_not' && isOurs;
     return { wants: back ? [register(input, server, 'neutral', 'its agent is back')] : [] };
   }
-  // A time that lies ahead was noted by a clock that has been put right since.
+  // A time in the future was noted by a clock that has since been corrected.
   const since = before === undefined || before.since > now ? now : before.since;
   if (now - since < unfit.afterMs) return { noted: { since }, wants: [] };
   const registered = before?.registered;
@@ -133,8 +134,8 @@ const outcomeOf = (input: CandidatesInput, server: Pick<SeenServer, 'address'>):
 };
 
 /**
- * Joiners whose servers Orchestrator does not see alive: told by then, none is a successor in the moment in which it is new.
- * Orchestrator keeps a rule for a server that it does not know (read in its source).
+ * Joining hosts whose servers Orchestrator does not see alive yet. Barring them in advance keeps a server from being
+ * promoted just as it appears. Orchestrator keeps a rule for a server that it does not know (read in its source).
  */
 const coming = ({ facts, voters, servers, port }: CandidatesInput): readonly Pick<SeenServer, 'address'>[] =>
   joinersOf({ voters, members: lastKnown(facts.members)?.value.members ?? [] }).flatMap(
@@ -144,7 +145,7 @@ const coming = ({ facts, voters, servers, port }: CandidatesInput): readonly Pic
         : [{ address: { host, port } }],
   );
 
-/** Pure. For the agent beside raft's leader alone. */
+/** Pure. Only for the agent on the raft leader's host. */
 export const candidatesWants = (input: CandidatesInput): readonly Want[] => {
   const { facts, service, servers, caller } = input;
   const outcomes = [...servers.filter(({ alive }) => alive), ...coming(input)]

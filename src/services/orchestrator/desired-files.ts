@@ -1,4 +1,4 @@
-/** Orchestrator's files besides its settings: credentials of their own, and the unit's drop-in. */
+/** Orchestrator's files other than its settings: the credentials files and the unit's drop-in. */
 
 import { inboxDirectory } from '../../model/places.ts';
 import {
@@ -17,16 +17,16 @@ import { paths } from './paths.ts';
 export interface OrchestratorSecrets {
   /** How Orchestrator logs in to the servers. */
   readonly topology: Credential;
-  /** How its API is asked. */
+  /** The login for Orchestrator's API. */
   readonly api: Credential;
-  /** What a demoted master is given to replicate with; absent when the secret has no such key. */
+  /** The replication account for a demoted master; absent when the secret has no such key. */
   readonly replication?: Credential;
 }
 
 /**
- * What of the cluster's secret Orchestrator needs; undefined when the key `orchestrator` is missing. Without a key
- * `orchestrator-api` the API's password is made from that of `orchestrator`, so that the servers' own password is
- * never sent over HTTP.
+ * Picks Orchestrator's credentials from the cluster's secret; undefined when the key `orchestrator` is missing. Without a
+ * key `orchestrator-api`, the API's password is derived from that of `orchestrator`, so that the database password is never
+ * sent over HTTP.
  */
 export const pickSecrets = (bundle: SecretBundle): OrchestratorSecrets | undefined => {
   const topology = bundle.credentials['orchestrator'];
@@ -45,7 +45,7 @@ export const apiAuth = (secrets: OrchestratorSecrets): Text => [
   secrets.api.password,
 ];
 
-/** Orchestrator takes its API's password up at a start only: until then it is asked with the one that it has. */
+/** Orchestrator loads its API password only at startup. Until it restarts, calls use the password that it has loaded. */
 export const authOf = ({ auth }: { readonly auth?: Text }, secrets: OrchestratorSecrets): Text =>
   auth ?? apiAuth(secrets);
 
@@ -89,7 +89,7 @@ export const privateFile = ({ api, replication }: OrchestratorSecrets): FileWant
   because: `secrets do not stand in ${paths.config}; Orchestrator reads this file after it`,
 });
 
-/** What of the secrets is taken up at SIGHUP, and what only at a start. */
+/** Tags of the secrets that Orchestrator reloads at SIGHUP (`hot`), and of those that need a restart (`cold`). */
 export const secretTags = (secrets: OrchestratorSecrets): { readonly hot: string; readonly cold: string } => {
   const tag = (c: Credential | undefined): string =>
     c === undefined ? '' : `${c.username}:${secretTag(c.password)}`;
@@ -135,7 +135,7 @@ export const dropIn: FileWant = {
   because: 'the packaged unit neither restarts a crashed Orchestrator nor limits what stopping it kills',
 };
 
-/** The text of the drop-in: only a restart takes all of it up. */
+/** The text of the drop-in: only a restart applies all of it. */
 export const dropInFingerprint: string = dropInText;
 
 export const userWant: UserWant = {

@@ -1,6 +1,6 @@
 /**
- * What the agent beside raft's leader does for the whole cluster (a pause of it: any agent). Stages of their own: none of
- * it is needed for this host to be well, and one that fails keeps no other back.
+ * The cluster-wide work of the agent on the raft leader's host (any agent may apply a pause of the cluster). Each task is a
+ * stage of its own: this host is healthy without them, and a failed one blocks no other.
  */
 import { highestWriter, openedOf } from '../../failover/record/epochs.ts';
 import { clusterPause } from '../../failover/recovery/pause.ts';
@@ -26,7 +26,7 @@ import { leaderHost, raftLeader } from './raft-leader.ts';
 
 type Input = ProfileInput<OrchestratorOptions>;
 
-/** Who leads, and why this host does not; undefined when it does. */
+/** Why this host is not the raft leader; undefined when it is. */
 const notLeading = (facts: Facts, observed: Observed): string | undefined => {
   const leader = raftLeader(observed.raft);
   if (leader.kind === 'unknown') return leader.because;
@@ -34,7 +34,7 @@ const notLeading = (facts: Facts, observed: Observed): string | undefined => {
   return leader.address === own ? undefined : `the agent beside raft's leader ${leader.name} does it`;
 };
 
-/** Address of the holder of the highest epoch; undefined while that is not open. */
+/** Address of the holder of the highest epoch; undefined while that epoch is not open. */
 const writerAddress = (facts: Facts): string | undefined => {
   const record = lastKnown(facts.roles)?.value;
   const top = record && highestWriter(record);
@@ -43,7 +43,7 @@ const writerAddress = (facts: Facts): string | undefined => {
   return addressOf(facts, top.holder.instance);
 };
 
-/** Only from readings of this pass: what is acknowledged blocks nothing any more. */
+/** Uses only readings of this pass, because an acknowledged recovery no longer blocks the next one. */
 const recoveries = (input: Input, facts: Facts, observed: Observed, caller: Caller): readonly Want[] => {
   const view = arbiter(input, facts, observed);
   const incarnation = lastKnown(facts.members)?.value.incarnation;
@@ -111,7 +111,7 @@ const candidates = (input: Input, facts: Facts, observed: Observed, caller: Call
   });
 };
 
-/** Only from readings of this pass, and of a cluster that may recover. */
+/** Uses only readings of this pass, and acts only while recoveries are enabled. */
 const takeover = (input: Input, facts: Facts, observed: Observed, caller: Caller): readonly Want[] => {
   const view = arbiter(input, facts, observed);
   const incarnation = lastKnown(facts.members)?.value.incarnation;
@@ -132,7 +132,7 @@ const takeover = (input: Input, facts: Facts, observed: Observed, caller: Caller
   });
 };
 
-/** Only from readings of this pass, while the writer is open and nothing moves it. */
+/** Uses only readings of this pass, and acts only while the writer is open and no failover or restart is under way. */
 const voters = (input: Input, facts: Facts, observed: Observed, caller: Caller): readonly Want[] => {
   const view = arbiter(input, facts, observed);
   const { members, roles, at, peers, state } = facts;
@@ -166,7 +166,7 @@ const voters = (input: Input, facts: Facts, observed: Observed, caller: Caller):
   });
 };
 
-/** Pure. None where there is no raft: a single server has no failover. */
+/** Pure. No stages without raft: a single server has no failover. */
 export const leaderStages = (
   input: Input,
   facts: Facts,
@@ -208,7 +208,7 @@ export const leaderStages = (
     stage('candidates', (caller) => candidates(input, facts, observed, caller)),
     stage('takeover', (caller) => takeover(input, facts, observed, caller)),
     stage('voters', (caller) => voters(input, facts, observed, caller)),
-    // The leader's agent may be dead.
+    // Followers do this too, because the leader's agent may be dead.
     stage('pause', pause, pause),
   ];
 };

@@ -1,6 +1,6 @@
 /**
- * Any agent whose Orchestrator is part of the quorum carries out a pause of the cluster, and asks raft's leader for it: the
- * agent beside that one may be dead.
+ * Turns Orchestrator's recoveries off and on for a pause of the cluster. Any agent whose Orchestrator is in the quorum sends
+ * the call to the raft leader, because the leader's own agent may be dead.
  */
 import type { Facts } from '../../model/facts.ts';
 import type { Want } from '../../model/want.ts';

@@ -1,9 +1,12 @@
 /**
- * Where raft's leader should not stay. On the writer's host: one that dies with the writer leaves a recovery that nobody
- * ends, and the next leader waits out its block. Where Orchestrator never saw the writer, because it has just joined: it
- * would not notice that it is lost. On a host that leaves: nobody would take its vote. Beside an agent that is silent, or whose host left the group: what the agent beside
- * raft's leader does for the cluster, nobody would do. Yielding is asked of the leader, which names nobody as the next one
- * for sure: who leads afterwards is read, and trying has a limit.
+ * Moves the raft leadership away from an unsuitable host:
+ *
+ * - The writer's host. A leader that dies with the writer leaves a recovery unfinished, and the next waits out its block.
+ * - A host whose Orchestrator has just joined and never saw the writer. It would not notice the writer's loss.
+ * - A host that is leaving. No agent would remove it from the voters.
+ * - A host whose agent is silent, or that has left the group. No agent would do the leader's cluster-wide work.
+ *
+ * Asking the leader to yield does not guarantee who leads next. So the result is read back, and attempts are limited.
  */
 import { isGone } from '../../failover/role/voters.ts';
 import { isFields } from '../../lib/json.ts';
@@ -22,7 +25,7 @@ export interface PlacementInput {
   readonly service: string;
   readonly facts: Facts;
   readonly self: string;
-  /** Of raft; perhaps this host. */
+  /** The raft leader; may be this host. */
   readonly leader: Voter;
   readonly voters: readonly Voter[];
   /** Raft's peers, `address:port`. */
@@ -31,13 +34,13 @@ export interface PlacementInput {
   readonly steady: boolean;
   /** Address of the holder of the highest epoch, if that is open. */
   readonly writer?: string;
-  /** The leader's topology does not have that server. */
+  /** The writer is missing from the leader's topology. */
   readonly unseen: boolean;
 }
 
-/** Before a yield, and after one: an election right after another goes to anybody, ms. */
+/** The wait before a yield and after one, in ms. An election right after another may go to any node. */
 export const settleMs = 60_000;
-/** Raft's leader moves away from an agent that is silent for so long: one that restarts answers sooner, ms. */
+/** Leadership moves away from an agent that is silent for this long, in ms. A restarting agent answers sooner. */
 export const silentMs = 20_000;
 export const yieldsAnHour = 3;
 const hourMs = 3_600_000;
@@ -45,7 +48,7 @@ const hourMs = 3_600_000;
 const noteKey = (service: string): string => `${service}.placement`;
 
 interface Placement {
-  /** Since when the leader is seen in the wrong place, or the last yield; ms since the epoch. */
+  /** Since when the leader has been on an unsuitable host, or the time of the last yield; in Unix ms. */
   readonly since?: number;
   readonly yields: readonly number[];
 }
@@ -66,15 +69,15 @@ const isInQuorum = (published: JsonObject | undefined): boolean => {
 
 interface Misplaced {
   readonly because: string;
-  /** How long it must have been so, ms. */
+  /** How long the leader must have been misplaced before it is asked to yield, in ms. */
   readonly afterMs: number;
 }
 
-/** Its vote is taken by the agent beside raft's leader, so that has to be another one. */
+/** The raft leader's agent removes a leaving host from the voters, so another host must lead. */
 const leaves = ({ members }: Facts, { instance }: Voter): boolean =>
   lastKnown(members)?.value.members.find(({ id }) => id === instance)?.lifecycle === 'leaving';
 
-/** Undefined where it is well, and where another agent asks it to go. */
+/** Why the leader should move. Undefined when it may stay, or when it is another agent's job to ask it. */
 const misplaced = (input: PlacementInput): Misplaced | undefined => {
   const { facts, self, leader, voters, writer, unseen } = input;
   if (leader.address === self && leaves(facts, leader))
@@ -92,7 +95,7 @@ const misplaced = (input: PlacementInput): Misplaced | undefined => {
   return isAlone && isNext(facts, leader, voters) ? { because: why, afterMs: silentMs } : undefined;
 };
 
-/** A voter whose agent answers, is not paused and is part of the quorum by its own word; rather not the writer, and well. */
+/** The next leader: a voter whose agent answers, is not paused and has quorum. Prefers non-writers, then healthy hosts. */
 const target = (input: PlacementInput): Voter | undefined => {
   const { facts, service, self, leader, voters, peers, writer } = input;
   const able = voters.flatMap((voter) => {
@@ -142,7 +145,7 @@ const move = (
       ),
     ];
   }
-  // Nobody passes this call on: only the leader itself can yield (recorded).
+  // Followers do not forward this call: only the leader itself can yield (recorded).
   const host = leader.address === self ? {} : { host: leader.address };
   return [
     noted(input, { since: now, yields: [...recent, now] }, 'an attempt is noted before it is made'),
@@ -150,7 +153,7 @@ const move = (
   ];
 };
 
-/** The time begins anew when the leader is in the wrong place again. Pure. */
+/** Clears the timer, so that it starts again the next time the leader is misplaced. Pure. */
 export const unsettled = (
   { caller, service, facts }: Pick<PlacementInput, 'caller' | 'service' | 'facts'>,
   because: string,
@@ -168,7 +171,7 @@ export const placementWants = (input: PlacementInput): readonly Want[] => {
   if (wrong === undefined || to === undefined)
     return unsettled(input, "raft's leader may stay, or nobody else could lead");
   const age = before.since === undefined ? undefined : facts.at.wall - before.since;
-  // A time that lies ahead was noted by a clock that has been put right since.
+  // A time in the future was noted by a clock that has since been corrected.
   if (age === undefined || age < 0) return [noted(input, { ...before, since: facts.at.wall }, wrong.because)];
   const isQuiet =
     steady && facts.ticket === undefined && pauseInForce(facts.state.pause, facts.at) === undefined;

@@ -1,4 +1,4 @@
-/** What follows the start: waiting for the API, then for the quorum, then what only the API can do. */
+/** The wants after Orchestrator's start: wait for the API, then for the quorum, then make the API calls. */
 import { nameOfVoter } from '../../membership/digest.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
@@ -27,14 +27,14 @@ export interface Started {
   readonly raft: boolean;
 }
 
-/** An election takes 2 s after a start, and the others may start a little later; ms. */
+/** How long a start may take to reach a quorum, in ms. An election takes 2 s, and other hosts may start a little later. */
 const electionMs = 30_000;
 
 const doing = (step: Step): Want => ({ kind: 'do', step });
 
 /**
- * A leader needs the others, so it is waited for as for a barrier, except shortly after the start: there it is part
- * of starting up, and the cycle need not end for it.
+ * An election needs the other hosts, so this wait is a barrier. Shortly after the start it is a local wait instead: the
+ * election is then part of starting up, and need not end the cycle.
  */
 const quorumWait = ({ facts, observed, entry, self }: Started, status: RaftStatus): readonly Want[] => {
   if (status.Healthy && status.IsPartOfQuorum && status.Leader !== '') return [];
@@ -51,7 +51,7 @@ const quorumWait = ({ facts, observed, entry, self }: Started, status: RaftStatu
   ];
 };
 
-/** From the first quorum on, restarts are governed; remembered before anything else is asked of the API. */
+/** Notes this host's first quorum, before any other API call. From then on restarts go one host at a time. */
 const noteFormed = ({ input, facts }: Started): readonly Want[] => {
   const incarnation = lastKnown(facts.members)?.value.incarnation;
   if (incarnation === undefined || hasFormed(input.service, facts)) return [];
@@ -67,7 +67,7 @@ const noteFormed = ({ input, facts }: Started): readonly Want[] => {
   ];
 };
 
-/** Only once Orchestrator's account is let in: accounts come to a replica by replication. */
+/** Registers this host's server once Orchestrator can log in to it. A replica gets the account through replication. */
 const discoverSelf = ({ input, observed, secrets, self }: Started): readonly Want[] => {
   const { self: seen, login } = observed;
   if (seen.kind === 'unknown' || seen.value !== undefined || login.kind === 'unknown') return [];
@@ -100,7 +100,7 @@ const peersWait = ({ input, entry }: Started, status: RaftStatus): readonly Want
   ];
 };
 
-/** Wants after the unit's; ends at the first wait. */
+/** The wants that follow the unit's want; they end at the first wait. */
 export const afterStart = (started: Started): readonly Want[] => {
   const { observed, raft } = started;
   const answer = raft ? observed.raft : observed.instances;

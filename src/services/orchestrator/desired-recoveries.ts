@@ -1,7 +1,7 @@
 /**
- * What raft's leader is told once an epoch is open: its recovery needs no attention any more, and who came back is no
- * longer in downtime (the claim, reopening and follow-up rules in docs/roles.md). An acknowledged recovery blocks no next
- * one, so none is acknowledged while the writer that it made may still have to open.
+ * Cleans up in Orchestrator once an epoch is open: acknowledges its recovery, and ends the downtime of servers that came
+ * back (the claim, reopening and follow-up rules in docs/roles.md). An acknowledged recovery no longer blocks the next one,
+ * so a recovery is not acknowledged while its successor may still have to open.
  */
 import { highestWriter, openedOf } from '../../failover/record/epochs.ts';
 import type { ArbiterView, SeenRecovery, SeenServer } from '../../model/arbiter.ts';
@@ -18,16 +18,16 @@ export interface RecoveriesInput {
   readonly incarnation: string;
   readonly record: RoleRecord;
   readonly view: ArbiterView;
-  /** As the API tells them, for what the view leaves out. */
+  /** The API's raw answers, for the fields that `view` leaves out. */
   readonly recoveries: readonly Recovery[];
   readonly instances: readonly TopologyInstance[];
-  /** The process that ran this orphaned recovery may still be at work. */
+  /** Whether the process that ran this orphaned recovery may still be running. */
   readonly livesOn: (uid: string) => boolean;
   /** Address of the holder of the highest epoch, if that is open. */
   readonly writer?: string;
 }
 
-/** A recovery takes seconds; one without end after this has come to nothing, ms. */
+/** A recovery takes seconds. One that has not ended after this long is stuck; in ms. */
 export const stuckMs = 60_000;
 
 const following = (view: ArbiterView, host: string, visited: readonly string[] = []): readonly string[] => {
@@ -36,7 +36,7 @@ const following = (view: ArbiterView, host: string, visited: readonly string[] =
   return following(view, master, [...visited, master]);
 };
 
-/** Everybody else who lives follows it, directly or through others; somebody does. */
+/** Whether there are other live servers, and all of them replicate from `host`, directly or indirectly. */
 const isFollowed = (view: ArbiterView, host: string): boolean => {
   const others = view.servers.filter((s) => s.alive && s.address.host !== host);
   return others.length > 0 && others.every((s) => following(view, s.address.host).includes(host));
@@ -44,11 +44,11 @@ const isFollowed = (view: ArbiterView, host: string): boolean => {
 
 interface Settled {
   readonly because: string;
-  /** The epoch that settles it; absent where none does. */
+  /** The epoch that settles the recovery, if any. */
   readonly epoch?: number;
 }
 
-/** By the record alone: its own epoch is open or superseded, or it had ended when another one was claimed. */
+/** Settled by the record alone: the recovery's epoch is open or superseded, or another epoch was claimed after it ended. */
 const byRecord = (record: RoleRecord, { uid }: SeenRecovery): Settled | 'unsettled' | undefined => {
   const own = record.writers.find((entry) => entry.recoveryUid === uid);
   const top = highestWriter(record);
@@ -68,7 +68,7 @@ const isDecided = ({ record, view }: RecoveriesInput): boolean =>
       r.acknowledged || (r.kind !== 'master' && r.kind !== 'takeover') || byRecord(record, r) !== undefined,
   );
 
-/** A replica with replicas died, and the writer lives and is open: no epoch comes of that. */
+/** An intermediate master died while the writer is alive and open. Such a recovery starts no epoch. */
 const besideWriter = (input: RecoveriesInput, recovery: SeenRecovery): Settled | undefined => {
   const { view, writer } = input;
   const isBeside = recovery.kind === 'intermediate' && recovery.endedAt !== undefined;
@@ -78,7 +78,7 @@ const besideWriter = (input: RecoveriesInput, recovery: SeenRecovery): Settled |
   return open ? { because: 'the writer was not concerned' } : undefined;
 };
 
-/** A dead writer was recovered again, whose place was taken: nothing moves by that. It may be back by now, closed. */
+/** A second recovery of a writer that was already replaced changes nothing. The old writer may be back by now, closed. */
 const repeated = (
   { record, view, writer }: RecoveriesInput,
   { kind, failed, successor, endedAt }: SeenRecovery,
@@ -91,7 +91,7 @@ const repeated = (
   return open ? { because: `its successor writes already, in epoch ${top.epoch}` } : undefined;
 };
 
-/** Its leader died before it moved anybody: acknowledged, the next leader begins anew instead of waiting out a block. */
+/** The raft leader died before it moved any server. Once acknowledged, the next leader retries without a block period. */
 const withoutLeader = ({ view, livesOn }: RecoveriesInput, recovery: SeenRecovery): Settled | undefined => {
   const { orphaned, successor, failed } = recovery;
   if (orphaned !== true || successor !== undefined || livesOn(recovery.uid)) return undefined;
@@ -105,8 +105,8 @@ const startOf = (recoveries: readonly Recovery[], uid: string): number =>
   stampMs(recoveries.find((r) => r.UID === uid)?.RecoveryStartTimestamp ?? '');
 
 /**
- * It returned an error, or a hook stopped it: it never ends, and everybody still follows the old master, who lives (the
- * reopening rule). Same host, so same clock.
+ * The recovery returned an error or a hook stopped it. It never ends, and all replicas still follow the old master, which is
+ * alive (the reopening rule). Both times come from this host's clock.
  */
 const cameToNothing = (
   { view, at, recoveries }: RecoveriesInput,
@@ -121,8 +121,9 @@ const cameToNothing = (
 };
 
 /**
- * Whom it chose is dead and has not opened: while it is unacknowledged, nobody else is chosen. Not before a takeover's
- * successor has claimed or closed (the closing rule): acknowledged, it keeps the old writer from nothing.
+ * The successor died before it opened. Orchestrator chooses no other until the recovery is acknowledged. That must not
+ * happen before a takeover's successor has claimed or closed (the closing rule): an acknowledged recovery no longer holds
+ * the old writer back.
  */
 const lostSuccessor = (
   { view, at, recoveries }: RecoveriesInput,
@@ -158,7 +159,10 @@ const acknowledge = (input: RecoveriesInput, recovery: SeenRecovery): readonly W
   return [call(caller, `acknowledge/${uid}`, path, because, effect)];
 };
 
-/** That of a recovery lasts a year, and that of who was left out would keep it from being the next writer; a person's is left alone. */
+/**
+ * Whether the agent may end this downtime. One set by a recovery lasts a year, and one set for a takeover would keep the
+ * server from being the next writer. An operator's downtime is left alone.
+ */
 const isLost = (instances: readonly TopologyInstance[], { address }: SeenServer): boolean =>
   instances.some(
     ({ Key, DowntimeReason }) =>
@@ -184,7 +188,7 @@ const endDowntime = (
   return [call(caller, `end-downtime/${host}`, `end-downtime/${host}/${port}`, because, effect)];
 };
 
-/** Pure. For the agent beside raft's leader alone. */
+/** Pure. Only for the agent on the raft leader's host. */
 export const recoveriesWants = (input: RecoveriesInput): readonly Want[] => {
   const top = highestWriter(input.record);
   if (top === undefined) return [];

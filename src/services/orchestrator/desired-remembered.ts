@@ -1,7 +1,8 @@
 /**
- * A host that comes back while the role store, or the secret, is silent: its Orchestrator may start with the files as
- * they stand. Nothing is written from a remembered list. It only has to confirm the file, so that no start forms a
- * group that was not agreed: a host that was never part of a quorum, or whose file says anything else, waits.
+ * Starts Orchestrator with its existing files when a host comes back while the role store or the secret is unreachable.
+ *
+ * The remembered voter list is never used to write files. It only confirms the existing file, so that no start forms a raft
+ * group that was not agreed. A host waits if it was never in a quorum, or if its file lists other nodes.
  */
 
 import { rememberedVoters } from '../../membership/remembered.ts';
@@ -18,13 +19,13 @@ import { comparePeers } from './peers.ts';
 
 type Input = ProfileInput<OrchestratorOptions>;
 
-/** The list by the store if it was read, else the remembered one. */
+/** The voter list from the role store if it could be read, otherwise the remembered list. */
 const listOf = (facts: Facts, input: Input): VotersEntry | undefined => {
   const decision = decideVoters(facts, input.config);
   return decision.kind === 'agreed' ? decision.entry : rememberedVoters(facts);
 };
 
-/** The list that the present file is known to be right with; undefined when there is none. Only under raft. */
+/** The voter list that the existing file is known to match; undefined when there is none, or without raft. */
 export const standingList = (input: Input, facts: Facts, observed: Observed): VotersEntry | undefined => {
   if (input.config.cluster.expected === 1 || !hasFormed(input.service, facts)) return undefined;
   const entry = listOf(facts, input);
@@ -39,7 +40,7 @@ export const standingList = (input: Input, facts: Facts, observed: Observed): Vo
   return missing.length + extra.length === 0 ? entry : undefined;
 };
 
-/** Only what is at rest is started; what it then has loaded is judged once its files can be rendered again. */
+/** Starts the unit only if it is stopped or failed. What it loaded is checked once its files can be rendered again. */
 export const startAsItStands = (
   { service }: Input,
   { unit }: Pick<Observed, 'unit'>,

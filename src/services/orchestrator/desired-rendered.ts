@@ -22,7 +22,7 @@ export interface Rendered {
   readonly files: readonly FileWant[];
 }
 
-/** `address`: this host's, private. */
+/** `address`: this host's private address. */
 export const renderFiles = (
   { options, config }: Input,
   address: string,

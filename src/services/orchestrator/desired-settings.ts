@@ -1,4 +1,6 @@
-/** orchestrator.conf.json as it should be: what the agent manages, what a person adds, and what is refused. */
+/**
+ * Renders orchestrator.conf.json from the agent's settings and the operator's, and rejects settings that are not allowed.
+ */
 import { didYouMean } from '../../lib/suggest.ts';
 import type { Json, JsonObject } from '../../model/json.ts';
 import type { Voter } from '../../model/roles.ts';
@@ -55,12 +57,12 @@ const strictOnly: ReadonlyMap<string, string> = new Map([
 
 const hook = (phase: string): string => `/usr/bin/agent failover-hook --phase ${phase}`;
 
-/** Nothing but the agent's own exit 4 may stop a takeover: not a crash, nor a missing binary. */
+/** Only the agent's exit code 4 may stop a takeover; a crash or a missing binary must not. */
 const vetoHook = (phase: string): string => `${hook(phase)}; test $? -ne 4`;
 
-/** The bare command, because placeholders are pasted unescaped into shell text; the rest is in the environment. */
+/** The hooks use no placeholders, because Orchestrator pastes them unescaped into shell text. Data is in the environment. */
 export const hookSettings = (veto: OrchestratorOptions['hooks']['veto']): JsonObject => ({
-  // One that fails ends a planned takeover after the old master was closed: no writer would be left.
+  // If this hook failed, it would abort a planned takeover after the old master was closed, leaving no writer.
   OnFailureDetectionProcesses: [`${hook('detection')} || true`],
   PreGracefulTakeoverProcesses: veto.graceful ? [vetoHook('pre-graceful')] : [],
   PreFailoverProcesses: veto.failover ? [vetoHook('pre')] : [],
@@ -109,7 +111,7 @@ const problemOf = (
   return `settings.${key}: expected ${typeNames[setting.type]}, found ${found(value)}`;
 };
 
-/** Percona's build does not start with less. */
+/** Minimum values: Percona's build does not start with less. */
 const tooSmall = ({ settings, poll_seconds }: OrchestratorOptions): readonly string[] =>
   Object.entries({
     DeadInstancePollSecondsMultiplyFactor: 1,
@@ -121,7 +123,7 @@ const tooSmall = ({ settings, poll_seconds }: OrchestratorOptions): readonly str
       : [];
   });
 
-/** Combinations that end the process although each key is right. */
+/** Combinations that make Orchestrator exit although each key is valid. */
 const pairProblems = (settings: JsonObject): readonly string[] => {
   const lag = settings['FailMasterPromotionOnLagMinutes'];
   const query = settings['ReplicationLagQuery'];
@@ -133,8 +135,8 @@ const pairProblems = (settings: JsonObject): readonly string[] => {
 };
 
 /**
- * What is wrong with the passed-through settings; each message names key, finding and way out. `servers`: the name of the
- * servers' service.
+ * Validates the operator's settings. Each message names the key, the problem and the remedy. `servers` is the name of the
+ * MySQL service.
  */
 export const settingsProblems = (options: OrchestratorOptions, servers = 'mysql'): readonly string[] => [
   ...Object.entries(options.settings).flatMap(
@@ -166,11 +168,11 @@ const expertDefaults: JsonObject = {
   // The default of 240 h keeps replaced instances of a group in every topology for ten days.
   UnseenInstanceForgetHours: 24,
   FailureDetectionPeriodBlockMinutes: 5,
-  // Twice the time in which a healthy server of ours answers; the connect time-out bounds detection.
+  // Twice the time in which a healthy server answers. The connect timeout bounds the time to detect a failure.
   MySQLConnectTimeoutSeconds: 2,
-  // For ever by default, and what an account is granted later reaches no session that is open.
+  // Unlimited by default, and an open session does not get privileges that are granted later.
   MySQLConnectionLifetimeSeconds: 300,
-  // An open connection to a host that lost its power answers nothing, and a recovery waits for each replica: 600 s by default.
+  // The default is 600 s. A connection to a host that lost power never answers, and a recovery waits for each replica.
   MySQLTopologyReadTimeoutSeconds: 10,
   MySQLTopologyUseMixedTLS: true,
 };
@@ -213,8 +215,8 @@ const promotion = (fencing: OrchestratorOptions['fencing']): JsonObject =>
       };
 
 /**
- * The whole file, keys sorted. Never holds a secret: those stand in `paths.credentials` and `paths.private`.
- * `ReplicationCredentialsQuery` stands only in the second, which Orchestrator reads after this one.
+ * The whole file, with sorted keys. It never holds a secret: those are in `paths.credentials` and `paths.private`.
+ * `ReplicationCredentialsQuery` is only in the latter, which Orchestrator reads after this file.
  */
 export const renderSettings = (input: SettingsInput): JsonObject => {
   const { ReplicationCredentialsQuery: _elsewhere, ...fallbacks } = hotFallbacks;

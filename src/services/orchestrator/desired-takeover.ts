@@ -1,7 +1,7 @@
 /**
- * A writer that was closed and stays closed while its server lives: Orchestrator sees nothing to recover (the closing rule
- * in docs/roles.md). The agent beside raft's leader asks for one graceful takeover an epoch, and says what is left to a
- * person then.
+ * Handles a writer that is alive but stays read-only, where Orchestrator sees nothing to recover (the closing rule in
+ * docs/roles.md). The agent on the raft leader's host requests one graceful takeover per epoch. If that does not help, it
+ * tells the operator what to do.
  */
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -19,20 +19,23 @@ export interface TakeoverInput {
   readonly view: ArbiterView;
   /** No recovery runs or has just ended. */
   readonly steady: boolean;
-  /** A person stopped recoveries: it stays as it is. */
+  /** An operator paused the cluster, so no takeover is requested. */
   readonly paused: boolean;
   /** Holder of the highest epoch, which is open by the record. */
   readonly writer: { readonly epoch: number; readonly instance: string; readonly address: string };
 }
 
-/** Its agent is silent: it cannot open again what was closed when it fell silent. Longer than an agent's restart, ms. */
+/** The wait when the writer's agent is silent and so cannot reopen it, in ms. Longer than a restart of the agent. */
 export const silentMs = 20_000;
-/** Its agent answers: it opens again within a minute where it may (the reopening rule), or has its reason not to; ms. */
+/**
+ * The wait when the writer's agent answers, in ms. That agent reopens the server within a minute if it may (the reopening
+ * rule), or has a reason not to.
+ */
 export const heardMs = 120_000;
-/** A takeover waits for the successor to catch up and lasts as long as the call, ms. */
+/** The call's timeout, in ms. The call lasts as long as the takeover, which waits for the successor to catch up. */
 const callMs = 60_000;
 
-/** Alive, closed, and the source of all others: nothing that a recovery would change. */
+/** The writer is alive, read-only and the source of all other servers, so Orchestrator starts no recovery. */
 const isLeftClosed = ({ view, writer }: TakeoverInput): boolean => {
   const server = view.servers.find((s) => s.address.host === writer.address);
   const others = view.servers.filter((s) => s.address.host !== writer.address && s.alive);
@@ -46,7 +49,7 @@ const isLeftClosed = ({ view, writer }: TakeoverInput): boolean => {
   );
 };
 
-/** For how long it has been seen so in this epoch, ms; undefined when it is not. */
+/** How long the writer has been seen closed in this epoch, in ms; undefined when it is not. */
 const closedForMs = ({ facts: { at, servers }, writer }: TakeoverInput): number | undefined => {
   const seen = servers?.epoch === writer.epoch ? servers.by[writer.address] : undefined;
   return seen?.open === false ? at.mono - seen.since : undefined;
@@ -61,7 +64,7 @@ const tried = ({ writer }: TakeoverInput, { result, detail }: EffectRecord): Wan
   remedy: `look at agent status on ${writer.instance}; bring its agent back, or move the writes with agent switchover`,
 });
 
-/** The replicas that are dead, which Orchestrator would wait for. */
+/** Puts dead replicas in downtime, because Orchestrator would wait for them. */
 const leftOut = ({ caller, view, writer }: TakeoverInput): readonly Want[] =>
   view.servers
     .filter((s) => s.master?.host === writer.address && !s.alive && !s.downtimed && isPlain(s.address.host))
@@ -74,7 +77,7 @@ const leftOut = ({ caller, view, writer }: TakeoverInput): readonly Want[] =>
       ),
     );
 
-/** Pure. For the agent beside raft's leader. */
+/** Pure. For the agent on the raft leader's host. */
 export const takeoverWants = (input: TakeoverInput): readonly Want[] => {
   const { caller, cluster, facts, incarnation, view, writer } = input;
   const forMs = closedForMs(input);

@@ -1,4 +1,4 @@
-/** The unit, and what of its configuration it must have loaded. */
+/** Orchestrator's systemd unit, with fingerprints of the configuration that it must have loaded. */
 import { createHash } from 'node:crypto';
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
@@ -14,8 +14,8 @@ const fingerprint = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
 
 /**
- * RaftNodes is in neither: peers change live by the API while the file follows, and what counts is compared with
- * raft-peers, never by hash.
+ * RaftNodes is in neither fingerprint. Peers are changed at runtime through the API, and the file only follows. The peers
+ * are compared with raft-peers, never by hash.
  */
 export const fingerprints = (
   settings: JsonObject,
@@ -32,7 +32,7 @@ export const fingerprints = (
   };
 };
 
-/** Under which note it is remembered that this host was once part of the quorum of this incarnation. */
+/** The key of the note that records that this host has been in the quorum of this incarnation. */
 export const formedNote = (service: string): string => `${service}.formed`;
 
 /** Whether this host was part of the quorum once, in the present incarnation. */
@@ -52,8 +52,8 @@ export const unitWant = (
   return {
     kind: 'unit',
     name: paths.unit,
-    // After a power cut it would come up before the servers do and recover masters that only boot: the agent starts
-    // it once this host's own server answers.
+    // After a power cut Orchestrator would start before the servers, and fail over masters that are only booting. So the
+    // agent starts it, once this host's own server answers.
     enabled: false,
     running: true,
     ...fingerprints(settings, secrets),

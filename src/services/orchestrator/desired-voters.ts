@@ -1,4 +1,4 @@
-/** A change of the voters as steps, in raft or in the record: one, and everything is read again before the next. */
+/** Turns a change of the voters into steps, in raft or in the role record. Makes one change, then reads everything again. */
 import { decideMembers, type MembersInput, nextList } from '../../failover/members/decide.ts';
 import { encode } from '../../failover/record/entries.ts';
 import type { MembershipChange } from '../../membership/change-view.ts';
@@ -17,7 +17,7 @@ export interface VotersInput extends Omit<MembersInput, 'expected'> {
 
 type Change = Extract<MembershipChange, { kind: 'add' | 'remove' }>;
 
-/** What raft answers when it was done already (recorded). */
+/** Raft's answer when the change was already made (recorded). */
 const done = { add: 'peer already known', remove: 'peer is unknown' } as const;
 
 const inRaft = ({ caller }: VotersInput, { kind, voter, because }: Change): DoWant => {
@@ -37,7 +37,7 @@ const inRecord = ({ caller, record, at }: VotersInput, change: Change): readonly
     kind: 'store.create',
     key,
     value,
-    // The leader before this one may have been quicker.
+    // The previous leader may have written this entry first.
     contested: true,
     because: `${nameOfVoter(voter)} ${kind === 'add' ? 'becomes a voter' : 'is a voter no more'}: ${because}`,
   } as const;
@@ -53,8 +53,8 @@ const inRecord = ({ caller, record, at }: VotersInput, change: Change): readonly
 };
 
 /**
- * How many voters there should be. A group that is made smaller by hand may want a number that no quorum is made of: who leaves
- * it may go all the same, as far as the present list allows.
+ * How many voters there should be. A group that was shrunk by hand may have a desired size that is invalid for a quorum. A
+ * leaving host may still go, as far as the current voter list allows.
  */
 const expectedOf = ({ configured, members, record }: VotersInput): Expected => {
   const { desired, members: all } = members.value;
@@ -64,7 +64,7 @@ const expectedOf = ({ configured, members, record }: VotersInput): Expected => {
   return expected.kind === 'refuse' && isLeft ? { kind: 'ok', count: voters.length } : expected;
 };
 
-/** Pure. For the agent beside raft's leader alone, while nothing moves the writer. */
+/** Pure. Only for the agent on the raft leader's host, and only while the writer is not being moved. */
 export const votersWants = (input: VotersInput): readonly Want[] => {
   const expected = expectedOf(input);
   if (expected.kind === 'refuse') return [{ ...expected, exit: 'refused' }];

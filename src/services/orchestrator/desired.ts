@@ -1,4 +1,4 @@
-/** What Orchestrator's stage should look like: level-triggered, written up to what is not observable yet. */
+/** The desired state of the Orchestrator service. It is level-triggered: wants end at the first thing not yet observable. */
 import { decideVoters } from '../../membership/voters.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -33,8 +33,8 @@ export const packageWant = (options: OrchestratorOptions): PackageWant => ({
 });
 
 /**
- * A raft of one would elect itself and act alone, so a short list is refused even when the store says it. A later list may
- * be one of two for the moment in which a joiner takes a place: both have to agree then.
+ * Refuses a voter list that is too short, even if it comes from the role store: a raft of one would elect itself and act
+ * alone. A later list may have two voters while a joining host takes a place; both must then agree.
  */
 const unfit = (entry: VotersEntry, expected: 'auto' | number): Want | undefined => {
   const count = entry.members.length;
@@ -75,8 +75,8 @@ const configured = (
 };
 
 /**
- * What happens although the files cannot be rendered now, for the reason given: only where the present one is known to
- * be right. Never a file.
+ * The wants when the files cannot be rendered, for the reason given. Applies only if the existing file is known to be right.
+ * Never writes a file.
  */
 const asItStands = (
   input: Input,
@@ -95,7 +95,7 @@ const asItStands = (
   return [...start, ...afterStart({ input, facts, observed, secrets, entry, self, raft: true })];
 };
 
-/** Left to itself it would go on with raft, and lead whoever starts with an old list beside it (recorded). */
+/** Stops Orchestrator on a non-voter. It would stay in raft, and lead any node that starts with an old list (recorded). */
 const withoutVote = (
   { service }: Input,
   { roles }: Pick<Facts, 'roles'>,
@@ -144,7 +144,7 @@ const fromVoters = (
   ];
 };
 
-/** While a rotation is under way, and after a wrong one: the login that works stays until the new one does. */
+/** Keeps the working login until the new one works: during a password rotation, and after a wrong one. */
 const keepLogin = (
   input: Input,
   facts: Facts,
@@ -176,10 +176,10 @@ const wantsOf = (
   return [...wants, ...asItStands(input, facts, observed, because), wait];
 };
 
-/** Orchestrator takes `${NAME}`, wherever it stands in this password, for the name of an environment variable. */
+/** Orchestrator expands `${NAME}` anywhere in this password as an environment variable. */
 const expanded = /\$\{.*\}/;
 
-/** What of the secret is missing or cannot be used; nothing while it could not be read. */
+/** The parts of the secret that are missing or unusable; empty while the secret could not be read. */
 const prerequisitesOf = (facts: Facts, secrets: OrchestratorSecrets | undefined) => {
   const bundle = lastKnown(facts.secrets)?.value;
   if (bundle === undefined || secrets === undefined)
@@ -193,7 +193,7 @@ const prerequisitesOf = (facts: Facts, secrets: OrchestratorSecrets | undefined)
   return [{ missing, remedy, exit: 'config' as const }];
 };
 
-/** Pure. The service's own stage, and those of the agent beside raft's leader. */
+/** Pure. The service's main stage, and the stages of the agent on the raft leader's host. */
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const bundle = lastKnown(facts.secrets)?.value;
   const secrets = bundle === undefined ? undefined : pickSecrets(bundle);

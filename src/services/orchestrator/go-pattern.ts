@@ -1,12 +1,12 @@
 /**
- * Whether a pattern compiles in Go. Orchestrator takes one that does not for one that never matches, without a word: a
- * filter of masters would then recover nobody. Pure.
+ * Checks whether a regular expression compiles in Go. Orchestrator silently treats an invalid one as never matching, so a
+ * bad master filter would turn off recoveries. Pure.
  */
 
 /** Letters that may follow a backslash in Go. */
 const escapes = 'aftnrvxdDsSwWbBAzpPQEC';
 
-/** What Go has and JavaScript writes differently, where it does not change whether the rest compiles. */
+/** Replaces Go-only syntax with JavaScript that does not affect whether the rest of the pattern compiles. */
 const inJavaScript = (pattern: string): string =>
   pattern
     .replaceAll(/\\Q[\s\S]*?(\\E|$)/g, 'q')

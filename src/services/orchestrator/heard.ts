@@ -1,4 +1,4 @@
-/** Which agents tell something of now, and which one acts in the place of the agent beside raft's leader. */
+/** Decides which agents have a recent status, and which one stands in for the agent on the raft leader's host. */
 import { staleAfterMs } from '../../failover/role/voters.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -9,7 +9,7 @@ export const isHeard = ({ peers }: Pick<Facts, 'peers'>, instance: string): bool
   return status !== undefined && (status.ageMs ?? 0) <= staleAfterMs;
 };
 
-/** Whether this is the first of the other voters that are heard. */
+/** Whether this host is the stand-in: the first by instance id of the voters that answer, not counting the leader. */
 export const isNext = (
   facts: Pick<Facts, 'peers' | 'identity'>,
   leader: Voter,

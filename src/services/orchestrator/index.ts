@@ -1,4 +1,4 @@
-/** Profile `orchestrator`: raft of Orchestrators that watch the servers and recover them. */
+/** Profile `orchestrator`: a raft group of Orchestrator nodes that watch the MySQL servers and fail them over. */
 import type { JsonObject } from '../../model/json.ts';
 import type { Profile } from '../profile.ts';
 import { arbiter } from './arbiter.ts';
@@ -22,7 +22,7 @@ export const publish = (observed: Observed): JsonObject => {
     version: version.kind === 'known' ? version.value : null,
     token: token.kind === 'known' ? token.value : null,
     orphans: ownOrphans(observed),
-    // Whoever is new may count on it that it gets a vote before its group has it in service.
+    // Tells a new host that it can become a voter before its Auto Scaling group has it in service.
     admitsLaunching: true,
     raft:
       raft.kind === 'unknown'

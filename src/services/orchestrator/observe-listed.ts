@@ -1,4 +1,4 @@
-/** Whom the configuration on this host lists: what Orchestrator would believe if it were started now. */
+/** Reads the raft nodes from this host's configuration file: the peers that Orchestrator would use if started now. */
 import type { Files } from '../../host/files/port.ts';
 import { messageOf } from '../../lib/message.ts';
 import { known, type Reading, unknown } from '../../model/reading.ts';

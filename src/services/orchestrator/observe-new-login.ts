@@ -1,4 +1,4 @@
-/** Whether the servers let Orchestrator in with the secret as it is now, asked before a login that works is replaced. */
+/** Tests Orchestrator's login from the current secret before it replaces a login that works. */
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { type Credential, Secret, type Text } from '../../model/secret.ts';
@@ -11,10 +11,10 @@ export interface Server {
   readonly port: number;
 }
 
-/** A server that hangs must not hide what the API says, ms. */
+/** The login's timeout, in ms. It is short so that a hung server does not hide the API's answers. */
 const loginMs = 400;
 
-/** Undefined when it logged in. */
+/** The login's error; undefined on success. */
 export const tryLogin = async (
   { sql }: Pick<ServicePorts, 'sql'>,
   server: Server,
@@ -30,8 +30,8 @@ export const tryLogin = async (
 };
 
 /**
- * Why the login of the secret must not take the place of the one on disk yet: this host's own server does not let it
- * in. Undefined when it does, when both are the same, and when there is none on disk. Never throws.
+ * The error with which this host's server rejects the secret's login, which must then not replace the login on disk yet.
+ * Undefined when the login works, when both are the same, or when there is none on disk. Never throws.
  */
 export const refusedLogin = async (
   ports: Pick<ServicePorts, 'files' | 'sql'>,
@@ -46,7 +46,7 @@ export const refusedLogin = async (
   return tryLogin(ports, server, secrets.topology, { signal, deadlineMs: loginMs });
 };
 
-/** `user:password` of the private file; undefined when it is none. */
+/** `user:password` from the private file; undefined when the text has none. */
 const authIn = (text: string | undefined, where: string): Text | undefined => {
   try {
     const file: unknown = JSON.parse(text ?? '{}');
@@ -61,10 +61,10 @@ const authIn = (text: string | undefined, where: string): Text | undefined => {
 type Read = Pick<ServicePorts['files'], 'read'>;
 type Kept = Pick<ServicePorts['files'], 'kept'>;
 
-/** `user:password` by which the API is asked while the files stay as they are. Never throws. */
+/** The API's `user:password` from the file on disk, for use while the files are not replaced. Never throws. */
 export const standingAuth = async (files: Read): Promise<Text | undefined> =>
   authIn(await files.read(paths.private).catch(() => undefined), paths.private);
 
-/** The one before it, which a process that was started with it still wants. Never throws. */
+/** The API's `user:password` from the previous file, which a process started with that file still expects. Never throws. */
 export const formerAuth = async (files: Kept): Promise<Text | undefined> =>
   authIn(await files.kept(paths.private).catch(() => undefined), `the version before of ${paths.private}`);

@@ -1,4 +1,4 @@
-/** Looks at this host's Orchestrator: its unit, its API, and whether it may log in to this host's server. */
+/** Observes this host's Orchestrator: its unit, its API, and whether it can log in to this host's server. */
 import type { CallContext } from '../../model/call.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import type { Text } from '../../model/secret.ts';
@@ -37,20 +37,20 @@ export interface Observed {
   readonly self: Reading<TopologyInstance | undefined>;
   readonly recoveriesEnabled: Reading<boolean>;
   readonly recoveries: Reading<readonly Recovery[]>;
-  /** Only a check asks for them. */
+  /** Read only for health checks. */
   readonly blocked: Reading<readonly BlockedRecovery[]>;
   readonly version: Reading<string>;
-  /** Which process answers: another one for each start. */
+  /** Identifies the process that answers; changes at each start. */
   readonly token: Reading<string>;
-  /** Whether this host's server lets Orchestrator's account in; asked when the topology lacks it. */
+  /** Whether Orchestrator's account can log in to this host's server; tested only when the topology lacks the server. */
   readonly login: Reading<true>;
-  /** Why the secret's login does not work, where another one is on disk that it would replace. */
+  /** Why the secret's login does not work; set only when it would replace a different login on disk. */
   readonly refused?: string;
-  /** What the API lets in, where that is not yet the login of the secret. */
+  /** The login that the API accepts, while that is not yet the secret's. */
   readonly auth?: Text;
 }
 
-/** Shorter than what a profile is given: one slow endpoint must not hide the others, ms. */
+/** The timeout in ms, shorter than the profile's own: one slow endpoint must not hide the others. */
 const callMs = 900;
 
 const bounded = (ctx: CallContext): CallContext => within(ctx, callMs);
@@ -72,12 +72,12 @@ const blind = (local: Pick<Observed, 'unit' | 'listed' | 'refused'>, because: st
   };
 };
 
-/** What only some want to know. */
+/** Optional readings that only some callers need. */
 export interface Wanted {
   readonly blocked?: boolean;
 }
 
-/** Each pass asks: what one answer tells is not asked for by another. */
+/** Runs in each pass, so it makes no call for anything that another answer already has. */
 const observeApi = async (own: Api, address: string, port: number, wanted: Wanted) => {
   const raft = await ask(own, 'raft-status', raftStatusSchema);
   const api = { ...own, ...leaderHost(raft) };
@@ -125,7 +125,7 @@ export const observe = async (
   if (unit.kind === 'known' && unit.value.active !== 'active' && unit.value.active !== 'reloading') {
     return blind(local, `${paths.unit} is ${unit.value.active}`);
   }
-  // As long as the login of the secret is not installed, the API has the password that stands on disk.
+  // Until the secret's login is installed, the API has the password that is on disk.
   const standing = refused === undefined ? undefined : await standingAuth(ports.files);
   const api: Api = { http: ports.http, port: options.http_port, auth: apiAuth(secrets), at: base.at, ctx };
   const observeWith = async (auth: Text) => ({
@@ -136,11 +136,11 @@ export const observe = async (
     standing === undefined
       ? await observeApi(api, address, options.mysql_port, wanted)
       : await observeWith(standing);
-  // Installed, but not yet loaded: it goes by what it was started with.
+  // The new password may be installed but not yet loaded: Orchestrator uses the one it was started with.
   const former = isRefused(first.raft) ? await formerAuth(ports.files) : undefined;
   const answers = former === undefined ? first : await observeWith(former);
   const { self } = answers;
-  // Only asked when it decides something: a refused login each cycle would fill the server's log.
+  // The login is tested only when the result matters: a refused login in each cycle would fill the server's log.
   if (self.kind === 'unknown' || self.value !== undefined) {
     return { ...local, ...answers, login: unknown('not asked: only a server that the topology lacks is') };
   }

@@ -1,4 +1,4 @@
-/** What may be said about Orchestrator in the configuration. */
+/** The options of the Orchestrator service. */
 import * as z from 'zod';
 import { port } from '../common/options.ts';
 

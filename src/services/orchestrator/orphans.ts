@@ -1,7 +1,7 @@
 /**
- * Recoveries that nobody ends any more: the process that ran them is not the leader now, and only the leader writes
- * their end. Only the agent beside the leader can tell, because a process is known by a token of its own; it tells the
- * others. Once orphaned, always orphaned: an older answer is still right. Pure.
+ * Finds orphaned recoveries, which will never end: only the raft leader records the end, and the process that ran them is no
+ * longer the leader. Only the leader's agent can tell, by the process's token, and it publishes the list to the others. A
+ * recovery stays orphaned, so an older list is still right. Pure.
  */
 import type { Facts } from '../../model/facts.ts';
 import type { Json } from '../../model/json.ts';
@@ -29,7 +29,7 @@ export const ownOrphans = ({
 const texts = (value: Json | undefined): readonly string[] =>
   Array.isArray(value) ? value.filter((one): one is string => typeof one === 'string') : [];
 
-/** By this host, or by the agent beside the leader. */
+/** The orphans found by this host, or published by the leader's agent. */
 export const orphansOf = (
   service: string,
   { peers }: Pick<Facts, 'peers'>,
@@ -40,7 +40,7 @@ export const orphansOf = (
   return new Set([...ownOrphans(observed), ...texts(beside?.['orphans'])]);
 };
 
-/** Whether the process that ran it still lives beside some agent that answers: it may not have stopped moving servers. */
+/** Whether any agent that answers still reports the process that ran the recovery. It may still be moving servers. */
 export const livesOn = (
   service: string,
   { peers }: Pick<Facts, 'peers'>,

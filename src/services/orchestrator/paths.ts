@@ -12,8 +12,8 @@ export const paths = {
   home,
   privateDirectory: `${home}/conf`,
   /**
-   * The second file of three that Orchestrator reads in turn, later keys over earlier ones: the API's password has
-   * neither a credentials file nor an environment variable of its own.
+   * The second of three files that Orchestrator reads in turn; later keys override earlier ones. It holds the API's
+   * password, for which Orchestrator has neither a credentials file nor an environment variable.
    */
   private: `${home}/conf/orchestrator.conf.json`,
   state: '/var/lib/orchestrator',

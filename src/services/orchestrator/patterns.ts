@@ -1,9 +1,9 @@
-/** Options that Orchestrator reads as patterns. Pure. */
+/** Validates the options that Orchestrator reads as regular expressions. Pure. */
 import type { Json } from '../../model/json.ts';
 import { goPatternProblem } from './go-pattern.ts';
 import type { OrchestratorOptions } from './options.ts';
 
-/** Keys whose text, texts, or names are patterns. */
+/** Settings whose string, list items or map keys are patterns. */
 const patternKeys: ReadonlySet<string> = new Set([
   'ClusterNameToAlias',
   'DataCenterPattern',
@@ -39,7 +39,7 @@ const filterPattern = (filter: string): string => {
   return filter.startsWith('alias~=') ? filter.slice('alias~='.length) : filter;
 };
 
-/** Each message names key, finding and cause. */
+/** Each message names the key, the pattern and why it does not compile. */
 export const patternProblems = ({ recover, settings }: OrchestratorOptions): readonly string[] => [
   ...Object.entries(recover).flatMap(([key, filters]) =>
     filters.flatMap((filter) => problem(`recover.${key}`, filterPattern(filter))),

@@ -1,4 +1,4 @@
-/** Raft's peers against the voters. */
+/** Compares raft's peers with the voters. */
 
 export interface PeerDifference {
   /** Voters that raft does not have, `address:port`, sorted. */

@@ -1,6 +1,6 @@
 /**
- * What somebody needs who brings hooks of Orchestrator's own along: these lists are the agent's, and what is to follow the
- * writes is an action of the servers' service. Pure.
+ * Helps an operator who brings Orchestrator hooks of their own. The agent owns the hook settings, so the error message
+ * suggests a replacement: commands to run after a failover become `actions` of the MySQL service. Pure.
  */
 import type { Json } from '../../model/json.ts';
 import { docPage } from '../../model/remedies.ts';
@@ -17,7 +17,7 @@ const alert = 'alert on hostkeel_check_outcome, or on agent check orchestrator';
 const before =
   'nothing of yours runs before the writes move: /primary of the old writer is 503 as soon as it is closed, and';
 
-/** Where nothing runs: what does the same. */
+/** For hooks that cannot become an action: what to use instead. */
 const instead: { readonly [key: string]: string } = {
   OnFailureDetectionProcesses: `nothing of yours runs when a failure is seen, which may come to nothing: ${alert}`,
   PreGracefulTakeoverProcesses: `${before} agent pause --cluster stops a takeover where hooks.veto.graceful is true here`,
@@ -27,7 +27,7 @@ const instead: { readonly [key: string]: string } = {
   PostUnsuccessfulFailoverProcesses: `nothing of yours runs when nobody could take over: ${alert}, which names it (last-recovery)`,
 };
 
-/** Of an action, by placeholder and by what Orchestrator calls the variable. */
+/** Rows of Orchestrator's placeholder, its environment variable, and the equivalent in an action. */
 const counterparts = (port: number): readonly (readonly [string, string, string])[] => [
   ['successorHost', 'SUCCESSOR_HOST', '$HOSTKEEL_WRITER_ADDRESS'],
   ['successorAlias', 'SUCCESSOR_ALIAS', '$HOSTKEEL_WRITER_INSTANCE'],
@@ -49,7 +49,7 @@ const translate = (command: string, port: number): string =>
     command,
   );
 
-/** One line of `actions`. A shell is there only for what needs one; `$${` is a literal `${` in the configuration. */
+/** One line of `actions`. Uses a shell only if the command needs one; `$${` is a literal `${` in the configuration. */
 const actionOf = (command: string, port: number): string => {
   const text = translate(command.trim(), port);
   const isPlain = /^\/[\w./:=@%+-]*( +[\w./:=@%+-]+)*$/.test(text);

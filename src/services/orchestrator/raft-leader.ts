@@ -1,4 +1,4 @@
-/** Whom raft takes for its leader, as far as that means anything. */
+/** Finds the raft leader, if there is one with a quorum. */
 import type { Reading } from '../../model/reading.ts';
 import type { RaftStatus } from './api.ts';
 
@@ -17,9 +17,9 @@ export const raftLeader = (raft: Reading<RaftStatus>): RaftLeader => {
 };
 
 /**
- * Whose API to ask instead of this host's, as a part of `Api`: the leader's own. A follower would pass the call on, but cuts it
- * after 5 s, and to the address that a leader announced when it was elected, once: one that missed it asks a dead one, perhaps
- * for days (read in its source).
+ * The `host` of `Api` that sends calls straight to the raft leader. A follower would forward a call, but cuts it off after 5
+ * s. It also forwards to the address that the leader announced once, at its election. A follower that missed the
+ * announcement calls a dead leader, perhaps for days (read in its source).
  */
 export const leaderHost = (raft: Reading<RaftStatus>): { readonly host?: string } => {
   const leader = raftLeader(raft);

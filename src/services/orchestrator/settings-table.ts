@@ -1,27 +1,27 @@
 /**
- * Every key of orchestrator.conf.json that is rendered or may be passed through: its type, and whether a running
- * Orchestrator takes a change up at SIGHUP. A wrong type ends the process at SIGHUP, so none reaches the file.
+ * Every key of orchestrator.conf.json that the agent renders or passes through: its type, and whether Orchestrator reloads
+ * it at SIGHUP. A value of the wrong type makes Orchestrator exit at SIGHUP, so none may reach the file.
  */
 import { isFields } from '../../lib/json.ts';
 import type { Json } from '../../model/json.ts';
 
-/** Go's types: a fraction in an `int`, or a negative `uint`, is as fatal as a text there. */
+/** Go's types. A fraction in an `int` or a negative `uint` is as fatal as a string there. */
 export type SettingType = 'string' | 'int' | 'uint' | 'int32' | 'float' | 'boolean' | 'string[]' | 'map';
 
 export interface Setting {
   readonly type: SettingType;
-  /** `hot`: at SIGHUP. `restart`: only at a start. */
+  /** When a change takes effect. `hot`: at SIGHUP. `restart`: only at startup. */
   readonly taken: 'hot' | 'restart';
   /**
-   * What 3.2.6 does when the key is absent; hot keys only. Those are always rendered, because a key that vanishes
-   * from the file keeps its old value at SIGHUP.
+   * The default in 3.2.6; for hot keys only. Hot keys are always rendered, because a key that is removed from the file keeps
+   * its old value at SIGHUP.
    */
   readonly fallback?: Json;
 }
 
 type Hot = { readonly [key: string]: readonly [SettingType, Json] };
 
-/** Read whenever it is used. */
+/** Settings that Orchestrator reads at each use. */
 const hot: Hot = {
   OnFailureDetectionProcesses: ['string[]', []],
   PreGracefulTakeoverProcesses: ['string[]', []],
@@ -87,7 +87,7 @@ const hot: Hot = {
   WebMessage: ['string', ''],
 };
 
-/** Read at the start, or kept in caches, pools and tickers that were made there. */
+/** Settings that are read at startup, or kept in caches, pools and tickers created then. */
 const restart: { readonly [key: string]: SettingType } = {
   Debug: 'boolean',
   EnableSyslog: 'boolean',
@@ -169,7 +169,7 @@ const restart: { readonly [key: string]: SettingType } = {
   KVClusterMasterPrefix: 'string',
 };
 
-/** Of Percona's build; openark's passes over them. Rendered only where they are named, so each is taken up by a restart. */
+/** Settings of Percona's build; openark's ignores them. They are rendered only when set, so a change needs a restart. */
 const percona: { readonly [key: string]: SettingType } = {
   LowerReplicaVersionAllowed: 'boolean',
   MySQLTopologyMaxAllowedPacket: 'int32',
@@ -199,7 +199,7 @@ export const settingsTable: ReadonlyMap<string, Setting> = new Map(entries);
 
 const isText = (value: Json): boolean => typeof value === 'string';
 
-/** Whether a value may stand in the file under a key of this type. `null` is refused: it would change nothing. */
+/** Whether a value is valid for a key of this type. `null` is refused: it would change nothing. */
 export const fitsType = (type: SettingType, value: Json): boolean => {
   if (type === 'string') return isText(value);
   if (type === 'boolean') return typeof value === 'boolean';

@@ -1,6 +1,6 @@
 /**
- * What Orchestrator's answer to a takeover means, and in words of ours: its own are written for who knows its source. They
- * decide nothing here, and stand behind ours. Pure.
+ * Translates Orchestrator's answer to a takeover into a reason and a remedy, because its own messages assume that one knows
+ * its source. Its message decides nothing, and is quoted after the reason. Pure.
  */
 import * as z from 'zod';
 import type { SwitchoverPlan, TakeoverAnswer } from '../../model/switchover.ts';
@@ -11,7 +11,7 @@ interface Meaning {
   readonly remedy: string;
 }
 
-/** Read in its source (GracefulMasterTakeover), in the order in which it may give up. `{to}`: who should have taken over. */
+/** The errors of GracefulMasterTakeover in Orchestrator's source, in the order of its checks. `{to}` is the successor. */
 const meanings: readonly Meaning[] = [
   {
     said: /Cannot deduce cluster master|doesn't seem to have replicas/,
@@ -78,7 +78,7 @@ const answerOf = (body: string): z.output<typeof answerSchema> | undefined => {
   }
 };
 
-/** 500 with its own words is the end of it; anything else may have come from in between. */
+/** Status 500 with Orchestrator's own error is a definite failure. Any other error may come from something in between. */
 export const judgeTakeover = (
   status: number,
   body: string,

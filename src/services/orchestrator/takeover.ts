@@ -1,7 +1,9 @@
 /**
- * Asks for a graceful takeover, on a person's order: raft's leader itself, because a follower that passes the call on cuts
- * it after 5 s (tried). The call lasts as long as the takeover. One that returned an error never ends in the audit: what it
- * left there is acknowledged, so that the old writer may open again (the reopening rule in docs/roles.md).
+ * Requests a graceful takeover that an operator ordered. The call lasts as long as the takeover. It goes to the raft leader
+ * itself, because a follower cuts a forwarded call off after 5 s (tested).
+ *
+ * A takeover that returned an error never ends in the audit. Its entry is acknowledged, so that the old writer may open
+ * again (the reopening rule in docs/roles.md).
  */
 import * as z from 'zod';
 import { messageOf } from '../../lib/message.ts';
@@ -34,7 +36,7 @@ const isOf = (
   { address, port }: SwitchoverPlan['from'],
 ) => Hostname === address && Port === port;
 
-/** Begun by this very takeover: of the old writer, unknown before, without successor and end. */
+/** Whether this takeover left the recovery behind: it is new, is of the old writer, and has no successor and no end. */
 const leftBehind = (recovery: Recovery, { from }: SwitchoverPlan, before: ReadonlySet<string>): boolean =>
   isOf(recovery.AnalysisEntry.AnalyzedInstanceKey, from) &&
   recovery.SuccessorKey.Hostname === '' &&
@@ -49,8 +51,8 @@ const serversOf = async (api: Api): Promise<readonly TopologyInstance[]> => {
 };
 
 /**
- * Only while the old writer lives, closed: the recovery of a writer that died meanwhile is not ours to end. Orchestrator is
- * made to look at it now.
+ * Acknowledges what a failed takeover left behind, but only if a fresh check finds the old writer alive and read-only. If
+ * the writer has died meanwhile, its recovery must go on.
  */
 const settle = async (api: Api, plan: SwitchoverPlan, before: ReadonlySet<string>): Promise<void> => {
   const { address, port } = plan.from;
@@ -66,7 +68,7 @@ const settle = async (api: Api, plan: SwitchoverPlan, before: ReadonlySet<string
     await ask(api, `ack-recovery/uid/${UID}?comment=${comment}`, z.unknown());
 };
 
-/** Whoever is dead is led to the new writer by its own agent when it is back. True when there is anybody. */
+/** Puts dead replicas in downtime; their agents repoint them when they return. True when there are any. */
 const leaveOut = async (api: Api, { from, to }: SwitchoverPlan): Promise<boolean> => {
   const dead = (await serversOf(api)).filter(
     ({ Key, MasterKey, IsLastCheckValid }) => isOf(MasterKey, from) && !isOf(Key, to) && !IsLastCheckValid,
@@ -77,7 +79,7 @@ const leaveOut = async (api: Api, { from, to }: SwitchoverPlan): Promise<boolean
   return dead.length > 0;
 };
 
-/** Nothing came of it yet: the writer was not closed. */
+/** Whether the old writer is still writable, so that the takeover has had no effect yet. */
 const isOpen = async (api: Api, { from }: SwitchoverPlan): Promise<boolean> =>
   (await serversOf(api)).some(({ Key, ReadOnly }) => isOf(Key, from) && !ReadOnly);
 
@@ -93,8 +95,8 @@ const call = async (api: Api, cluster: string, plan: SwitchoverPlan): Promise<Ta
 };
 
 /**
- * One that hangs is seen dead only after it was tried; and where one is left out, Orchestrator does not count those that it
- * has moved in the same call (read in its source). Both are over at the second time.
+ * Tries a second time, for two reasons. Orchestrator sees a hung replica as dead only after it has tried to move it. And
+ * when a replica is left out, it does not count those that it moved in the same call (read in its source).
  */
 const move = async (api: Api, cluster: string, plan: SwitchoverPlan): Promise<TakeoverAnswer> => {
   await leaveOut(api, plan);
@@ -108,7 +110,7 @@ interface Asked {
   readonly recoveries: Reading<readonly Recovery[]>;
 }
 
-/** A password that was changed is taken up at Orchestrator's next start. */
+/** Falls back to the previous password: Orchestrator loads a changed one only at its next start. */
 const reach = async (own: Api, files: ServicePorts['files']): Promise<Asked> => {
   const api: Api = { ...own, ...leaderHost(await ask(own, 'raft-status', raftStatusSchema)) };
   const recoveries = await ask(api, 'audit-recovery', recoveriesSchema);

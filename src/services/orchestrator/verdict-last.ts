@@ -1,10 +1,10 @@
-/** Judges what came of the newest recovery: one that found no successor leaves a cluster without a writer. Pure. */
+/** Checks the result of the newest recovery: one that found no successor leaves the cluster without a writer. Pure. */
 import type { Reading } from '../../model/reading.ts';
 import type { Recovery, TopologyInstance } from './api.ts';
 import { isSeenSince } from './stamps.ts';
 import { both, type Judged, judge, keyOf, say } from './verdicts.ts';
 
-/** Until somebody acknowledges it, or a later epoch settles it. */
+/** A failed recovery is reported until it is acknowledged, or a later epoch settles it. */
 export const judgeLast = (
   recoveries: Reading<readonly Recovery[]>,
   instances: Reading<readonly TopologyInstance[]>,

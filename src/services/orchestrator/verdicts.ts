@@ -1,4 +1,4 @@
-/** Pure judges: from what was observed to what it means. Could not look is never the same as looked and wrong. */
+/** Turns observations of Orchestrator into health verdicts. What could not be read is unknown, never a failure. Pure. */
 import { nameOf, quorumOf } from '../../membership/digest.ts';
 import type { Member } from '../../model/membership.ts';
 import { known, type Reading, unknown } from '../../model/reading.ts';
@@ -136,7 +136,7 @@ export const judgePeers = (raft: Reading<RaftStatus>, voters: Reading<VotersEntr
     },
   );
 
-/** Servers of members that the topology lacks, or that it has but could not look at. */
+/** Finds members whose server is missing from the topology, or whose last check failed. */
 export const judgeTopology = (
   instances: Reading<readonly TopologyInstance[]>,
   members: Reading<readonly Member[]>,
@@ -161,7 +161,7 @@ export const judgeTopology = (
     },
   );
 
-/** `pause`: that of the cluster, in words, while it is in force. */
+/** `pause`: describes the pause of the cluster while one is in force. */
 export const judgeEnabled = (enabled: Reading<boolean>, pause?: string): Judged =>
   judge(
     {
@@ -185,7 +185,7 @@ export const judgeEnabled = (enabled: Reading<boolean>, pause?: string): Judged 
 export const keyOf = (key: { readonly Hostname: string; readonly Port: number }): string =>
   `${key.Hostname}:${key.Port}`;
 
-/** One without an end, by its own mark: a takeover that returned an error never ends. */
+/** Finds a recovery that has no end time and is not acknowledged. A takeover that returned an error never ends. */
 export const judgeActive = (recoveries: Reading<readonly Recovery[]>): Judged =>
   judge(
     {
@@ -226,7 +226,7 @@ export const judgeBlocked = (blocked: Reading<readonly BlockedRecovery[]>): Judg
     },
   );
 
-/** Behaviour was recorded of this line; forks count from 3.2.6 on. */
+/** Orchestrator's behaviour was recorded with 3.2.6. Later versions and their forks pass too. */
 export const judgeVersion = (version: Reading<string>): Judged =>
   judge(
     {
