@@ -1,4 +1,4 @@
-/** What an action is told: in its environment, and in those arguments that name it. Pure. */
+/** The variables that an action gets in its environment, and their substitution in its arguments. Pure. */
 
 export const variables = [
   'HOSTKEEL_CLUSTER',
@@ -18,11 +18,11 @@ const named = /\$(?:\{(HOSTKEEL_\w+)\}|(HOSTKEEL_\w+))/g;
 const isKnown = (name: string): name is (typeof variables)[number] =>
   (variables as readonly string[]).includes(name);
 
-/** `sh -c "…"`: its shell reads the environment itself, and quotes it as the script says. */
+/** A script for `sh -c` is not substituted: the shell reads the environment itself, with the script's own quoting. */
 const isScript = (argv: readonly string[], at: number): boolean =>
   /^-[a-z]*c$/.test(argv[at - 1] ?? '') && /\s/.test(argv[at] ?? '');
 
-/** No shell looks at the arguments: whatever a value holds, it stays in its own. */
+/** Substitutes the variables without a shell, so a value always stays within its own argument. */
 export const fillArguments = (argv: readonly string[], environment: ActionEnvironment): readonly string[] =>
   argv.map((text, at) =>
     isScript(argv, at)
@@ -33,7 +33,7 @@ export const fillArguments = (argv: readonly string[], environment: ActionEnviro
         }),
   );
 
-/** Orchestrator's own, for its hooks; nothing here would put a value in their place. */
+/** The placeholders of Orchestrator's hooks. The agent does not substitute them. */
 const placeholder =
   /\{(?:successor(?:Host|Port|Alias|BinlogCoordinates)|failed(?:Host|Port)|fail(?:ure|over)[A-Z]\w*|instanceType|is(?:Master|CoMaster|Successful|Downtimed)|count(?:Replicas|Slaves)|(?:lost|slave|replica)(?:Replicas|Slaves|Hosts)|auto\w*Recovery|orchestratorHost|recoveryUID)\}/;
 
@@ -46,7 +46,7 @@ const counterparts: { readonly [name: string]: string } = {
 
 const others = `there are ${variables.map((name) => `$${name}`).join(', ')}`;
 
-/** The content is not repeated: it may hold a password. */
+/** Finds a command substitution that no shell would expand. Its content is not quoted, as it may hold a password. */
 const unexpanded = (argv: readonly string[], at: number): string | undefined => {
   const [found] = /\$\(|`/.exec(argv[at] ?? '') ?? [];
   if (found === undefined || /^-[a-z]*c$/.test(argv[at - 1] ?? '')) return undefined;
@@ -54,7 +54,7 @@ const unexpanded = (argv: readonly string[], at: number): string | undefined => 
   return `no shell expands the ${what}: put the whole line into a script, or write [/bin/sh, -c, "…"]`;
 };
 
-/** Its name with its arguments, as in a command line. */
+/** Finds a program and its arguments written as one entry, as in a command line. */
 const unsplit = ([program = '', ...rest]: readonly string[]): string | undefined => {
   const [, name] = /^(\S+)\s+\S/.exec(program) ?? [];
   return rest.length > 0 || name === undefined

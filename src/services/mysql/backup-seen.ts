@@ -1,4 +1,6 @@
-/** The checks of backups: by what the timed runs of this host have left, so that nobody asks the target in between. */
+/**
+ * The health checks of backups. They read the files that this host's timer runs leave, and never query the backup target.
+ */
 import type { Files } from '../../host/files/port.ts';
 import { type BackupLook, decodeLook, lookFile } from '../../model/backup-look.ts';
 import { decodeLogsLook, type LogsLook, logsLookFile } from '../../model/logs-look.ts';
@@ -24,7 +26,7 @@ export const logsSeen = async (files: Files): Promise<LogsLook | undefined> =>
 export const backupsSeen = async (files: Files): Promise<BackupLook | undefined> =>
   decodeLook(await noted(files, lookFile));
 
-/** When a run could look at the earliest: the timer's file may be older than the host, as in an image. */
+/** The earliest time at which the timer could have run. Its file may be older than the host's boot, as in an image. */
 const beganAt = async (files: Files, path: string, { wall, mono }: Instant): Promise<number> => {
   const timer = await files.inspect(path).catch(() => undefined);
   return Math.max(wall - mono, timer?.changedAt ?? 0);
@@ -32,7 +34,7 @@ const beganAt = async (files: Files, path: string, { wall, mono }: Instant): Pro
 
 const ranks: readonly Outcome[] = ['pass', 'unknown', 'degraded', 'fail'];
 
-/** One check for both: it tells what is worse. */
+/** Backups and binary logs share one check, which reports the worse outcome. */
 const worse = (backup: Judgement, logs: Judgement): Judgement => {
   const isLogs = ranks.indexOf(logs.outcome) > ranks.indexOf(backup.outcome);
   return isLogs ? { ...logs, ...(backup.measure && { measure: backup.measure }) } : backup;
@@ -76,7 +78,7 @@ const checkProofs = async (
   return [judgeProof({ look, verify, began: await beganAt(files, proofTimerPath, at), now: at.wall })];
 };
 
-/** None where nobody asked for a schedule. */
+/** No checks when no schedule is configured. */
 export const checkBackups = async (
   options: MysqlOptions,
   files: Files,

@@ -1,4 +1,4 @@
-/** What may be said of backups in the options, and what it comes to. */
+/** The `backup` options: their schema, their validation, and the settings derived from them. */
 import * as z from 'zod';
 import { parseBegin } from '../../config/begin.ts';
 import { parsed } from '../../config/values.ts';
@@ -47,7 +47,7 @@ const timeOfDay = (value: string): number | undefined => {
   return hours === undefined ? undefined : Number(hours) * hour + Number(minutes) * 60_000;
 };
 
-/** So often, or at the times that cron has for it. */
+/** Parses an interval or a cron expression. */
 const frequency = (value: string): Pick<Schedule, 'every' | 'cron'> | undefined => {
   const every = parseDuration(value);
   if (every !== undefined) return every < hour ? undefined : { every };
@@ -148,7 +148,7 @@ interface Options {
 
 type Backup = z.output<typeof backupSchema>;
 
-/** Backups at a time of the day are as many on each day, or some days apart. */
+/** With a time of day, the interval must divide a day or be a whole number of days. */
 const timeProblem = ({ every, cron, at }: Backup): string | undefined => {
   if (at === undefined) return undefined;
   if (cron !== undefined) return `backup.at: every: "${cron}" says when already: leave out at`;
@@ -157,7 +157,7 @@ const timeProblem = ({ every, cron, at }: Backup): string | undefined => {
   return `backup.at: with every: ${showDuration(every)} the time is another one each day: use 24h, a part of it such as 6h, or whole days`;
 };
 
-/** What the server's unit keeps it from writing to. */
+/** The directories that the server's unit does not let it write to. */
 const closedToServers = [
   '/boot',
   '/dev',
@@ -198,7 +198,7 @@ export const backupProblems = ({
   ];
 };
 
-/** What the operator has set comes before the share. */
+/** An explicit innodb_buffer_pool_size takes precedence over `buffer_pool_share`. */
 const poolOf = ({ buffer_pool_share: poolShare, settings }: Options) => {
   const [, set] =
     Object.entries(settings).findLast(([key]) => variableName(key) === 'innodb_buffer_pool_size') ?? [];

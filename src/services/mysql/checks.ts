@@ -1,4 +1,4 @@
-/** Asks this host's server what the verdicts are judged by. */
+/** Runs the health checks of this host's server, and answers the probes of load balancers and of the lease guard. */
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
@@ -34,7 +34,7 @@ import {
 
 type Input = ProfileInput<MysqlOptions>;
 
-/** Over the network and with the secret, as everybody else comes. */
+/** Logs in over the network with the secret's password, as any other client does. */
 const tryLogin = async (
   input: Input,
   base: BaseFacts,
@@ -107,7 +107,7 @@ export const check = (
   outer: CallContext,
 ): Promise<readonly Verdict[]> => timed(input.service, () => judgeAll(input, base, ports, outer));
 
-/** From the server itself, asked now. The record may be older: an entry never changes, and closing is not its matter. */
+/** Queries the server now. An older reading of the record will do: entries never change, and closing does not rely on it. */
 export const serving = async (
   input: Input,
   base: BaseFacts,
@@ -127,7 +127,7 @@ export const serving = async (
   return judgeServing(await askBriefly(ports, dialect, input.options.socket, ctx), role);
 };
 
-/** On the local socket, without a lock: asked each second by the guard. */
+/** Uses the local socket and takes no lock, because the lease guard calls it every second. */
 export const isOpen = async ({ options }: Input, ports: ServicePorts, ctx: CallContext): Promise<boolean> => {
   const look = 'SELECT @@global.read_only AS closed';
   const [[row] = []] = await ports.sql.query({ socket: options.socket }, [[look]], ctx);

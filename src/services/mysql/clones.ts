@@ -1,4 +1,4 @@
-/** Whether a MySQL server's data can be copied by CLONE, which leaves out what is not InnoDB's and says nothing of it. */
+/** Checks whether CLONE can copy a MySQL server's data. CLONE silently leaves out tables that are not InnoDB. */
 import type { Sql } from '../../host/sql/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { leftOutByClone } from '../../model/copy.ts';
@@ -8,7 +8,7 @@ import { mysql } from './dialect/mysql.ts';
 import { text } from './dialect/rows.ts';
 import type { Observed } from './observed.ts';
 
-/** ms between two looks: the server reads through all its tables for it. */
+/** Time between two checks, in ms. The query reads through all of the server's tables. */
 const restMs = 300_000;
 
 interface Look {
@@ -16,7 +16,7 @@ interface Look {
   readonly found: string;
 }
 
-/** Of this process, by whom it asked and over which socket. */
+/** This process's cache, by SQL client and socket. */
 const looks = new WeakMap<Sql, Map<string, Look>>();
 
 /** The first table that a copy would lack, empty when there is none; undefined while that is not known. */
@@ -37,7 +37,7 @@ export const observeLeftOut = async (
   return found;
 };
 
-/** For people; undefined when others can copy its data. */
+/** Why this server cannot be cloned, for messages; undefined when it can. */
 export const noCloneBecause = ({ server, leftOut }: Observed): string | undefined => {
   if (server.kind === 'unknown') return 'its server does not answer';
   const { blank, networking, clones } = server.value;

@@ -1,4 +1,4 @@
-/** Whether this host's server can give copies, whether it needs one itself, and how far that is. */
+/** Whether this host's server can give copies of its data, whether it needs a copy itself, and that copy's progress. */
 import { beganWithData, highestWriter, lastOpened } from '../../failover/record/epochs.ts';
 import type { Files } from '../../host/files/port.ts';
 import type { Row, SqlEndpoint } from '../../host/sql/port.ts';
@@ -16,9 +16,9 @@ import { names } from './marker.ts';
 import type { CopyState, DialectName, Observed, WriterLogs } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 
-/** Debian's package, that of MariaDB's own repositories for others, and Amazon's. */
+/** The package's name in Debian, in MariaDB's repositories for other systems, and in Amazon Linux. */
 const copyPackages = ['mariadb-backup', 'MariaDB-backup', 'mariadb1011-backup'] as const;
-/** It depends on programs of the same version. */
+/** The package depends on server packages of the same version. */
 export const copyPackageWant = (because: string): PackageWant => ({
   kind: 'package',
   anyOf: copyPackages,
@@ -29,11 +29,11 @@ export const copyTool = '/usr/bin/mariadb-backup';
 
 export interface CopyPlace {
   readonly port: number;
-  /** Where the taker keeps to a rate, and not the giver; 0: as fast as it goes. */
+  /** The rate limit, where the receiver enforces it instead of the sender; 0 means unlimited. */
   readonly bytesPerSecond?: number;
 }
 
-/** One at a time, and the same for every agent of this host. */
+/** The unit that receives a copy. Its name is fixed, so every agent of this host finds it and only one runs at a time. */
 export const takingUnit = (service: string): string => `hostkeel-take-${service}.service`;
 
 interface Writer {
@@ -41,7 +41,7 @@ interface Writer {
   readonly endpoint: SqlEndpoint;
 }
 
-/** Undefined where the record names no other writer. Throws while that is not known. */
+/** The recorded writer; undefined when there is none or it is this host. Throws while that is not known. */
 export const otherWriter = (
   { identity, roles, peers, secrets }: BaseFacts,
   port: number,
@@ -53,7 +53,7 @@ export const otherWriter = (
   }
   // Nobody has written before an epoch was opened.
   const writer = lastOpened(record) && highestWriter(record)?.holder.instance;
-  // Whose data is gone while the record still names it begins anew: its other identity makes the others take over.
+  // A recorded writer whose data is gone starts blank: its new identity makes the others take over.
   if (writer === undefined || writer === lastKnown(identity)?.value.instance) return undefined;
   const host = peers.find(({ instance }) => instance === writer)?.address;
   if (host === undefined) throw new Error(`the address of ${writer} is not known`);
@@ -62,17 +62,17 @@ export const otherWriter = (
   return { instance: writer, endpoint: { host, port, credential } };
 };
 
-/** A replica commits their transactions one by one: minutes for this much, where a copy takes seconds. */
+/** A replica replays binary logs one transaction at a time: this much takes minutes, where a copy takes seconds. */
 const shortLogsBytes = 1024 ** 3;
 
-/** Of the answer to SHOW BINARY LOGS. */
+/** The total size in an answer to SHOW BINARY LOGS. */
 export const bytesOfLogs = (files: readonly Row[]): number =>
   files.reduce((sum, row) => sum + number(row, 'File_size'), 0);
 
 /**
- * Whether the writer's binary logs hold all that was ever written, by its server itself: what its agent told may be a minute old,
- * and a server that was begun blank without them stays so. Undefined where the record names no other writer. Rejects when it does
- * not answer, and while the record cannot say.
+ * Whether the writer's binary logs hold everything that was ever written. Asks the writer's server itself: its agent's
+ * status may be a minute old, and a server that starts blank without those logs stays blank. Undefined when the record names
+ * no other writer. Rejects when the writer does not answer or is not known.
  */
 export const observeSource = async (
   { sql }: Pick<ServicePorts, 'sql'>,
@@ -83,7 +83,7 @@ export const observeSource = async (
 ): Promise<WriterLogs | undefined> => {
   const writer = otherWriter(base, port);
   if (writer === undefined) return undefined;
-  // On a full disk MariaDB answers neither, and removes no log whose events somebody waits for: so the list is asked for first.
+  // The list comes first: on a full disk MariaDB answers neither, and purges no log whose events a query waits for.
   const answers = await sql.query(writer.endpoint, [['SHOW BINARY LOGS'], dialect.logsQuestion], ctx);
   const logs = dialect.readLogs(answers.at(-1) ?? []);
   if (logs === undefined)
@@ -100,7 +100,7 @@ const isProgress = (value: unknown): value is CopyProgress =>
   typeof value['from'] === 'string' &&
   [value['bytes'], value['total'], value['bytesPerSecond']].every((n) => typeof n === 'number');
 
-/** Rejects when it could not look. */
+/** The state of the copy that this host receives. Rejects when it cannot be read. */
 export const observeCopy = async (
   { files, units }: { readonly files: Files; readonly units: ServicePorts['units'] },
   service: string,
@@ -108,14 +108,14 @@ export const observeCopy = async (
   ctx: CallContext,
 ): Promise<CopyState> => {
   const [unit] = await units.states([takingUnit(service)], ctx);
-  // After the unit: what it wrote last is there once it has ended.
+  // Read after the unit's state: once the unit has ended, the file has its final content.
   const said = await files.read(`${datadir}/${names.scratch}/${progressFile}`);
   const progress = parseJson(said ?? '');
   const runs = unit !== undefined && !['inactive', 'failed'].includes(unit.active);
   return { runs, ...(isProgress(progress) ? { progress } : {}) };
 };
 
-/** MySQL copies by itself: whoever wants a copy logs in to it as replicas do. */
+/** MySQL needs no tool to give a copy: the receiver logs in to it as replicas do. */
 export const givesCopies = (observed: Observed): boolean => {
   const { dialect, hasCopyTool, server } = observed;
   if (dialect === 'mysql') return noCloneBecause(observed) === undefined;
@@ -124,19 +124,19 @@ export const givesCopies = (observed: Observed): boolean => {
 
 const rateOf = ({ copy }: MysqlOptions): number => parseSize(copy?.rate ?? '') ?? 0;
 
-/** What gives a copy on its standard input; undefined when this server has none to give, or needs nobody for it. */
+/** The command that sends a copy over its standard input; undefined when this server has none to give, or is MySQL. */
 export const giverOf = (options: MysqlOptions, observed: Observed): readonly string[] | undefined =>
   observed.dialect === 'mariadb' && givesCopies(observed)
     ? ['/usr/bin/agent', 'give-copy', options.socket, String(rateOf(options))]
     : undefined;
 
-/** Where copies are asked for, by dialect: at the agents' port or at the server's own. */
+/** Where to request a copy: at the agents' port for MariaDB, at the server's own port for MySQL. */
 export const copyPlace = (dialect: DialectName, options: MysqlOptions, peerListen: string): CopyPlace =>
   dialect === 'mysql'
     ? { port: options.port, bytesPerSecond: rateOf(options) }
     : { port: Number(peerListen.split(':').at(-1)) };
 
-/** What fills `directory` with a copy. Where no rate is named the giver keeps to its own. */
+/** The command that fills `directory` with a copy. Without a rate here, the sender applies its own limit. */
 export const takerOf = (
   directory: string,
   { instance, address }: { readonly instance: string; readonly address: string },

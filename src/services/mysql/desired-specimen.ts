@@ -1,4 +1,4 @@
-/** The files of a member on a made-up host, where nothing is installed yet. Pure. */
+/** Renders a member's files for a made-up host on which nothing is installed yet. Pure. */
 import type { Specimen } from '../../model/specimen.ts';
 import type { FileWant } from '../../model/want.ts';
 import type { ProfileInput } from '../profile.ts';

@@ -1,4 +1,7 @@
-/** The stages of a database server: its agent's word on the record, the server itself, its role, and what follows from an epoch. Level-triggered, pure. */
+/**
+ * Lists the stages of a database server: the agent's acknowledgement of the role record, the server itself, its role, and
+ * the effects of an epoch. Level-triggered, pure.
+ */
 import type { Facts } from '../../model/facts.ts';
 import type { DesiredStage } from '../../model/want.ts';
 import { missingKeys, peerKeyUse } from '../common/desired-secret.ts';
@@ -27,7 +30,7 @@ const uses: { readonly [purpose: string]: string } = {
 const neededKeys = ({ config }: Input) =>
   Object.fromEntries(neededPurposes(config).map((key) => [key, uses[key] ?? 'it is needed']));
 
-/** Of a member; a new server goes no further until this is so. */
+/** Only for a member. On a new server these wants block the main stage instead. */
 const packageStages = (
   input: Input,
   observed: Observed,
@@ -65,7 +68,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
       prerequisites: missingKeys(facts, neededKeys(input)),
       wants: roleWants(input, facts, observed),
     },
-    // Beside the rest: the server does without, and hosts whose repositories lack it go on.
+    // An optional stage: the server runs without the copy tool, also where no repository has it.
     ...(observed.installed && observed.hasCopyTool === false
       ? [
           {

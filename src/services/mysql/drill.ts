@@ -1,4 +1,4 @@
-/** What a rehearsed failover has to know of a server's settings. Pure. */
+/** The server settings that `agent drill` needs to simulate a failover. Pure. */
 import type { DrillSettings } from '../../model/drill.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { ProfileInput } from '../profile.ts';

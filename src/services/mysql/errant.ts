@@ -1,21 +1,21 @@
-/** What this server has that the writer lacks (the rejoin rule in docs/roles.md). Pure. */
+/** Finds errant transactions: those that this server has and the writer lacks (the rejoin rule in docs/roles.md). Pure. */
 import type { Holder, RoleRecord } from '../../model/roles.ts';
 import type { FindErrant } from '../../model/switchover.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import type { DialectName } from './observed.ts';
 
 export interface Errant {
-  /** As `errant` of the dialect has it. */
+  /** In the form that the dialect's `errant` returns. */
   readonly gtid: string;
-  /** For people. */
+  /** For messages. */
   readonly name: string;
 }
 
 type Names = Pick<Dialect, 'errant' | 'nameErrant'>;
 
 /**
- * All of it: a server that receives nothing has no more than the writer told, unless that lost what it had made (a volume that was
- * restored, RESET MASTER).
+ * All errant transactions of a server that does not replicate. It can have no more than the writer reported, unless the
+ * writer lost transactions of its own (a restored volume, RESET MASTER).
  */
 export const errantApart = (
   { errant, nameErrant }: Names,
@@ -25,9 +25,9 @@ export const errantApart = (
   errant(own, writers)?.map((gtid) => ({ gtid, name: nameErrant(gtid, own, writers) }));
 
 /**
- * Without what the writer made itself: a replica that streams, directly or through another, has more of that than the
- * writer's agent told a while ago, and has it from nobody else. A writer that lost what it had made refuses the replica
- * that has it. Undefined when one of the texts cannot be read.
+ * The errant transactions of a server that replicates, directly or through another. The writer's own transactions are left
+ * out: the replica has newer ones than the writer's agent last reported, and only the writer can have sent them. A writer
+ * that lost such transactions refuses the replica that has them. Undefined when a GTID set cannot be parsed.
  */
 export const errantBeside = (
   { errant, nameErrant, madeBy }: Names & Pick<Dialect, 'madeBy'>,
@@ -41,7 +41,7 @@ export const errantBeside = (
   const serverIds = ids.map(({ serverId }) => serverId);
   const isMade = (gtid: string): boolean => madeBy(gtid, writer.server, serverIds);
   const beyond = errant(own, writers);
-  // It has what it made, told or not.
+  // The writer has its own transactions, reported or not.
   const has = [writers, ...(beyond ?? []).filter(isMade)].filter((text) => text !== '').join(',');
   return beyond?.filter((gtid) => !isMade(gtid)).map((gtid) => ({ gtid, name: nameErrant(gtid, own, has) }));
 };
@@ -51,7 +51,7 @@ export const findErrant =
   (...told) =>
     errantBeside(dialect, record, ...told)?.map(({ name }) => name);
 
-/** What shows one transaction of this server; binary logs are read in order. */
+/** The command that shows one transaction of this server; binary logs are read in order. */
 const showing: { readonly [name in DialectName]: (gtid: string) => string } = {
   mariadb: (gtid) => {
     const [domain, server, sequence] = gtid.split('-');
@@ -60,7 +60,7 @@ const showing: { readonly [name in DialectName]: (gtid: string) => string } = {
   mysql: (gtid) => `mysqlbinlog --include-gtids=${gtid}`,
 };
 
-/** `gtid`: one of them, as `errant` of the dialect has it. The names of the binary logs follow. */
+/** `gtid`: one errant GTID, as the dialect's `errant` returns it. The caller appends the names of the binary logs. */
 export const showErrant = (dialect: DialectName, gtid: string): string =>
   `${showing[dialect](gtid)} -v --base64-output=decode-rows`;
 

@@ -1,6 +1,6 @@
 /**
- * For how long binary logs stay that nobody needs. Servers are told never to remove any: they go by their own clock, also right after
- * a start, when nobody can say yet who needs them. Their agent removes them instead (desired/log-expiry.ts). Pure.
+ * The retention of binary logs that nobody needs. The server's own expiry is turned off: it goes by time alone, also right
+ * after a start, when it is not yet known who needs the logs. The agent purges them instead (desired/log-expiry.ts). Pure.
  */
 import { encodeText, type Text } from '../../model/secret.ts';
 import { isExpiry } from './misread.ts';
@@ -9,7 +9,7 @@ import { spellings, variableName } from './reserved.ts';
 
 type Settings = Pick<MysqlOptions, 'settings'>;
 
-/** By the variables that name an age, their unit, ms. */
+/** The unit of each variable that sets a retention, in ms. */
 const units: { readonly [name: string]: number } = {
   binlog_expire_logs_seconds: 1_000,
   expire_logs_days: 86_400_000,
@@ -20,13 +20,13 @@ const unitOf = (key: string): number | undefined =>
     .map((name) => units[name])
     .find((unit) => unit !== undefined);
 
-/** An operator's age is the agent's to keep: the server has none of its own. */
+/** Whether `key` sets a retention. The agent applies the operator's value; the server gets none. */
 export const isAge = (key: string): boolean => unitOf(key) !== undefined;
 
 /** ms. */
 const week = 604_800_000;
 
-/** ms; infinite where the operator wants all, or limits their size, which the server does by itself. */
+/** The retention in ms. Infinite when the operator keeps all logs, or sets a size limit, which the server enforces. */
 export const ageOf = ({ settings }: Settings): number => {
   const named = Object.entries(settings).filter(([key]) => spellings(variableName(key)).some(isExpiry));
   if (named.length === 0) return week;
@@ -37,5 +37,5 @@ export const ageOf = ({ settings }: Settings): number => {
 
 export const neverExpire: Text = ['SET GLOBAL binlog_expire_logs_seconds = 0'];
 
-/** All before that file; none from the first one on that a connected replica still reads. */
+/** Purges all logs before `file`. The server keeps any log that a connected replica still reads, and all later ones. */
 export const purgeTo = (file: string): Text => [`PURGE BINARY LOGS TO '${encodeText(file, 'sql')}'`];

@@ -1,6 +1,6 @@
 /**
- * Whether this host's server takes writes, or may from one moment to the next: then its agent keeps it on a lease (the
- * lease rule).
+ * Tells the lease guard whether this host's server takes writes, or may start to at any moment. The agent must then hold a
+ * lease for it (the lease rule).
  */
 
 import { highestWriter, sameHolder } from '../../failover/record/epochs.ts';
@@ -17,8 +17,8 @@ import { writeProbe } from './probe.ts';
 import { settle, unspoken } from './standing.ts';
 
 /**
- * The epoch that the record gives to this very server, 0 when the highest is another's; an older reading still counts,
- * since entries never change. Undefined while either is not known.
+ * The highest epoch if the record gives it to this server, 0 if another server holds it. An older reading will do, since
+ * entries never change. Undefined while the record or the server's identity is not known.
  */
 const recordedEpoch = (facts: Facts, observed: Observed): number | undefined => {
   const record = lastKnown(facts.roles)?.value;
@@ -32,7 +32,7 @@ const recordedEpoch = (facts: Facts, observed: Observed): number | undefined => 
 const isStopped = (unit: Observed['unit']): boolean =>
   unit.kind === 'known' && ['inactive', 'failed'].includes(unit.value.active);
 
-/** Whether it is open, as far as it is seen: a server that does not answer is what was noted of its start. */
+/** Whether the server is open. If it does not answer, the note about its current start decides. */
 const openness = (
   { server, unit }: Observed,
   phase: OpeningNote['phase'] | undefined,
@@ -41,11 +41,14 @@ const openness = (
   return !isStopped(unit) && phase !== undefined ? phase === 'open' : undefined;
 };
 
-/** Seen, not concluded: what is silent may be open. */
+/** Closed only if observed so: a server that runs and does not answer may be open. */
 const isSeenClosed = ({ server, unit }: Observed): boolean =>
   server.kind === 'known' ? server.value.readOnly : isStopped(unit);
 
-/** Until when it may be open without an epoch (the closing rule), ms since boot: opened by a takeover, it claims by then. */
+/**
+ * Until when the server may be open without an epoch (the closing rule), in ms since boot. A server that a takeover opened
+ * claims its epoch by then.
+ */
 const unclaimedUntil = (service: string, facts: Facts, opened: number | undefined): number => {
   const seen = facts.openness?.[service];
   const since = seen?.open === true ? seen.since : opened;
@@ -53,8 +56,8 @@ const unclaimedUntil = (service: string, facts: Facts, opened: number | undefine
 };
 
 /**
- * What was noted of this start of the server. An epoch that this agent has closed for good says nothing any more: its
- * server may be open again by a takeover back.
+ * The opening note for this start of the server. A note about an epoch that this agent has closed for good is ignored: a
+ * later takeover may have opened the server again.
  */
 const currentOpening = (
   facts: Facts,
@@ -68,7 +71,7 @@ const currentOpening = (
   return isOver === true ? undefined : noted;
 };
 
-/** The record's writer is guarded closed as well: anybody may open it. Pure. */
+/** The recorded writer is guarded even while closed, because anybody may open it. Pure. */
 const view = (
   { service, options }: ProfileInput<MysqlOptions>,
   facts: Facts,
@@ -78,7 +81,7 @@ const view = (
   const nobody = opened === undefined && isSeenClosed(observed) ? undefined : 'unknown';
   const key = noteKeys.opening(service);
   const noted = openingNote(facts.state.notes[key]);
-  // A unit that cannot be asked for once is taken for the one that was noted.
+  // If the unit cannot be read in this pass, assume that it is still the noted start.
   const start = observed.unit.kind === 'known' ? observed.unit.value.invocation : noted?.start;
   if (start === undefined || start === '') return nobody;
   const opening = currentOpening(facts, noted, start);
@@ -86,7 +89,7 @@ const view = (
   const recorded = recordedEpoch(facts, observed);
   const epoch = Math.max(opening?.epoch ?? 0, recorded ?? 0);
   const mayOpen = open === true || opening?.phase === 'opening' || (recorded ?? 0) > 0;
-  // With fast fencing the arbiter's opening has no end.
+  // With fast fencing, a server that the arbiter opened has no time limit.
   const isUnclaimed = epoch === 0 && recorded === 0 && options.fencing === 'strict';
   if (open === undefined || !mayOpen || (epoch === 0 && !isUnclaimed)) return nobody;
   const { unit, closing } = dialects[observed.dialect];

@@ -27,7 +27,10 @@ import { type MysqlOptions, optionsSchema, problemsOf, tagsOf } from './options.
 import { promotion } from './promotion.ts';
 import { rebuild } from './rebuild.ts';
 
-/** What the other agents decide by: identity, whether it is blank, what it executed, whether that is all, and who can be made of it. */
+/**
+ * What the other agents base decisions on: the server's identity, whether it is blank, its GTIDs, whether it has applied all
+ * that it received, and whether it can give copies.
+ */
 export const publish = (observed: Observed): JsonObject => {
   const { dialect, datadir, server } = observed;
   const marker = datadir.kind === 'known' ? datadir.value.marker : undefined;
@@ -36,7 +39,7 @@ export const publish = (observed: Observed): JsonObject => {
   const reason = noCopies === undefined ? {} : { noCopies };
   const rebuilds = observed.rebuilds === undefined ? {} : { rebuilds: true };
   const size = observed.dataBytes === undefined ? {} : { dataBytes: observed.dataBytes };
-  // A backup with which it joins: it needs the binary logs since then.
+  // A server that joins from a backup needs the binary logs since that backup.
   const made = observed.copy && lastKnown(observed.copy)?.value.progress?.joining?.made;
   const lacks = made === undefined ? {} : { lacksSince: made };
   const told = {

@@ -1,4 +1,4 @@
-/** The operator's settings as the server itself reads them: what it is asked, and what its answer means. Pure. */
+/** Has the server's own binary validate the operator's settings: builds the command and interprets its output. Pure. */
 import { isFields } from '../../lib/json.ts';
 import { judgedNote } from '../../model/plan.ts';
 import { describeText } from '../../model/secret.ts';
@@ -10,8 +10,8 @@ import type { MysqlOptions } from './options.ts';
 import { variableName } from './reserved.ts';
 
 /**
- * Neither opens a port or a log. MariaDB has no --validate-config, but reads everything before it prints its help. MySQL would
- * end at its default directory for secure_file_priv, which need not exist.
+ * Neither command opens a port or a log. MariaDB has no --validate-config, but parses all options before it prints its help.
+ * MySQL would exit on its default directory for secure_file_priv, which need not exist.
  */
 const questions: { readonly [name in DialectName]: readonly string[] } = {
   mariadb: ['--help', '--verbose'],
@@ -19,7 +19,7 @@ const questions: { readonly [name in DialectName]: readonly string[] } = {
 };
 
 interface Setting {
-  /** Without `loose_`, which says that it need not be known. */
+  /** Without the prefix `loose_`, which lets the server ignore an unknown name. */
   readonly name: string;
   readonly isLoose: boolean;
   readonly value: string;
@@ -45,21 +45,21 @@ const settingOf = (line: string): Setting => {
 
 const isUnknown = (said: string): boolean => /unknown (variable|option)/.test(said);
 
-/** Not what it only adjusts: it runs with that. And "no" for OFF is what was meant. */
+/** A value that the server only adjusts is no refusal, since it still starts. Nor is "no" read as OFF, as intended. */
 const isRefusal = (said: string): boolean =>
   said.startsWith('[ERROR]') ||
   isUnknown(said) ||
   /is not a compiled character set/.test(said) ||
   /value '(?!no?')\w*' was(n't| not) recognized/i.test(said);
 
-/** Names may be abbreviated, and other files may have the same setting with another value. */
+/** Whether a message is about this setting. Names may be abbreviated, and other files may set it to another value. */
 const isAbout = (said: string, { name, value }: Setting): boolean => {
   const named = /(?:variable|option|to) '(?:--)?(?:loose[-_])?([\w-]+)/.exec(said)?.[1];
   const isNamed = named === undefined || variableName(named).startsWith(name);
   return isNamed && (said.includes(`'${value}'`) || said.includes(`=${value}'`));
 };
 
-/** `known`: the names that the running server has. Without it a plugin may bring what the program alone does not know. */
+/** `known`: the running server's variables. Without them, a name that the binary does not know may belong to a plugin. */
 const refused = (setting: Setting, said: readonly string[], known: readonly string[] | undefined) =>
   said.find((line) => {
     if (!isRefusal(line) || !isAbout(line, setting)) return false;
@@ -82,7 +82,7 @@ const noteOf = (service: string, { notes }: AgentState): Note => {
   return { lines: texts(lines) ?? [], said: texts(said) ?? [], known: texts(known)?.map(variableName) };
 };
 
-/** The prefix is the agent's own. */
+/** Removes the prefix `loose`, which the agent added itself. */
 const plain = (said: string): string => said.replace(/'(--)?loose[-_]/, "'");
 
 const judgedSetting = (service: string, key: string, line: string, note: Note): JudgedSetting => {
@@ -102,7 +102,7 @@ const judgedSetting = (service: string, key: string, line: string, note: Note): 
 const lineOf = (key: string, lines: readonly string[]): string | undefined =>
   lines.findLast((line) => /^[\w-]+/.exec(line)?.[0] === variableName(key));
 
-/** Its lines are taken from the file as it is to be written. */
+/** The want that validates the settings. It takes their lines from the file that is about to be written. */
 export const judgeWant = (
   service: string,
   { settings, datadir, socket }: MysqlOptions,

@@ -1,4 +1,7 @@
-/** Up to when the others have what this server wrote: by what their agents tell, and by what was stored. */
+/**
+ * Tracks up to when the other members and the log archive have this server's writes, from the agents' status and from what
+ * the backup runs stored.
+ */
 import { kinOf } from '../../failover/record/epochs.ts';
 import { publishedBy, staleAfterMs } from '../../failover/role/voters.ts';
 import type { Sql } from '../../host/sql/port.ts';
@@ -15,21 +18,24 @@ import type { MysqlOptions } from './options.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
-/** Where `backup.logs` stores binary logs. */
+/** The key for the binary log archive that `backup.logs` fills. */
 export const archive = 'backup.logs';
-/** Where only a person does. */
+/** The key for the archive when only an operator stores binary logs. */
 export const byHand = 'agent backup logs';
-/** Before the instance of a new member. Apart from what that lacks itself: where its backup comes to nothing, it gets a copy. */
+/** Key prefix for a new member's backup. It is tracked apart from the member, which gets a copy if the backup fails. */
 export const backupOn = 'the backup on ';
 
-/** Of another member; undefined while it does not follow, or does not say, ms. */
+/** Another member's lag in ms; undefined while it does not replicate or does not report a lag. */
 const behindOf = (peer: PeerAnswer | undefined, service: string): number | undefined => {
   const { readOnly, lagSeconds } = publishedBy(peer, service);
   if (readOnly === false) return 0;
   return lagSeconds === undefined ? undefined : lagSeconds * 1_000;
 };
 
-/** Voters and listed members, also silent ones. Who is gone comes back with other data, and a reserve begins blank. */
+/**
+ * The other voters and members, silent ones too. Not hosts that are gone (they return with other data), nor reserves (they
+ * start blank).
+ */
 export const othersOf = ({ identity, roles, members, state }: BaseFacts): readonly string[] => {
   const record = lastKnown(roles)?.value;
   const list = lastKnown(members)?.value;
@@ -43,8 +49,8 @@ export const othersOf = ({ identity, roles, members, state }: BaseFacts): readon
 };
 
 /**
- * `before`: of earlier looks; undefined at the first one. Who is not heard has what it had then, however long this host was off
- * meanwhile. Pure.
+ * `before`: the previous result; undefined the first time. A silent member keeps its previous time, however long this host
+ * was off meanwhile. Pure.
  */
 export const lackingMembers = (
   { service, config }: Input,
@@ -70,7 +76,7 @@ export const lackingMembers = (
   return Object.fromEntries(found);
 };
 
-/** When the newest backup was begun, which its id tells: it may have been stored hours later. */
+/** When the newest backup began, read from its id. It may have been stored hours later. */
 const backedUpAt = ({ newest }: Pick<BackupLook, 'newest'> = {}): number | undefined => {
   if (newest === undefined) return undefined;
   const [, date, ...time] = /^(\d{8})-(\d\d)(\d\d)(\d\d)/.exec(newest.id) ?? [];
@@ -78,29 +84,29 @@ const backedUpAt = ({ newest }: Pick<BackupLook, 'newest'> = {}): number | undef
   return Number.isNaN(begun) ? newest.at : Math.min(begun, newest.at);
 };
 
-/** What nobody has stored yet, by what the timed runs of this host saw. A restore needs all that follows the newest backup. Pure. */
+/** Since when binary logs are not archived, by this host's timer runs. A restore needs all since the newest backup. Pure. */
 export const unstored = (
   { backup }: Pick<MysqlOptions, 'backup'>,
   { logs, backups }: { readonly logs: LogsLook | undefined; readonly backups: BackupLook | undefined },
   before: Lacking,
   now: number,
 ): Lacking => {
-  // Without `every` no run looks for backups any more: what the last one saw gets no newer.
+  // Without `every` no run lists the backups, so the newest known backup would never advance.
   const since = backup?.every === undefined ? undefined : backedUpAt(backups);
   if (backup?.logs === undefined) return since === undefined ? {} : { [byHand]: since };
-  // Until a run has seen how far they go, the first ones are to be stored from the newest backup on.
+  // Until a run has seen how far the archive goes, logs are needed from the newest backup on.
   const guesses = [now, since, before[archive], logs?.at, logs?.waiting?.since];
   const upTo = logs?.upTo ?? Math.min(...guesses.filter((time) => time !== undefined));
   return { [archive]: Math.min(upTo, now) };
 };
 
-/** Without a note this host may have been off for long, with members that went before it: nobody knows what they have. */
+/** Without a note, this host and its peers may have been off for a long time, so it is unknown what the peers have. */
 const isFirstLook = ({ state }: Pick<BaseFacts, 'state'>, service: string): boolean => {
   const { since, purged } = state.notes[noteKeys.logs(service)] ?? {};
   return purged === undefined && Object.keys(Object(since)).length === 0;
 };
 
-/** What the agent noted, for a process that has just begun. */
+/** The times from the agent's saved note, for a process that has just started. */
 export const notedLacking = ({ state }: Pick<BaseFacts, 'state'>, service: string): Lacking => {
   const { since } = state.notes[noteKeys.logs(service)] ?? {};
   const entries = typeof since === 'object' && since !== null ? Object.entries(since) : [];
@@ -109,7 +115,7 @@ export const notedLacking = ({ state }: Pick<BaseFacts, 'state'>, service: strin
   );
 };
 
-/** Of this process, by whom it asked and over which socket. */
+/** This process's last result, by SQL client and socket. */
 const looks = new WeakMap<Sql, Map<string, Lacking>>();
 
 export const observeLacking = async (
@@ -128,7 +134,7 @@ export const observeLacking = async (
     ...lackingMembers(input, base, isFirst ? undefined : before),
     ...unstored(input.options, seen, before, base.at.wall),
   };
-  // Before the members are known it tells nothing of them.
+  // Not cached before the members are known, because the result then says nothing about them.
   if (lastKnown(base.members) !== undefined) ours.set(socket, found);
   return found;
 };

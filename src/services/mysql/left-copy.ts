@@ -1,4 +1,4 @@
-/** Whether a copy of MySQL's data lies here that a killed backup left. Undefined also while that is not known. */
+/** Finds a local copy of MySQL's data that a killed backup left behind. Undefined if there is none or it is not known. */
 import { copiesNothing, copyingTo, copyNoteFile, decodeCopyNote } from '../../model/backup-copy.ts';
 import type { CallContext } from '../../model/call.ts';
 import { stateDirectory } from '../../model/places.ts';
@@ -21,7 +21,7 @@ export const observeLeftCopy = async (
     const [[row] = []] = await sql.query({ socket }, [[copyingTo(directory)]], ctx);
     return { directory, ...(row === undefined ? {} : { filledBy: Number(row['id']) }) };
   } catch (error) {
-    // A busy server may answer too late, and still write there.
+    // A busy server may time out and still be writing to the directory.
     return copiesNothing(error) ? { directory } : undefined;
   }
 };

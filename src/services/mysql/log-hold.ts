@@ -1,4 +1,7 @@
-/** Which binary logs go: those that nobody needs, after their age; on a short disk sooner, and at last whoever needs them. Pure. */
+/**
+ * Decides which binary logs to purge. Normally those that nobody needs and that are past their retention. When disk space is
+ * short they go sooner, and as a last resort even when somebody needs them. Pure.
+ */
 import { copyReserve } from '../../model/copy.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { BaseFacts, ProfileInput } from '../profile.ts';
@@ -12,19 +15,22 @@ import type { LogsTold } from './verdicts.ts';
 
 /** ms. */
 const hour = 3_600_000;
-/** ms: agents tell their lag in seconds, and some seconds later. */
+/** Safety margin in ms: agents report their lag in whole seconds, and some seconds late. */
 const margin = 120_000;
 
 export type Room = 'enough' | 'short' | 'none';
 
-/** Copies and restores leave the whole reserve free: none of them makes a disk short. */
+/** Rates the free disk space. Copies and restores leave the whole reserve free, so they never make it short. */
 export const roomOf = ({ freeBytes, totalBytes }: Pick<DatadirState, 'freeBytes' | 'totalBytes'>): Room => {
   const reserve = copyReserve(totalBytes);
   if (totalBytes === 0 || freeBytes >= reserve / 2) return 'enough';
   return freeBytes >= reserve / 4 ? 'short' : 'none';
 };
 
-/** ms that somebody is waited for. Who is away for less comes back, or has just got a copy and begins to follow. */
+/**
+ * How long logs are kept for an absent member, in ms; tried in order. A member that is away for less is expected back, or
+ * has just received a copy and is starting to replicate.
+ */
 const patience: { readonly [room in Room]: readonly number[] } = {
   enough: [Number.POSITIVE_INFINITY],
   short: [Number.POSITIVE_INFINITY, 6 * hour],
@@ -33,23 +39,23 @@ const patience: { readonly [room in Room]: readonly number[] } = {
 
 export interface HoldInput {
   readonly needs: readonly LogNeed[];
-  /** For how long those stay that nobody needs, ms. */
+  /** The retention of logs that nobody needs, in ms. */
   readonly age: number;
   readonly room: Room;
   readonly ownLogs: SourceLogs | undefined;
-  /** When the last one of those was written that are gone; undefined while none are known to be. */
+  /** When the newest purged log was written; undefined while no log is known to be purged. */
   readonly gone: number | undefined;
   readonly oldLogs: readonly OldLog[];
-  /** For how long the server runs, ms: before, nobody could fetch anything. */
+  /** The server's uptime in ms. Nobody could fetch logs before its start. */
   readonly up: number;
   readonly now: number;
 }
 
 export interface Hold {
-  /** The last one of those that go now. */
+  /** The newest of the logs to purge now. */
   readonly purge?: OldLog;
   readonly held: readonly LogNeed[];
-  /** Some that they need are gone. */
+  /** The needs for which some logs are already purged. */
   readonly dropped: readonly LogNeed[];
 }
 
@@ -58,10 +64,10 @@ const isLost = ({ ownLogs, gone }: HoldInput, { since, only }: LogNeed): boolean
   return since === undefined ? ownLogs === 'cut' : gone !== undefined && since <= gone;
 };
 
-/** Up to when those were written that may go while everybody is waited for as long as `patient`. */
+/** Logs written before this time may be purged, if each member is waited for no longer than `patient` ms. */
 const goneBy = ({ room, age, up, now }: HoldInput, { held, dropped }: Hold, patient: number): number => {
   const waited = held.filter(({ only, since = 0 }) => only || Math.min(now - since, up) < patient);
-  // Whose logs are gone may get a copy by now, and needs what comes after it.
+  // A member whose logs are gone may be receiving a copy, and needs the logs that follow it.
   const isAway = dropped.some(({ since }) => since !== undefined);
   const young = isAway ? Math.min(patient, 6 * hour) : 0;
   return Math.min(now - (room === 'enough' ? age : young), ...waited.map(({ since = 0 }) => since - margin));
@@ -73,9 +79,9 @@ const choosePurge = (input: HoldInput, hold: Hold): OldLog | undefined => {
   if (oldest === undefined || age === Number.POSITIVE_INFINITY) return undefined;
   for (const patient of patience[room]) {
     const until = goneBy(input, hold, patient);
-    // With `backup.logs` one gets old each minute: they go together.
+    // With `backup.logs` a log expires every minute, so logs are purged in batches.
     if (room === 'enough' && oldest.written >= until - hour) return undefined;
-    // Once the first one has gone that somebody needs, the others are of no use to them.
+    // Purge only the oldest needed log: without it, the later ones are of no use to that member.
     const found = lastBefore(patient === Number.POSITIVE_INFINITY ? oldLogs : [oldest], until);
     if (found !== undefined) return found;
   }
@@ -91,11 +97,11 @@ export const decideHold = (input: HoldInput): Hold => {
   return { ...hold, ...(purge === undefined ? {} : { purge }) };
 };
 
-/** What the agent removed last, or tried to. */
+/** The agent's last purge, or its last attempt. */
 export interface Purged extends OldLog {
   /** ms since 1970. */
   readonly at: number;
-  /** What had gone before, as `HoldInput` has it. */
+  /** What had been purged before, as in `HoldInput`. */
   readonly gone?: number;
 }
 
@@ -107,7 +113,7 @@ export const notedPurge = ({ state }: Pick<BaseFacts, 'state'>, service: string)
     : undefined;
 };
 
-/** Undefined where nobody knows who the members are, or whose data it is. */
+/** Which logs to keep and to purge. Undefined while the server, the members or the data's owner is not known. */
 export const holdOf = (
   input: ProfileInput<MysqlOptions>,
   base: BaseFacts,
@@ -118,7 +124,7 @@ export const holdOf = (
   const { oldLogs = [], ownLogs } = observed;
   const now = base.at.wall;
   const last = notedPurge(base, input.service);
-  // A replica still reads one of them: the server keeps it, and all after it.
+  // The last purge left logs behind: the server keeps a log that a replica still reads, and all later ones.
   const isKept = last !== undefined && oldLogs.some(({ next }) => next === last.next);
   const space = lastKnown(observed.datadir)?.value;
   const room = space === undefined ? 'enough' : roomOf(space);
@@ -127,13 +133,13 @@ export const holdOf = (
   const up = observed.server.value.uptimeSeconds * 1_000;
   const hold = decideHold({ needs, age: ageOf(input.options), room, ownLogs, gone, oldLogs, up, now });
   const { purge: _, ...without } = hold;
-  // Who reads them has applied all that it has got, and says that it is not behind. Off for a minute it would lose what comes next.
+  // Wait before retrying. The reading replica reports no lag, and a minute's outage would cost it the next logs.
   const rest = room === 'short' ? 6 * hour : hour / 6;
   const rests = isKept && Math.abs(now - last.at) < rest;
   return { ...(rests ? without : hold), room, gone };
 };
 
-/** For people: who is back within a day needs nothing that would not be there anyway. */
+/** Messages for the operator. Holds under a day are left out: those logs would be kept anyway. */
 export const tellHold = ({ held, dropped }: Pick<Hold, 'held' | 'dropped'>, now: number): LogsTold => ({
   held: held
     .filter(({ since = 0 }) => now - since >= 24 * hour)

@@ -1,4 +1,4 @@
-/** Who needs binary logs of this server. Pure. */
+/** Lists who needs this server's binary logs, and from when on. Pure. */
 import { beganWithData, kinOf } from '../../failover/record/epochs.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { BaseFacts, ProfileInput } from '../profile.ts';
@@ -11,18 +11,18 @@ import type { MysqlOptions } from './options.ts';
 type Input = ProfileInput<MysqlOptions>;
 
 export interface LogNeed {
-  /** An instance, or what else people know it by. */
+  /** An instance id, or another name for messages. */
   readonly whom: string;
   readonly because: string;
-  /** What helps once some of them are gone. */
+  /** What to do once some of the needed logs are purged. */
   readonly remedy: string;
-  /** It needs what was written from then on, ms since 1970; absent: all from the first transaction on. */
+  /** Logs are needed from this time on, in Unix ms. Absent: all logs, from the first transaction. */
   readonly since?: number;
-  /** This data is nowhere else yet: not even a full disk lets it go. */
+  /** The data exists nowhere else yet, so its logs are not purged even on a full disk. */
   readonly only?: true;
 }
 
-/** With the first logs gone nobody could join any more. */
+/** A host that cannot give copies needs all its logs: without the first ones, no new member could join. */
 const byJoiners = (observed: Observed): readonly LogNeed[] => {
   if (givesCopies(observed)) return [];
   const mariadb =
@@ -37,7 +37,10 @@ const byJoiners = (observed: Observed): readonly LogNeed[] => {
   ];
 };
 
-/** Their servers, and those of new hosts with the same agent, begin with the first transaction. Who is silent may have such an agent. */
+/**
+ * Agents of an earlier release take no copies, so their servers replay from the first transaction. So do new hosts with the
+ * same agent. A silent host may have such an agent.
+ */
 const byOlderAgents = (
   { service, config }: Input,
   base: BaseFacts,
@@ -48,7 +51,7 @@ const byOlderAgents = (
   const remedy = 'upgrade it before its server gets other data';
   return othersOf(base).flatMap((instance) => {
     const told = kin.find((status) => status.instance === instance)?.services[service];
-    // Without the first log its silence tells nothing that anybody could mend.
+    // Once the first log is gone, a silent agent is ignored: nothing could be done for it anyway.
     if (told === undefined ? ownLogs === 'cut' : 'givesCopies' in told) return [];
     const because =
       told === undefined
@@ -58,7 +61,7 @@ const byOlderAgents = (
   });
 };
 
-/** Until the record says that the others get copies of adopted data, they may begin blank and read all its logs. */
+/** Until the record says that members get copies of adopted data, they may start blank and read all of its logs. */
 const byAdoption = ({ options }: Input, { roles }: BaseFacts): readonly LogNeed[] => {
   if (!options.adopt || beganWithData(lastKnown(roles)?.value)) return [];
   const because = 'adopted data is nowhere else yet';
@@ -83,7 +86,7 @@ const byLaggards = ({ lacking = {} }: Observed): readonly LogNeed[] =>
         };
   });
 
-/** Everybody, also who has all by now: one that goes away needs what comes from then on. */
+/** Includes members that are up to date: one that goes away needs the logs from then on. */
 export const logNeeds = (input: Input, base: BaseFacts, observed: Observed): readonly LogNeed[] => [
   ...byAdoption(input, base),
   ...byJoiners(observed),

@@ -1,8 +1,8 @@
-/** Settings that a server would not start with, or would take for something else, as far as that is known without one. Pure. */
+/** Finds settings that would keep a server from starting or that it would misread, without running a server. Pure. */
 import { distance } from '../../lib/suggest.ts';
 import { variableName } from './reserved.ts';
 
-/** What people set, in the names that MariaDB and MySQL share. No other variable of theirs is within two letters of one. */
+/** Common variables of both MariaDB and MySQL, for finding typos. No other variable is within two letters of one. */
 const common = `
   autocommit back_log binlog_cache_size binlog_row_image bulk_insert_buffer_size character_set_server collation_server
   connect_timeout default_storage_engine default_time_zone event_scheduler explicit_defaults_for_timestamp general_log
@@ -24,13 +24,13 @@ const isNear = (variable: string, name: string): boolean => {
   return Math.abs(variable.length - name.length) <= letters && distance(variable, name) <= letters;
 };
 
-/** MariaDB takes the beginning of a name for the whole. */
+/** The variable that a typo probably means. A prefix of a name is no typo: MariaDB accepts it. */
 const meantBy = (variable: string): string | undefined =>
   common.some((name) => name.startsWith(variable))
     ? undefined
     : common.find((name) => isNear(variable, name));
 
-/** No character set of theirs has either sign in its name. */
+/** No character set of MariaDB or MySQL has `-` or `_` in its name. */
 const characterSet = (variable: string, text: string): string | undefined => {
   if (variable !== 'character_set_server' || !/[-_]/.test(text)) return undefined;
   const set = /^([a-z0-9]+)_/i.exec(text)?.[1];
@@ -38,7 +38,7 @@ const characterSet = (variable: string, text: string): string | undefined => {
   return `the server knows no character set ${text} and would not start: write ${remedy}`;
 };
 
-/** `variable`: without a prefix such as `loose_`, with which the server takes any name: `isLoose`. */
+/** `variable` has no prefix. `isLoose`: it had the prefix `loose_`, with which the server accepts any name. */
 export const misreadProblem = (
   variable: string,
   value: string | number | boolean,
@@ -55,7 +55,7 @@ export const misreadProblem = (
 
 type Settings = { readonly [variable: string]: string | number | boolean };
 
-/** Ten minutes written as 10m are four months to the server: its K, M and G are powers of 1024, of seconds too. */
+/** The server reads 10m as four months, not ten minutes: K, M and G are powers of 1024, also for seconds. */
 const asTime = (variable: string, text: string): string | undefined => {
   const [, digits, unit = ''] = /^(\d+)([kmg])$/i.exec(text) ?? [];
   if (digits === undefined || !/_(timeout|seconds)$/.test(variable)) return undefined;
@@ -82,7 +82,7 @@ const adviceFor = (variable: string, value: string | number | boolean): string |
   return asTime(variable, text);
 };
 
-/** The last one counts, whichever file it came from. */
+/** Finds a variable that is set under two spellings. The last one wins, whichever file it came from. */
 const writtenTwice = (settings: Settings): readonly string[] =>
   [...Map.groupBy(Object.keys(settings), variableName).values()].flatMap((keys) => {
     const [last, ...others] = keys.toReversed();
@@ -91,7 +91,7 @@ const writtenTwice = (settings: Settings): readonly string[] =>
     );
   });
 
-/** What is accepted, and hardly meant. Of most values that it cannot read the server itself tells, before they are used. */
+/** Warns of settings that are valid but probably not meant. The server itself reports most unreadable values before use. */
 export const misreadAdvice = (settings: Settings): readonly string[] => [
   ...writtenTwice(settings),
   ...Object.entries(settings).flatMap(([key, value]) => {

@@ -1,4 +1,7 @@
-/** Lines in the option files of a server to adopt that the agent's own settings do not override, and that a member must not have. */
+/**
+ * Before a server is adopted, finds lines in its option files that a member must not have and that the agent's own settings
+ * do not override.
+ */
 import type { Files } from '../../host/files/port.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Dialect } from './dialect/dialect.ts';
@@ -36,7 +39,7 @@ export const observeAdoption = async (
   const unfitLines = unfit.flatMap(({ variables, because }) =>
     variables.flatMap((variable) => {
       const found = winner?.(variable);
-      // What `settings` say holds on all hosts, and is meant.
+      // A line from `settings` applies to all hosts and is intended.
       if (found === undefined || found.path === dialect.configPath) return [];
       return [`${variable} at ${found.path}:${found.line} (${because})`];
     }),

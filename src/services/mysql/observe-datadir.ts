@@ -9,13 +9,13 @@ const listIf = async (files: Files, path: string): Promise<readonly string[] | u
 const uuidIn = (auto: string | undefined): string | undefined =>
   /^\s*server[-_]uuid\s*=\s*([0-9a-f-]{36})\s*$/im.exec(auto ?? '')?.[1]?.toLowerCase();
 
-/** What cannot be looked into keeps no server from anything. */
+/** An unreadable folder counts as empty, so that it does not block the server. */
 const keptIn = async (files: Files, datadir: string): Promise<readonly string[]> => {
   const all = await listIf(files, `${datadir}/${keptFolder}`).catch(() => undefined);
   return (all ?? []).filter(isKept).toSorted();
 };
 
-/** Rejects when it could not look; an absent directory is an answer. */
+/** Rejects when the directory cannot be read. An absent directory is a valid result. */
 export const observeDatadir = async (files: Files, datadir: string): Promise<DatadirState> => {
   const at = await files.inspect(datadir);
   if (at.type !== 'directory' && at.type !== 'link' && at.type !== 'absent') {

@@ -1,4 +1,4 @@
-/** Looks at this server's own binary logs: which may go, and whether the first one is there. */
+/** Observes this server's binary logs: which may be purged, and whether the first one still exists. */
 import type { CallContext } from '../../model/call.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { ServicePorts } from '../profile.ts';

@@ -1,18 +1,18 @@
-/** What a package of MySQL brings besides the program: data of its own making, and a unit of another name. */
+/** Observes what a MySQL package installs besides the program: an initial data directory, and a unit with another name. */
 import type { CallContext } from '../../model/call.ts';
 import type { ServicePorts } from '../profile.ts';
 import { packageUnit } from './desired/package.ts';
 import type { Observed } from './observed.ts';
 import { isUntouched } from './untouched.ts';
 
-/** Undefined where there is none, or it is masked. MariaDB's is a link to its own unit. */
+/** The package's own unit; undefined when it is absent or masked. MariaDB's is only a link to its main unit. */
 const otherUnit = async ({ files, units }: ServicePorts, ctx: CallContext) => {
   if ((await files.inspect(`/usr/lib/systemd/system/${packageUnit}`)).type !== 'file') return undefined;
   const [state] = await units.states([packageUnit], ctx);
   return state?.load === 'masked' ? undefined : state;
 };
 
-/** Never rejects: what is not seen is looked for in the next pass. */
+/** Never rejects: what cannot be read now is read in the next pass. */
 export const observePackage = async (
   ports: ServicePorts,
   path: string,

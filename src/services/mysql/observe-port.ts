@@ -1,4 +1,4 @@
-/** Whether somebody listens on a port, as the kernel tells it. */
+/** Whether any process listens on a port, according to the kernel's tables. */
 import type { Files } from '../../host/files/port.ts';
 
 /** Columns of /proc/net/tcp: number, local address, remote address, state. */
@@ -10,7 +10,7 @@ export const isListening = (table: string, port: number): boolean =>
     return state === listening && Number.parseInt(local.split(':')[1] ?? '', 16) === port;
   });
 
-/** What cannot be read takes no port. */
+/** If the tables cannot be read, the port counts as free. */
 export const isPortTaken = async (files: Pick<Files, 'read'>, port: number): Promise<boolean> => {
   const tables = ['/proc/net/tcp', '/proc/net/tcp6'].map((path) => files.read(path).catch(() => undefined));
   return (await Promise.all(tables)).some((table) => table !== undefined && isListening(table, port));

@@ -1,4 +1,7 @@
-/** Asks the server what it runs with, and finds who gave it other settings than the agent. Seldom: it changes seldom. */
+/**
+ * Finds the agent's settings that the running server does not use, and what overrode them. They rarely change, so the result
+ * is cached.
+ */
 import type { Files } from '../../host/files/port.ts';
 import type { Sql } from '../../host/sql/port.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -14,7 +17,7 @@ import { comparable, type Differing, differing, isSame } from './overrides.ts';
 import { spellings, variableName } from './reserved.ts';
 import { type Winner, winnersIn } from './winning-line.ts';
 
-/** ms: between two looks at the same start of the server. */
+/** Time between two checks of the same server process, in ms. */
 const restMs = 60_000;
 
 interface Look {
@@ -23,13 +26,13 @@ interface Look {
   readonly state: SettingsState | undefined;
 }
 
-/** Of this process, by whom it asked and over which socket. */
+/** This process's cache, by SQL client and socket. */
 const looks = new WeakMap<Sql, Map<string, Look>>();
 
 const textOf = (files: Files, path: string): Promise<string | undefined> =>
   files.text(path).catch(() => undefined);
 
-/** Who it was, and what ends it. The next start reads the agent's settings last. */
+/** For each kind of source: its name in messages, and the remedy. The next start reads the agent's settings last. */
 const words: { readonly [kind in Source['kind']]: readonly [by: string, remedy: (name: string) => string] } =
   {
     file: ['', () => 'the next start of the server takes the right value'],
@@ -40,14 +43,14 @@ const words: { readonly [kind in Source['kind']]: readonly [by: string, remedy: 
     default: ['no file that the server names', () => "look for --defaults-file in the unit's drop-ins"],
   };
 
-/** Sizes and limits, which the server puts right by itself; the agent's other settings it takes as they are. */
+/** Sizes and limits, which the server may adjust by itself. It takes the agent's other settings unchanged. */
 const isAdjusted = (name: string, { options }: ConfigInput): boolean =>
   name === 'innodb_buffer_pool_size' ||
   Object.keys(options.settings).some((key) => spellings(variableName(key)).includes(name));
 
 /**
- * Where another file has the last word, and the very value that is in force, it is that file's. Undefined for what the server took
- * from the agent's own file and adjusted.
+ * Blames another option file if it sets the variable last, and to the value in effect. Undefined for a value that the server
+ * read from the agent's own file and adjusted.
  */
 const overrideOf = (
   { name, wanted, value, source }: Differing,
@@ -69,7 +72,7 @@ const overrideOf = (
 
 const unitPlaces = ['/etc/systemd/system', '/run/systemd/system', '/usr/lib/systemd/system'];
 
-/** A drop-in that is read after the agent's and takes its command line, its environment or what guards both away. */
+/** Finds a drop-in that is read after the agent's and resets its command line, its environment or its ExecStartPre guard. */
 const findOverruling = async (files: Files, unit: string): Promise<string | undefined> => {
   const names = new Set([unit, 'mysql.service', 'mysqld.service', 'service']);
   for (const directory of unitPlaces.flatMap((place) => [...names].map((name) => `${place}/${name}.d`))) {
@@ -102,11 +105,11 @@ const look = async (
   return { overrides, isPending, ...(overruling === undefined ? {} : { overruling }) };
 };
 
-/** Undefined when it could not be seen; asked again after a minute, at once for another start or other settings. */
+/** Undefined when the settings could not be read. Cached for a minute, unless the server restarts or the settings change. */
 export const observeSettings = async (
   ports: Pick<ServicePorts, 'files' | 'sql'>,
   config: ConfigInput,
-  /** What was put right while it runs is looked at anew. */
+  /** Part of the cache key, so that a value corrected at runtime is checked again. */
   start: Pick<UnitState, 'invocation'> & Pick<ServerState, 'serverId' | 'logExpiry'>,
   loaded: LoadedRecord | undefined,
   { mono }: Instant,

@@ -1,4 +1,4 @@
-/** Which of the timers for backups stand on this host. */
+/** Which of the backup timers are installed on this host. */
 import type { Files } from '../../host/files/port.ts';
 import { logTimerPath, proofTimerPath, timerPath } from './desired/backup-timer.ts';
 import type { Observed } from './observed.ts';

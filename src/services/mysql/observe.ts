@@ -27,12 +27,12 @@ import { withoutLostProbe } from './probe.ts';
 import { observeReach } from './reach.ts';
 import { watchedSince } from './watched.ts';
 
-/** Shorter than what a profile is given: a server that hangs must not hide the rest, ms. */
+/** The timeout in ms, shorter than the profile's own: a hung server must not hide the other readings. */
 const callMs = 1_500;
 
 export const bounded = (ctx: CallContext, ms = callMs): CallContext => within(ctx, ms);
 
-/** Which of the agent's own tables are there: asking one that is not is an error. */
+/** Lists the agent's own tables, because querying a missing table is an error. */
 const tablesQuestion: Text = [
   "SELECT table_name AS name FROM information_schema.tables WHERE table_schema = 'hostkeel'",
 ];
@@ -46,7 +46,7 @@ const accountOf = (row: Row): AccountRow => ({
   grants: text(row, 'grants'),
 });
 
-/** One connection: enough for a load balancer's question. Rejects when the server does not answer. */
+/** Reads the server over one connection, which is enough for a load balancer's probe. Rejects when it does not answer. */
 export const askBriefly = async (
   { sql }: Pick<ServicePorts, 'sql'>,
   dialect: Dialect,
@@ -64,7 +64,7 @@ export const askBriefly = async (
   };
 };
 
-/** With what the agent itself wrote there. Rejects when the server does not answer. */
+/** Also reads the agent's own tables. Rejects when the server does not answer. */
 const askServer = async (
   ports: Pick<ServicePorts, 'sql'>,
   dialect: Dialect,
@@ -93,7 +93,7 @@ const askServer = async (
   };
 };
 
-/** Of data that was given up. Who cannot say begins it again, which does no harm. */
+/** Whether old data is being deleted. False when unknown: starting the deletion again does no harm. */
 const isRemoving = async (ports: ServicePorts, service: string, ctx: CallContext): Promise<boolean> => {
   const state = await unitOf(ports.units, removingUnit(service), ctx).catch(() => undefined);
   return state !== undefined && !['inactive', 'failed'].includes(state.active);
@@ -113,7 +113,7 @@ export const observedDialect = async (ports: ServicePorts, options: MysqlOptions
   return { dialect: dialects[name], installed: installed[name] };
 };
 
-/** Asked for beside the rest: without it the server is seen all the same. */
+/** Adds the settings check to the server's state. If that check fails, the state is returned without it. */
 const withSettings = async (
   { options }: ProfileInput<MysqlOptions>,
   { at, host, identity, state }: BaseFacts,
@@ -140,7 +140,7 @@ const copiesSeen = async (
   ctx: CallContext,
 ): Promise<Pick<Observed, 'hasCopyTool' | 'source' | 'copy' | 'reach'>> => {
   const tool = dialect.name === 'mariadb' ? { hasCopyTool: await isThere(ports, copyTool) } : {};
-  // A server that is to begin anew needs somebody who gives it its data.
+  // A server that is to be rebuilt needs a source for its data.
   const isAsked = base.rebuild?.kind === 'look' || base.rebuild?.kind === 'go';
   if (datadir.kind === 'unknown' || (datadir.value.marker.kind !== 'absent' && !isAsked)) return tool;
   const { init } = datadir.value;
@@ -183,14 +183,14 @@ export const observe = async (
     attempt(base.at, () => observeDatadir(ports.files, options.datadir)),
   ]);
   const stopped = unit.kind === 'known' && !['active', 'reloading'].includes(unit.value.active);
-  // A server that somebody runs without its unit still counts: what it says decides whether it must be closed.
+  // A server that runs outside its unit still counts: its answer decides whether it must be closed.
   const server = await attempt(base.at, () => askServer(ports, dialect, options.socket, ctx));
   const because = stopped ? `${dialect.unit} is ${unit.value.active}` : undefined;
   const isDown = unit.kind === 'known' && ['inactive', 'failed'].includes(unit.value.active);
   const isTaken = isDown && server.kind === 'unknown' && (await isPortTaken(ports.files, options.port));
   // Only the server's core package may be there: a program without its unit.
   const unitless = dialect.name === 'mariadb' && unit.kind === 'known' && unit.value.load === 'not-found';
-  // A server that is ending answers nobody, and may still write one.
+  // A server that is shutting down answers nobody, but may still be writing a copy.
   const asksCopy =
     dialect.name === 'mysql' && !(unit.kind === 'known' && unit.value.active === 'deactivating');
   const asksTables = dialect.name === 'mysql' && server.kind === 'known' && server.value.clones === true;

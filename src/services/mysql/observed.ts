@@ -1,4 +1,4 @@
-/** What one look at this host's server told. Everything that could not be seen is unknown with its reason. */
+/** The types of one observation of this host's server. Whatever could not be read is unknown, with the reason. */
 import type { CopyProgress } from '../../model/copy.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
@@ -10,7 +10,7 @@ export type DialectName = 'mariadb' | 'mysql';
 export interface DatadirState {
   readonly exists: boolean;
   readonly entries: readonly string[];
-  /** What stands in our scratch directory's `data`; undefined when there is no such directory. */
+  /** The entries of `data` in the scratch directory; undefined when there is no such directory. */
   readonly scratch?: readonly string[];
   readonly marker: Parsed<Marker>;
   readonly init: Parsed<InitRecord>;
@@ -25,10 +25,10 @@ export interface DatadirState {
 /** One thread of replication. */
 export type ThreadState = 'running' | 'connecting' | 'stopped';
 
-/** Of what came from the source. `applied` also means that no more comes: the receiver is stopped. */
+/** The state of the events received from the source. `applied` also means that no more arrive: the receiver is stopped. */
 export type Received = 'applied' | 'pending' | 'unknown';
 
-/** Where the applier stands in the relay log, and what position of the source's binary log that is. */
+/** The applier's position in the relay log, and the matching position in the source's binary log. */
 export interface RelayPosition {
   readonly file: string;
   readonly position: number;
@@ -43,13 +43,13 @@ export interface ReplicationState {
   readonly io: ThreadState;
   readonly sql: ThreadState;
   readonly lagSeconds?: number;
-  /** The receiver's, else the applier's. */
+  /** The receiver's error, otherwise the applier's. */
   readonly error: string;
   readonly applierError: string;
   readonly received: Received;
   /** Tries each second to reach its source, for as long as that takes. */
   readonly persistent: boolean;
-  /** Only where starting the applier alone would delete the relay log: it must be told where to go on. */
+  /** Set only when starting the applier alone would delete the relay log: it must then be told where to resume. */
   readonly relay?: RelayPosition;
 }
 
@@ -65,16 +65,16 @@ export interface Override {
   readonly variable: string;
   readonly wanted: string;
   readonly found: string;
-  /** Who set it, for people: a file with its line where there is one. */
+  /** What set the value, for messages: the file and line, if there is one. */
   readonly by: string;
   readonly remedy: string;
 }
 
 export interface SettingsState {
   readonly overrides: readonly Override[];
-  /** A restart is due that takes up the agent's own changes: nothing was compared. */
+  /** A restart is pending for the agent's own changes, so nothing was compared. */
   readonly isPending: boolean;
-  /** A drop-in of the unit that takes away what closes the server at its start. */
+  /** A drop-in of the unit that removes what makes the server start read-only. */
   readonly overruling?: string;
 }
 
@@ -90,23 +90,23 @@ export interface ServerState {
   /** Nothing was ever written or replicated here. */
   readonly blank: boolean;
   readonly replication?: ReplicationState;
-  /** MySQL: the plugin is loaded by which others copy its data. */
+  /** MySQL: the clone plugin is loaded, so others can copy the data. */
   readonly clones?: boolean;
   /** Semi-synchronous replication's source side is on. */
   readonly semiSyncSource: boolean;
-  /** After how many seconds binary logs go; 0 for never. */
+  /** The expiry of binary logs in seconds; 0 for never. */
   readonly logExpiry?: number;
-  /** What the paths of its binary logs begin with; absent where it writes none. */
+  /** The path prefix of the binary logs; absent when the server writes none. */
   readonly logBase?: string;
   /** Names of variables that SET PERSIST left in the data directory. */
   readonly persisted: readonly string[];
-  /** Accounts, but root and our own, that write in spite of read_only. */
+  /** Accounts that can write despite read_only, except root and the agent's own. */
   readonly bypass: readonly string[];
   readonly uptimeSeconds: number;
   /** The row of hostkeel.identity; undefined when there is none. */
   readonly identity?: { readonly cluster: string; readonly incarnation: string };
   readonly accounts: readonly AccountRow[];
-  /** What it runs with, as of the last minute; absent when it could not be seen. */
+  /** The result of the settings check, up to a minute old; absent when the settings could not be read. */
   readonly settings?: SettingsState;
 }
 
@@ -116,42 +116,42 @@ export const receivedOf = ({ replication }: ServerState): Received => replicatio
 /** `whole`: the writer's binary logs hold all from the first transaction on. */
 export type SourceLogs = 'whole' | 'cut';
 
-/** The writer's, for a new server. `long`: whole, and so much that a copy is quicker than their replay. */
+/** The writer's logs, as a source for a new server. `long`: whole, but so large that a copy is quicker than a replay. */
 export type WriterLogs = SourceLogs | 'long';
 
-/** What a server can go on from that follows the writer, in GTIDs as the writer's server says them. */
+/** The range of positions from which a replica can follow the writer, in the writer's own GTID notation. */
 export interface LogReach {
-  /** Its binary logs begin behind these. */
+  /** The GTIDs that precede the oldest binary log. */
   readonly gone: string;
   readonly executed: string;
-  /** After how many seconds binary logs go; 0 for never. */
+  /** The expiry of binary logs in seconds; 0 for never. */
   readonly expiry: number;
-  /** What all of them take. */
+  /** The total size of the binary logs. */
   readonly logBytes: number;
 }
 
-/** A copy that is taken for this host's empty data directory. */
+/** A copy that is being received into this host's empty data directory. */
 export interface CopyState {
   readonly runs: boolean;
-  /** Absent until it has said something. */
+  /** Absent until the copy has reported progress. */
   readonly progress?: CopyProgress;
 }
 
-/** By instance, or by what stores them: it may lack what was written from then on, ms since 1970. Just now, where it has all. */
+/** For each instance or archive: the time from which it may lack writes, in Unix ms. The current time if it lacks none. */
 export type Lacking = { readonly [whom: string]: number };
 
 /** A binary log that is complete. */
 export interface OldLog {
   /** ms since 1970: when its last transaction was written. */
   readonly written: number;
-  /** The name of the one after it. */
+  /** The name of the next log. */
   readonly next: string;
 }
 
 /** A copy of MySQL's data that a killed backup left. */
 export interface LeftCopy {
   readonly directory: string;
-  /** The connection over which the server still fills it; 0 while that ends. */
+  /** The id of the connection that is still filling the directory; 0 while that connection ends. */
   readonly filledBy?: number;
 }
 
@@ -164,34 +164,34 @@ export interface Observed {
   readonly server: Reading<ServerState>;
   /** The unit is down, and something else listens on the server's port. */
   readonly portTaken?: true;
-  /** MySQL: the package's unit of another name than the agent's, while it is not masked. */
+  /** MySQL: the package's own unit, whose name differs from the agent's; absent once it is masked. */
   readonly otherUnit?: UnitState;
   /** MySQL: the data has no marker, and is as the installation of a package left it. */
   readonly untouched?: true;
   /** MariaDB: the program that copies its data is there. */
   readonly hasCopyTool?: boolean;
-  /** What makes backups when they are due; absent where it is not there. */
+  /** The timer that makes backups is installed. */
   readonly hasBackupTimer?: true;
-  /** The same of what proves them. */
+  /** The timer that verifies backups is installed. */
   readonly hasProofTimer?: true;
   /** MySQL: the first table that a copy of its data would lack, empty when there is none; absent while not known. */
   readonly leftOut?: string;
   readonly leftCopy?: LeftCopy;
-  /** What stores binary logs when there are new ones. */
+  /** The timer that archives binary logs is installed. */
   readonly hasLogTimer?: true;
   /** Only where an empty data directory is to be filled in a cluster that has data. */
   readonly source?: Reading<WriterLogs>;
-  /** Only where one was begun. */
+  /** Only when a copy was started. */
   readonly copy?: Reading<CopyState>;
   /** Only while that copy is a backup with which this server joins. */
   readonly reach?: Reading<LogReach>;
-  /** A person wants this server's data replaced: others wait with theirs. */
+  /** An operator asked to rebuild this server, so other rebuilds must wait. */
   readonly rebuilds?: true;
-  /** What a copy of the data takes, as of the last hour; absent until it is measured. */
+  /** The size of a copy of the data, up to an hour old; absent until it is measured. */
   readonly dataBytes?: number;
   /** Data that was given up is being removed. */
   readonly removing?: true;
-  /** From when on its GTIDs have only grown, as far as this agent saw it, ms since 1970; absent while it does not answer. */
+  /** Since when this agent has seen the server's GTIDs only grow, in Unix ms; absent while the server does not answer. */
   readonly watchedSince?: number;
   /** Up to when the others have what this server wrote; absent while it does not answer. */
   readonly lacking?: Lacking;
@@ -199,6 +199,6 @@ export interface Observed {
   readonly oldLogs?: readonly OldLog[];
   /** Whether this server's own binary logs begin with the first transaction; absent while not known. */
   readonly ownLogs?: SourceLogs;
-  /** What has to go from its option files before a server is adopted; for people. */
+  /** Messages about lines that must be removed from a server's option files before it is adopted. */
   readonly unfitLines?: readonly string[];
 }

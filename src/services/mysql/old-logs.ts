@@ -1,6 +1,6 @@
 /**
- * The oldest binary logs of a server. While it removes some it can begin no new one, and then every commit waits: so many go in
- * portions.
+ * Finds a server's oldest binary logs. They are purged in batches: during a purge the server cannot start a new log, and
+ * then every commit waits.
  */
 import { basename, dirname, join } from 'node:path';
 import type { Files } from '../../host/files/port.ts';
@@ -9,12 +9,12 @@ import type { CallContext } from '../../model/call.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import type { Observed, OldLog, ServerState, SourceLogs } from './observed.ts';
 
-/** Files; of up to 1 GiB each, as servers make them. */
+/** The number of files in one purge. Servers make them up to 1 GiB each. */
 const portion = 20;
 
 /**
- * When the log was complete. One that was written while the clock was ahead would seem new for as long: it was complete before a later
- * one was written, which is looked for in growing steps, as there may be thousands of them.
+ * When the log was completed. A log written while the clock was ahead would seem too new, so the time of a later log is used
+ * instead. That log is searched for in doubling steps, as there may be thousands.
  */
 const completeAt = async (
   files: Pick<Files, 'changedAt'>,
@@ -32,14 +32,14 @@ const completeAt = async (
   return own;
 };
 
-/** By the server's own list: what it does not name it does not remove either. Never throws. */
+/** Uses the server's index file, because the server purges only logs that are listed there. Never throws. */
 export const observeOldLogs = async (
   files: Pick<Files, 'read' | 'changedAt'>,
   { logBase }: Pick<ServerState, 'logBase'>,
   now: number,
 ): Promise<Pick<Observed, 'oldLogs'>> => {
   if (logBase === undefined) return {};
-  // Where none went for months it is longer than `text` takes.
+  // `read`, not `text`: after months without a purge the index is too long for `text`.
   const index = await files.read(`${logBase}.index`).catch(() => undefined);
   const paths = (index ?? '')
     .split('\n')
@@ -55,24 +55,24 @@ export const observeOldLogs = async (
   return oldLogs.length === 0 ? {} : { oldLogs };
 };
 
-/** The last one of those that were complete by then, ms since 1970. Pure. */
+/** The last of the logs that were complete before `time` (Unix ms). Pure. */
 export const lastBefore = (logs: readonly OldLog[], time: number): OldLog | undefined => {
   const later = logs.findIndex(({ written }) => written >= time);
   return (later === -1 ? logs : logs.slice(0, later)).at(-1);
 };
 
 interface Look {
-  /** The second log, by which another first one is known. */
+  /** The name of the second log. A change shows that the first log has changed. */
   readonly next: string;
   readonly found: SourceLogs | undefined;
 }
 
-/** Of this process, by whom it asked and over which socket. */
+/** This process's cache, by SQL client and socket. */
 const looks = new WeakMap<Sql, Map<string, Look>>();
 
 /**
- * Whether they begin with the first transaction. Asked once for each first log, and never on a short disk: while a commit waits for
- * room MariaDB does not answer, and removes no log that it was asked about.
+ * Whether the binary logs begin with the first transaction. Queried once for each oldest log, and never when disk space is
+ * short. While a commit waits for space, MariaDB does not answer, and does not purge the log that was queried.
  */
 export const observeOwnLogs = async (
   sql: Sql,

@@ -1,4 +1,4 @@
-/** Option files as the server reads them: which line gives a variable its value. Pure. */
+/** Parses option files as the server does, to find the line that gives a variable its value. Pure. */
 import type { DialectName } from './observed.ts';
 import { spellings, variableName } from './reserved.ts';
 
@@ -16,7 +16,7 @@ const sections: { readonly [name in DialectName]: RegExp } = {
   mysql: /^(mysqld|server)(-\d+(\.\d+)?)?$/,
 };
 
-/** Of the sections that count for a server, in order. */
+/** The entries of the sections that the server reads, in order. */
 export const entriesOf = (dialect: DialectName, content: string): readonly Entry[] => {
   let counts = false;
   return content.split('\n').flatMap((text, index): readonly Entry[] => {
@@ -32,7 +32,7 @@ export const entriesOf = (dialect: DialectName, content: string): readonly Entry
   });
 };
 
-/** What a line makes of a variable; undefined when it speaks of another. */
+/** The value that a line gives to `variable`; undefined when the line sets another variable. */
 export const valueFor = (
   variable: string,
   { name, value }: Pick<Extract<Entry, { kind: 'set' }>, 'name' | 'value'>,

@@ -1,4 +1,4 @@
-/** What may be said about a server in the configuration. */
+/** The options of the MySQL service, and their validation. */
 import * as z from 'zod';
 import { parseSize } from '../../lib/quantity.ts';
 import { docPage } from '../../model/remedies.ts';
@@ -21,7 +21,7 @@ const action = z.strictObject({
 
 const count = (least: number, most: number, preset: number) => z.int().min(least).max(most).default(preset);
 
-/** A try ends before its time when it only waits for a lock, which takes 1 s. */
+/** The timeout is at least 2 s, so that a probe that only waits for a lock fails first, after 1 s. */
 const probe = z.strictObject({
   interval_seconds: count(1, 300, 5).describe('between two tries; each is a transaction of its own'),
   timeout_seconds: count(2, 60, 3).describe('of one try'),
@@ -106,14 +106,14 @@ export const optionsSchema = z.strictObject({
 
 export type MysqlOptions = z.output<typeof optionsSchema>;
 
-/** A variable of whatever prefix: they change how it is taken, not what it is. */
+/** The variable's name without its prefix. A prefix changes how the value is taken, not which variable it is. */
 const withoutPrefix = (key: string): string => variableName(key).replace(/^(loose|maximum)_/, '');
 
 const problemOf = (key: string, value: z.output<typeof setting>, memoryBytes: number | undefined) => {
   const because = reservedBecause(key);
   if (because !== undefined) return `is managed by the agent: ${because}`;
   if (/[\n\r\0]/.test(String(value))) return 'must be one line';
-  // 1e+21 is a number to us and none to the server.
+  // JavaScript prints large numbers like 1e+21, which the server cannot read.
   if (typeof value === 'number' && !/^-?[\d.]+$/.test(String(value))) {
     return `the server cannot read ${value}: write it as text, in digits`;
   }
@@ -122,19 +122,19 @@ const problemOf = (key: string, value: z.output<typeof setting>, memoryBytes: nu
   return misreadProblem(variable, value, isLoose) ?? sizeProblem(variable, value, memoryBytes);
 };
 
-/** Tells of each member whether it writes. */
+/** The instance tag that says whether a member is the writer. */
 export const roleTag = 'hostkeel:role';
 
 export const tagsOf = ({ options, config }: ProfileInput<MysqlOptions>): readonly string[] =>
   options.tags && config.cluster.provider === 'aws-asg' ? [roleTag] : [];
 
-/** What came of an action is noted under its name. */
+/** Names must be unique, because an action's result is noted under its name. */
 const namedTwice = (actions: MysqlOptions['actions']): readonly string[] =>
   [...Map.groupBy(actions, ({ name }) => name)].flatMap(([name, same]) =>
     same.length === 1 ? [] : [`actions: ${same.length} are named ${name}: give each a name of its own`],
   );
 
-/** A commit there waits for a replica. */
+/** With semi-sync a commit waits for a replica, so the probe could fail on a healthy disk. */
 const probeProblems = ({ write_probe, durability }: MysqlOptions): readonly string[] =>
   write_probe !== undefined && durability === 'semi-sync'
     ? [
@@ -142,7 +142,7 @@ const probeProblems = ({ write_probe, durability }: MysqlOptions): readonly stri
       ]
     : [];
 
-/** Settings that the agent keeps to itself, and values that the server could not read or hold. */
+/** Reports settings that the agent manages itself, and values that the server cannot read or has no memory for. */
 export const problemsOf = ({ options, config }: ProfileInput<MysqlOptions>): readonly string[] => [
   ...namedTwice(options.actions),
   ...probeProblems(options),

@@ -1,13 +1,13 @@
-/** The agent's settings beside those that the running server uses. Pure. */
+/** Compares the agent's settings with those that the running server uses. Pure. */
 import type { RunningSetting } from './dialect/running.ts';
 import type { Override } from './observed.ts';
 
-/** Opened and closed by the agent while the server runs: the check `read-only` judges them. */
+/** The agent changes these while the server runs. The check `read-only` covers them. */
 const moving: readonly string[] = ['read_only', 'super_read_only'];
 
 const bare = (name: string): string => name.replace(/^(loose|maximum)_/, '');
 
-/** By the server's own names for them; not all of them are variables. */
+/** The settings to compare, under the server's own names. Not all of them are variables. */
 export const comparable = (settings: ReadonlyMap<string, string>): ReadonlyMap<string, string> =>
   new Map(
     [['skip_networking', 'OFF'] as const, ...settings]
@@ -28,7 +28,7 @@ const plain = (value: string): string => {
   return text === 'null' ? '' : text.replace(/(?<=.)\/$/, '');
 };
 
-/** Given a name for its files, the binary log is on. */
+/** The server reports log_bin as ON when the setting gives a file name. */
 export const isSame = (name: string, wanted: string, found: string): boolean =>
   plain(wanted) === plain(found) || (name === 'log_bin' && plain(found) === '1' && plain(wanted) !== '0');
 
@@ -36,7 +36,7 @@ export interface Differing extends RunningSetting {
   readonly wanted: string;
 }
 
-/** Other values than the agent wants, but those that the server chose itself. */
+/** The variables that differ from the agent's values, except those whose value the server chose itself. */
 export const differing = (
   wanted: ReadonlyMap<string, string>,
   running: readonly RunningSetting[],
@@ -45,7 +45,7 @@ export const differing = (
   return running.flatMap((setting) => {
     const { name, value, source } = setting;
     const ours = wanted.get(name);
-    // Who listens to nobody has no port.
+    // With skip_networking the server has no port.
     const isMute = name === 'port' && !listens;
     return ours === undefined || source.kind === 'server' || isMute || isSame(name, ours, value)
       ? []

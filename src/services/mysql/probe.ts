@@ -1,12 +1,12 @@
-/** The write that shows whether this server still commits: one row of the cluster's, through binary log and fsync. */
+/** The write probe, which shows whether the server still commits: it writes one row, through the binary log and fsync. */
 import type { WriteProbe } from '../../model/lease.ts';
 import type { Text } from '../../model/secret.ts';
 import type { AccountRow, ServerState } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 
 /**
- * Somebody's lock is no stalled disk: the wait for it ends with an error, before the time of a try (at least 2 s), and an
- * error does not count.
+ * A lock wait must not look like a stalled disk. So it ends with an error before the probe's timeout (at least 2 s), and
+ * errors do not count as failures.
  */
 const patience = [
   'SET SESSION autocommit = 1',
@@ -15,22 +15,23 @@ const patience = [
 ];
 
 /**
- * root may write on a server that is read-only, and a statement cannot look for itself: `@@read_only` changes only after the closing
- * has given up its lock. So the write runs with the rights of a role, which the server refuses as it refuses every client.
+ * The write runs with a role's privileges, so that a read-only server refuses it as it refuses any client. root could write
+ * despite read_only. Nor can the statement check for itself: `@@read_only` changes only after the closing statement has
+ * released its lock.
  */
 const role = 'hostkeel_probe';
 const procedure = 'hostkeel.write_probe';
 const write =
   'REPLACE INTO hostkeel.probe (cluster, at) SELECT cluster, UTC_TIMESTAMP(6) FROM hostkeel.identity';
 
-/** Its row in `hostkeel.account`. Another `version` has writers make role and procedure anew. */
+/** The probe's row in `hostkeel.account`. Changing `version` makes writers recreate the role and the procedure. */
 const recorded = { purpose: 'probe', version: '1' };
 
 const procedureQuestion: Text = [
   "SELECT routine_name FROM information_schema.routines WHERE routine_schema = 'hostkeel' AND routine_name = 'write_probe'",
 ];
 
-/** Without the probe's row where its procedure is gone, as from data that came by a dump without routines. */
+/** Drops the probe's row from `accounts` if its procedure is missing, as after loading a dump without routines. */
 export const withoutLostProbe = async (
   accounts: readonly AccountRow[],
   ask: (question: Text) => Promise<readonly unknown[]>,
@@ -39,7 +40,10 @@ export const withoutLostProbe = async (
   return others.length === accounts.length || (await ask(procedureQuestion)).length > 0 ? accounts : others;
 };
 
-/** What the open writer lacks for the probe, behind the agent's tables; empty when it is there or not asked for. Idempotent. */
+/**
+ * Statements that set up the probe on the open writer, after the agent's tables. Empty when it is set up or not configured.
+ * Idempotent.
+ */
 export const probeStatements = (options: MysqlOptions, { accounts }: ServerState): readonly Text[] => {
   const { purpose, version } = recorded;
   const isThere = accounts.some((row) => row.purpose === purpose && row.grants === version);
@@ -49,7 +53,7 @@ export const probeStatements = (options: MysqlOptions, { accounts }: ServerState
     `DROP PROCEDURE IF EXISTS ${procedure}`,
     `CREATE DEFINER = ${role} PROCEDURE ${procedure}() SQL SECURITY DEFINER ${write}`,
     `GRANT SELECT, INSERT, DELETE, EXECUTE ON hostkeel.* TO ${role}`,
-    // Last: what is recorded is done.
+    // Last, so that the row exists only when all the rest is done.
     `REPLACE INTO hostkeel.account (purpose, username, tag, grants) VALUES ('${purpose}', '${role}', '', '${version}')`,
   ].map((statement) => [statement]);
 };

@@ -1,4 +1,7 @@
-/** Whether a person may promote this server, as its role is thought about (the claim rule in docs/roles.md). Pure. */
+/**
+ * Decides whether an operator may promote this server, from the same input as its role decision (the claim rule in
+ * docs/roles.md). Pure.
+ */
 import { decidePromotion } from '../../failover/promotion/decide.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PromotionDecision, PromotionWish } from '../../model/promotion.ts';

@@ -1,4 +1,7 @@
-/** What the writer's binary logs hold, and what its server has: whether a replica can go on from a backup. */
+/**
+ * Reads which transactions the writer has and which its binary logs hold, to tell whether a replica can catch up from a
+ * backup.
+ */
 import type { Row } from '../../host/sql/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Text } from '../../model/secret.ts';
@@ -17,14 +20,14 @@ const hasQuestion = (name: DialectName): Text => [
   `SELECT @@global.${executed[name]} AS executed, @@global.binlog_expire_logs_seconds AS expiry`,
 ];
 
-/** Undefined when the answer does not tell. */
+/** The GTIDs that precede the oldest binary log; undefined when the answer does not say. */
 const goneOf = (name: DialectName, rows: readonly Row[]): string | undefined => {
   if (name === 'mysql') return rows[0] === undefined ? undefined : text(rows[0], 'purged');
   const list = rows.find((row) => text(row, 'Event_type') === 'Gtid_list');
   return list === undefined ? undefined : text(list, 'Info').replaceAll(/[[\]]/g, '');
 };
 
-/** Rejects when the writer does not answer, and while nobody knows who that is. */
+/** Rejects when the writer does not answer or is not known. */
 export const observeReach = async (
   { sql }: Pick<ServicePorts, 'sql'>,
   base: BaseFacts,

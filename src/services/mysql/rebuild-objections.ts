@@ -1,4 +1,4 @@
-/** What speaks against giving this server's data up for that of the others (docs/failover.md). Pure. */
+/** The reasons to refuse a rebuild, which replaces this server's data with another server's (docs/failover.md). Pure. */
 import { kinOf, openedOf } from '../../failover/record/epochs.ts';
 import { clusterPause, pauseWords } from '../../failover/recovery/pause.ts';
 import { isRunning, successorOf, unsettled } from '../../failover/role/evidence.ts';
@@ -29,7 +29,7 @@ export interface RebuildLook {
 
 type Look = Pick<RebuildLook, 'facts' | 'service' | 'cluster' | 'incarnation'>;
 
-/** What an agent of this cluster tells of its server; nothing where it hangs. */
+/** What an agent of this cluster publishes about its server; empty when its status is stale. */
 export const toldBy = (look: Look, instance: string): ReturnType<typeof publishedBy> => {
   const peer = look.facts.peers.find((p) => p.instance === instance);
   const isKin = kinOf(peer === undefined ? [] : [peer], look.cluster, look.incarnation).length > 0;
@@ -53,7 +53,7 @@ const pauses = ({ facts }: RebuildLook): readonly Objection[] => {
   ];
 };
 
-/** Nobody else may have what the writer has. */
+/** The writer is never rebuilt: it may have data that no other server has. */
 const writes = ({ facts, observed, self, top }: RebuildLook): readonly Objection[] => {
   const remedy = 'move the writes to another host first: agent switchover --yes';
   if (top.holder.instance === self.instance)
@@ -90,7 +90,7 @@ const moving = (look: RebuildLook): readonly Objection[] => {
   ];
 };
 
-/** It claims no epoch, whoever names it; and its Orchestrator does not run before it has a vote. */
+/** A non-voter claims no epoch, even if a recovery names it. Its Orchestrator does not run until it is a voter. */
 const isJoiner = ({ record, self }: RebuildLook): boolean =>
   newestVoters(record)?.members.every(({ instance }) => instance !== self.instance) === true;
 
@@ -120,7 +120,7 @@ const recoveries = (look: RebuildLook): readonly Objection[] => {
       ];
 };
 
-/** All comes from there in the end. */
+/** The writer must be open, because all data comes from it in the end. */
 const writerIsOpen = (look: RebuildLook): readonly Objection[] => {
   const { top, writer, self } = look;
   if (writer.instance === self.instance) return [];
@@ -132,7 +132,7 @@ const writerIsOpen = (look: RebuildLook): readonly Objection[] => {
   );
 };
 
-/** So many others have data that a majority of the voters has some while this one has none; of two voters, the other one. */
+/** A majority of the voters must have data while this server has none. With two voters, the other one must. */
 const majority = (look: RebuildLook): readonly Objection[] => {
   const members = newestVoters(look.record)?.members ?? [];
   const others = members.filter(({ instance }) => instance !== look.self.instance);
@@ -147,8 +147,8 @@ const majority = (look: RebuildLook): readonly Objection[] => {
 };
 
 /**
- * What clients were told is safe may be here and at the writer only, while another replica stands. Were the writer lost during the copy,
- * that one would take the writes without it. Of two voters nobody could.
+ * While the other replicas lag, acknowledged commits may exist only here and on the writer. If the writer were lost during
+ * the copy, a lagging replica would take over without them. With two voters there is no such replica.
  */
 const receiver = (look: RebuildLook): readonly Objection[] => {
   const { observed, record, self, writer } = look;
@@ -166,7 +166,7 @@ const receiver = (look: RebuildLook): readonly Objection[] => {
   );
 };
 
-/** Who replicates from here would stand still; and of two who begin at once, neither knows who has data. */
+/** A replica of this server would stall. And if two rebuilds start at once, neither knows which servers have data. */
 const others = ({ facts, self, service }: RebuildLook): readonly Objection[] =>
   facts.peers.flatMap((peer) => {
     const name = nameOfVoter(peer);
@@ -197,7 +197,7 @@ const givers = ({ seed }: RebuildLook): readonly Objection[] =>
 
 export const rebuildObjections = (look: RebuildLook): readonly Objection[] => {
   const own = writes(look);
-  // Of the writer itself the rest says nothing more.
+  // For the writer itself the other objections add nothing.
   if (own.length > 0) return [...pauses(look), ...own];
   return [
     ...pauses(look),

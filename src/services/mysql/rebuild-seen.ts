@@ -1,4 +1,7 @@
-/** How far a rebuild is, whether it is needed without a person, and whether older data may be needed still (docs/failover.md). Pure. */
+/**
+ * Tracks a rebuild: its progress, whether one may start automatically, and whether the old data may still be needed
+ * (docs/failover.md). Pure.
+ */
 import { highestWriter, openedOf } from '../../failover/record/epochs.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -13,10 +16,10 @@ import type { MysqlOptions } from './options.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
-/** For so long the writer has to lack something of the new server: what its agent told may be older than the copy, ms. */
+/** How long the new server must seem errant to count as broken, in ms. The writer's status may be older than the copy. */
 const errantMs = 60_000;
 
-/** The new server has failed with the data that it got, and no waiting mends that. */
+/** The new server has failed with the data that it got, and waiting will not fix that. */
 const isBroken = (service: string, { at, state }: Facts, { unit, server }: Observed): boolean => {
   if (server.kind === 'unknown') return unit.kind === 'known' && unit.value.active === 'failed';
   const { replication } = server.value;
@@ -27,7 +30,10 @@ const isBroken = (service: string, { at, state }: Facts, { unit, server }: Obser
   return isErrant || (isStopped && replication.error !== '');
 };
 
-/** Noted when the old data is put aside, and forgotten when the new server follows; one that was promoted before has no need to. */
+/**
+ * The rebuild in progress. It is noted when the old data is moved aside, and ends when the new server replicates or has been
+ * promoted.
+ */
 export const goingOf = ({ service }: Input, facts: Facts, observed: Observed): Pick<RebuildView, 'going'> => {
   const { state, roles } = facts;
   const { of, at } = state.notes[noteKeys.rebuild(service)] ?? {};
@@ -48,22 +54,22 @@ export const goingOf = ({ service }: Input, facts: Facts, observed: Observed): P
   return { going: { of, at, steps, ...broken } };
 };
 
-/** Nobody ever used its data: there is nothing that a person may want to look at. */
+/** The server's data was never used, so there is nothing that an operator may want to inspect. */
 const hasJustJoined = (
   { service }: Input,
   { state, roles }: Pick<Facts, 'state' | 'roles'>,
   observed: Observed,
 ): boolean => {
   const { server } = state.notes[noteKeys.joined(service)] ?? {};
-  // Promoted before it had caught up, it keeps the note.
+  // A server that was promoted before it caught up still has the note.
   if (roles.kind === 'unknown' || roles.value.writers.some(({ holder }) => holder.server === server))
     return false;
   return typeof server === 'string' && server === markerOf(observed)?.server;
 };
 
 /**
- * Only what is surely safe: the writer has purged what this server needs, and has all that this server has. Whatever else keeps it
- * from following, a person may want to look at its data first.
+ * The cause for an automatic rebuild. Only one case is surely safe: the writer has purged logs that this server needs, and
+ * has every transaction of this server. In any other case an operator may want to inspect the data first.
  */
 export const causeOf = (
   input: Input,
@@ -78,7 +84,7 @@ export const causeOf = (
   return isSafe && decision.errant?.length === 0 ? { cause: replication.error } : {};
 };
 
-/** The writer of the newest epoch, once that is open. */
+/** Whether this server holds the newest epoch and is open. */
 export const isOpenWriter = (record: RoleRecord, observed: Observed): boolean => {
   const top = record && highestWriter(record);
   if (top === undefined || openedOf(record, top.epoch) === undefined) return false;

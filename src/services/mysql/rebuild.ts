@@ -1,4 +1,7 @@
-/** Whether this server may begin anew with the data of the others, what that loses, and how far it is (docs/failover.md). Pure. */
+/**
+ * Decides whether this server may be rebuilt from another's data, and reports what that loses and how far it has come
+ * (docs/failover.md). Pure.
+ */
 import { highestWriter } from '../../failover/record/epochs.ts';
 import { addressOf } from '../../membership/listed.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -56,7 +59,7 @@ const lookOf = (input: Input, facts: Facts, observed: Observed): RebuildLook | N
   };
 };
 
-/** Only data that is known to be this cluster's: whose the rest is, a person has to say. */
+/** Only data that is known to be this cluster's is rebuilt. An operator must decide about any other data. */
 const ownMarker = ({ options }: Input, observed: Observed, look: RebuildLook): Marker | Nothing => {
   const marker = markerOf(observed);
   if (marker?.cluster === look.cluster && marker.incarnation === look.incarnation) return marker;
@@ -66,7 +69,7 @@ const ownMarker = ({ options }: Input, observed: Observed, look: RebuildLook): M
   );
 };
 
-/** By name; undefined while the server or the writer's agent does not tell. */
+/** The errant transactions by name; absent while this server or the writer's agent does not report its GTIDs. */
 const errantOf = (look: RebuildLook): Pick<RebuildPlan, 'errant' | 'since' | 'show'> => {
   const { observed, facts, service, record, top, writer } = look;
   const dialect = dialects[observed.dialect];
@@ -126,7 +129,7 @@ export const decideRebuild = (input: Input, facts: Facts, observed: Observed): R
   return isWell(look, plan) ? { kind: 'well', plan } : plan;
 };
 
-/** Whatever else speaks against a rebuild: somebody may replicate from it, for instance. */
+/** Whether this server is the open writer or a healthy replica, regardless of objections such as having replicas itself. */
 const isWhole = (input: Input, facts: Facts, observed: Observed): boolean => {
   const look = lookOf(input, facts, observed);
   if ('kind' in look || 'kind' in ownMarker(input, observed, look)) return false;

@@ -1,4 +1,4 @@
-/** What the record says about this server, for checks and load balancers. Pure. */
+/** This server's role according to the role record, for health checks and load balancers. Pure. */
 import { highestKnown, highestWriter, kinOf, openedOf, sameHolder } from '../../failover/record/epochs.ts';
 import { executedOpen, publishedBy } from '../../failover/role/voters.ts';
 import { addressOf } from '../../membership/listed.ts';
@@ -9,15 +9,15 @@ import type { RecordedRole } from './verdicts.ts';
 
 export interface Recorded {
   readonly role: RecordedRole;
-  /** What the writer's agent told that it executed. */
+  /** The writer's executed GTIDs, as its agent published them. */
   readonly writersExecuted?: string;
-  /** It told so of the server that is open in this epoch. */
+  /** Those GTIDs were read from the server while it was open in this epoch. */
   readonly isOpen?: boolean;
-  /** Of a replica. */
+  /** Set when this server is a replica. */
   readonly writer?: Holder;
 }
 
-/** Entries are never changed, so an older reading still tells of old epochs; a newer epoch may be known from others. */
+/** Entries never change, so an older reading is still right about old epochs. Peers may know of a newer epoch. */
 export const recordedRole = (
   base: BaseFacts,
   service: string,

@@ -1,4 +1,4 @@
-/** Which server variables the agent keeps to itself, and why an operator may not set them. */
+/** The server variables that the agent manages itself, and why an operator may not set them. */
 
 const reasons: readonly { readonly pattern: RegExp; readonly because: string }[] = [
   { pattern: /^server_(id|uuid)$/, because: 'it is allocated once and never used twice' },
@@ -35,16 +35,16 @@ const reasons: readonly { readonly pattern: RegExp; readonly because: string }[]
   { pattern: /^(master|source)_/, because: 'replication is kept by the agent' },
 ];
 
-/** One spelling for a variable: dashes are the server's other way of writing it. */
+/** Normalises a variable's name: the server accepts dashes for underscores. */
 export const variableName = (key: string): string => key.trim().toLowerCase().replaceAll('-', '_');
 
-/** `skip_read_only` sets read_only as well, and prefixes may follow each other: the name with none, one, or all of them. */
+/** The name with its prefixes removed one by one. `skip_read_only` also sets read_only, and prefixes can be chained. */
 export const spellings = (name: string): readonly string[] => {
   const bare = name.replace(/^(loose|maximum|skip|enable|disable)_/, '');
   return bare === name ? [name] : [name, ...spellings(bare)];
 };
 
-/** Why the agent keeps it; undefined when an operator may set it. */
+/** Why the agent manages this variable; undefined when an operator may set it. */
 export const reservedBecause = (key: string): string | undefined => {
   const names = spellings(variableName(key));
   return reasons.find(({ pattern }) => names.some((name) => pattern.test(name)))?.because;

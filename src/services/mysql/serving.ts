@@ -1,4 +1,4 @@
-/** What load balancers are told, from what the server just said and the record. Pure. */
+/** The answer to a load balancer's probe, from the server's current state and the role record. Pure. */
 import type { Serving } from '../../model/verdict.ts';
 import type { ServerState } from './observed.ts';
 import type { RecordedRole } from './verdicts.ts';

@@ -1,11 +1,11 @@
-/** Sizes among the passed-through variables: what the server cannot read, and what the host has no room for. Pure. */
+/** Validates sizes in the operator's settings: those that the server cannot read, and those too large for the host. Pure. */
 import { showSize } from '../../lib/quantity.ts';
 
 type Value = string | number | boolean;
 
 const units = ['', 'K', 'M', 'G', 'T', 'P', 'E'];
 
-/** Bytes of a size as the server writes it, -1 for "as it likes"; undefined when the server would not start with it. */
+/** Parses a size in the server's notation into bytes (-1: automatic); undefined when the server would not start with it. */
 export const bytesOf = (value: Value): number | undefined => {
   const [, digits, unit = ''] = /^(-?\d+)([kmgtpe]?)$/i.exec(String(value)) ?? [];
   return digits === undefined ? undefined : Number(digits) * 1024 ** units.indexOf(unit.toUpperCase());

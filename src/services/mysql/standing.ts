@@ -1,6 +1,6 @@
 /**
- * The server that stands on this host, by the files that it starts with: an agent wrote them, whatever the configuration says
- * by now. It keeps its data directory, its socket and its program until it is given up.
+ * Finds the server that is already set up on this host, from the files that an agent wrote for it, whatever the
+ * configuration says now. That server keeps its data directory, socket and program until it is given up.
  */
 import type { Files } from '../../host/files/port.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -31,17 +31,17 @@ const placesIn = async (files: Files): Promise<readonly Place[]> => {
   return found.filter((place) => place !== undefined);
 };
 
-/** Who is not known to have ended may run. */
+/** A unit that is not known to be stopped counts as running. */
 const mayRun = (active: ActiveState | undefined): boolean => active !== 'inactive' && active !== 'failed';
 
 interface Standing {
   readonly place: Place;
   readonly runs: boolean;
-  /** Which start of it; empty when that is not known. */
+  /** The unit's invocation id; empty when it is not known. */
   readonly start: string;
 }
 
-/** Files of another program may be left from before: the one that runs counts, the first where none does or nobody says. */
+/** Files of the other dialect may be left over. Picks the server that runs, or the first if none does or that is unknown. */
 const standingIn = async (
   places: readonly Place[],
   { units }: ServicePorts,
@@ -92,7 +92,7 @@ export const settle = async (
 
 const look = 'SELECT @@global.read_only AS closed';
 
-/** On its data stands the marker: a server of its own that somebody runs here is not this agent's to close. */
+/** Finds an open server whose data has the agent's marker. The agent must not close a server that someone else runs. */
 export const unspoken = async (ports: ServicePorts, ctx: CallContext): Promise<Guarded | undefined> => {
   const places = await placesIn(ports.files);
   for (const { socket, datadir, dialect } of places) {

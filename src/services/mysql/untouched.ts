@@ -1,12 +1,12 @@
 /**
- * Whether a data directory is as the installation of a MySQL package left it. Nothing is taken for that unless its files prove it: no
- * file of a database, of replication or of SET PERSIST, and binary logs from the first one on without a change. I/O, reading only.
+ * Whether a data directory is still as the installation of a MySQL package left it. Its files must prove that: no file of a
+ * database, of replication or of SET PERSIST, and all binary logs present with no change in them. I/O, reading only.
  */
 import type { Files } from '../../host/files/port.ts';
 import { foreignEntries } from './desired/foreign.ts';
 import type { DatadirState } from './observed.ts';
 
-/** There while a server runs on the data, and after its crash. */
+/** This file exists while a server runs on the data, and after a crash. */
 const whileRunning = 'ibtmp1';
 
 const logName = /^binlog\.\d{6}$/;
@@ -19,20 +19,20 @@ const ofEveryServer = [
   logName,
 ];
 
-/** A table that somebody made in one of the server's own databases has a file of another name. */
+/** The files expected in the system databases. A table that a user created there has a file with another name. */
 const inside = {
   mysql: /^(general|slow)_log(\.CS[MV]|_\d+\.sdi)$/,
   sys: /^sys_config\.ibd$/,
 } as const;
 
-/** Each start begins one. */
+/** Each start of the server begins a new log. */
 const maxLogs = 50;
-/** Of a log with nothing but the statement below. */
+/** The most that a log with only the statement below can take. */
 const maxLogBytes = 1024;
 
 /** What the packages of Oracle and Percona run when they are given no password. */
 const ofThePackage = /ALTER USER 'root'@'localhost' IDENTIFIED WITH 'auth_socket'/g;
-/** Rows stand behind a BEGIN; every other change stands there in its words. */
+/** Row changes follow a BEGIN; every other change appears in the log as SQL text. */
 const change = /BEGIN|XA START|CREATE|ALTER|DROP|RENAME|GRANT|REVOKE|TRUNCATE|PASSWORD|INSTALL/i;
 
 const isQuiet = async (files: Files, path: string): Promise<boolean> => {
@@ -42,7 +42,7 @@ const isQuiet = async (files: Files, path: string): Promise<boolean> => {
   return content !== undefined && !change.test(content.replaceAll(ofThePackage, ''));
 };
 
-/** Accounts lie in a file that every server has: only the logs tell of them, and only while none is gone. */
+/** Accounts are in a file that every server has. So only the logs show changes to them, and only if no log is missing. */
 const hasQuietLogs = async (files: Files, datadir: string, entries: readonly string[]): Promise<boolean> => {
   const logs = entries.filter((entry) => logName.test(entry)).toSorted();
   if (logs.length === 0 || logs.length > maxLogs) return false;
@@ -57,7 +57,7 @@ const look = async (files: Files, datadir: string, entries: readonly string[]): 
   return hasQuietLogs(files, datadir, entries);
 };
 
-/** `isStoppable`: the unit runs that the agent would stop. Any other server on the data keeps it. Never rejects. */
+/** `isStoppable`: the agent's unit is what runs. Data on which any other server runs counts as used. Never rejects. */
 export const isUntouched = async (
   files: Files,
   datadir: string,

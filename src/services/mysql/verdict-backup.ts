@@ -1,18 +1,18 @@
-/** How old the newest backup is, by what this host's timed run noted. Pure. */
+/** Checks the age of the newest backup, from what this host's timer run noted. Pure. */
 import { showDuration } from '../../lib/quantity.ts';
 import type { BackupLook } from '../../model/backup-look.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
 
-/** Of the time from one to the next. */
+/** Thresholds, as multiples of the backup interval. */
 const late = { degraded: 1.5, fail: 3 };
 /** Four runs of the timer, ms. */
 const silentMs = 3_600_000;
-/** The first look comes at the host's own minute, and may find that the first backup has to be made, ms. */
+/** Grace period in ms. The first run comes at a minute that differs by host, and may have to make the first backup. */
 const newMs = 1_800_000;
 
 const more = 'journalctl -u hostkeel-backup';
 
-/** What stands in the way of the next one, as far as this host knows. */
+/** Why the next backup is not there yet, as far as this host knows. */
 const reasonOf = ({ at, making, failed, unseen, idle }: BackupLook, now: number): string => {
   const ago = (then: number): string => `${showDuration(now - then)} ago`;
   if (making !== undefined) return `one is being made here, begun ${ago(making)}: ${more}`;
@@ -34,7 +34,7 @@ const asked = (every: number) =>
 
 const isNew = (since: number, now: number): boolean => now >= since && now - since < newMs;
 
-/** No run has looked yet. `since`: when the first one was planned at the earliest; the rest as below. */
+/** The verdict before any run. `since`: the earliest time at which the timer could have run. The rest is as below. */
 export const judgeUnseen = (since: number, every: number, now: number): Judgement =>
   isNew(since, now)
     ? asked(every)('pass', 'not seen yet', 'this host looks within 15 minutes for the first time')

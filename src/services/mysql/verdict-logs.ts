@@ -1,9 +1,9 @@
-/** Whether binary logs are stored in time, by what this host's timed run noted. Pure; times in ms. */
+/** Checks that binary logs are archived in time, from what this host's timer run noted. Pure; times in ms. */
 import { showDuration } from '../../lib/quantity.ts';
 import type { LogsLook } from '../../model/logs-look.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
 
-/** Another host has had time to take over, and to store a log of the largest size. */
+/** Long enough for another host to take over and to store a log of the largest size. */
 const lateMs = (every: number): number => 3 * every + 600_000;
 
 const reasonOf = ({ at, failed }: LogsLook, late: number, now: number): string => {
@@ -16,11 +16,11 @@ const reasonOf = ({ at, failed }: LogsLook, late: number, now: number): string =
 };
 
 export interface LogsInput {
-  /** Undefined while no run has looked. */
+  /** Undefined before the first run. */
   readonly look: LogsLook | undefined;
   /** From one run to the next. */
   readonly every: number;
-  /** When this host could look at the earliest. */
+  /** The earliest time at which this host's timer could have run. */
   readonly began: number;
   /** When the newest backup was stored, as far as this host knows. */
   readonly backup: number | undefined;
@@ -35,7 +35,7 @@ export const judgeLogs = ({ look, every, began, backup, now }: LogsInput): Judge
     `binary logs stored within ${showDuration(late)}`,
     'that they restore',
   );
-  // After a reboot the last look is old, and the next one comes at once.
+  // After a reboot the last run is old, but the next one comes at once.
   const age = now - Math.max(began, look?.waiting?.since ?? look?.at ?? 0);
   if (look === undefined)
     return age < late
@@ -54,7 +54,7 @@ export const judgeLogs = ({ look, every, began, backup, now }: LogsInput): Judge
       'none is stored',
       'they go on from a backup, and this cluster has none of its own yet: agent backup now on a replica',
     );
-  // Where no timed run looks for backups it is told for a day.
+  // If no timer run lists the backups, a gap is reported for a day.
   if (hole !== undefined && hole.at > (backup ?? now - 86_400_000))
     return say(
       'degraded',

@@ -1,16 +1,16 @@
-/** When a backup was last restored and checked, by what this host's timed run noted. Pure; times in ms. */
+/** Checks when a backup was last verified by a restore, from what this host's timer run noted. Pure; times in ms. */
 import { showDuration } from '../../lib/quantity.ts';
 import type { ProofLook } from '../../model/proof-look.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
 
-/** Of the time from one proof to the next. */
+/** Thresholds, as multiples of the interval between verifications. */
 const late = { degraded: 1.5, fail: 3 };
 /** Three runs of the timer. */
 const silentMs = 3 * 3_600_000;
 
 const more = 'journalctl -u hostkeel-proof';
 
-/** What stands in the way of the next one, as far as this host knows. */
+/** Why the next verification has not succeeded yet, as far as this host knows. */
 const reasonOf = ({ at, proving, failed, unseen, idle }: ProofLook, now: number): string => {
   const ago = (then: number): string => `${showDuration(Math.max(0, now - then))} ago`;
   if (proving !== undefined) return `${proving.id} is being restored here, begun ${ago(proving.at)}: ${more}`;
@@ -23,11 +23,11 @@ const reasonOf = ({ at, proving, failed, unseen, idle }: ProofLook, now: number)
 };
 
 export interface ProofInput {
-  /** Undefined while no run has looked. */
+  /** Undefined before the first run. */
   readonly look: ProofLook | undefined;
-  /** From one proof to the next. */
+  /** The interval between verifications. */
   readonly verify: number;
-  /** When this host could look at the earliest. */
+  /** The earliest time at which this host's timer could have run. */
   readonly began: number;
   readonly now: number;
 }

@@ -1,4 +1,4 @@
-/** Judges what the checks saw. Pure: expected, found, why it counts, and what a pass does not prove. */
+/** Turns observations of the server into health verdicts: expected, found, why, and what a pass does not prove. Pure. */
 import { isAtLeast } from '../../lib/version.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
@@ -21,7 +21,7 @@ export const judgeProcess = (unit: Reading<UnitState>, name: string): Judgement 
   return judgeUnit(say, unit);
 };
 
-/** How a login over the network ended. `refused`: a server answered, and its answer was no. */
+/** The result of a login over the network. `refused`: a server answered and rejected the login. */
 export type Login =
   | { readonly kind: 'in' }
   | { readonly kind: 'refused' | 'silent'; readonly because: string }
@@ -130,7 +130,7 @@ export const judgeErrant = (
   role: RecordedRole,
   writers: string | undefined,
   dialect: Pick<Dialect, 'errant'>,
-  /** The writer's agent told it of the server that is open in this epoch. */
+  /** `writers` was read from the server while it was open in this epoch. */
   isOpen = false,
 ): Judgement => {
   const say = judge('errant', 'member', 'no transaction that the writer lacks', 'that the data is the same');
@@ -149,7 +149,7 @@ export const judgeErrant = (
       found,
       'the writer does not have it, and replication does not run: agent explain says what to do',
     );
-  // What it just received, the writer's agent told before it existed. An open writer has all that others made.
+  // A transaction just received may be newer than the writer's status. But an open writer has all that others wrote.
   return isOpen
     ? say('fail', found, 'the writer neither has it nor made it: agent explain says what to do')
     : say('unknown', found, "it may have come from the writer after the writer's agent told");
@@ -199,7 +199,7 @@ export const judgeSettings = (server: Reading<ServerState>): Judgement => {
 
 export const minFreeShare = 0.1;
 
-/** Whom binary logs are kept for, and for whom not any more. */
+/** Messages about whom binary logs are kept for, and whom they are no longer kept for. */
 export interface LogsTold {
   readonly held: readonly string[];
   readonly dropped: readonly string[];

@@ -1,23 +1,23 @@
 /**
- * Since when a server's GTIDs have only grown. After a RESET, or with older data, the same GTIDs stand for other transactions, and once as many
- * were written again no comparison shows it: so this process remembers what it saw last.
+ * Tracks since when a server's GTIDs have only grown. After a RESET, or with older data, the same GTIDs name other
+ * transactions. Once as many have been written again, no comparison shows that. So this process remembers what it saw last.
  */
 import type { Sql } from '../../host/sql/port.ts';
 import type { Instant } from '../../model/time.ts';
 import type { Dialect } from './dialect/dialect.ts';
 
-/** ms without a look after which nobody knows what happened meanwhile: several cycles of the agent, or the restart of a server. */
+/** A longer gap between readings restarts the watch, in ms. It covers several agent cycles, or a restart of the server. */
 const gapMs = 300_000;
 
 export interface Look {
-  /** Whose data it is, by its marker. */
+  /** The data's id, from its marker. */
   readonly server: string;
   readonly executed: string;
   readonly at: Instant;
 }
 
 export interface Watched extends Look {
-  /** On the monotonic clock, ms. */
+  /** When the watch began, in ms on the monotonic clock. */
   readonly from: number;
 }
 
@@ -33,10 +33,10 @@ export const watchOn = (
   return { ...look, from: goesOn ? before.from : look.at.mono };
 };
 
-/** Of this process, by whom it asked and over which socket. */
+/** This process's last reading, by SQL client and socket. */
 const watched = new WeakMap<Sql, Map<string, Watched>>();
 
-/** ms since 1970, by the clock as it is now: it may have been set right meanwhile. */
+/** In Unix ms, derived from the current wall clock, which may have been corrected meanwhile. */
 export const watchedSince = (sql: Sql, socket: string, dialect: Dialect, look: Look): number => {
   const own = watched.get(sql) ?? new Map<string, Watched>();
   const now = watchOn(dialect, own.get(socket), look);

@@ -1,6 +1,6 @@
 /**
- * Who gave a variable its value, by reading the server's option files in its order. MariaDB itself names the wrong one: for what
- * stands behind an included file it names that file. I/O, reading only.
+ * Finds the line that gave a variable its value, by reading the option files in the server's order. MariaDB's own answer is
+ * wrong: it attributes a line that follows an include to the included file. I/O, reading only.
  */
 import type { Files } from '../../host/files/port.ts';
 import type { DialectName } from './observed.ts';
@@ -10,7 +10,7 @@ interface Line extends Extract<Entry, { kind: 'set' }> {
   readonly path: string;
 }
 
-/** Deeper than that the server does not follow either. */
+/** The server does not follow includes deeper than this either. */
 const maxDepth = 10;
 
 /** Debian's /etc/mysql/my.cnf is a link to a file of the dialect's name. */
@@ -48,7 +48,7 @@ export interface Winner {
   readonly value: string;
 }
 
-/** The last line for each variable, of all files of the system that come before the agent's. */
+/** The last line for each variable in the system's option files, which are read before the agent's. */
 export const winnersIn = async (
   files: Files,
   dialect: DialectName,

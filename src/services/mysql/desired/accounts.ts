@@ -1,4 +1,6 @@
-/** The cluster's identity and its accounts: written on the open writer alone, they reach the others by replication. */
+/**
+ * SQL that creates the cluster's identity row and its accounts. It runs only on the open writer, and replicates to the rest.
+ */
 import { createHash } from 'node:crypto';
 import type { AgentConfig } from '../../../model/config.ts';
 import { encodeSecret, encodeText, type SecretBundle, secretTag, type Text } from '../../../model/secret.ts';
@@ -7,7 +9,7 @@ import type { ServerState } from '../observed.ts';
 
 const purposes: readonly AccountPurpose[] = ['orchestrator', 'replication', 'monitor'];
 
-/** Orchestrator's account only where there is one, or a password for it. */
+/** The secret's required keys. Orchestrator's account exists only if that service is configured, or it has a password. */
 export const neededPurposes = (config: AgentConfig): readonly string[] => {
   const hasOrchestrator = Object.values(config.services).some((s) => s.profile === 'orchestrator');
   return ['replication', 'monitor', 'peer', ...(hasOrchestrator ? ['orchestrator'] : [])];
@@ -38,7 +40,7 @@ const account = (dialect: Dialect, purpose: AccountPurpose, bundle: SecretBundle
     [`CREATE USER IF NOT EXISTS ${who} IDENTIFIED BY '`, secret, "' ACCOUNT LOCK"],
     ...dialect.grants(purpose).map(({ on, what }): Text => [`GRANT ${what} ON ${on} TO ${who}`]),
     [`ALTER USER ${who} IDENTIFIED BY '`, secret, "' ACCOUNT UNLOCK"],
-    // Last: what is recorded is done.
+    // Last, so that the row exists only when all the rest is done.
     [`REPLACE INTO hostkeel.account (purpose, username, tag, grants) VALUES (${row})`],
   ];
 };
@@ -77,7 +79,7 @@ export const dueAccounts = (
     );
   });
 
-/** Statements that bring identity and accounts about; empty when they are there. Idempotent, each of them. */
+/** Statements that create the identity row and the accounts; empty when they are up to date. Each is idempotent. */
 export const identityStatements = (
   dialect: Dialect,
   server: ServerState,

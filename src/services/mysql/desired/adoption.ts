@@ -1,10 +1,10 @@
 /**
- * `adopt: true` in a cluster that never had a writer: data of any age becomes that of the first one. Pure.
+ * Adopts existing data (`adopt: true`) as that of the first writer, in a cluster that never had one. Pure.
  *
- * 1. While its server runs as before nothing is touched: its owner chooses when the clients lose it.
- * 2. Stopped, the data gets its marker, and starts with the agent's settings: closed, and without network.
- * 3. Data without GTIDs gets one that stands for all of it. Then it claims the first epoch, whose entry says `adopted`.
- * 4. The others give their blank servers up, and get copies (aside.ts).
+ * 1. While the existing server runs, nothing is touched: its owner chooses when clients lose it.
+ * 2. Once it is stopped, the data gets its marker. The server starts with the agent's settings: closed, without network.
+ * 3. Data without GTIDs gets one that represents all of it. The server then claims the first epoch, marked `adopted`.
+ * 4. The other hosts give up their blank servers and get copies (aside.ts).
  */
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -29,7 +29,7 @@ export const hadWriter = ({ roles }: Facts): boolean | undefined => {
   return record && record.opened.length > 0;
 };
 
-/** Opened beside its source, it would be the second server that takes writes for this data. */
+/** Waits while the server is a replica. Opening it would make a second writable server for this data, next to its source. */
 const whileReplica = (dialect: Dialect, { replication }: ServerState): Want | undefined =>
   replication &&
   waitFor(
@@ -39,7 +39,7 @@ const whileReplica = (dialect: Dialect, { replication }: ServerState): Want | un
     `it is a replica of ${replication.host}: end the writes there, let it catch up, then run here: ${dialect.resetReplication.map(describeText).join('; ')}`,
   );
 
-/** Undefined once it is down. */
+/** Waits until the server to adopt is stopped; undefined once it is. */
 const whileRunning = (
   { service, options: { datadir, socket } }: Input,
   { peers }: Facts,
@@ -96,11 +96,11 @@ export const waitToAdopt = (
 const isBeingAdopted = ({ adopted, restored, decided }: Marker): boolean =>
   adopted && restored === undefined && !decided;
 
-/** By its GTIDs it would pass for blank. */
+/** Adopted data without any GTID, which would be mistaken for a blank server. */
 export const lacksBaseline = (marker: Marker, { executed }: ServerState): boolean =>
   isBeingAdopted(marker) && executed === '';
 
-/** What comes before adopted data may claim. Beside a cluster's own data a made-up GTID would pass for a part of that. */
+/** Steps before adopted data may claim. Only before the first writer: later a made-up GTID would pass for the cluster's. */
 export const adoptionWants = ({ stage, input, facts, dialect, present }: Turn): readonly Want[] => {
   const { marker, server } = present;
   if (!isBeingAdopted(marker) || hadWriter(facts) !== false) return [];

@@ -1,4 +1,4 @@
-/** Has all applied that came from the old writer, before this server may write (the opening rule in docs/roles.md). */
+/** Applies everything received from the old writer before this server may write (the opening rule in docs/roles.md). */
 import { highestWriter, openedOf, sameHolder } from '../../../failover/record/epochs.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RefuseWant, Want } from '../../../model/want.ts';
@@ -6,11 +6,11 @@ import type { ReplicationState } from '../observed.ts';
 import { refuse, sql, waitFor } from './steps.ts';
 import type { Turn } from './turn.ts';
 
-/** It stands still, and would stop at the same place again. Where to go on was not lost: it may be started by hand. */
+/** The applier stopped on an error and would stop there again. Its position is intact, so it can be started by hand. */
 const isStuck = ({ io, sql: applier, applierError, relay }: ReplicationState): boolean =>
   io === 'stopped' && applier === 'stopped' && applierError !== '' && relay === undefined;
 
-/** Of the epoch that is open by the record; undefined when that is not this server's. */
+/** The open epoch in the record; undefined unless this server holds it. */
 const ownEpoch = ({ present }: Turn): number | undefined => {
   const record = lastKnown(present.role.roles)?.value;
   const top = record === undefined ? undefined : highestWriter(record);
@@ -19,7 +19,7 @@ const ownEpoch = ({ present }: Turn): number | undefined => {
   return openedOf(record, top.epoch)?.epoch;
 };
 
-/** A writer that receives from a living server is in a takeover, or was led astray by a person. */
+/** A writer that replicates from a live server is in a takeover, or an operator repointed it by mistake. */
 const receives = (turn: Turn, { io, host }: ReplicationState): RefuseWant | undefined => {
   const epoch = io === 'running' ? ownEpoch(turn) : undefined;
   return epoch === undefined

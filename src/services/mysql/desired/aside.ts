@@ -1,13 +1,14 @@
 /**
- * Gives this server's data up, because a person asked for it, or because it is blank where that is not enough. Safe at every interruption:
+ * Gives up this server's data, because an operator asked for it, or because the server is blank where it needs a copy. It
+ * can be interrupted at any point:
  *
- * 1. `.hostkeel-init.json` says `aside`, and a directory in `lost+found` is made. Then the server is stopped. An agent that dies now
- *    leaves the marker, by which the next one goes on with the data.
- * 2. The marker is moved into that directory. From that rename on the data is given up.
- * 3. The other entries follow, one by one. Interrupted, those that are left are moved.
- * 4. Where nothing is to be kept, that directory is removed before anything comes in its place.
+ * 1. `.hostkeel-init.json` is set to `aside`, and a directory is made in `lost+found`. Then the server is stopped. If the
+ *    agent dies now, the marker is still there, so the next agent goes on using the data.
+ * 2. The marker is moved into that directory. From that rename on, the data is given up.
+ * 3. The other entries follow, one by one. After an interruption the remaining ones are moved.
+ * 4. If nothing is to be kept, that directory is deleted before new data arrives.
  *
- * Then the data directory is an empty one, and gets the data of the others like any new server's.
+ * The data directory is then empty, and is filled like that of any new server.
  */
 import { beganWithData, lastOpened } from '../../../failover/record/epochs.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -29,7 +30,7 @@ import { command, note, refuse, waitFor, write } from './steps.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
-/** A command's arguments have an end, and a server may have very many databases and logs. */
+/** A command line has a size limit, and a server may have very many databases and logs. */
 const entriesAtOnce = 500;
 
 const rootsOwn = (stage: string, path: string, because: string): Want => ({
@@ -45,13 +46,13 @@ const rootsOwn = (stage: string, path: string, because: string): Want => ({
   },
 });
 
-/** Whatever stands there under such a name already goes on to stand beside it. */
+/** An existing entry with the same name is kept, as a numbered backup. */
 const moveInto = (stage: string, subject: string, to: string, from: readonly string[]): Want => {
   const argv = ['/bin/mv', '--backup=numbered', `--target-directory=${to}`, '--', ...from];
   return command(stage, subject, argv, 'this data is given up for that of the others');
 };
 
-/** Undefined once it is down; nobody moves files under a server. */
+/** Stops the server, because files must not be moved while it runs. Undefined once it is down. */
 const stopWants = (stage: string, observed: Observed, because: string): readonly Want[] | undefined => {
   const { unit, server } = observed;
   const { unit: name } = dialects[observed.dialect];
@@ -70,7 +71,7 @@ const stopWants = (stage: string, observed: Observed, because: string): readonly
 
 const asked = 'this server is to begin anew with the data of the others';
 
-/** What needs space comes before the server is stopped: on a full disk it runs on. */
+/** Does what needs disk space before the server is stopped, so that on a full disk the server keeps running. */
 const prepare = (
   { service, options }: Input,
   facts: Facts,
@@ -88,7 +89,7 @@ const prepare = (
   ];
 };
 
-/** What was noted of the old server says nothing of the next one. */
+/** Clears the notes about the old server, which do not apply to the new one, and notes the rebuild. */
 const notesOver = ({ service }: Input, facts: Facts, of: string): AgentState['notes'] => {
   const { following, astray, errant, stranded, renewal, rebuild } = noteKeys;
   const over = [following, astray, errant, stranded, renewal].map((key) => [key(service), {}] as const);
@@ -108,7 +109,7 @@ const giveUp = ({ service, options }: Input, kept: string): readonly Want[] => {
 const placeIn = ({ init }: DatadirState): InitRecord | undefined =>
   init.kind === 'ok' && init.value.phase === 'aside' ? init.value : undefined;
 
-/** Steps 1 and 2. `last`: what comes right before the marker goes. */
+/** Steps 1 and 2. `last`: the wants that come right before the marker is moved. */
 const untilGivenUp = (
   input: Input,
   facts: Facts,
@@ -122,7 +123,7 @@ const untilGivenUp = (
   return stopWants(input.service, observed, asked) ?? [...last, ...giveUp(input, place.kept)];
 };
 
-/** Undefined while nobody asked for it, or something speaks against it. */
+/** Gives up the data for a rebuild. Undefined when none was ordered, or when there is an objection. */
 export const giveUpWants = (
   input: Input,
   facts: Facts,
@@ -139,8 +140,8 @@ export const giveUpWants = (
 };
 
 /**
- * A server that the agent made before the cluster began with adopted data: it has no transaction, and never listened. Undefined for any
- * other one.
+ * Drops a server that the agent created before the cluster began with adopted data. It has no transaction and never listened
+ * on the network. Undefined for any other server.
  */
 export const dropBlankWants = (
   input: Input,
@@ -151,7 +152,7 @@ export const dropBlankWants = (
   const [marker, record] = [markerOf(observed), lastKnown(facts.roles)?.value];
   if (marker === undefined || marker.decided || marker.adopted || !beganWithData(record)) return undefined;
   const writer = record && lastOpened(record)?.holder.instance;
-  // Where the writer's own data is gone, this server's identity tells the others so.
+  // If the writer's own data is gone, this blank server stays: its new identity tells the others so.
   if (writer === undefined || writer === lastKnown(facts.identity)?.value.instance) return undefined;
   const { server } = observed;
   const isBlank = server.kind === 'known' ? server.value.blank : placeIn(state)?.discards === true;
@@ -159,8 +160,9 @@ export const dropBlankWants = (
 };
 
 /**
- * What the installation of a package made, and nobody used. It has no marker, so all from step 3 on follows. It is kept all the same:
- * its files do not tell of what was done past the binary log. Undefined for any other data, and for what a person offers to begin with.
+ * Moves aside data that a package's installation created and nobody used. It has no marker, so this continues at step 3. The
+ * data is kept, because its files do not show changes that bypassed the binary log. Undefined for any other data, and for
+ * data offered for adoption.
  */
 export const untouchedWants = (
   input: Input,
@@ -171,7 +173,7 @@ export const untouchedWants = (
     ? prepare(input, facts, false, {}, 'the package made this data, and nobody has used it')
     : undefined;
 
-/** From the moment when the marker is gone; undefined once nothing of the old data stands in the way. */
+/** Steps 3 and 4, once the marker is gone. Undefined when no old data is in the way any more. */
 export const asideWants = (
   input: Input,
   observed: Observed,
@@ -193,7 +195,7 @@ export const asideWants = (
     left.slice(i * entriesAtOnce, (i + 1) * entriesAtOnce).map((entry) => `${options.datadir}/${entry}`),
   );
   return [
-    // A file system's check may have made the folder anew, without what was in it.
+    // fsck may have recreated lost+found without its contents.
     rootsOwn(service, folder, because),
     rootsOwn(service, to, because),
     ...parts.map((part, i) => moveInto(service, `put-aside-${i}`, to, part)),

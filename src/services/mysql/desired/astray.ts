@@ -1,6 +1,6 @@
 /**
- * A replica that was moved within an epoch. Orchestrator moves replicas under a successor before the record says so, and
- * when that successor never claims, they stay there: under a server that is not the writer.
+ * Handles a replica that was repointed within an epoch. Orchestrator moves replicas under a successor before the record
+ * names it. If that successor never claims an epoch, they are left replicating from a server that is not the writer.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isRunning, unsettled } from '../../../failover/role/evidence.ts';
@@ -12,8 +12,8 @@ import { noteKeys } from './role-input.ts';
 import type { FollowInput } from './turn.ts';
 
 /**
- * Longer than a failover takes from the move of a replica to the record of it: some seconds until its recovery is listed,
- * the claim, and a fence wait of at most 12 s (the lease rule in docs/roles.md). ms.
+ * The wait before the replica is moved back, in ms. A failover needs less from moving a replica to recording the epoch: some
+ * seconds until its recovery is listed, the claim, and a fence wait of at most 12 s (the lease rule in docs/roles.md).
  */
 const astrayMs = 30_000;
 
@@ -25,7 +25,7 @@ export const takeover = (
   follow: FollowInput,
   arbiter: Reading<ArbiterView> | undefined,
 ): string | undefined => {
-  // Where nothing recovers, only a person moves a replica.
+  // Without an arbiter, only an operator moves a replica.
   if (arbiter === undefined) return undefined;
   if (arbiter.kind === 'unknown') return `whether a recovery runs is not known: ${arbiter.because}`;
   const record = lastKnown(follow.facts.roles)?.value;
@@ -37,9 +37,9 @@ export const takeover = (
 };
 
 /**
- * A takeover stops both threads of its successor, a person either; a receiver that stands with an error beside a running
- * applier was stopped by nobody. Its source lacks what it has: a takeover that gave up had put it below a server that
- * was behind.
+ * A takeover stops both threads of its successor, and an operator may stop either. But nobody stopped a receiver that has an
+ * error while the applier runs. Its source lacks transactions that this server has: an aborted takeover put it under a
+ * server that was behind.
  */
 const isTurnedAway = ({ io, sql, error }: ReplicationState): boolean =>
   io === 'stopped' && sql === 'running' && error !== '';
@@ -48,14 +48,14 @@ const standsStill = (replication: ReplicationState): boolean =>
   (replication.io === 'stopped' || replication.sql === 'stopped') && !isTurnedAway(replication);
 
 export type Astray =
-  /** Replication stands still: a takeover stops it, and so does a person. */
+  /** Replication is stopped, by a takeover or by an operator. */
   | { readonly kind: 'stopped' }
   | { readonly kind: 'takeover'; readonly because: string }
-  /** `note`: what is to be noted when it is seen first. */
+  /** `note`: what to save when the move is first seen. */
   | { readonly kind: 'waits'; readonly ms: number; readonly note?: JsonObject }
   | { readonly kind: 'move'; readonly because: string };
 
-/** Of a server that followed the writer in this epoch, and now follows another one, or nobody. */
+/** What to do with a server that followed the writer in this epoch, and now follows another server or none. */
 export const astrayOf = (follow: FollowInput): Astray => {
   const { facts, input, decision, present } = follow;
   const { replication } = present.server;

@@ -1,4 +1,4 @@
-/** The timers that make backups, prove them and store binary logs when that is due, on every host (docs/backups.md). Pure. */
+/** The systemd timers on every host that make backups, verify them and archive binary logs (docs/backups.md). Pure. */
 import type { Facts } from '../../../model/facts.ts';
 import { docPage } from '../../../model/remedies.ts';
 import type { DesiredStage, FileWant, UnitWant, Want } from '../../../model/want.ts';
@@ -7,16 +7,16 @@ import type { ProfileInput } from '../../profile.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 
-/** A unit that looks, and its timer. */
+/** A service unit that checks whether work is due, and its timer. */
 interface Work {
   readonly unit: string;
-  /** The option that asks for it. */
+  /** The option that turns the timer on. */
   readonly option: string;
   readonly what: string;
   /** What the timer looks for. */
   readonly due: string;
   readonly verb: string;
-  /** After how long systemd ends a run. */
+  /** The unit's lines that limit the duration of a run. */
   readonly limit: string;
   readonly timer: string;
 }
@@ -40,7 +40,7 @@ FixedRandomDelay=yes
 `,
 };
 
-/** What a run may take, ms: runs begin so much closer together, and what was written is stored within `backup.logs`. */
+/** The time allowed for a run, in ms. The interval is shortened by it, so that a write is stored within `backup.logs`. */
 const runMs = 15_000;
 
 /** `every`: ms. */
@@ -125,7 +125,7 @@ const filesOf = (work: Work): readonly FileWant[] => {
   ];
 };
 
-/** Not enabled, like the server: its agent starts both. */
+/** Not enabled, like the server's unit: the agent starts both. */
 const timerOf = (work: Work): UnitWant => ({
   kind: 'unit',
   name: `${work.unit}.timer`,
@@ -141,7 +141,7 @@ const timerOf = (work: Work): UnitWant => ({
   because: `${work.option} asks for it`,
 });
 
-/** The timer's own file goes last: while it is there, something is left to do. What runs is let end. */
+/** The timer's file is removed last, since it marks the removal as unfinished. A run in progress may finish. */
 const removal = (work: Work): readonly Want[] => {
   const gone = { because: `${work.option} does not ask for it` };
   return [
@@ -154,7 +154,7 @@ const removal = (work: Work): readonly Want[] => {
 const stageOf = (name: string, service: string, wants: readonly Want[]): DesiredStage => ({
   name: `${service}/${name}`,
   service,
-  // Its first run asks the server.
+  // The timer's first run queries the server.
   dependsOn: [service],
   required: false,
   timeoutMs: 60_000,

@@ -1,7 +1,7 @@
 /**
- * Whether a cluster that never had a writer begins with the data of a backup (`backup.begin`), and which host fetches it: the
- * first of the voters that are not terminated. The others stay empty until there is a writer, and then get copies: its binary logs do not
- * reach back to the first transaction. Pure.
+ * Decides whether a cluster that never had a writer begins from a backup (`backup.begin`). The first voter that is not
+ * terminated fetches it. The others stay empty until there is a writer, and then get copies, because the writer's binary
+ * logs do not reach back to the first transaction. Pure.
  */
 
 import { leftOf, majorityLost, whyOff } from '../../../failover/claim/left.ts';
@@ -31,7 +31,7 @@ const waiting = (...wants: readonly Want[]): Beginning => ({ kind: 'wait', wants
 const waitBecause = (until: string, whom: readonly string[], because: string): Beginning =>
   waiting(waitFor('barrier', until, whom, because));
 
-/** Its data directory is empty, and stays so until the cluster has a writer, or a backup is restored here. */
+/** The data directory is empty, and stays so until the cluster has a writer or a backup is restored here. */
 export const awaitsData = ({ options }: Pick<Input, 'options'>, { datadir }: Observed): boolean => {
   if (options.backup?.begin === undefined || datadir.kind === 'unknown') return false;
   const { marker, init } = datadir.value;
@@ -39,7 +39,7 @@ export const awaitsData = ({ options }: Pick<Input, 'options'>, { datadir }: Obs
   return marker.kind === 'absent' && isUntouched && foreignEntries(datadir.value).length === 0;
 };
 
-/** What the other agents are told of it: with whom they count though no server answers there, and how far it is. */
+/** Tells the other agents that this host takes part although no server answers here, and how far its restore has come. */
 export const tellBeginning = (
   input: Pick<Input, 'options' | 'service'>,
   observed: Observed,
@@ -69,7 +69,7 @@ const withoutList = (
 };
 
 const restoresHere = (which: string, others: readonly Voter[], toldBy: (voter: Voter) => JsonObject) => {
-  // One whose answer is missing may have data, or be about to make an empty server.
+  // A voter that has not answered may have data, or be about to create an empty server.
   const untold = others.filter((voter) => {
     const { awaitsData: awaits, server } = toldBy(voter);
     return awaits !== true && typeof server !== 'string';

@@ -1,8 +1,9 @@
 /**
- * Every start of the server is closed, whatever other files say (the closing rule in docs/roles.md). Two things hold it,
- * each without the other: the server reads the agent's settings after all other files, and its command line closes it. What
- * changes with the role stays in the file, so that no start depends on what systemd has read. Where a drop-in of somebody
- * else takes both away, there is no start. Pure.
+ * Makes every start of the server read-only, whatever other files say (the closing rule in docs/roles.md). Pure.
+ *
+ * Two independent measures do that: the server reads the agent's settings after all other files, and its command line closes
+ * it. Settings that change with the role stay in the option file, so that no start depends on what systemd has loaded. If
+ * somebody's drop-in removes both measures, the server does not start.
  */
 import { dirname } from 'node:path';
 import type { Want } from '../../../model/want.ts';
@@ -16,7 +17,7 @@ const guardFile = `${home}/boot.sh`;
 const noHome = '/nonexistent';
 export const lastFile = `${home}/my.cnf`;
 
-/** After whatever somebody else calls a drop-in. */
+/** Named to sort after other drop-ins. */
 export const bootDropIn = 'zz-hostkeel.conf';
 
 const unitText = ({ binary, closed }: Dialect): string => `# Written by hostkeel.
@@ -61,7 +62,7 @@ const file = (path: string, content: string): Want => ({
   because,
 });
 
-/** No part of what a server has loaded: the next start takes them up, and none is made for them. */
+/** These files are not in the unit's fingerprint: they take effect at the next start, and cause no restart. */
 export const bootWants = (dialect: Dialect): readonly Want[] => {
   const dropIns = `/etc/systemd/system/${dialect.unit}.d`;
   return [

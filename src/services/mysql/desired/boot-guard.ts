@@ -1,17 +1,17 @@
 /**
- * Before each start: is anything left that closes the server? A drop-in that is read after the agent's may replace the command
- * line, and with it, or with `Environment=`, the files that are read. It runs without the agent, also when systemd restarts a
- * server that died. A wrapper with the agent's files is let through: it is as closed as the server itself.
+ * The script that checks before each start that the server will come up read-only. A later drop-in may replace the command
+ * line, and so change which option files are read, as may `Environment=`. The script runs without the agent, also when
+ * systemd restarts a crashed server. A wrapper that uses the agent's files passes: it starts the server closed too.
  */
 
 interface Places {
-  /** Of the agent's last option file. */
+  /** The directory of the agent's last option file. */
   readonly home: string;
-  /** Run by the server before anybody gets in. */
+  /** The init file, which the server runs before it accepts connections. */
   readonly sqlFile: string;
-  /** A home without option files. */
+  /** A home directory without option files. */
   readonly noHome: string;
-  /** After which a drop-in overrules the agent's. */
+  /** The name of the agent's drop-in. One that sorts after it overrules it. */
   readonly dropIn: string;
 }
 

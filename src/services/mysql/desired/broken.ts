@@ -1,10 +1,10 @@
-/** Whether a replica has what the writer has, and whether it can ever have that by itself. Pure. */
+/** Whether a replica has caught up with the writer, and whether it still can without a rebuild. Pure. */
 import { maxLagSeconds } from '../../../model/verdict.ts';
 import type { ReplicationState } from '../observed.ts';
 import { maxBehind } from '../verdicts.ts';
 import type { FollowInput } from './turn.ts';
 
-/** Its threads run as soon as they are started, however much there is to fetch. */
+/** Running threads prove nothing: they run from the start, however much there is to fetch. */
 export const isCaughtUp = ({ dialect, decision, present }: FollowInput): boolean => {
   const { replication, executed } = present.server;
   const lag = replication?.lagSeconds ?? Number.POSITIVE_INFINITY;
@@ -12,17 +12,17 @@ export const isCaughtUp = ({ dialect, decision, present }: FollowInput): boolean
   return (dialect.behind(executed, decision.executed) ?? maxBehind + 1) <= maxBehind;
 };
 
-/** Error 1236 stands for much that a person can mend, too: a packet that is too large, a server_id that two have. */
+/** Error 1236 also covers problems that an operator can fix, such as an oversized packet or a duplicate server_id. */
 const isFatal = (error: string, why: RegExp): boolean => /\berror 1236\b/i.test(error) && why.test(error);
 
-/** The source's binary logs no longer reach back to where this server stands. */
+/** The source has purged binary logs that this server still needs. */
 export const isPurged = (error: string): boolean => isFatal(error, /\bpurged\b/i);
 
-/** The source lacks what this server has, or where it stands. */
+/** The source lacks transactions that this server has, or does not know its position. */
 const isMissing = (error: string): boolean =>
   isFatal(error, /not in the \w+'s binlog|missing the GTID|has more GTIDs than|could not find first log/i);
 
-/** What to do where only other data helps; undefined while replication may go on by itself. */
+/** The remedy when only a rebuild helps; undefined while replication may recover by itself. */
 export const needsData = (
   { io, sql, error, applierError }: ReplicationState,
   isAutomatic = false,

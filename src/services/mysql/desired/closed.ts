@@ -1,6 +1,6 @@
 /**
- * Epochs of this instance that are over: closed here, and never to be opened again (the lease rule in docs/roles.md).
- * Whoever claimed a higher one opens without waiting once it is told so. Pure.
+ * Notes this instance's epochs that are over: closed here, and never to be reopened (the lease rule in docs/roles.md). The
+ * holder of a higher epoch opens without waiting once it learns that. Pure.
  */
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -10,7 +10,7 @@ import type { Observed } from '../observed.ts';
 import { markerOf } from './role-input.ts';
 import { evenPaused, note } from './steps.ts';
 
-/** Without a process, or with one that has only begun: every start is closed. One that stops may still be open. */
+/** States without a process, or with a starting one: every start is closed. A stopping server may still be open. */
 const closedStates: readonly string[] = ['inactive', 'failed', 'activating'];
 
 const isSeenClosed = ({ server, unit }: Observed): boolean =>
@@ -18,15 +18,15 @@ const isSeenClosed = ({ server, unit }: Observed): boolean =>
     ? server.value.readOnly
     : unit.kind === 'known' && closedStates.includes(unit.value.active);
 
-/** The data that it was claimed with is no longer here. */
+/** The data with which the epoch was claimed is no longer here. */
 const isReplaced = ({ holder }: WriterEntry, observed: Observed): boolean => {
   const here = markerOf(observed)?.server;
   return here !== undefined && here !== holder.server;
 };
 
 /**
- * Only below an epoch that this agent had acknowledged before the pass looked at the server: what is seen closed then
- * was closed after it, and the decision never opens below what is acknowledged.
+ * Only for epochs below one that this agent acknowledged before this pass read the server. The server was then seen closed
+ * after the acknowledgement, and the agent never opens an epoch below an acknowledged one.
  */
 export const closedWants = (stage: string, facts: Facts, observed: Observed): readonly Want[] => {
   const { acknowledged, closed } = facts.state;

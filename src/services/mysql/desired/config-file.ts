@@ -22,10 +22,10 @@ const written = (value: string | number | boolean): string =>
 
 const named = (_key: string, value: string | number | boolean): string => written(value);
 
-/** The age of binary logs is for the agent to keep: a server would go by it right after its start. */
+/** The agent enforces the retention of binary logs. The server gets 0, or it would purge right after its start. */
 const ours: typeof named = (key, value) => (isAge(key) ? '0' : written(value));
 
-/** The agent's settings, then the operator's: none of them is one of the agent's (reserved.ts). */
+/** The agent's settings, then the operator's. reserved.ts keeps the operator from setting those that the agent manages. */
 export const settingsOf = (input: ConfigInput, textOf = ours): ReadonlyMap<string, string> => {
   const { dialect, options, address, memoryBytes, marker } = input;
   const decided = marker?.decided === true;
@@ -34,7 +34,7 @@ export const settingsOf = (input: ConfigInput, textOf = ours): ReadonlyMap<strin
       options,
       address,
       networking: decided,
-      // Undecided, nobody replicates with it; so that there is one restart and not two.
+      // An undecided server does not replicate, so its id can wait. That saves one of two restarts.
       serverId: decided ? marker.serverId : undefined,
       bufferPoolBytes: bufferPoolBytes(memoryBytes, options.buffer_pool_share),
     }),
@@ -70,12 +70,15 @@ const unitFile = ({ dialect, options }: ConfigInput): FileWant => ({
   because: 'no server starts on data whose owner is not known',
 });
 
-/** What a server is configured with; its unit takes all of it up at a restart. */
+/** The server's configuration files. A restart of its unit applies all of them. */
 export const settingsFiles = (input: ConfigInput): readonly FileWant[] => [
   configFile(input),
   unitFile(input),
 ];
 
-/** Of what only a restart takes up. With the age as it is named: earlier releases gave it to the server, and nothing restarts for that. */
+/**
+ * The fingerprint of what needs a restart. It uses the log retention as configured, as earlier releases wrote it to the
+ * file, so that an upgrade of the agent causes no restart.
+ */
 export const coldOf = (input: ConfigInput): string =>
   fingerprintOf([configFile(input, settingsOf(input, named)), unitFile(input)]);

@@ -1,6 +1,6 @@
 /**
- * Fills the scratch directory with a copy of another server's data, or with a backup. A unit of its own does it, which outlives the
- * agent; a pass only looks at it. One that ended without its last word is removed and begun anew, after a pause that grows. Pure.
+ * Fills the scratch directory with a copy of another server's data, or with a backup. A separate unit does the work and
+ * outlives the agent; a pass only watches it. An unfinished copy is removed and retried with a growing backoff. Pure.
  */
 import { lastOpened } from '../../../failover/record/epochs.ts';
 import { showDuration, showSize } from '../../../lib/quantity.ts';
@@ -28,7 +28,7 @@ import {
 import type { Seed } from './seed.ts';
 import { command, note, waitFor } from './steps.ts';
 
-/** Copies for the present data directory that came to nothing. */
+/** The failed copies for the current data directory. */
 export const failuresOf = (facts: Facts, service: string): Failures => {
   const { count, at, because } = copyNoteOf(facts, service);
   return typeof count === 'number' && typeof at === 'number'
@@ -39,7 +39,7 @@ export const failuresOf = (facts: Facts, service: string): Failures => {
 const noteCopies = ({ stage }: DatadirInput, noted: JsonObject, because: string): Want =>
   note(stage, 'copy', { notes: { [copyNoteKey(stage)]: noted } }, because);
 
-/** Behind what is said of a copy. */
+/** A suffix for messages about a copy: why no backup is used instead. */
 const insteadOf = ({ facts, stage }: DatadirInput): string => {
   const refused = refusedBackup(facts, stage);
   return refused === undefined ? '' : `; not from a backup: ${refused}`;
@@ -61,13 +61,13 @@ export const describeCopy = (progress: CopyProgress): string => {
 const isOfBackup = ({ state: { init } }: DatadirInput): boolean =>
   init.kind === 'ok' && init.value.restored !== undefined;
 
-/** Forgotten once it has caught up. */
+/** Notes that this server has just joined. The note is cleared once it has caught up. */
 const noteJoined = (input: DatadirInput, because: string): Want => {
   const notes = { [noteKeys.joined(input.stage)]: { server: identityOf(input) } };
   return note(input.stage, 'joined', { notes }, because);
 };
 
-/** What comes next for a directory whose copy has ended well. */
+/** The next steps after a copy has succeeded. */
 const goOn = (input: DatadirInput, next: Omit<InitRecord, 'v' | 'server'>, because: string) => [
   writeInit(input, { v: 1, server: identityOf(input), ...next }, because),
   ...(Object.keys(copyNoteOf(input.facts, input.stage)).length === 0 ? [] : [noteCopies(input, {}, because)]),
@@ -78,8 +78,8 @@ const isJoining = ({ state: { init } }: DatadirInput): boolean =>
   init.kind === 'ok' && init.value.phase === 'joining';
 
 /**
- * Why the backup that is fetched is not the one to begin with; undefined while it is. `backup.begin` may have been corrected since,
- * or another host have become the writer. Where that cannot be told now, what is fetched stays.
+ * Why the backup being fetched is no longer the right one; undefined while it is. `backup.begin` may have been corrected, or
+ * another host may have become the writer. If that is not known now, the fetched data stays.
  */
 const outdated = (input: DatadirInput): string | undefined => {
   const { state, beginning, facts } = input;
@@ -100,7 +100,7 @@ const stopTaking = ({ stage }: DatadirInput, because: string): Want => {
   return { kind: 'do', step: { id: `${stage}/unit.stop/${unit}`, kind: 'unit.stop', unit, because } };
 };
 
-/** Noted first: whatever is interrupted then, a copy is asked for before another backup. */
+/** The refusal is noted first, so that after any interruption a copy is tried before another backup. */
 const dropBackup = (input: DatadirInput, runs: boolean, because: string): readonly Want[] => [
   noteCopies(input, noteRefusal(input, because), because),
   ...(runs ? [stopTaking(input, because)] : []),
@@ -119,7 +119,7 @@ const watch = (input: DatadirInput, copy: CopyState): readonly Want[] => {
     ];
   const verdict = isJoining(input) ? judgeJoining(input, copy) : undefined;
   if (verdict?.kind === 'drop') return dropBackup(input, runs, verdict.because);
-  // With all others gone a person has to say how it goes on.
+  // When all other hosts are gone, an operator must decide how to go on.
   if (verdict?.kind === 'wait' && input.beginning?.kind === 'wait') return input.beginning.wants;
   if (verdict?.kind === 'wait')
     return [
@@ -137,7 +137,7 @@ const watch = (input: DatadirInput, copy: CopyState): readonly Want[] => {
     const how = progress === undefined ? 'it begins' : describeCopy(progress);
     return [waitFor('barrier', `${what} is complete`, [from], `${how}${insteadOf(input)}`)];
   }
-  // Meanwhile a server with data may have come up, or be silent: what was fetched waits for the answer.
+  // A server with data may have come up meanwhile, or be silent. The fetched backup waits until that is known.
   if (isBackup && input.beginning?.kind === 'wait' && ['none', 'done'].includes(progress?.phase ?? ''))
     return input.beginning.wants;
   if (progress?.phase === 'none')
@@ -160,11 +160,11 @@ const watch = (input: DatadirInput, copy: CopyState): readonly Want[] => {
   ];
 };
 
-/** Where it comes from, and what fetches it. */
+/** Where the data comes from, and the command that fetches it. */
 interface Source {
   readonly from: string;
   readonly take: readonly string[];
-  /** What is said of it in the data directory. */
+  /** What the init record in the data directory says about the copy. */
   readonly origin: Pick<InitRecord, 'phase' | 'restored'>;
   readonly because: string;
 }
@@ -206,8 +206,8 @@ const begin = (input: DatadirInput, { from, take, origin, because }: Source): re
 };
 
 /**
- * Undefined when the directory is not to be filled with a copy. Orchestrator does not wait with it: it may be the one that is
- * missing to give the writes to another server, for which this one waits.
+ * Undefined when the directory is not to be filled with a copy. These waits do not hold up Orchestrator: it may be needed
+ * for the failover that this server is waiting for.
  */
 export const copyWants = (input: DatadirInput): readonly Want[] | undefined =>
   fillingWants(input)?.map((want) => (want.kind === 'wait' ? { ...want, apart: true } : want));
@@ -230,7 +230,7 @@ const fillingWants = (input: DatadirInput): readonly Want[] | undefined => {
     ];
   }
   const failures = failuresOf(facts, stage);
-  // The pause was for what failed, not for what was corrected since.
+  // The backoff applies to the source that failed, not to one that was corrected since.
   const left = outdated(input) === undefined ? pauseLeft(failures, facts) : 0;
   if (left === 0) return begin(input, source);
   const again = `${failures.because}; it is tried again in ${showDuration(left)}`;

@@ -1,7 +1,7 @@
 /**
- * An empty server of a group whose writer and voters were all lost at once: nobody is left to give it data, and no wait ends. A person
- * decides what comes then. The record cannot go on without a majority of its voters, a machine that the cloud has forgotten may run on,
- * and a volume of a terminated one may have newer data than any backup. Pure.
+ * Stops an empty server whose group has lost its writer and all voters at once. No host is left to give it data, so an
+ * operator must decide. The agent cannot: the record needs a majority of its voters, an instance that the cloud no longer
+ * lists may still run, and a terminated instance's volume may have newer data than any backup. Pure.
  */
 
 import { beginAnew } from '../../../failover/claim/left.ts';
@@ -14,7 +14,7 @@ import type { MysqlOptions } from '../options.ts';
 import type { Beginning } from './scratch.ts';
 import { refuse } from './steps.ts';
 
-/** Undefined while anybody may have data, as far as a complete answer of the cloud and the record tell. */
+/** Undefined while any host may still have data, according to the record and a complete member list from the cloud. */
 export const dataLost = (facts: Facts, { backup }: Pick<MysqlOptions, 'backup'>): Beginning | undefined => {
   const { roles, members } = facts;
   if (roles.kind === 'unknown' || members.kind === 'unknown') return undefined;
@@ -24,7 +24,7 @@ export const dataLost = (facts: Facts, { backup }: Pick<MysqlOptions, 'backup'>)
   const lost = [...new Set([writer, ...voters])].toSorted();
   const isThere = (instance: string): boolean =>
     members.value.members.some(({ id }) => id === instance) && !isGivenUp(facts, instance);
-  // A member without a vote has a number for its server once it has data.
+  // A non-voter that has data shows up by its server_id.
   const alive = roles.value.serverIds.some(({ holder }) => isThere(holder.instance));
   if (alive || !lost.every((instance) => isGivenUp(facts, instance))) return undefined;
   const forgotten = lost.filter((instance) => !isTerminated(facts, instance));

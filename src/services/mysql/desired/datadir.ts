@@ -1,14 +1,14 @@
 /**
- * Brings the data directory from empty to ours, or says why not. Safe at every interruption:
+ * Initialises an empty data directory, or says why it cannot. It can be interrupted at any point:
  *
- * 1. `.hostkeel-init.json` says `making`: system tables are made in our own scratch directory inside. Interrupted, the
- *    scratch directory alone is removed and made again. Or it says `copying`: a unit fills it with another server's data
- *    (copy.ts).
- * 2. It says `moving`: the scratch directory is complete and on disk; its entries are renamed up, one by one, never over
- *    an existing one. Interrupted, what is left there is moved.
- * 3. Nothing is left: the marker is written, then the first file is removed. No server starts without the marker.
+ * 1. `.hostkeel-init.json` says `making`: system tables are created in the agent's scratch directory. After an interruption
+ *    only that directory is removed and made again. Or it says `copying`: a unit fills the scratch directory with another
+ *    server's data (copy.ts).
+ * 2. It says `moving`: the scratch directory is complete and on disk. Its entries are renamed into the data directory one by
+ *    one, never over an existing one. After an interruption the remaining ones are moved.
+ * 3. When none is left, the marker is written and `.hostkeel-init.json` is removed. No server starts without the marker.
  *
- * Inside and not beside, because the directory may be a mount point. Nothing but the scratch directory is ever removed.
+ * The scratch directory is inside the data directory, which may be a mount point. No data outside it is ever removed.
  */
 import { showSize } from '../../../lib/quantity.ts';
 import { docPage } from '../../../model/remedies.ts';
@@ -38,11 +38,11 @@ const markerOf = (
   incarnation: input.incarnation,
   dialect: input.dialect.name,
   server,
-  // What came from a backup is older than the cluster, as well.
+  // Data restored from a backup also predates the cluster.
   adopted: adopted || restored !== undefined,
   ...(restored === undefined ? {} : { restored }),
   ...(unpreceded === undefined ? {} : { unpreceded }),
-  // Data that joins a living cluster goes on listening: its server may run, and have clients.
+  // Data that joins a running cluster stays on the network: its server may be running and have clients.
   decided: adopted && hadWriter(input.facts) === true,
 });
 
@@ -50,8 +50,8 @@ const writeMarker = (input: DatadirInput, marker: Marker, because: string): Want
   write(input.stage, `${input.datadir}/${names.marker}`, 'root', encodeMarker(marker), because);
 
 /**
- * System tables, redo and undo logs of a new server take half of this. The server's programs do not fail on a full
- * disk: they wait for somebody to free space, for ever.
+ * The system tables, redo and undo logs of a new server take half of this. The space is checked first, because the server's
+ * programs do not fail on a full disk: they wait for space for ever.
  */
 const newServerBytes = 256 * 1024 * 1024;
 
@@ -64,7 +64,7 @@ const tooSmall = ({ datadir, state }: DatadirInput): Want => ({
 
 const make = (input: DatadirInput): readonly Want[] => {
   const { stage, dialect, datadir, state } = input;
-  // What is left of it takes room, so that is looked at without it.
+  // An interrupted attempt takes up space, so it is removed before the free space is checked.
   if (state.scratch !== undefined) {
     return [
       removeScratch(input, 'an earlier attempt was interrupted'),
@@ -184,7 +184,7 @@ const strange = (input: DatadirInput, marker: Marker): Want | undefined => {
   return undefined;
 };
 
-/** The directory that was made for this data before somebody thought better of it. */
+/** Removes the empty directory that was made for a rebuild which was then called off. */
 const emptyKept = ({ stage, datadir, state }: DatadirInput): readonly Want[] => {
   const kept = state.init.kind === 'ok' ? state.init.value.kept : undefined;
   if (kept === undefined || !state.kept?.includes(kept)) return [];
@@ -192,7 +192,7 @@ const emptyKept = ({ stage, datadir, state }: DatadirInput): readonly Want[] => 
   return [command(stage, 'rm-kept', argv, 'nothing was put aside')];
 };
 
-/** Wants that bring the directory about; empty when the marker is there and ours. */
+/** The wants that set up the data directory; empty when it has this cluster's marker. */
 export const datadirWants = (input: DatadirInput): readonly Want[] => {
   const { datadir, state, stage } = input;
   const { marker } = state;
@@ -203,7 +203,7 @@ export const datadirWants = (input: DatadirInput): readonly Want[] => {
   const refusal = strange(input, marker.value);
   if (refusal !== undefined) return [refusal];
   const path = `${datadir}/${names.init}`;
-  // Also of data that was to be given up, and was not.
+  // This also clears the init record of a rebuild that was called off.
   const because = 'the marker says that all is done';
   return state.init.kind === 'absent'
     ? []

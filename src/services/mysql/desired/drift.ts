@@ -1,11 +1,11 @@
-/** What somebody set by hand and would come back at the next start, or leaves the server half closed. */
+/** Reverts manual changes to a server that would return at its next start, or that leave it only half read-only. */
 import type { Want } from '../../../model/want.ts';
 import { describeOverride } from '../overrides.ts';
 import { reservedBecause } from '../reserved.ts';
 import { sql, waitFor } from './steps.ts';
 import type { Turn } from './turn.ts';
 
-/** Settings of somebody else's that keep a server from its role, though no restart of the agent's is due. */
+/** Handles somebody else's settings that keep the server from its role, when the agent has no restart pending. */
 const overrideWants = ({ stage, input, dialect, present }: Turn): readonly Want[] => {
   const { server, marker } = present;
   const by = (name: string) => server.settings?.overrides.find(({ variable }) => variable === name);
@@ -17,7 +17,7 @@ const overrideWants = ({ stage, input, dialect, present }: Turn): readonly Want[
   }
   if (number === undefined || server.serverId === marker.serverId || marker.serverId === undefined) return [];
   const { io, sql: applier } = server.replication ?? {};
-  // It ended by itself: a source refuses a replica that has its own number.
+  // The receiver stopped by itself: a source refuses a replica that has the source's own server_id.
   const isRefused = io === 'stopped' && applier === 'running';
   const statements = [
     [`SET GLOBAL server_id = ${marker.serverId}`],
@@ -26,7 +26,7 @@ const overrideWants = ({ stage, input, dialect, present }: Turn): readonly Want[
   return [sql(stage, 'server-id', input.options.socket, statements, describeOverride(number))];
 };
 
-/** What SET PERSIST left would win over the settings at the next start. */
+/** Resets what SET PERSIST left, which would override the agent's settings at the next start, and fixes other drift. */
 export const driftWants = (turn: Turn): readonly Want[] => {
   const { stage, input, dialect, present } = turn;
   const { server } = present;

@@ -1,8 +1,9 @@
 /**
- * What follows from an epoch that is open and this server's: tags and actions, by the record and not by an event, so a
- * promotion whose hooks never ran has them too (the follow-up rule in docs/roles.md). Stages of their own: one that fails
- * keeps no other back, and none is needed to serve. An action may run twice (a crash between its end and the note), never
- * not at all.
+ * Sets tags and runs actions once this server's epoch is open (the follow-up rule in docs/roles.md). They follow the record,
+ * not an event, so they also happen after a promotion whose hooks never ran.
+ *
+ * They are separate stages: a failed one blocks no other, and the server serves without them. An action runs at least once.
+ * It runs twice if the agent crashes between its end and the note of it.
  */
 import { highestWriter } from '../../../failover/record/epochs.ts';
 import { showDuration } from '../../../lib/quantity.ts';
@@ -24,10 +25,10 @@ import { effected, note } from './steps.ts';
 type Input = ProfileInput<MysqlOptions>;
 type Action = MysqlOptions['actions'][number];
 
-/** The epoch that this server writes in; else why nothing follows here. */
+/** The epoch in which this server is the writer. */
 interface Writing {
   readonly entry: WriterEntry;
-  /** Who wrote before. */
+  /** The previous writer. */
   readonly previous?: WriterEntry;
   readonly incarnation: string;
   readonly region?: string;
@@ -61,7 +62,7 @@ const refOf = ({ entry, incarnation }: Writing, name: string): EffectRef => ({
   name,
 });
 
-/** Whose tag says something of them. A group takes all tags from an instance that leaves, and nobody may tag it after that. */
+/** Whether a member gets the role tag. A group strips all tags from a leaving instance, and none can be set after that. */
 const isTagged = ({ lifecycle, tags }: Member, isWriter: boolean): boolean =>
   lifecycle === 'leaving'
     ? isWriter
@@ -70,8 +71,8 @@ const isTagged = ({ lifecycle, tags }: Member, isWriter: boolean): boolean =>
     : ['joining', 'active', 'standby'].includes(lifecycle);
 
 /**
- * The old writer first, then the other replicas, then this host: so no two members say that they write. Only who cannot be tagged comes
- * after it, or the writer would have no tag for as long as another zone is lost.
+ * The order of tagging: the old writer, the other replicas, then this host, so that no two members are tagged as writer.
+ * Members that cannot be tagged come last, or the writer would have no tag for as long as another zone is down.
  */
 const rank = (writing: Writing, state: Facts['state'], { id, tags, undescribed }: Member): number => {
   if (id === writing.entry.holder.instance) return 2;
@@ -94,7 +95,7 @@ const tagWants = (
       const value = id === holder.instance ? 'writer' : 'replica';
       const effect = refOf(writing, `tag ${id}`);
       const before = effectOf(state, effect);
-      // The list was read before the tag was set: it cannot show it yet.
+      // The member list was read before the tag was set, so it cannot show the tag yet.
       const isFresh = before?.result === 'done' && before.at >= members.at.wall;
       if (tags[roleTag] === value || isFresh) return [];
       const because = `epoch ${epoch} is ${holder.instance}'s`;
@@ -105,7 +106,7 @@ const tagWants = (
     });
 };
 
-/** Empty for what is not: a first epoch has no writer before it. */
+/** A value that does not exist is empty: the first epoch has no previous writer. */
 const environmentOf = (
   input: Input,
   facts: Facts,
@@ -126,8 +127,8 @@ const environmentOf = (
 };
 
 /**
- * An action that pages somebody must not do so for days. What counts is how long it was tried, not how long ago: this host may
- * have been paused or off since. After `agent resume --retry` no failure counts: one more try.
+ * Gives up on a failing action, so that one that pages somebody does not do so for days. The limit is on how long it was
+ * tried, not how long ago: this host may have been paused or off since. `agent resume --retry` grants one more try.
  */
 const givenUp = (
   stage: string,
@@ -175,7 +176,7 @@ const actionWants = (
   ];
 };
 
-/** The instant at which the others' acknowledgements sufficed, for the timeline: before the opening. */
+/** Notes for the failover timeline when a majority had acknowledged the epoch, which is before the opening. */
 const majorityWants = (stage: string, facts: Facts): readonly Want[] => {
   const incarnation = lastKnown(facts.members)?.value.incarnation;
   const record = lastKnown(facts.roles)?.value;

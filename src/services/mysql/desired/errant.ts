@@ -1,6 +1,6 @@
 /**
- * Transactions that the writer lacks are never thrown away (the rejoin rule in docs/roles.md): they are named, and a person
- * is asked.
+ * Handles errant transactions, which the writer lacks. They are never discarded (the rejoin rule in docs/roles.md): the
+ * agent names them and waits for an operator.
  */
 import { highestWriter } from '../../../failover/record/epochs.ts';
 import { decideRole } from '../../../failover/role/decide.ts';
@@ -17,7 +17,7 @@ import { note, refuse, waitFor } from './steps.ts';
 import type { FollowInput } from './turn.ts';
 import { turnOf } from './turn.ts';
 
-/** What was missing at the writer when it was first seen, and when that was, ms since the epoch. */
+/** The errant GTIDs when they were first seen, and the time of that in Unix ms. */
 interface Seen {
   readonly gtids: readonly string[];
   readonly since: number;
@@ -38,7 +38,7 @@ const noteSeen = ({ stage, input }: FollowInput, { gtids, since }: Seen): Want =
     'since when they are seen is told',
   );
 
-/** Of a server that streams from the writer. Once that is open in its epoch, it gets nothing any more that others made. */
+/** The errant transactions of a replica of the writer. Once open in its epoch, the writer receives no more from others. */
 export const errantNow = ({ dialect, facts, present, input, decision }: FollowInput): readonly Errant[] => {
   const { writer, address } = decision;
   const { executed, replication } = present.server;
@@ -50,8 +50,8 @@ export const errantNow = ({ dialect, facts, present, input, decision }: FollowIn
 };
 
 /**
- * Apart from its role, which goes on until the writer's next transaction has the number of one of these. A host without it is
- * whole for the others: nobody has to wait with a restart.
+ * Reports errant transactions in an optional stage. The role stage goes on until the writer's next transaction collides with
+ * one of their numbers. The host still counts as healthy, so no other host has to delay a restart.
  */
 export const errantStages = (
   input: FollowInput['input'],
@@ -78,7 +78,7 @@ export const errantStages = (
   ];
 };
 
-/** Undefined when there are none. */
+/** Waits or refuses while this server may have errant transactions; undefined when it has none. */
 export const errantWants = (follow: FollowInput): readonly Want[] | undefined => {
   const { input, dialect, facts, present, decision } = follow;
   const { blank, executed, replication } = present.server;
@@ -95,7 +95,7 @@ export const errantWants = (follow: FollowInput): readonly Want[] | undefined =>
   const errant =
     writers === undefined ? undefined : errantBeside(dialect, record, decision.writer, executed, writers);
   if (writers === undefined || errant === undefined) return [unknown];
-  // Where replication is set up the writer's answer may simply be older than what came from it.
+  // If this server already replicates from the writer, the writer's status may just be older than what it sent.
   if (errant.length === 0 || replication?.host === decision.address) return undefined;
   const before = seenOf(follow);
   const missing = before === undefined ? [] : (dialect.errant(before.gtids.join(','), writers) ?? []);
@@ -105,7 +105,7 @@ export const errantWants = (follow: FollowInput): readonly Want[] | undefined =>
   const gtids = errant.map(({ name }) => name).join(', ');
   const streams = replication !== undefined && replication.io !== 'stopped';
   if (streams && still === undefined) {
-    // It came from elsewhere, and the writer's agent may have told before that.
+    // The transactions came from another server, and the writer's status may predate them.
     const again = `the agent of ${name} tells again what it executed`;
     return [...noted, asked(again, `when it last told, it had not executed ${gtids}`)];
   }

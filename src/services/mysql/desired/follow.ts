@@ -1,4 +1,6 @@
-/** Replicating from the recorded writer: set up when its epoch begins, and again when it was led astray within it. */
+/**
+ * Makes this server replicate from the recorded writer: when an epoch begins, and again if it is repointed within the epoch.
+ */
 
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -22,8 +24,8 @@ const isRunning = (r: ReplicationState | undefined): boolean => r?.io === 'runni
 const standsStill = (r: ReplicationState | undefined): boolean => r?.io === 'stopped' && r.sql === 'stopped';
 
 /**
- * `credential`: the tag of what replication logs in with. `recovery`: the newest that came to nothing. Who stops replication
- * after it was noted is a person.
+ * Notes that this server follows the writer. If replication stops after that, an operator stopped it. `credential`: the tag
+ * of the replication login. `recovery`: the newest recovery that found no successor.
  */
 const noteFollowing = (
   { stage, input, facts, decision }: FollowInput,
@@ -38,7 +40,7 @@ const noteFollowing = (
 
 const passing: readonly (keyof typeof noteKeys)[] = ['astray', 'errant', 'stranded', 'renewal'];
 
-/** What was noted of a time that is over. */
+/** Clears the notes of conditions that have ended. */
 const forget = (follow: FollowInput, which = passing): readonly Want[] => {
   const { stage, input, facts } = follow;
   const keys = which.map((name) => noteKeys[name](input.service));
@@ -62,7 +64,7 @@ const setUp = (
     ...dialect.follow(source, demoted, version),
   ];
   const noted = follow.facts.state.notes[noteKeys.following(input.service)];
-  // A set-up for a new epoch counts once it was seen running; a new password, once it was handed over.
+  // A new epoch is noted once replication is seen running; a new password, as soon as it is set.
   const handedOver =
     noted?.['epoch'] === decision.epoch
       ? [noteFollowing(follow, tagNow(credential), 'the password was handed over', recovery)]
@@ -109,13 +111,13 @@ const waitToRun = ({ input, decision, present }: FollowInput, more?: string): Wa
 };
 
 /**
- * Orchestrator lets a demoted master follow its successor, and without an account when it could not ask for one. Nobody
- * stopped such a receiver: the applier beside it runs.
+ * Orchestrator makes a demoted master follow its successor, with no account if it could not query one. Nobody stopped such a
+ * receiver, as its applier still runs.
  */
 const lacksLogin = (r: ReplicationState | undefined, { username }: Credential): r is ReplicationState =>
   r?.io === 'stopped' && r.sql === 'running' && r.user !== username;
 
-/** What it has still to apply comes first: a start would delete it (the opening rule in docs/roles.md). */
+/** Restarts replication. The relay log is applied first, as a start would delete it (the opening rule in docs/roles.md). */
 const resume = (follow: FollowInput, credential: Credential, recovery: string): readonly Want[] => {
   const { stage, input, facts } = follow;
   const stopped = `recovery ${recovery} found no successor and stopped it`;
@@ -131,20 +133,20 @@ const resume = (follow: FollowInput, credential: Credential, recovery: string): 
   return [...noted, ...(errantWants(follow) ?? setUp(follow, credential, because, recovery))];
 };
 
-/** Its receiver stands while the rest is applied, and the note tells that nobody else stopped it. */
+/** Sets replication up again. The receiver is stopped while the relay log is applied; a note says the agent did that. */
 const renew = (follow: FollowInput, credential: Credential, because: string): readonly Want[] => {
   const { stage, input, facts, decision } = follow;
   const key = noteKeys.renewal(input.service);
   const { epoch } = decision;
   const applying = applyWants(follow, because);
-  // Its position may be that of what it wrote itself, which the other kind of position lacks.
+  // Set up as demoted: its position may be a transaction of its own, which the replica position lacks.
   if (applying.length === 0) return setUp(follow, credential, because, undefined, true);
   const isNoted = facts.state.notes[key]?.['epoch'] === epoch;
   const noted = isNoted ? [] : [note(stage, 'renewal', { notes: { [key]: { epoch } } }, because)];
   return [...noted, ...applying];
 };
 
-/** It follows the writer, or did when this was noted. */
+/** The wants of a server that follows the writer, or did when `noted` was written. */
 const settled = (follow: FollowInput, credential: Credential, noted: JsonObject): readonly Want[] => {
   const { stage, input, dialect, present, decision } = follow;
   const { replication } = present.server;
@@ -156,7 +158,7 @@ const settled = (follow: FollowInput, credential: Credential, noted: JsonObject)
   if (slow !== undefined) return renew(follow, credential, slow);
   if (isRunning(replication)) {
     const because = `it follows ${address} in epoch ${epoch}`;
-    // What was not handed over is not noted either: it would never be.
+    // Keep the noted password tag. A new password that was noted without being set would never be set.
     const { credential: handed = tagNow(credential) } = noted;
     const following = noteFollowing(follow, String(handed), because, fruitless);
     const over = isCaughtUp(follow) ? [...passing, 'rebuild' as const, 'joined' as const] : passing;
@@ -172,7 +174,7 @@ const settled = (follow: FollowInput, credential: Credential, noted: JsonObject)
     return [sql(stage, 'login', input.options.socket, statements, because), waitToRun(follow)];
   }
   if (!isAnswered && isStranded(follow)) return resume(follow, credential, fruitless);
-  // It ran in this epoch: a takeover stops its successor, and a start would delete what that has still to apply.
+  // No start if it ran in this epoch: a takeover stops its successor, and a start would delete that one's relay log.
   const start =
     standsStill(replication) && noted['epoch'] !== epoch
       ? [sql(stage, 'start', input.options.socket, dialect.startReplication, 'it was set up and never ran')]
@@ -180,7 +182,7 @@ const settled = (follow: FollowInput, credential: Credential, noted: JsonObject)
   return [...start, waitToRun(follow)];
 };
 
-/** Within its epoch it follows another one, or nobody. */
+/** The wants of a server that was repointed within the epoch, to another source or to none. */
 const ledAstray = (follow: FollowInput, credential: Credential): readonly Want[] => {
   const astray = astrayOf(follow);
   switch (astray.kind) {

@@ -1,8 +1,8 @@
-/** What stands in a data directory and is somebody's data. Pure. */
+/** Lists the entries of a data directory that are somebody's data. Pure. */
 import { keptFolder, names } from '../marker.ts';
 import type { DatadirState } from '../observed.ts';
 
-/** A file system's own, ours, and the file by which Debian's package remembers its version. */
+/** Not data: the file system's lost+found, the agent's files, and the version flag of Debian's package. */
 const isOurs = (entry: string): boolean =>
   entry === keptFolder || /^debian-[\d.]+\.flag$/.test(entry) || Object.values<string>(names).includes(entry);
 

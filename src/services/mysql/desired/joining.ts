@@ -1,7 +1,7 @@
 /**
- * A new member begins with the newest backup where the writer's binary logs go on from it: no other server has to give it a copy then.
- * Each pass looks again whether they still do, while the backup is fetched and once more before it counts: another host may have become the
- * writer. What speaks against it is noted, and the member gets a copy instead. Pure.
+ * Lets a new member start from the newest backup if the writer's binary logs continue from it. No other server then has to
+ * give a copy. Each pass checks that again during the fetch, and once more before the backup is used, because the writer may
+ * have changed. If the backup is rejected, the reason is noted and the member gets a copy instead. Pure.
  */
 import { highestWriter } from '../../../failover/record/epochs.ts';
 import { showMoment } from '../../../lib/moment.ts';
@@ -21,15 +21,15 @@ import { copyNoteOf, type DatadirInput } from './scratch.ts';
 import { longLogs, type Seed } from './seed.ts';
 
 /**
- * ms that the binary logs behind a backup have to stay. Whoever has not got its data after a day is waited for: the writer lets none go
- * then (logs-needed.ts).
+ * How long the binary logs after a backup must still be kept, in ms. If a member has no data after a day, the writer waits
+ * for it and purges none (logs-needed.ts).
  */
 const marginMs = 86_400_000;
 
-/** ms: to replay the logs of more than a day and a half takes a member longer than a copy does. */
+/** The maximum age of the backup, in ms. Replaying more than a day and a half of logs takes longer than a copy. */
 const oldestMs = 1.5 * 86_400_000;
 
-/** Why the present data directory gets no backup; undefined while none was tried. */
+/** Why a backup was rejected for the current data directory; undefined while none was. */
 export const refusedBackup = (facts: Facts, service: string): string | undefined => {
   const { without } = copyNoteOf(facts, service);
   return typeof without === 'string' ? without : undefined;
@@ -49,8 +49,9 @@ export const noteRefusal = (
 };
 
 /**
- * `seed`: what the directory is filled with otherwise. A server that begins anew gets a copy: the backup may be one of its own old data, with
- * what is wrong there. After a backup that came to nothing a copy is taken; where nobody gives one, the newest backup is tried again.
+ * Prefers the newest backup to `seed`, the source that would be used otherwise. A rebuilt server gets a copy, because the
+ * backup may be of its own faulty data. After a failed backup a copy is used; if nobody gives one, the backup is tried
+ * again.
  */
 export const orBackup = (
   { service, options }: Pick<ProfileInput<MysqlOptions>, 'service' | 'options'>,
@@ -72,7 +73,7 @@ export const orBackup = (
   };
 };
 
-/** MySQL's data itself says all that is in it. */
+/** Whether the writer changed during the backup. MariaDB only: MySQL's data records every GTID that it contains. */
 const hasMoved = ({ name }: Pick<Dialect, 'name'>, own: string, writers: string): boolean => {
   const states = [parseBinlogState(own), parseBinlogState(writers)] as const;
   return (
@@ -80,7 +81,7 @@ const hasMoved = ({ name }: Pick<Dialect, 'name'>, own: string, writers: string)
   );
 };
 
-/** Why a replica cannot go on from there; undefined when it can. */
+/** Why a replica cannot catch up from this backup; undefined when it can. */
 export const leadsNowhere = (
   dialect: Pick<Dialect, 'name' | 'behind' | 'errant'>,
   { position, before, made, began, spareBytes }: JoiningBackup,
@@ -96,7 +97,7 @@ export const leadsNowhere = (
   if (missing > 0) return "the writer's binary logs begin behind it";
   if (began - made > oldestMs)
     return `it is ${showDuration(began - made)} old, and a new member begins with one of the last ${showDuration(oldestMs)}: agent backup now`;
-  // They come as relay logs, maybe faster than they are applied, and are written once more as its own.
+  // The logs need space twice: as relay logs, which may arrive faster than they are applied, and as its own binary logs.
   if (spareBytes < 2 * logBytes)
     return `there is no room for the binary logs of the writer beside its data (twice ${showSize(logBytes)}): give this host a larger disk`;
   const left = made + expiry * 1_000 - began;
@@ -104,10 +105,10 @@ export const leadsNowhere = (
   return `it is too old: binary logs go after ${showDuration(expiry * 1_000)}, and a day is kept for the restore`;
 };
 
-/** ms by which the clocks of two hosts may differ. */
+/** The allowed clock skew between two hosts, in ms. */
 const skewMs = 60_000;
 
-/** `made`: when somebody began to make the backup. */
+/** Rejects a backup that began (`made`) before the writer's agent started to watch its server without a break. */
 const unwatched = (
   { facts, stage }: Pick<DatadirInput, 'facts' | 'stage'>,
   made: number,
@@ -128,7 +129,7 @@ const unwatched = (
   return { kind: 'drop', because: `${from}, and the backup was begun before` };
 };
 
-/** ms without a byte, as from a disk of the network that is gone: others can give the data meanwhile. */
+/** A fetch without progress for this long is dropped (a lost network disk, say), since others can give the data; in ms. */
 const stillMs = 600_000;
 
 const standsStill = ({ at }: Facts, { phase, movedAt = at.wall }: CopyProgress): boolean =>
@@ -138,7 +139,7 @@ export type JoiningVerdict =
   | { readonly kind: 'drop'; readonly because: string }
   | { readonly kind: 'wait'; readonly because: string };
 
-/** Undefined while it is fetched, and once it may be used. */
+/** Whether to drop the backup or to wait. Undefined while it is being fetched, and once it may be used. */
 export const judgeJoining = (
   input: Pick<DatadirInput, 'dialect' | 'reach' | 'facts' | 'stage'>,
   { runs, progress }: CopyState,

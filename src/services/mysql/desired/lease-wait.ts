@@ -1,6 +1,6 @@
 /**
- * A server opens only on a lease that its agent holds: else nobody would close it when the agent dies (the lease rule in
- * docs/roles.md).
+ * Makes an opening wait until the agent holds a lease. Without one, nothing would close the server when the agent dies (the
+ * lease rule in docs/roles.md).
  */
 import { newestVoters } from '../../../membership/listed.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -11,7 +11,7 @@ import type { WaitWant } from '../../../model/want.ts';
 import { waitFor } from './steps.ts';
 import type { Turn } from './turn.ts';
 
-/** ms that must be left for the opening itself. */
+/** How much of the lease must be left for the opening itself, in ms. */
 const leastMs = 1_000;
 
 const isHeld = (lease: LeaseView, { facts, present }: Turn, epoch: number): boolean =>
@@ -20,13 +20,13 @@ const isHeld = (lease: LeaseView, { facts, present }: Turn, epoch: number): bool
   lease.start === present.start &&
   lease.end - facts.at.mono >= leastMs;
 
-/** Nobody else could be made the writer while this one is open: of one voter, no lease has to end. */
+/** With a single voter no other server can become the writer, so no lease is needed. */
 const isAlone = ({ roles }: Facts): boolean => {
   const record = lastKnown(roles)?.value;
   return record !== undefined && newestVoters(record)?.members.length === 1;
 };
 
-/** Where no daemon runs nobody keeps leases, and nothing would close the server before another one opens. */
+/** Only the daemon keeps leases. Without it, nothing would close this server before another one opens. */
 const withoutDaemon = (epoch: number): WaitWant =>
   waitFor(
     'barrier',
@@ -35,7 +35,7 @@ const withoutDaemon = (epoch: number): WaitWant =>
     `only the daemon keeps the lease on which a writer opens: ${startAgent}`,
   );
 
-/** Undefined when it may open now. */
+/** Undefined when the server may open now. */
 export const leaseWait = (turn: Turn, epoch: number): WaitWant | undefined => {
   const { lease } = turn.facts;
   if (lease === undefined) return isAlone(turn.facts) ? undefined : withoutDaemon(epoch);

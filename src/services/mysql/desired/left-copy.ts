@@ -1,4 +1,4 @@
-/** What a killed backup of MySQL left is removed: it is as large as the data. Pure. */
+/** Removes the local copy that a killed MySQL backup left behind, which is as large as the data. Pure. */
 import { copyNoteFile } from '../../../model/backup-copy.ts';
 import { runtimeDirectory, stateDirectory } from '../../../model/places.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
@@ -9,7 +9,7 @@ import type { MysqlOptions } from '../options.ts';
 import { command, sql, waitFor } from './steps.ts';
 
 const noteFile = `${stateDirectory}/${copyNoteFile}`;
-/** While it is held another backup runs, which removes it itself. */
+/** While this lock is held another backup is running, and that one removes the copy itself. */
 const lock = `${runtimeDirectory}/backup.lock`;
 
 const wantsFor = (stage: string, socket: string, { directory, filledBy }: LeftCopy): readonly Want[] => {
@@ -20,7 +20,7 @@ const wantsFor = (stage: string, socket: string, { directory, filledBy }: LeftCo
       waitFor('local', 'the server has ended its copy', [directory], because),
     ];
   const unlessHeld = ['/usr/bin/flock', '--nonblock', '--conflict-exit-code=0', lock];
-  // The note stays as long as anything that it names.
+  // The note is removed only after the directory that it names.
   const remove = ['/bin/sh', '-c', 'rm -rf -- "$1" && rm -f -- "$2"', 'sh', directory, noteFile];
   return [command(stage, 'rm-copy', [...unlessHeld, ...remove], because)];
 };

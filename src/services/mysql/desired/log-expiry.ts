@@ -1,6 +1,6 @@
 /**
- * Stage `<service>/log-expiry`: the server removes no binary log by itself, and its agent those that nobody needs. Apart from its role,
- * which waits for none of this. Pure.
+ * Stage `<service>/log-expiry`: turns the server's own expiry of binary logs off, and purges the logs that nobody needs. It
+ * is separate from the role stage, which does not wait for it. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Facts } from '../../../model/facts.ts';
@@ -24,7 +24,7 @@ type Hold = NonNullable<ReturnType<typeof holdOf>>;
 const MiB = 1024 ** 2;
 const spareMiB = 16;
 
-/** Its settings say so from the next start on, which may be far away, and somebody may have set another. */
+/** Turns the expiry off at runtime. The option file applies only at the next start, and somebody may have set a value. */
 const expiryWants = (name: string, { options }: Input, { server }: Observed): readonly Want[] =>
   server.kind === 'unknown' || (server.value.logExpiry ?? 0) === 0
     ? []
@@ -38,7 +38,7 @@ const expiryWants = (name: string, { options }: Input, { server }: Observed): re
         ),
       ];
 
-/** A server writes down which logs it removes, and on a full disk waits for room for that. */
+/** Keeps a spare file to delete on a full disk: the server records which logs it purges, and waits for space to do so. */
 const spareWants = (
   name: string,
   { options }: Input,
@@ -54,7 +54,7 @@ const spareWants = (
       command(name, 'give-room', ['/bin/rm', '-f', '--', path], 'removing binary logs takes room itself'),
     ];
   if (isThere || room !== 'enough') return [];
-  // Some file systems keep no blocks for zeros.
+  // Random data, because some file systems allocate no blocks for zeros.
   const fill = ['/bin/dd', 'if=/dev/urandom', `of=${path}`, 'bs=1M', `count=${spareMiB}`, 'status=none'];
   return [command(name, 'keep-room', fill, 'on a full disk binary logs can be removed only with some room')];
 };
@@ -67,7 +67,7 @@ const purgeWants = (name: string, { options }: Input, { purge, room }: Hold): re
 
 const day = 86_400_000;
 
-/** Never later than it is, and after a long stop a day too early at most: so it is written once a day. */
+/** The noted times must not be later than the real ones, and at most a day earlier. So the note is written once a day. */
 const isGood = (noted: Lacking, found: Lacking): boolean =>
   isDeepStrictEqual(Object.keys(noted).toSorted(), Object.keys(found).toSorted()) &&
   Object.entries(found).every(([whom, since]) => {
@@ -75,7 +75,7 @@ const isGood = (noted: Lacking, found: Lacking): boolean =>
     return before <= since && since - before < day;
   });
 
-/** What is known also after a restart of the agent. */
+/** Saves what the others lack, and the last purge, so that both survive a restart of the agent. */
 const noteWants = (
   name: string,
   { service }: Input,
@@ -96,7 +96,7 @@ const holdWants = (name: string, input: Input, facts: Facts, observed: Observed)
   const hold = holdOf(input, facts, observed);
   if (hold === undefined) return [];
   return [
-    // First: a disk that is full already takes no note.
+    // Purge first: the note cannot be written on a full disk.
     ...[...spareWants(name, input, observed, hold), ...purgeWants(name, input, hold)].map(evenFull),
     ...noteWants(name, input, facts, observed, hold),
   ];

@@ -1,4 +1,4 @@
-/** What the packages of one maker or distribution need, so that their server is the agent's alone. Pure. */
+/** Adapts to the packages of each vendor and distribution, so that only the agent controls their server. Pure. */
 import type { HostFacts } from '../../../model/host.ts';
 import type { PackageWant, Want } from '../../../model/want.ts';
 import type { Dialect } from '../dialect/dialect.ts';
@@ -7,7 +7,7 @@ import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { command, waitFor } from './steps.ts';
 
-/** Of every .rpm of MySQL. Installations and upgrades enable it, and it reads none of the agent's settings. */
+/** The unit in every MySQL .rpm. Installations and upgrades enable it, and it reads none of the agent's settings. */
 export const packageUnit = 'mysqld.service';
 
 export const serverPackage = (dialect: Dialect, { packages }: MysqlOptions): PackageWant => ({
@@ -19,7 +19,7 @@ export const serverPackage = (dialect: Dialect, { packages }: MysqlOptions): Pac
   because: 'the server comes with it',
 });
 
-/** The .deb of Oracle and that of Percona make a database in an empty directory. Every server passes over this name. */
+/** Keeps Oracle's or Percona's .deb from creating a database, as it does in an empty directory. Servers skip this name. */
 export const beforePackage = ({ dialect, installed }: Observed, datadir: string): readonly Want[] =>
   dialect === 'mysql' && !installed
     ? [
@@ -34,7 +34,7 @@ export const beforePackage = ({ dialect, installed }: Observed, datadir: string)
       ]
     : [];
 
-/** Empty where there is no such unit. Disabled first: enabled, it may have the name of the agent's unit as a second one. */
+/** Masks the package's unit, if any. It is disabled first: while enabled, it may have the agent's unit name as an alias. */
 export const maskWants = (stage: string, { otherUnit }: Observed): readonly Want[] => {
   if (otherUnit === undefined) return [];
   const because = `${packageUnit} of the package would start the server open`;
@@ -63,7 +63,7 @@ const file = (path: string, content: string, because: string): readonly Want[] =
   ];
 };
 
-/** No part of what a server has loaded: its unit makes it read the agent's settings on every distribution. */
+/** Files for RHEL-like systems. They need no restart: the unit makes the server read the agent's settings everywhere. */
 export const distributionWants = (
   { distribution }: HostFacts,
   dialect: Dialect,
@@ -77,7 +77,7 @@ export const distributionWants = (
       `[client]\nsocket = ${socket}\n!include ${dialect.configPath}\n`,
       'programs of this distribution look for settings there',
     ),
-    // /run/mariadb is the package's own, and would go with each stop.
+    // /run/mariadb belongs to the package; as a RuntimeDirectory it would be removed at each stop.
     ...(dialect.name === 'mariadb' && runtime !== undefined && runtime !== 'mariadb'
       ? file(
           `/etc/systemd/system/${dialect.unit}.d/hostkeel-socket.conf`,

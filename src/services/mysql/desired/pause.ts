@@ -1,9 +1,9 @@
-/** After what failed the next attempt waits, ever longer. Pure. */
+/** Exponential backoff between failed attempts. Pure. */
 import type { Facts } from '../../../model/facts.ts';
 
 export interface Failures {
   readonly count: number;
-  /** ms since the epoch. */
+  /** The time of the last failure, in Unix ms. */
   readonly at: number;
   readonly because: string;
 }

@@ -1,6 +1,6 @@
 /**
- * Which server the options mean: its program, its data and its socket. A running one stays where it is, and data that the
- * record's writer stands on is left by no line of a configuration. Pure.
+ * Decides when a change of dialect, data directory or socket may take effect. A running server keeps its old ones, and no
+ * configuration change abandons the recorded writer's data. Pure.
  */
 import { highestWriter, sameHolder } from '../../../failover/record/epochs.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -25,12 +25,12 @@ const differences = (a: Place, b: Place) => parts.filter((part) => a[part] !== b
 export const isSamePlace = (a: Place, b: Place): boolean => differences(a, b).length === 0;
 
 export interface PlaceInput {
-  /** Where the server stands. */
+  /** What the existing server uses. */
   readonly place: Place;
   /** What the configuration says. */
   readonly wanted: Place;
   readonly runs: boolean;
-  /** Of the data that it stands on, and of what is in the other directory. */
+  /** The markers of the current data directory and of the configured one. */
   readonly marker: Parsed<Marker>;
   readonly next: Parsed<Marker>;
   readonly base: BaseFacts;
@@ -39,7 +39,7 @@ export interface PlaceInput {
 /** `nobody`: the cluster has had no writer yet. */
 type Claim = 'writer' | 'other' | 'nobody' | 'unknown';
 
-/** What the record says of the data that would be left. */
+/** The role that the record gives to the data that would be abandoned. */
 const claimOn = ({ marker, base }: PlaceInput): Claim => {
   const record = lastKnown(base.roles)?.value;
   const instance = lastKnown(base.identity)?.value.instance;
@@ -49,7 +49,7 @@ const claimOn = ({ marker, base }: PlaceInput): Claim => {
   return sameHolder(top.holder, { instance, server: marker.value.server }) ? 'writer' : 'other';
 };
 
-/** From it a blank server copies everything. */
+/** Whether a peer reports an open server, from which a blank server can copy everything. */
 const isWriterOpen = ({ peers }: BaseFacts): boolean =>
   peers.some(({ status }) =>
     Object.values(status?.services ?? {}).some((told) => told['readOnly'] === false),
@@ -58,7 +58,7 @@ const isWriterOpen = ({ peers }: BaseFacts): boolean =>
 const isMoved = ({ marker, next }: PlaceInput): boolean =>
   marker.kind === 'ok' && next.kind === 'ok' && next.value.server === marker.value.server;
 
-/** Nothing is lost by it: the data stays, or was moved, or another server has all of it. */
+/** Whether the change loses nothing: the data stays, was moved, or another server has all of it. */
 const mayLeave = (input: PlaceInput): boolean => {
   const { place, wanted, marker, base } = input;
   if (place.datadir === wanted.datadir || marker.kind === 'absent' || isMoved(input)) return true;
@@ -74,7 +74,7 @@ const afterwards = (input: PlaceInput): string => {
   return `then a blank server starts in ${wanted.datadir}${copies}, and ${place.datadir} stays as it is`;
 };
 
-/** Undefined when what the configuration says may be taken up now. */
+/** Undefined when the configuration may take effect now. */
 export const waitForPlace = (input: PlaceInput): WaitWant | undefined => {
   const { place, wanted, runs } = input;
   if (!runs && mayLeave(input)) return undefined;

@@ -1,7 +1,7 @@
 /**
- * Stage `<service>/record`: what this agent says of the record's epochs. A word of the agent, not of its server: it waits
- * for no service and is given while the server is down, and a claim or a fence wait elsewhere counts on it (the claim and
- * lease rules in docs/roles.md). Pure.
+ * Stage `<service>/record`: this agent's acknowledgements of the record's epochs. They come from the agent, not its server,
+ * so the stage waits for no service and runs while the server is down. Claims and fence waits on other hosts depend on them
+ * (the claim and lease rules in docs/roles.md). Pure.
  */
 import { decideAcknowledgement } from '../../../failover/role/acknowledge.ts';
 import { decideVoters } from '../../../membership/voters.ts';
@@ -43,7 +43,7 @@ const acknowledgeWants = (
   const { epoch, voters, because } = decision;
   const patch = { acknowledged: { incarnation, epoch, voters }, recordRead: { incarnation } };
   const noted = evenPaused(note(stage, `acknowledged-${epoch}`, { patch }, because));
-  // Under another list of voters it is said again: that is no news of the epoch.
+  // An epoch is acknowledged again under a new voter list. That is no new event for the timeline.
   const isAgain = before.acknowledged?.epoch === epoch;
   return [isAgain ? noted : effected(noted, { incarnation, epoch, name: 'acknowledged' })];
 };

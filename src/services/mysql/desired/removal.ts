@@ -1,4 +1,7 @@
-/** Removes data that was given up. In a unit of its own: of a big server that takes minutes, in which an agent has to answer. Pure. */
+/**
+ * Deletes data that was given up. That can take minutes, in which the agent must stay responsive, so a separate unit does
+ * it. Pure.
+ */
 import type { Facts } from '../../../model/facts.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
@@ -12,7 +15,7 @@ type Input = ProfileInput<MysqlOptions>;
 
 export const removingUnit = (service: string): string => `hostkeel-remove-${service}.service`;
 
-/** `kept`: names, as they were read. */
+/** `kept`: directory names, as they were read from the disk. */
 export const removalWants = (
   { service, options }: Input,
   observed: Observed,
@@ -38,7 +41,7 @@ export const removalWants = (
   return [command(service, 'remove-kept', argv, because), done];
 };
 
-/** Beside the server, which does without. */
+/** Deletes kept data on an operator's request, in an optional stage that the server does not depend on. */
 export const forgetStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   if (facts.rebuild?.kind !== 'forget' || observed.datadir.kind === 'unknown') return [];
   const { kept: given } = facts.rebuild;

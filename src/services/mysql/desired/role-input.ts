@@ -1,4 +1,4 @@
-/** From facts and what was observed to what the decision about roles looks at. */
+/** Builds the input of the role decision from the facts and the observation of the server. */
 import type { OpeningNote, RoleInput } from '../../../failover/role/types.ts';
 import { decideVoters } from '../../../membership/voters.ts';
 import type { Facts, Openness } from '../../../model/facts.ts';
@@ -12,17 +12,17 @@ import type { MysqlOptions } from '../options.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
-/** Which life of the cluster this host belongs to: as the cloud has it, else as its data says. */
+/** This host's incarnation: from the cloud's member list, otherwise from its data's marker. */
 export const incarnationOf = (facts: Facts, observed: Observed): string | undefined =>
   lastKnown(facts.members)?.value.incarnation ?? markerOf(observed)?.incarnation;
 
-/** This agent's word on the epochs of an incarnation; that on another's counts for nothing. */
+/** This agent's acknowledgement in this incarnation. One from another incarnation is ignored. */
 export const acknowledgedIn = (
   { state: { acknowledged } }: Facts,
   incarnation: string,
 ): Pick<RoleInput, 'acknowledged'> => (acknowledged?.incarnation === incarnation ? { acknowledged } : {});
 
-/** All that must be known before a role is thought about. */
+/** Everything that must be known before the server's role can be decided. */
 export interface Present {
   readonly marker: Marker;
   readonly server: ServerState;
@@ -39,7 +39,7 @@ export const noteKeys = {
   renewal: (service: string): string => `${service}.renewal`,
   rebuild: (service: string): string => `${service}.rebuild`,
   logs: (service: string): string => `${service}.logs`,
-  /** It began with a backup, and has not caught up since. */
+  /** The server started from a backup and has not caught up yet. */
   joined: (service: string): string => `${service}.joined`,
 } as const;
 
@@ -57,7 +57,7 @@ export const markerOf = (observed: Observed): Marker | undefined => {
   return marker?.kind === 'ok' ? marker.value : undefined;
 };
 
-/** Which of the server's starts this is: systemd's invocation, which each start makes anew. */
+/** Identifies this start of the server: systemd's invocation id, which is new at each start. */
 const startOf = (observed: Observed): string | undefined =>
   observed.unit.kind === 'known' && observed.unit.value.invocation !== ''
     ? observed.unit.value.invocation
@@ -76,7 +76,7 @@ const gtidsOf = ({ dialect }: Observed): RoleInput['gtid'] => {
   };
 };
 
-/** What is missing is named; a role is not thought about without it. */
+/** The input of the role decision, or the name of what is still missing. */
 export const presentOf = (input: Input, facts: Facts, observed: Observed): Present | string => {
   const self = lastKnown(facts.identity)?.value;
   const marker = markerOf(observed);

@@ -1,4 +1,4 @@
-/** Stage `<service>/role`: this server's role by the record, then what follows from it. */
+/** Stage `<service>/role`: decides this server's role from the record, and returns the wants that put it into effect. */
 import { decideRole } from '../../../failover/role/decide.ts';
 import type { RoleDecision } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -29,14 +29,14 @@ const noteOpening = (turn: Turn, epoch: number, phase: 'opening' | 'open'): Want
     phase === 'opening' ? 'an opening is noted before it happens' : `it is open for epoch ${epoch}`;
   const noted = note(stage, `opening-${phase}`, { notes }, because);
   const effect = { incarnation: present.role.incarnation, epoch, name: 'open' };
-  // A later start of the server opens it again: the failover ended with the first.
+  // A later start of the server opens it again, but the failover ended with the first opening.
   const isFirst = phase === 'open' && effectOf(facts.state, effect) === undefined;
   return isFirst ? effected(noted, effect) : noted;
 };
 
 type OpenDecision = Extract<RoleDecision, { kind: 'open' }>;
 
-/** Its guard asks for a lease from then on. */
+/** Whether the opening is noted. From then on the guard requests a lease. */
 const isNoted = ({ present }: Turn, epoch: number): boolean => {
   const { opening } = present.role;
   return opening?.epoch === epoch && opening.start === present.start && opening.phase === 'opening';
@@ -52,18 +52,18 @@ const openWants = (turn: Turn, decision: OpenDecision): readonly Want[] => {
   const { replication } = present.server;
   const noted = isNoted(turn, epoch) ? [] : [noteOpening(turn, epoch, 'opening')];
   const waiting = leaseWait(turn, epoch);
-  // Without a guard nobody answers the note.
+  // Without a guard, nothing would act on the note.
   if (waiting !== undefined) return turn.facts.lease === undefined ? [waiting] : [...noted, waiting];
-  // All received is applied by now. What is left of replication would begin again at the next start of the server.
+  // Everything received is applied by now. A leftover replication setup would resume at the server's next start.
   const reset = replication === undefined ? [] : dialect.resetReplication;
-  // Waiting for a replica begins before the first write, not after it.
+  // Semi-sync must be on before the first write.
   const before = input.options.durability === 'semi-sync' ? dialect.semiSync(true) : [];
   const { socket } = input.options;
   const first = [...reset, ...before];
   const open = sql(stage, 'open', socket, dialect.open, because);
   return [
     ...noted,
-    // A step of its own: what it takes must not carry the opening past the end of the lease.
+    // A separate step, so that its duration cannot push the opening past the end of the lease.
     ...(first.length === 0 ? [] : [sql(stage, 'prepare', socket, first, because)]),
     notAfter(open, lastMoment(turn, decision)),
     waitFor('local', 'the server is seen open', [dialect.unit], because),
@@ -126,7 +126,7 @@ const byDecision = (turn: Turn, decision: RoleDecision): readonly Want[] => {
   }
 };
 
-/** After the marker said so, the unit still runs as before: nothing is decided on the state before its restart. */
+/** Once the marker is decided the server still runs with its old settings. Nothing is decided until it has restarted. */
 const restarting = ({ present }: Turn): readonly Want[] => {
   const { marker, server } = present;
   if (!marker.decided || (server.networking && server.serverId === marker.serverId)) return [];
@@ -158,7 +158,7 @@ export const roleWants = (
 ): readonly Want[] => {
   const turn = turnOf(input, facts, observed);
   if (typeof turn === 'string') {
-    // Data that has to come from another server may take hours.
+    // Fetching data from another server may take hours.
     const isFilled = observed.copy !== undefined || observed.source !== undefined;
     const scope = isFilled || awaitsData(input, observed) ? 'barrier' : 'local';
     return [waitFor(scope, `${turn} is known`, [input.service], 'no role without it')];
@@ -175,12 +175,12 @@ export const roleWants = (
 };
 
 /**
- * There only while the server must close. It depends on nothing: a service or a package that failed, waits or is paused
- * must not keep a server open (the closing rule in docs/roles.md).
+ * This stage exists only while the server must close. It has no dependencies: a service or package that failed, waits or is
+ * paused must not keep a server open (the closing rule in docs/roles.md).
  */
 export const closeStage = (service: string): string => `${service}/close`;
 
-/** Whatever keeps the rest from happening. */
+/** Closes the server when the role decision says so, whatever blocks the other stages. */
 export const closeWants = (
   input: ProfileInput<MysqlOptions>,
   facts: Facts,

@@ -1,4 +1,4 @@
-/** What every way from an empty directory to ours is made of. Pure. */
+/** Types and steps shared by all ways of filling an empty data directory. Pure. */
 import { createHash } from 'node:crypto';
 import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
@@ -22,30 +22,30 @@ export interface DatadirInput {
   readonly state: DatadirState;
   /** What an empty directory is filled with. */
   readonly seed: Seed;
-  /** Where the cluster begins with a backup and has no data yet. */
+  /** Set when the cluster begins from a backup and has no data yet. */
   readonly beginning?: Beginning;
-  /** The copy that was begun for it. */
+  /** The copy that was started for this directory. */
   readonly copy?: Reading<CopyState>;
-  /** While that is a backup of this cluster. */
+  /** Set while that copy is a backup of this cluster. */
   readonly reach?: Reading<LogReach>;
-  /** Where a copy is asked for. */
+  /** Where to request a copy. */
   readonly place: CopyPlace;
 }
 
-/** What is known of copies for the present data directory: {} where none came to nothing. */
+/** The key of the note about copies for the current data directory. The note is {} when none has failed. */
 export const copyNoteKey = (service: string): string => `${service}.copy`;
 
 export const copyNoteOf = ({ state }: Facts, service: string): JsonObject =>
   state.notes[copyNoteKey(service)] ?? {};
 
-/** Differs for each data directory that is ever made; made of facts, because pure code has no dice. */
+/** A unique id for a new data directory. It is a hash of facts, because pure code has no random numbers. */
 export const newUuid = (facts: Facts): string => {
   const instance = lastKnown(facts.identity)?.value.instance ?? '';
   const { machineId, bootId } = facts.host;
   const hex = createHash('sha256')
     .update(JSON.stringify([instance, machineId, bootId, facts.at.wall, facts.at.mono]))
     .digest('hex');
-  // Version 8 (of our own making), variant 1.
+  // UUID version 8 (custom), variant 1.
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
 };
 
@@ -58,7 +58,7 @@ export const removeScratch = ({ stage, datadir }: DatadirInput, because: string)
 export const readBack = (until: string): Want =>
   waitFor('local', until, ['the data directory'], 'it is read again');
 
-/** Our own directory inside of the data directory; the server's user fills it. */
+/** Creates the agent's scratch directory inside the data directory. The server's user fills it. */
 export const makeScratch = ({ stage, datadir }: DatadirInput, because: string): Want => {
   const path = `${datadir}/${names.scratch}`;
   const id = `${stage}/directory.ensure/${path}`;
@@ -74,7 +74,7 @@ export const makeScratch = ({ stage, datadir }: DatadirInput, because: string): 
   return { kind: 'do', step };
 };
 
-/** The same for whatever fills the directory: an interrupted attempt does not change it. */
+/** The data's id. It stays the same however the directory is filled, also after an interrupted attempt. */
 export const identityOf = ({ state, facts }: DatadirInput): string =>
   state.init.kind === 'ok' ? state.init.value.server : newUuid(facts);
 

@@ -1,6 +1,6 @@
 /**
- * What an empty data directory is filled with: nothing, where the writer's binary logs are short and hold all that was ever written,
- * else a copy of a living server. The writer gives one only where no replica could. Pure.
+ * Chooses how an empty data directory is filled. The server starts blank if the writer's binary logs are short and complete.
+ * Otherwise it gets a copy of a running server, and of the writer only if no replica can give one. Pure.
  */
 import { highestWriter } from '../../../failover/record/epochs.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -12,7 +12,7 @@ import type { DialectName, Observed, WriterLogs } from '../observed.ts';
 export interface SeedPeer {
   readonly instance: string;
   readonly address: string;
-  /** What its agent says of its server; undefined while it is silent. An agent of an earlier version says less. */
+  /** What the peer's agent publishes about its server; undefined while it is silent. Earlier versions publish less. */
   readonly told?: JsonObject;
 }
 
@@ -23,7 +23,7 @@ export interface Giver {
 
 export type Seed =
   | { readonly kind: 'blank' }
-  /** The newest one of this cluster; what it is tried before is a copy (joining.ts). */
+  /** This cluster's newest backup, which is tried before a copy (joining.ts). */
   | { readonly kind: 'backup'; readonly because: string }
   | { readonly kind: 'copy'; readonly from: Giver; readonly because: string }
   | {
@@ -36,11 +36,11 @@ export type Seed =
 export interface SeedInput {
   /** The instance that the record names; undefined while the cluster never had a writer. */
   readonly writer: string | undefined;
-  /** What its server says of its binary logs; undefined where that is this host, or there is none. */
+  /** The state of the writer's binary logs; undefined when this host is the writer, or there is none. */
   readonly source: Reading<WriterLogs> | undefined;
   readonly peers: readonly SeedPeer[];
   readonly dialect: DialectName;
-  /** Copies that came to nothing: the next one is asked of somebody else, where there is one. */
+  /** The number of failed copies. The next copy is requested from another server, if there is one. */
   readonly failures: number;
 }
 
@@ -56,7 +56,7 @@ const lagOf = ({ told }: SeedPeer): number | undefined =>
     ? told['lagSeconds']
     : undefined;
 
-/** Why nobody gives one, in the words of the others where they have some. */
+/** Why no server gives a copy, quoting the peers' own reasons if they have any. */
 const whyNobody = ({ peers, dialect }: SeedInput): string => {
   const said = peers.flatMap(({ instance, told }) =>
     typeof told?.['noCopies'] === 'string' ? [`${instance}: ${told['noCopies']}`] : [],
@@ -66,7 +66,7 @@ const whyNobody = ({ peers, dialect }: SeedInput): string => {
   return `none of the others has a server that answers and ${means}`;
 };
 
-/** The writer's logs are cut: whose copy it will be. */
+/** Chooses the server that gives the copy. */
 const chooseGiver = (input: SeedInput & { readonly writer: string }): Seed => {
   const { peers, writer, failures } = input;
   const because = `the binary logs of ${writer} no longer reach back to the first transaction`;
@@ -85,7 +85,7 @@ const chooseGiver = (input: SeedInput & { readonly writer: string }): Seed => {
 
 export const longLogs = 'the binary logs of the writer would take long to replay';
 
-/** Copies that may fail where the long way is open, too. */
+/** How many copies may fail before the server replays the writer's logs instead, where that is possible. */
 const triesBeforeLogs = 3;
 
 export const decideSeed = (input: SeedInput): Seed => {
@@ -105,7 +105,7 @@ export const decideSeed = (input: SeedInput): Seed => {
   return isQuicker ? { ...seed, because: longLogs } : { kind: 'blank' };
 };
 
-/** `cluster` and `incarnation`: the data of any other one would be refused once it is here. */
+/** Only peers of this `cluster` and `incarnation` count: any other data would be refused once it is here. */
 export const seedFrom = (
   facts: Facts,
   { source, dialect }: Observed,

@@ -1,4 +1,4 @@
-/** A server_id that nobody else has: created in the role store, then kept with the data. */
+/** Allocates a unique server_id: creates it in the role store, then saves it in the data's marker. */
 import { encode } from '../../../failover/record/entries.ts';
 import { countedMembers } from '../../../membership/digest.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -6,7 +6,7 @@ import type { Want } from '../../../model/want.ts';
 import { create, waitFor } from './steps.ts';
 import { readBack, rewriteMarker, type Turn } from './turn.ts';
 
-/** Numbers go up; hosts that come together each take another one, so that they do not collide. */
+/** Ids only go up. Hosts that join together each try a different one, so that they do not collide. */
 export const serverIdWants = (turn: Turn): readonly Want[] => {
   const { facts, present, stage } = turn;
   if (present.marker.serverId !== undefined) return [];

@@ -47,8 +47,8 @@ const restartRule = (inUse: boolean, writes: boolean): Pick<UnitWant, 'restart' 
 };
 
 /**
- * Not enabled: a server comes up only when its agent brings it up, which first knows whose data it is and that the
- * settings close it. It may wait a second for that; nobody can use a closed server anyway.
+ * The unit is not enabled: only the agent starts the server, after checking whose data it is and that the settings make it
+ * read-only. That may delay the start by a second, but nobody can use a closed server anyway.
  */
 const unitWant = (
   config: ConfigInput,
@@ -98,14 +98,14 @@ const markerOf = (observed: Observed): Marker | undefined => {
   return marker?.kind === 'ok' ? marker.value : undefined;
 };
 
-/** What is wrong with the package of one that may have clients is said beside this stage, on which its role depends. */
+/** A member may have clients. Its package problems go to a separate stage, because its role stage depends on this one. */
 export const isMember = (observed: Observed): boolean => markerOf(observed)?.decided === true;
 
-/** A server that is down does not say whether anybody used it. */
+/** Whether the server had a role before, from the notes: a server that is down cannot say so itself. */
 const servedBefore = ({ service }: Input, { state: { notes } }: Facts): boolean =>
   [noteKeys.opening, noteKeys.following].some((key) => notes[key(service)] !== undefined);
 
-/** One that holds somebody's data keeps its owner and mode. */
+/** Creates the data directory. One that already holds data keeps its owner and mode. */
 const ownDirectory = (path: string, state: DatadirState): readonly Want[] =>
   state.exists && foreignEntries(state).length > 0
     ? []
@@ -120,7 +120,7 @@ const ownDirectory = (path: string, state: DatadirState): readonly Want[] =>
         },
       ];
 
-/** The server would fail to start, and its files would be blamed for it. */
+/** Without this refusal the server would fail to start, and its settings would be blamed. */
 const portTaken = ({ options: { port } }: Input): Want => ({
   kind: 'refuse',
   exit: 'unavailable',
@@ -128,7 +128,7 @@ const portTaken = ({ options: { port } }: Input): Want => ({
   remedy: `find who holds it (ss -ltnp 'sport = :${port}') and stop it, or give the service another port`,
 });
 
-/** While the data that stands there is not the agent's yet, or is being given up. */
+/** The wants while the existing data is not the agent's yet, or is being given up. */
 const beforeSettings = (
   input: Input,
   facts: Facts,
@@ -217,7 +217,7 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
   ];
 };
 
-/** Everything of this stage is this host's alone: it waits neither for roles nor for other services. */
+/** This stage concerns only this host: it waits neither for roles nor for other services. */
 export const serviceWants = (input: Input, facts: Facts, observed: Observed): readonly Want[] => {
   const self = lastKnown(facts.identity)?.value;
   if (self === undefined) {

@@ -1,8 +1,10 @@
 /**
- * A takeover by Orchestrator lets the old writer follow its successor without a word on how often to try again, and the server's
- * own is a minute, or ten times at most: so long it would be away after each loss of its connection. That changes only while
- * replication stands, and a start deletes what was not applied by then (the opening rule in docs/roles.md): so the receiver
- * is stopped first, and the rest applied.
+ * Finds a replica that would be slow to reconnect. A takeover by Orchestrator makes the old writer follow its successor
+ * without retry settings. The server's defaults are a minute between tries, or ten tries at most, so it would be away that
+ * long after each lost connection.
+ *
+ * These settings change only while replication is stopped, and a start deletes the unapplied relay log (the opening rule in
+ * docs/roles.md). So the receiver is stopped first, and the rest is applied.
  */
 import { lastKnown } from '../../../model/reading.ts';
 import { takeover } from './astray.ts';
@@ -17,15 +19,15 @@ const isSlow = ({ present, facts }: FollowInput): boolean => {
   const { io, error, lagSeconds, user } = replication;
   const account = lastKnown(facts.secrets)?.value.credentials['replication']?.username;
   const hasGivenUp = io === 'stopped' && error !== '';
-  // While it applies the rest it receives nothing: that must be short.
+  // The replica receives nothing while it applies the rest, so its lag must be small.
   const isClose = io === 'running' && lagSeconds !== undefined && lagSeconds <= 1;
   return user === account && (hasGivenUp || isClose);
 };
 
-/** Why replication is to be set up anew; undefined where it is not. */
+/** Why replication must be set up again; undefined when it need not be. */
 export const slowToReturn = (follow: FollowInput): string | undefined => {
   const { input, facts, present, decision } = follow;
-  // Only the note tells that nobody else stopped it.
+  // Only the note shows that the agent stopped the receiver, and not somebody else.
   const begun = facts.state.notes[noteKeys.renewal(input.service)]?.['epoch'] === decision.epoch;
   const isBegun = begun && present.server.replication?.io === 'stopped';
   if (!isBegun && (!isSlow(follow) || errantNow(follow).length > 0)) return undefined;

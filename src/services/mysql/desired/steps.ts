@@ -1,4 +1,4 @@
-/** Wants that are one step each, with ids that stay the same from plan to plan. */
+/** Builders for wants that are one step each, with ids that stay the same from plan to plan. */
 import type { RecordEntry } from '../../../failover/record/entries.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { AgentState, EffectRef } from '../../../model/state.ts';
@@ -17,7 +17,7 @@ export const sql = (
   step: { id: `${stage}/sql.run/${subject}`, kind: 'sql.run', target: { socket }, statements, because },
 });
 
-/** `at` in ms since boot: the statements are not begun later. */
+/** Sets a deadline, in ms since boot, after which the statements are not started. */
 export const notAfter = (want: DoWant, at: number): DoWant =>
   want.step.kind === 'sql.run' ? { ...want, step: { ...want.step, notAfter: at } } : want;
 
@@ -39,7 +39,7 @@ export const command = (
   },
 });
 
-/** A file that tells what is so: a roll back of the stage must not put an older one back. */
+/** Writes a file that records a fact. A rollback of the stage must not restore an older version of it. */
 export const write = (
   stage: string,
   path: string,
@@ -79,7 +79,7 @@ export const note = (
   step: { id: `${stage}/state.note/${subject}`, kind: 'state.note', patch: {}, ...content, because },
 });
 
-/** What came of it is noted for the timeline (the follow-up rule in docs/roles.md). */
+/** Has the step's result noted for the failover timeline (the follow-up rule in docs/roles.md). */
 export const effected = (want: DoWant, effect: EffectRef): DoWant => ({
   ...want,
   step: { ...want.step, effect },

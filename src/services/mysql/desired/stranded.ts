@@ -1,6 +1,7 @@
 /**
- * A recovery that finds no successor leaves replication stopped on every replica [R], and nobody starts it when the writer is
- * back. Whom a person stopped stays as it is (the rejoin rule in docs/roles.md).
+ * Finds a replica that a failed recovery left stopped. A recovery that finds no successor stops replication on every replica
+ * [R], and nothing restarts it when the writer is back. A replica that an operator stopped stays stopped (the rejoin rule in
+ * docs/roles.md).
  */
 import { successorOf, unsettled } from '../../../failover/role/evidence.ts';
 import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
@@ -10,7 +11,7 @@ import { takeover } from './astray.ts';
 import { noteKeys } from './role-input.ts';
 import type { FollowInput } from './turn.ts';
 
-/** UID of the newest recovery of the recorded writer, when nobody came of it and the writes are not being moved. */
+/** The UID of the recorded writer's newest recovery, if it found no successor and no takeover is under way. */
 export const fruitlessRecovery = (follow: FollowInput): string | undefined => {
   const { facts, present, decision } = follow;
   const { arbiter } = present.role;
@@ -23,7 +24,7 @@ export const fruitlessRecovery = (follow: FollowInput): string | undefined => {
   return newest === undefined || successorOf(newest) !== undefined ? undefined : newest.uid;
 };
 
-/** Both threads were stopped while its receiver could not reach the writer; a person who came earlier left no such error. */
+/** Both threads were stopped while the receiver could not reach the writer. An earlier manual stop leaves no such error. */
 const wasCutOff = ({ io, sql, error, applierError }: ReplicationState): boolean =>
   io === 'stopped' && sql === 'stopped' && error !== applierError;
 
@@ -32,11 +33,11 @@ export const isWriterOpen = ({ input, present, decision }: FollowInput): boolean
   return told.server === decision.writer.server && told.readOnly === false;
 };
 
-/** `noted`: it is being brought back already, maybe since the recovery before, whose errors are forgotten. */
+/** Also true while a note says that the restart has begun, perhaps after an earlier recovery whose errors are gone. */
 export const isStranded = (follow: FollowInput): boolean => {
   const { input, facts, present } = follow;
   const { replication } = present.server;
-  // An empty note is one that is over.
+  // An empty note means that the condition has ended.
   const noted = facts.state.notes[noteKeys.stranded(input.service)]?.['recovery'] !== undefined;
   const isLeft = replication?.io === 'stopped' && (noted || wasCutOff(replication));
   return isLeft && isWriterOpen(follow);

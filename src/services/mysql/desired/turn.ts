@@ -1,4 +1,4 @@
-/** One look at a server whose role is thought about, and the two wants that every answer to it may need. */
+/** The context of one role decision, and two wants that any outcome of it may need. */
 import type { RoleDecision } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Want } from '../../../model/want.ts';
@@ -32,7 +32,7 @@ export const rewriteMarker = ({ stage, input }: Turn, marker: Marker, because: s
   waitFor('local', 'the marker is read back', ['the data directory'], because),
 ];
 
-/** What is missing, in words, when a role cannot be thought about yet. */
+/** The context of the role decision, or the name of what is still missing. */
 export const turnOf = (
   input: ProfileInput<MysqlOptions>,
   facts: Facts,

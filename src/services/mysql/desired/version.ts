@@ -1,4 +1,4 @@
-/** Servers that a cluster cannot be made of. Pure. */
+/** Refuses server versions that cannot be used in a cluster. Pure. */
 import { isAtLeast } from '../../../lib/version.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import type { Want } from '../../../model/want.ts';

@@ -1,11 +1,11 @@
 /**
- * How writes are kept out and clients sent away (the closing rule in docs/roles.md): statements by rungs, for whoever
- * closes. The first rung may fail where a statement holds its locks; then it is tried again after the second. Pure.
+ * The SQL that fences a server (the closing rule in docs/roles.md), in two steps: set read-only, then disconnect clients.
+ * The first step may fail while a statement holds locks; it is then retried after the second. Pure.
  */
 
 /**
- * Both bound it: lock_wait_timeout counts for each of the two locks that it takes, max_statement_time for all, and ends
- * before whoever closes gives up on the answer.
+ * Two timeouts apply. lock_wait_timeout counts for each of the two locks that the statement takes. max_statement_time covers
+ * the whole statement, and expires before the caller gives up on the answer.
  */
 const mariadbReadOnly = [
   'SET SESSION lock_wait_timeout = 1',
@@ -14,8 +14,8 @@ const mariadbReadOnly = [
 ];
 
 /**
- * Everybody is a client but the server's own threads and replicas: these write nothing, and still fetch what was
- * committed. One statement, because a connection that ends by itself meanwhile must not end the rest.
+ * Kills every connection except the server's own threads and replicas, which write nothing and can still fetch what was
+ * committed. It is one statement, so that a connection that ends by itself meanwhile does not abort the rest.
  */
 const mariadbKill = `BEGIN NOT ATOMIC
   DECLARE done INT DEFAULT 0;
@@ -33,7 +33,7 @@ const mariadbKill = `BEGIN NOT ATOMIC
   CLOSE clients;
 END`;
 
-/** Ends the connections of all who may not administer connections, replicas' too: those come again after a second. */
+/** offline_mode disconnects all who may not administer connections. That includes replicas, which return in a second. */
 const [offline, online] = ['SET GLOBAL offline_mode = 1', 'SET GLOBAL offline_mode = 0'];
 
 const mysqlReadOnly = ['SET SESSION lock_wait_timeout = 1', 'SET GLOBAL super_read_only = 1'];
@@ -44,8 +44,9 @@ export const closing = {
 } as const;
 
 /**
- * The same as one list, which ends at its first error: clients go first, because one that holds locks would keep them
- * there. Semi-sync ends last: whoever waits for a replica must lose its connection, not be told that its rows are safe.
+ * The same as one list, which stops at its first error. Clients are disconnected first, because one that holds locks would
+ * block read_only. Semi-sync is turned off last: a client that waits for a replica must lose its connection, not be told
+ * that its rows are safe.
  */
 export const close = {
   mariadb: [
@@ -55,6 +56,6 @@ export const close = {
     mariadbKill,
     'SET GLOBAL rpl_semi_sync_master_enabled = 0',
   ],
-  // Nobody comes in before it is closed.
+  // No client can connect until the server is read-only.
   mysql: [offline, ...mysqlReadOnly, online],
 } as const;

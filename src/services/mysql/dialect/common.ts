@@ -1,4 +1,4 @@
-/** What both dialects share. Pure. */
+/** Settings and helpers that MariaDB and MySQL share. Pure. */
 import type { SettingsInput } from './dialect.ts';
 
 /** Settings that every server of a cluster has, whatever its dialect. */
@@ -7,7 +7,7 @@ export const common = (input: SettingsInput): readonly (readonly [string, string
   ['socket', input.options.socket],
   ['port', String(input.options.port)],
   ['bind_address', input.options.bind],
-  // Every server boots closed; it is its own agent that opens it (the closing rule in docs/roles.md).
+  // Every server starts read-only; only its own agent opens it (the closing rule in docs/roles.md).
   ['read_only', 'ON'],
   ...(input.networking ? [] : ([['skip_networking', 'ON']] as const)),
   ...(input.serverId === undefined ? [] : ([['server_id', String(input.serverId)]] as const)),
@@ -16,7 +16,7 @@ export const common = (input: SettingsInput): readonly (readonly [string, string
   // A base name of its own: by default the files are named after the host, and a renamed host would lose them.
   ['log_bin', 'binlog'],
   ['relay_log', 'relay'],
-  // Distributions let them expire. Their agent removes them, once nobody needs them (expiry.ts).
+  // Distributions set an expiry. The agent purges binary logs instead, once nobody needs them (expiry.ts).
   ['binlog_expire_logs_seconds', '0'],
   ['sync_binlog', '1'],
   ['innodb_flush_log_at_trx_commit', '1'],
@@ -25,7 +25,7 @@ export const common = (input: SettingsInput): readonly (readonly [string, string
   ['innodb_buffer_pool_size', String(input.bufferPoolBytes)],
 ];
 
-/** A comparison of two texts; undefined when one of them cannot be read. */
+/** Parses two texts and compares them; undefined when one cannot be parsed. */
 export const pair = <T, R>(
   parse: (text: string) => T | undefined,
   own: string,

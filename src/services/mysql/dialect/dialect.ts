@@ -1,16 +1,16 @@
-/** What differs between MariaDB and MySQL, behind one interface. Pure: statements and how their answers are read. */
+/** The interface that hides the differences between MariaDB and MySQL: SQL statements and the parsing of results. Pure. */
 import type { Row } from '../../../host/sql/port.ts';
 import type { Credential, Text } from '../../../model/secret.ts';
 import type { DialectName, ReplicationState, ServerState, SourceLogs } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 
-/** The settings of one server, by what they depend on. */
+/** What the settings of one server depend on. */
 export interface SettingsInput {
   readonly options: MysqlOptions;
   /** Private address, known to the others. */
   readonly address: string;
   readonly serverId: number | undefined;
-  /** False while the role is undecided: a blank server listens to nobody. */
+  /** False while the role is undecided: a blank server does not listen on the network. */
   readonly networking: boolean;
   readonly bufferPoolBytes: number;
 }
@@ -21,7 +21,7 @@ export interface Source {
   readonly credential: Credential;
 }
 
-/** The part of the state that comes from the first question; the tables of the agent are asked after it. */
+/** The part of the state that the first queries return. The agent's own tables are queried after them. */
 export type ServerBase = Omit<ServerState, 'identity' | 'accounts'>;
 
 export type AccountPurpose = 'orchestrator' | 'replication' | 'monitor';
@@ -33,14 +33,14 @@ export interface Dialect {
   readonly unit: string;
   /** Where the agent's settings go; its directory is made when the package has not made it yet. */
   readonly configPath: string;
-  /** Sections around and beside the settings. */
+  /** Builds the option file: the settings lines in their section, and any other sections. */
   readonly config: (lines: readonly string[]) => string;
   readonly unitPath: string;
   /** A drop-in for the package's unit, or a whole unit where the package has none. */
   readonly unitText: (input: { options: MysqlOptions; markerPath: string }) => string;
-  /** Closes a server at its start: arguments, and statements that run before anybody gets in. */
+  /** What makes a server start read-only: command-line options, and SQL that runs before any client connects. */
   readonly closed: { readonly options: readonly string[]; readonly sql: string };
-  /** Lines after all others, which the next start takes up: none is made for them. */
+  /** Option lines that come after all others. They take effect at the next start, and cause no restart. */
   readonly lastSettings: readonly string[];
   readonly settings: (input: SettingsInput) => readonly (readonly [key: string, value: string])[];
   /** Makes the system tables in an empty directory, as the server's own user. */
@@ -49,48 +49,48 @@ export interface Dialect {
   readonly initialSql: string;
   /** Files that the agent itself writes into new data. */
   readonly ownFiles: (server: string) => readonly { readonly name: string; readonly content: string }[];
-  /** Questions for `readServer`, in order. */
+  /** The queries for `readServer`, in order. */
   readonly questions: readonly Text[];
   readonly readServer: (answers: readonly (readonly Row[])[]) => ServerBase;
   readonly replicationQuestion: Text;
-  /** `answers`: those to `questions`. */
+  /** `answers`: the results of `questions`. */
   readonly readReplication: (
     rows: readonly Row[],
     answers: readonly (readonly Row[])[],
   ) => ReplicationState | undefined;
-  /** Whether the binary logs hold all that was ever written; the login of the checks may ask it. */
+  /** Asks whether the binary logs hold everything that was ever written. The monitor account may run it. */
   readonly logsQuestion: Text;
   /** Undefined when the answer does not tell. */
   readonly readLogs: (rows: readonly Row[]) => SourceLogs | undefined;
-  /** Lets writes in. */
+  /** Makes the server writable. */
   readonly open: readonly Text[];
-  /** Ends the connections of clients and keeps writes out; 1 s at most for the locks of others. */
+  /** Disconnects clients and makes the server read-only. Waits at most 1 s for other sessions' locks. */
   readonly close: readonly Text[];
-  /** The same by rungs, for whoever closes step by step: keep writes out, then end the connections of clients. */
+  /** The same in two steps, for callers that run them separately: set read-only, then disconnect clients. */
   readonly closing: readonly (readonly string[])[];
-  /** Switches the source side of semi-synchronous replication: on only where writes are let in (the rejoin rule). */
+  /** Switches the source side of semi-synchronous replication. It is on only on the writer (the rejoin rule). */
   readonly semiSync: (on: boolean) => readonly Text[];
   readonly forget: (variables: readonly string[]) => readonly Text[];
-  /** Replicates from a source by GTID; `demoted`: this server wrote before; `version`: its own, as it says it. */
+  /** Replicates from a source by GTID. `demoted`: this server was a writer. `version`: this server's version string. */
   readonly follow: (source: Source, demoted: boolean, version: string) => readonly Text[];
-  /** Gives replication that stands still another account, and leaves source and position as they are. */
+  /** Changes the account of stopped replication, and keeps its source and position. */
   readonly login: (credential: Credential) => readonly Text[];
-  /** For a server that has executed no GTID: one that stands for all its data, and that no binary log holds. */
+  /** Gives a server without GTIDs one that represents all of its data and is in no binary log. */
   readonly baseline: (serverId: number) => readonly Text[];
   readonly startReplication: readonly Text[];
   readonly stopReplication: readonly Text[];
   readonly resetReplication: readonly Text[];
   /**
-   * The next step to have all applied that was received, and no more received; empty when the applier only needs time.
-   * Asked again after each step: where the applier stands is known once nothing moves it.
+   * The next step to stop receiving and apply everything received; empty when the applier only needs time. Called again
+   * after each step, because the applier's position is reliable only once it has stopped moving.
    */
   readonly applyReceived: (replication: ReplicationState) => readonly Text[];
   readonly grants: (purpose: AccountPurpose) => readonly { readonly on: string; readonly what: string }[];
-  /** What this server has that the writer has not; undefined when one of the texts cannot be read (the rejoin rule). */
+  /** The GTIDs that this server has and the writer lacks; undefined when a set cannot be parsed (the rejoin rule). */
   readonly errant: (own: string, writers: string) => readonly string[] | undefined;
-  /** One of these for people, with all of its kind as far as the two texts tell. */
+  /** Describes an errant GTID for messages, with the related ones that the two sets show. */
   readonly nameErrant: (gtid: string, own: string, writers: string) => string;
-  /** Whether one of these was made on that server itself; `serverIds`: those that it has had. */
+  /** Whether a GTID originated on that server. `serverIds`: the ids that the server has had. */
   readonly madeBy: (gtid: string, server: string, serverIds: readonly number[]) => boolean;
   /** By how many transactions this server is behind; undefined as above. */
   readonly behind: (own: string, writers: string) => number | undefined;

@@ -1,4 +1,4 @@
-/** Which dialect a host has. */
+/** Chooses a host's dialect: MariaDB or MySQL. */
 import type { DialectName } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import type { Dialect } from './dialect.ts';
@@ -8,8 +8,8 @@ import { mysql } from './mysql.ts';
 export const dialects: { readonly [name in DialectName]: Dialect } = { mariadb, mysql };
 
 /**
- * What the configuration says, else what is installed, else what `packages` would install, else MariaDB. Only MariaDB's program
- * is asked for: its package also brings a /usr/sbin/mysqld.
+ * The configured dialect, else the installed one, else what `packages` would install, else MariaDB. MariaDB's binary is
+ * checked first, because its package also installs a /usr/sbin/mysqld.
  */
 export const chooseDialect = (
   configured: MysqlOptions['dialect'],

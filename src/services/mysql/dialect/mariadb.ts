@@ -1,4 +1,4 @@
-/** MariaDB 10.11 and later. */
+/** The settings and SQL for MariaDB 10.11 and later. */
 import { dirname } from 'node:path';
 import type { Row } from '../../../host/sql/port.ts';
 import { isBefore } from '../../../lib/version.ts';
@@ -16,7 +16,7 @@ const settings = (input: SettingsInput): readonly (readonly [string, string])[] 
   ['gtid_strict_mode', 'ON'],
   ['log_slave_updates', 'ON'],
   ['slave_net_timeout', '4'],
-  // Images and other files say otherwise; then it would stand still after each start.
+  // Images and other option files may turn this on; replication would then stay stopped after each start.
   ['skip_slave_start', 'OFF'],
   ['binlog_format', 'ROW'],
   // A file system's own directory is no database.
@@ -43,7 +43,7 @@ const questions: readonly Text[] = [
   ],
 ];
 
-/** Before 10.11 SUPER writes in spite of read_only, too. */
+/** Before 10.11 the SUPER privilege also bypasses read_only. */
 const bypassing = (rows: readonly Row[] = [], version: string): readonly Row[] =>
   rows.filter((row) => text(row, 'privilege') !== 'SUPER' || isBefore(version, 10, 11));
 
@@ -87,9 +87,8 @@ const readReplication: Dialect['readReplication'] = (rows, answers) => {
 };
 
 /**
- * With both threads stopped and GTIDs in use, START SLAVE deletes the relay log, also of the applier alone. By file and
- * position it is kept. The source's position goes with it: without it a restart in between would skip what was not
- * applied.
+ * With both threads stopped and GTIDs in use, START SLAVE deletes the relay log, even for the applier alone. Switching to
+ * file and position keeps it. The source's position is set too; otherwise a restart in between would skip unapplied events.
  */
 const keepRelay = ({ file, position, sourceFile, sourcePosition }: RelayPosition): Text => [
   `CHANGE MASTER TO RELAY_LOG_FILE='${encodeText(file, 'sql')}', RELAY_LOG_POS=${position}, `,
@@ -103,13 +102,13 @@ const readLogs = (rows: readonly Row[]): SourceLogs | undefined => {
 };
 
 const applyReceived = ({ io, sql, relay }: ReplicationState): readonly Text[] => {
-  // Started after a look, the applier could be the only thread by then: so the receiver is stopped first.
+  // The receiver is stopped first. Otherwise it could stop unseen, and starting the applier would delete the relay log.
   if (io !== 'stopped') return [['STOP SLAVE IO_THREAD']];
   if (sql !== 'stopped') return [];
   return [...(relay === undefined ? [] : [keepRelay(relay)]), ['START SLAVE SQL_THREAD']];
 };
 
-/** From 10.10 on CHANGE MASTER itself makes the position of what the server wrote. */
+/** From 10.10 on, CHANGE MASTER can derive the replica position from what the server wrote itself. */
 const knowsDemotion = (version: string): boolean => !isBefore(version, 10, 10);
 
 const follow: Dialect['follow'] = ({ address, port, credential }, demoted, version) => [
@@ -170,7 +169,7 @@ export const mariadb: Dialect = {
   configPath: '/etc/mysql/mariadb.conf.d/zz-hostkeel.cnf',
   config: (lines) =>
     [
-      // Installing the package would make a database of its own in the data directory, before it is known whose that is.
+      // Keeps the package's installation from creating a database in the data directory before its owner is known.
       '[mariadb-install-db]',
       'srcdir = /nonexistent',
       '',
@@ -192,7 +191,7 @@ export const mariadb: Dialect = {
     '--skip-name-resolve',
     '--skip-test-db',
     `--datadir=${dataDirectory}`,
-    // Temporary tables are named by process id only, and /tmp is everybody's.
+    // Temporary tables are named by process id only, and /tmp is shared.
     `--tmpdir=${dirname(dataDirectory)}`,
   ],
   initialSql: '',
@@ -210,10 +209,10 @@ export const mariadb: Dialect = {
   forget: () => [],
   follow,
   login,
-  // A former replica knows where it stands, though it may have logged none of it.
+  // A former replica keeps its position, even if it logged none of those transactions.
   baseline: (serverId) => [
     [`SET @baseline = COALESCE(NULLIF(@@global.gtid_slave_pos, ''), '0-${serverId}-1')`],
-    // Apart: a global variable that is read in this statement deadlocks the whole server.
+    // A separate statement: reading a global variable in this one deadlocks the whole server.
     ['SET GLOBAL gtid_binlog_state = @baseline'],
   ],
   startReplication: [['START SLAVE']],

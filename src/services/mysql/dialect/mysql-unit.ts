@@ -1,8 +1,8 @@
-/** The unit of a MySQL whose package has none, or whose package's unit would start on any data. */
+/** The systemd unit for MySQL, whose package has none, or has one that would start on any data. */
 import { sandbox } from '../../common/sandbox.ts';
 import type { MysqlOptions } from '../options.ts';
 
-/** A whole unit below /etc, so that one from a package does not count. Restarted when it dies: it boots closed. */
+/** A complete unit in /etc, which overrides the package's. It restarts a crashed server, which comes up read-only. */
 export const mysqlUnit = ({
   options,
   markerPath,

@@ -1,4 +1,4 @@
-/** MySQL 8.0.26 and later, 8.4, 9.x: the names that all of them know. */
+/** The settings and SQL for MySQL 8.0.26 and later, 8.4 and 9.x, using only names that all of them know. */
 import { dirname } from 'node:path';
 import type { Row } from '../../../host/sql/port.ts';
 import { countSet, formatSet, parseGtidSet, subtractSets } from '../../../lib/gtid-set.ts';
@@ -18,7 +18,7 @@ const settings = (input: SettingsInput): readonly (readonly [string, string])[] 
   ['enforce_gtid_consistency', 'ON'],
   ['log_replica_updates', 'ON'],
   ['replica_net_timeout', '4'],
-  // Images and other files say otherwise; then it would stand still after each start.
+  // Images and other option files may turn this on; replication would then stay stopped after each start.
   ['skip_replica_start', 'OFF'],
   // ROW is the only format that 9.x leaves a choice about without a warning; naming it there is one.
   ['loose_binlog_format', 'ROW'],
@@ -91,12 +91,12 @@ const readReplication: Dialect['readReplication'] = (rows) => {
     error: text(row, 'Last_IO_Error') || text(row, 'Last_SQL_Error'),
     applierError: text(row, 'Last_SQL_Error'),
     received: mysqlReceived(row),
-    // From 8.4 on it gives up after ten tries unless told otherwise; before, after a day.
+    // By default the replica gives up after ten tries from 8.4 on, and after a day in earlier versions.
     persistent: number(row, 'Connect_Retry') <= 1 && number(row, 'Source_Retry_Count') >= 86_400,
   };
 };
 
-/** What was executed and stands in no binary log. */
+/** gtid_purged lists the transactions that were executed but are in no binary log. */
 const readLogs = (rows: readonly Row[]): SourceLogs | undefined => {
   const purged = rows[0]?.['purged'];
   return typeof purged !== 'string' ? undefined : purged.trim() === '' ? 'whole' : 'cut';
@@ -138,7 +138,7 @@ const grants: { readonly [purpose in AccountPurpose]: readonly { on: string; wha
     { on: 'hostkeel.*', what: 'SELECT' },
   ],
   replication: [
-    // Copies of its data are taken with this login, too.
+    // New members also clone the data with this login.
     { on: '*.*', what: 'REPLICATION SLAVE, BACKUP_ADMIN' },
   ],
   monitor: [
@@ -165,10 +165,10 @@ export const mysql: Dialect = {
   unitText: mysqlUnit,
   closed: {
     options: ['--read-only=ON', '--super-read-only=ON'],
-    // What SET PERSIST left wins over the command line, and is set before this runs.
+    // A value from SET PERSIST overrides the command line. This statement runs after it is applied.
     sql: 'SET GLOBAL super_read_only = ON;\n',
   },
-  // New members copy its data by it. A server without it says so and starts, but loads none that are named later.
+  // New members clone the data with it. If it is missing, the server warns and starts, but loads no plugin named later.
   lastSettings: ['plugin_load_add = mysql_clone.so'],
   settings,
   initialise: (dataDirectory, sqlFile) => [
@@ -179,8 +179,8 @@ export const mysql: Dialect = {
     `--init-file=${sqlFile}`,
     `--tmpdir=${dirname(dataDirectory)}`,
   ],
-  // Root has no password to be stolen: the system's root, over the socket, is the only one. `insecure` holds only
-  // until this ran, and nothing listens meanwhile.
+  // root has no password to steal: only the system's root can log in, over the socket. `insecure` applies only until this
+  // has run, and the server does not listen meanwhile.
   initialSql: [
     "INSTALL PLUGIN auth_socket SONAME 'auth_socket.so';",
     "ALTER USER 'root'@'localhost' IDENTIFIED WITH auth_socket;",
@@ -193,7 +193,7 @@ export const mysql: Dialect = {
   readReplication,
   logsQuestion: ['SELECT @@global.gtid_purged AS purged'],
   readLogs,
-  // A closing that was cut off leaves it offline.
+  // An interrupted closing may have left the server in offline_mode.
   open: [['SET GLOBAL offline_mode = 0'], ['SET GLOBAL super_read_only = 0'], ['SET GLOBAL read_only = 0']],
   close: close.mysql.map((statement) => [statement]),
   closing: closing.mysql,

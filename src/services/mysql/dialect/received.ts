@@ -1,4 +1,6 @@
-/** Whether all that a replica received is applied (the opening rule in docs/roles.md), from the status of replication. Pure. */
+/**
+ * Reads from the replication status whether a replica has applied all it received (the opening rule in docs/roles.md). Pure.
+ */
 import type { Row } from '../../../host/sql/port.ts';
 import { parseGtidSet, subtractSets } from '../../../lib/gtid-set.ts';
 import { isApplied, parseBinlogState } from '../gtid/mariadb-state.ts';
@@ -13,8 +15,9 @@ const told = (applied: boolean | undefined): Received =>
 const mayReceive = (io: string): boolean => thread(io) !== 'stopped';
 
 /**
- * By GTID: positions cannot be trusted, because after a CHANGE MASTER that names some they show those, applied or not.
- * `server`: its own answers. A server forgets the received GTID when it is started, and cuts its relay log to what was applied: then positions hold.
+ * Compares GTIDs, because positions are unreliable: after a CHANGE MASTER that names positions, the status shows those
+ * whether applied or not. A restarted server forgets the received GTID and cuts its relay log to what was applied; positions
+ * are then reliable. `server` is the row with the server's own variables.
  */
 export const mariadbReceived = (row: Row, server: Row | undefined): Received => {
   if (mayReceive(text(row, 'Slave_IO_Running'))) return 'pending';
@@ -37,7 +40,7 @@ export const mysqlReceived = (row: Row): Received => {
   return told(pair(parseGtidSet, received, executed, (a, b) => subtractSets(a, b).size === 0));
 };
 
-/** Undefined where the applier alone goes on by itself: with GTIDs MariaDB's begins with an empty relay log. */
+/** Where the applier must resume; undefined when it can do so by itself. With GTIDs, MariaDB would empty the relay log. */
 export const mariadbRelay = (row: Row): RelayPosition | undefined => {
   const file = text(row, 'Relay_Log_File');
   if (text(row, 'Using_Gtid') === 'No' || file === '') return undefined;

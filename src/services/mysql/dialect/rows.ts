@@ -1,4 +1,4 @@
-/** Reads columns of answers: servers differ in how they write booleans and in the case of names. Pure. */
+/** Reads columns of query results. Servers differ in how they write booleans and in the case of names. Pure. */
 
 import type { Row } from '../../../host/sql/port.ts';
 import { meansOpen } from '../../../model/read-only.ts';
@@ -15,11 +15,11 @@ export const number = (row: Row | undefined, column: string): number => Number(t
 export const flag = (row: Row | undefined, column: string): boolean =>
   /^(1|ON|YES)$/i.test(text(row, column));
 
-/** Of read_only: from MariaDB 12 on it is a text, and all but OFF close. */
+/** Reads read_only. From MariaDB 12 on it is a text, and every value but OFF means read-only. */
 export const isClosed = (row: Row | undefined, column: string): boolean =>
   flag(row, column) || text(row, column).startsWith('NO_LOCK');
 
-/** Not the opposite: a server that does not say is neither. */
+/** Not the opposite of `isClosed`: a server that gives no value is neither open nor closed. */
 export const saysOpen = (row: Row | undefined, column: string): boolean => meansOpen(text(row, column));
 
 /** A column of every row. */

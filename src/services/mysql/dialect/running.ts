@@ -1,10 +1,10 @@
-/** What a running server uses, and who said so, in each dialect's words. Pure. */
+/** Queries the variables of a running server and the source of each value, in both dialects. Pure. */
 import type { Row } from '../../../host/sql/port.ts';
 import { encodeText, type Text } from '../../../model/secret.ts';
 import type { DialectName } from '../observed.ts';
 import { text } from './rows.ts';
 
-/** `default`: nobody that the server knows of. `server`: it chose the value itself. */
+/** `default`: the server knows of no source. `server`: the server chose the value itself. */
 export type Source =
   | { readonly kind: 'file'; readonly path: string }
   | { readonly kind: 'persisted' | 'command-line' | 'statement' | 'server' | 'default' };

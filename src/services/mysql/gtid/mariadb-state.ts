@@ -1,4 +1,4 @@
-/** MariaDB's binary log state: the last sequence number for each (domain, server). Pure. */
+/** Parses and compares MariaDB's binary log state: the last sequence number for each (domain, server). Pure. */
 
 /** `domain-server` → sequence number. */
 export type BinlogState = ReadonlyMap<string, number>;
@@ -26,10 +26,10 @@ export const beyond = (own: BinlogState, other: BinlogState): readonly string[] 
     .toSorted();
 
 /**
- * One that `beyond` named, with those before it that `other` lacks as well. Two states tell only the last of each server.
- * But in each domain sequence numbers go up by one whoever writes, and who has one transaction has all before it: so both
- * have the same up to the last that they share. What comes after it is counted where no other server wrote in between; else
- * there is only a bound.
+ * Describes a GTID from `beyond`, with the earlier ones that `other` lacks too. A state lists only each server's last GTID.
+ * But within a domain the sequence goes up by one whichever server writes, and a server that has a transaction has all
+ * earlier ones. So both agree up to their last shared one. The rest is counted exactly if no other server wrote in between;
+ * otherwise there is only an upper bound.
  */
 export const nameBeyond = (last: string, own: BinlogState, other: BinlogState): string => {
   const key = last.slice(0, last.lastIndexOf('-'));
@@ -38,7 +38,7 @@ export const nameBeyond = (last: string, own: BinlogState, other: BinlogState): 
   const ofDomain = [...own].filter(([name]) => name.startsWith(domain));
   const shared = Math.max(...ofDomain.map(([name, n]) => Math.min(n, other.get(name) ?? 0)));
   const isAlone = ofDomain.every(([name, n]) => name === key || n <= shared);
-  // Who skipped some by hand has later ones all the same.
+  // A server on which transactions were skipped by hand still has later ones.
   const before = sequence - 1 - (shared < sequence ? shared : (other.get(key) ?? 0));
   if (before === 0) return last;
   return isAlone && shared > 0 && shared < sequence
@@ -56,8 +56,8 @@ const highestOf = (state: BinlogState): ReadonlyMap<string, number> => {
 };
 
 /**
- * What of `other` lies before the end of `own`, and is not named there: that server wrote last while a backup was made. All of it is in the
- * data, but whoever compares the two states takes it for missing.
+ * The GTIDs of `other` that precede the end of `own` but are not listed in it: that server wrote its last one while a backup
+ * was made. The data has them, but a comparison of the two states reports them as missing.
  */
 export const unnamedIn = (own: BinlogState, other: BinlogState): readonly string[] => {
   const reached = highestOf(own);
@@ -80,9 +80,9 @@ export const countBehind = (own: BinlogState, other: BinlogState): number => {
 };
 
 /**
- * Whether `received` is all executed, by the position of the applier. That lacks what the server wrote itself, which a
- * receiver that begins after it shows as received: this alone is looked up in `executed`. Not the higher number of the two: a
- * transaction of its own may have the number of one that is still to be applied.
+ * Whether everything in `received` is applied, by the applier's position. That position lacks the server's own transactions,
+ * which a receiver that starts after them shows as received. Only those are looked up in `executed`. Taking the higher of
+ * the two numbers would be wrong: an own transaction may have the number of one that is not applied yet.
  */
 export const isApplied = (
   received: BinlogState,
