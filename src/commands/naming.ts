@@ -4,7 +4,7 @@ import { type HostNames, withNames } from '../membership/names.ts';
 import { askDaemon } from './daemon-client.ts';
 
 /** Empty if the daemon does not answer. The command itself then says why. */
-const askNames = async ({ paths, signal }: CommandContext): Promise<HostNames> => {
+export const askNames = async ({ paths, signal }: CommandContext): Promise<HostNames> => {
   const answer = await askDaemon(paths, 'GET', '/names', { signal, deadlineMs: 3_000 }).catch(
     () => undefined,
   );

@@ -3,13 +3,15 @@ import { type Command, emit } from '../cli/command.ts';
 import { type PeersReport, peersText } from '../report/peers.ts';
 import { styled } from '../report/style.ts';
 import { needDaemon } from './daemon-client.ts';
+import { askNames } from './naming.ts';
 
 export const command: Command = {
   usage: [''],
   options: [],
   run: async (ctx) => {
     const report = (await needDaemon(ctx.paths, 'GET', '/peers', { signal: ctx.signal })) as PeersReport;
-    emit(ctx, report, () => peersText(report, styled(ctx.colour)));
+    const names = ctx.format === 'json' ? {} : await askNames(ctx);
+    emit(ctx, report, () => peersText(report, styled(ctx.colour), names));
     return 'ok';
   },
 };

@@ -4,6 +4,7 @@ import { clusterPause } from '../failover/recovery/pause.ts';
 import { columns } from '../lib/columns.ts';
 import { showDuration } from '../lib/quantity.ts';
 import { newestVoters } from '../membership/listed.ts';
+import type { HostNames } from '../membership/names.ts';
 import type { Facts } from '../model/facts.ts';
 import type { PeerAnswer, PeerStatus } from '../model/peer.ts';
 import { lastKnown } from '../model/reading.ts';
@@ -96,7 +97,11 @@ export const peerLines = (report: PeersReport, style: Style, indent = 0): readon
     indent,
   );
 
-export const peersText = (report: PeersReport, style: Style): string => {
+export const peersText = (told: PeersReport, style: Style, names: HostNames = {}): string => {
+  const report = {
+    ...told,
+    peers: told.peers.map((p) => ({ ...p, instance: names[p.instance] ?? p.instance })),
+  };
   if (report.peers.length === 0) return 'no peers: this host is alone, or the members are not known yet\n';
   const heard = report.peers.filter((p) => p.heard).length;
   const paused = clusterPauseLines(report.clusterPause, style);

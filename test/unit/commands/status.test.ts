@@ -78,5 +78,6 @@ it('a verb speaks of hosts by their names, and its JSON by their ids', async () 
   const control = controlSample({ drill: async () => drillReport({ kind: 'refuse', reasons }) });
   await host.daemon(controlRoutes(viewSample({ names: () => ({ 'i-0b': 'orders-2' }) }), control));
   expect((await host.agent(['drill'])).stdout).toContain('orders-2 (10.77.0.12) is paused');
+  expect((await host.agent(['peers'])).stdout).toMatch(/^ {2}orders-2 +10\.77\.0\.12 /m);
   expect((await host.agent(['drill', '--format', 'json'])).stdout).toContain('i-0b (10.77.0.12) is paused');
 });
