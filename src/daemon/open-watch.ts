@@ -1,5 +1,5 @@
 /**
- * Polls every P whether this host's server is open. Somebody else may open it between two passes, or while a pass hangs. The
+ * Polls each second whether this host's server is open. Somebody else may open it between two passes, or while a pass hangs. The
  * time that it may stay open without an epoch runs from then (the closing rule in docs/roles.md).
  */
 import type { Clock } from '../host/clock/port.ts';

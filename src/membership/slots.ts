@@ -2,7 +2,7 @@
  * Decides this host's slot: its server's number in an ensemble. A slot is claimed create-only, and belongs to a data volume.
  * Invariants:
  * - A slot has one holder in each epoch, because only one create succeeds.
- * - The next epoch is claimed only once the previous holder is proved gone, or by that holder with another volume.
+ * - The next epoch is claimed only once the previous holder is proved gone, or by that holder with another volume or address.
  * - A volume that ever held a slot takes no other.
  * - A host acts only on the newest epoch of its slot.
  * - Blank data takes over a slot only while the other servers are serving.

@@ -20,7 +20,7 @@ const settings = (input: SettingsInput): readonly (readonly [string, string])[] 
   ['replica_net_timeout', '4'],
   // Images and other option files may turn this on; replication would then stay stopped after each start.
   ['skip_replica_start', 'OFF'],
-  // ROW is the only format that 9.x leaves a choice about without a warning; naming it there is one.
+  // The option is deprecated since 8.0.34: `loose_` lets a release start that has dropped it.
   ['loose_binlog_format', 'ROW'],
   // The X protocol would be one more door that read_only says nothing about.
   ['loose_mysqlx', 'OFF'],
