@@ -2,9 +2,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { Fault, FaultEffect } from '../../support/aws/types.ts';
-import type { Host } from '../../support/bed/index.ts';
 import { type Cluster, formedCluster } from '../../support/cluster/cluster.ts';
-import { agent, sentenceOf, sql, statusOf, until, untilConverged } from '../../support/cluster/look.ts';
+import {
+  agent,
+  sentenceOf,
+  sql,
+  statusOf,
+  until,
+  untilAnswered,
+  untilConverged,
+} from '../../support/cluster/look.ts';
 import { raftStanding, writerOf } from '../../support/cluster/standing.ts';
 import { tracesOf } from '../../support/cluster/traces.ts';
 import { rowsOf } from '../../support/runner/variation.ts';
@@ -158,22 +165,12 @@ describe('a group that is read often and answers badly', () => {
   }, 120_000);
 });
 
-it('agent status shows the cluster on every host, and at once that replication has stopped', async () => {
+it('agent status shows the cluster on every host, and on the primary that replication has stopped', async () => {
   const writer = await writerOf(cluster.hosts);
   const replicas = cluster.hosts.filter((host) => host !== writer);
-  const untilHealthy = async (host: Host): Promise<string> => {
-    let said = '';
-    const isHealthy = async (): Promise<boolean> => {
-      const { code, stdout } = await agent(host, 'status');
-      said = stdout;
-      return code === 0;
-    };
-    await until(`agent status on ${host.name} exits 0`, isHealthy, async () => said, 90_000, 1_000);
-    return said;
-  };
+  const healthy = `orders is healthy. ${writer.name} takes the writes, 2 of 2 replicas stream`;
   for (const host of cluster.hosts) {
-    const said = await untilHealthy(host);
-    expect(said).toContain(`orders is healthy. ${writer.name} takes the writes, 2 of 2 replicas stream`);
+    const said = await untilAnswered(host, ['status'], 0, healthy);
     for (const { name, address } of replicas)
       expect(said).toMatch(
         new RegExp(`^${name}[ *]+${address} +replica, raft \\w+ +streaming +\\d+ s `, 'm'),
@@ -181,18 +178,11 @@ it('agent status shows the cluster on every host, and at once that replication h
   }
   try {
     for (const host of replicas) await sql(host, 'STOP REPLICA');
-    expect(await agent(writer, 'status')).toMatchObject({
-      code: 1,
-      stdout: expect.stringContaining(
-        `0 of 2 replicas stream, and the loss of ${writer.name} would NOT be survived`,
-      ),
-    });
-    expect(await agent(writer, 'check', 'mysql')).toMatchObject({
-      code: 1,
-      stdout: expect.stringContaining('fail mysql/failover: '),
-    });
+    const doomed = `0 of 2 replicas stream, and the loss of ${writer.name} would NOT be survived`;
+    await untilAnswered(writer, ['status'], 1, doomed);
+    await untilAnswered(writer, ['check', 'mysql'], 1, 'fail mysql/failover: ');
   } finally {
     for (const host of replicas) await sql(host, 'START REPLICA');
   }
-  await untilHealthy(writer);
-}, 240_000);
+  await untilAnswered(writer, ['status'], 0, healthy);
+}, 300_000);

@@ -92,7 +92,7 @@ describe('a writer that is terminated while nobody recovers', () => {
     await loseWithRowsOn(loss, most, less);
     const { instanceId: gone = '' } = before;
 
-    const missing = new RegExp(`EC2 does not say that ${gone} .* is stopped or terminated`);
+    const missing = new RegExp(`EC2 does not say that ${before.name} .* is stopped or terminated`);
     const planned = async (): Promise<string> => (await promote(most, '--dry-run')).stdout;
     await until(
       'only EC2 has not said yet that it is gone',
@@ -101,13 +101,13 @@ describe('a writer that is terminated while nobody recovers', () => {
     );
     expect(await promote(most, '--yes')).toMatchObject({ code: 4, stdout: expect.stringMatching(missing) });
     await aws.world.terminate(gone);
-    const lacks = new RegExp(`this server lacks \\d.*, which ${most.instanceId} .* has`);
+    const lacks = new RegExp(`this server lacks \\d.*, which ${most.name} .* has`);
     expect(await promote(less, '--yes')).toMatchObject({ code: 4, stdout: expect.stringMatching(lacks) });
     expect((await topEpoch(aws)).epoch).toBe(epoch);
 
     const at = Date.now();
     const promoted = await promote(most, '--yes');
-    const done = `${most.instanceId} is the writer of epoch ${epoch + 1}`;
+    const done = `${most.name} is the writer of epoch ${epoch + 1}`;
     expect(promoted).toMatchObject({ code: 0, stdout: expect.stringContaining(done) });
     await load.untilAcknowledged(at, [most]);
     await until(

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { PeerStatus } from '../../../src/model/peer.ts';
 import type { Host } from '../../support/bed/index.ts';
-import { agent, until } from '../../support/cluster/look.ts';
+import { agent, sql, until } from '../../support/cluster/look.ts';
 import { isClosedAtStart, openEverywhere } from '../../support/cluster/opening.ts';
 import { signalServer } from '../../support/cluster/server.ts';
 import { type Loss, Losses } from '../../support/failover/loss.ts';
@@ -102,6 +102,9 @@ describe('a writer', () => {
     const { before, others, load, cluster } = loss;
     await sh(before, 'systemctl mask --runtime --now hostkeel-close');
     await untilSaid(before, /hostkeel-close\.service is masked/, 'status');
+    // Status tells of the unit before the lease has run out, and an agent that is stopped until then closes nothing.
+    const readOnly = () => sql(before, 'SELECT @@read_only');
+    await until(`${before.name} is read-only`, async () => (await readOnly()) === '1', readOnly);
     await sh(before, 'systemctl mask --runtime --now hostkeel');
     await cutOff(loss);
     await load.untilAcknowledged(Date.now(), others);

@@ -96,3 +96,26 @@ export const writersOf = async (hosts: readonly Host[]): Promise<readonly string
   );
   return open.flat();
 };
+
+/** Until `agent …` ends with this code and says this. Answers all that it said. */
+export const untilAnswered = async (
+  host: Host,
+  args: readonly string[],
+  code: number,
+  what: string,
+): Promise<string> => {
+  let said = '';
+  const isSo = async (): Promise<boolean> => {
+    const answer = await agent(host, ...args);
+    said = answer.stdout;
+    return answer.code === code && said.includes(what);
+  };
+  await until(
+    `agent ${args.join(' ')} on ${host.name} exits ${code} and says "${what}"`,
+    isSo,
+    async () => said,
+    90_000,
+    1_000,
+  );
+  return said;
+};
