@@ -39,8 +39,13 @@ describe('status, its exit code, the check and the metrics are those of the gold
   const storage = (outcome: string) => ailing('storage', outcome, 'quorum', 'broker');
   const hangs = { checks: [ailing('health', 'fail', 'write', 'broker'), storage('fail')] };
   const lost = { down: true, checks: [ailing('process', 'fail', 'process', 'zookeeper')] } as const;
+  const untold = { checks: [ailing('health', 'unknown', 'write', 'broker')] };
+  const uncounted = { checks: [storage('unknown')] };
   it.each([
     ['healthy', pulsarOverview()],
+    ['one-broker', pulsarOverview({ 'i-2': { noBroker: true }, 'i-3': { noBroker: true } })],
+    ['broker-untold', pulsarOverview({ 'i-2': untold, 'i-3': { noBroker: true } })],
+    ['storage-untold', pulsarOverview({ 'i-1': uncounted, 'i-2': uncounted, 'i-3': uncounted })],
     ['lost-host', pulsarOverview({ 'i-1': { checks: [storage('degraded')] }, 'i-3': 'silent' })],
     ['no-quorum', pulsarOverview({ 'i-1': { down: true }, 'i-2': lost, 'i-3': lost })],
     ['no-storage', pulsarOverview({ 'i-1': hangs, 'i-2': hangs, 'i-3': hangs })],

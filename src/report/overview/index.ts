@@ -100,7 +100,8 @@ const rowOf = (
 
 const outcomeOf = ({ serves }: Judged, problems: readonly Problem[]): Outcome => {
   if (serves !== true) return serves === false ? 'fail' : 'unknown';
-  return problems.length === 0 ? 'pass' : 'degraded';
+  if (problems.length === 0) return 'pass';
+  return problems.every(({ severity }) => severity === 'unknown') ? 'unknown' : 'degraded';
 };
 
 export const overviewOf = (input: OverviewInput): Overview => {

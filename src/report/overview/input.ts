@@ -127,9 +127,9 @@ export const partsOf = ({ services, status }: Host): readonly OverviewPart[] =>
     ...(typeof told['version'] === 'string' ? { version: shortVersion(told['version']) } : {}),
   }));
 
-/** `agent explain`, or `agent explain on orders-2`. */
+/** `agent explain`, or `on orders-2: agent explain`. The host comes first: after the command it would be typed as arguments. */
 export const onHost = (command: string, { self, name }: Pick<Host, 'self' | 'name'>): string =>
-  self ? command : `${command} on ${name}`;
+  self ? command : `on ${name}: ${command}`;
 
 export const problemOf = (
   host: Host,

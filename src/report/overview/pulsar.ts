@@ -9,8 +9,19 @@ interface Tier {
   readonly text: string;
   /** Undefined: that depends on hosts that are not heard. */
   readonly serves: boolean | undefined;
-  /** Why the loss of one of its hosts would stop it; undefined when it would not. */
-  readonly brittle: string | undefined;
+  /** It would serve after the loss of one of its hosts. Undefined: that depends on what an agent has yet to tell. */
+  readonly survives: boolean | undefined;
+  /** Why it would not. */
+  readonly brittle: string;
+  /** What has yet to be told. */
+  readonly untold: string;
+}
+
+/** Hosts that may run anything, because this agent never heard of their services. */
+interface Strangers {
+  readonly all: number;
+  /** Those whose agents answer, and are in their first cycle. */
+  readonly starting: number;
 }
 
 interface Seat {
@@ -43,45 +54,91 @@ const works = (seat: Seat, proof: string): boolean =>
 const isUntold = (seat: Seat, proof: string): boolean =>
   checksOf(seat)?.some(({ check, outcome }) => check === proof && outcome === 'unknown') ?? true;
 
+/** Its agent answers, so it is no loss. A silent host may be one. */
+const isLate = (seat: Seat, proof: string): boolean =>
+  seat.host.status !== undefined && isUntold(seat, proof);
+
+const isStarting = ({ status }: Host): boolean =>
+  status?.about !== undefined && status.about.checkedMs === undefined;
+
 const enough = (up: number, untold: number, needed: number): boolean | undefined =>
   up >= needed || (up + untold >= needed ? undefined : false);
 
-const zookeeperTier = (seats: readonly Seat[], strangers: number): Tier => {
+const zookeeperTier = (seats: readonly Seat[], strangers: Strangers): Tier => {
   const sizes = seats.map(({ told }) =>
     typeof told['written'] === 'string' ? told['written'].split(' ').length : 0,
   );
   const size = Math.max(0, ...sizes) || seats.length;
   const heard = seats.filter(({ host }) => host.status !== undefined);
   const up = heard.filter(({ told }) => told['serving'] === true).length;
+  const late =
+    heard.filter(({ host, told }) => told['serving'] !== true && isStarting(host)).length +
+    strangers.starting;
   return {
     text: `${up} of ${size} ZooKeeper servers serve`,
-    serves: enough(up, seats.length - heard.length + strangers, quorumOf(size)),
-    brittle: up > quorumOf(size) ? undefined : 'ZooKeeper would have no quorum',
+    serves: enough(up, seats.length - heard.length + strangers.all, quorumOf(size)),
+    survives: enough(up, late, quorumOf(size) + 1),
+    brittle: 'ZooKeeper would have no quorum',
+    untold: 'whether enough ZooKeeper servers serve',
   };
 };
 
 /** How many bookies a topic needs is the brokers' setting, and their check `storage` tells. */
-const bookieTier = (seats: readonly Seat[], brokers: readonly Seat[], strangers: number): Tier => {
+const bookieTier = (seats: readonly Seat[], brokers: readonly Seat[], strangers: Strangers): Tier => {
   const up = seats.filter((seat) => works(seat, 'state')).length;
-  const untold = seats.filter((seat) => isUntold(seat, 'state')).length + strangers;
+  const untold = seats.filter((seat) => isUntold(seat, 'state')).length + strangers.all;
   const storage = brokers.flatMap((seat) => checksOf(seat) ?? []).filter(({ check }) => check === 'storage');
+  const late = seats.filter((seat) => isLate(seat, 'state')).length + strangers.starting;
+  const spare = storage.every(({ outcome }) => outcome === 'unknown') && enough(up, late, 2);
+  const uncounted = brokers.length > 0 && brokers.every((seat) => isUntold(seat, 'storage'));
   return {
     text: `${up} of ${seats.length} bookies take writes`,
     serves: storage.some(({ outcome }) => outcome === 'fail') ? false : enough(up, untold, 1),
-    brittle:
-      up > 1 && storage.every(({ outcome }) => outcome === 'unknown')
-        ? undefined
-        : 'too few bookies would be left',
+    survives: spare === true && uncounted ? undefined : spare,
+    brittle: 'too few bookies would be left',
+    untold: 'whether a bookie can be spared',
   };
 };
 
-const brokerTier = (seats: readonly Seat[], strangers: number): Tier => {
+const brokerTier = (seats: readonly Seat[], strangers: Strangers): Tier => {
   const up = seats.filter((seat) => works(seat, 'health')).length;
-  const untold = seats.filter((seat) => isUntold(seat, 'health')).length + strangers;
+  const untold = seats.filter((seat) => isUntold(seat, 'health')).length + strangers.all;
+  const late = seats.filter((seat) => isLate(seat, 'health')).length + strangers.starting;
   return {
     text: `${up} of ${seats.length} brokers write and read a message`,
     serves: enough(up, untold, 1),
-    brittle: up > 1 ? undefined : 'no broker would be left',
+    survives: enough(up, late, 2),
+    brittle: 'no broker would be left',
+    untold: 'whether a second broker works',
+  };
+};
+
+/** Of a cluster that serves. */
+const lossOf = (
+  tiers: readonly Tier[],
+  counts: string,
+): Pick<Judged, 'survives' | 'sentence' | 'problems'> => {
+  const brittle = tiers.flatMap((tier) => (tier.survives === false ? [tier.brittle] : []));
+  if (brittle.length > 0) {
+    const sentence = `${counts}; the loss of one host might NOT be survived: ${brittle.join(', and ')}.`;
+    return { survives: false, sentence, problems: [] };
+  }
+  const untold = tiers.flatMap((tier) => (tier.survives === undefined ? [tier.untold] : []));
+  if (untold.length === 0)
+    return {
+      survives: true,
+      sentence: `${counts}; the loss of any one host would be survived.`,
+      problems: [],
+    };
+  return {
+    sentence: `${counts}; whether the loss of one host would be survived is not known yet.`,
+    problems: [
+      {
+        severity: 'unknown',
+        because: `the agents have not told yet ${untold.join(', nor ')}`,
+        remedy: 'agent status --watch # if it lasts: agent check on each host',
+      },
+    ],
   };
 };
 
@@ -91,10 +148,9 @@ export const judgePulsar = (input: OverviewInput, hosts: readonly Host[]): Judge
   const [servers = [], bookies = [], brokers = []] = pulsarProfiles.map((profile) =>
     seatsOf(input, hosts, profile),
   );
-  // Hosts that this agent never heard may run anything.
-  const strangers = hosts.filter(
-    ({ status, services }) => status === undefined && Object.keys(services).length === 0,
-  ).length;
+  const blank = hosts.filter(({ services }) => Object.keys(services).length === 0);
+  const starting = blank.filter(isStarting).length;
+  const strangers = { starting, all: starting + blank.filter(({ status }) => status === undefined).length };
   const has = (profile: string): boolean => Object.values(input.profiles).includes(profile);
   const tiers = [
     ...(has('zookeeper') ? [zookeeperTier(servers, strangers)] : []),
@@ -111,10 +167,5 @@ export const judgePulsar = (input: OverviewInput, hosts: readonly Host[]): Judge
       serves: undefined,
       sentence: `Whether clients are served cannot be told from here: ${counts}.`,
     };
-  const brittle = tiers.flatMap((tier) => tier.brittle ?? []);
-  const loss =
-    brittle.length === 0
-      ? 'the loss of any one host would be survived'
-      : `the loss of one host might NOT be survived: ${brittle.join(', and ')}`;
-  return { ...common, serves: true, survives: brittle.length === 0, sentence: `${counts}; ${loss}.` };
+  return { ...common, serves: true, ...lossOf(tiers, counts) };
 };

@@ -8,7 +8,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { isStuck } from './ailments.ts';
 import type { Host, Judged, OverviewInput } from './input.ts';
-import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
+import { coveredChecks, failsCheck, primaryOf, replicaOf, type Server } from './servers.ts';
 
 /** `intended`: the configuration wants no more. */
 type Survival =
@@ -22,6 +22,12 @@ const unexplained: Objection = { because: 'no reason is known', remedy: 'agent d
 const canVote = ({ status }: Host): boolean =>
   status !== undefined && status.about?.failing !== true && !isStuck(status);
 
+/** By what its agent tells: without a quorum, Orchestrator itself tells nothing. */
+const lacksOrchestrator = ({ profiles }: OverviewInput, host: Host): boolean =>
+  Object.entries(profiles).some(
+    ([service, profile]) => profile === 'orchestrator' && failsCheck(host, service, 'process'),
+  );
+
 const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
   const no = (because: string): Survival => ({
     survives: false,
@@ -34,7 +40,12 @@ const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: num
     );
   if (!replicas.some(({ serves }) => serves)) return no('no replica has what the primary writes');
   const outlook = outlookOf({ ...input.failover, facts: input.facts, own: input.own });
-  if (outlook.kind === 'unknown') return { survives: undefined, reason: outlook.reasons[0] ?? unexplained };
+  if (outlook.kind === 'unknown') {
+    const left = replicas.filter(({ host }) => !lacksOrchestrator(input, host)).length;
+    return left < quorumOf(voters)
+      ? no(`${left} of ${voters} Orchestrators would be left, and a quorum is ${quorumOf(voters)}`)
+      : { survives: undefined, reason: outlook.reasons[0] ?? unexplained };
+  }
   const [block] = outlook.blocks;
   if (block !== undefined) return { survives: false, reason: block };
   const named = replicas.filter(({ host }) =>
@@ -123,7 +134,7 @@ const moving = (
       {
         severity: serves ? 'degraded' : 'fail',
         because,
-        remedy: 'watch it: agent status --watch; afterwards agent failovers',
+        remedy: 'agent status --watch # afterwards: agent failovers',
       },
     ],
   });
@@ -166,7 +177,7 @@ const withoutPrimary = ({ facts }: OverviewInput, holder: string | undefined): W
           {
             severity: 'fail',
             because: 'there is no primary',
-            remedy: 'agent explain; as a last resort agent promote --writer-gone',
+            remedy: 'agent explain # as a last resort: agent promote --writer-gone',
           } as const,
         ];
   return { serves: false, survives: false, sentence, problems };

@@ -19,7 +19,7 @@ export const coveredChecks = ['process', 'replication', 'lag', 'gtid-gap'];
 
 const toldBy = ({ status }: Host, service: string) => publishedBy(status && { ...status, status }, service);
 
-const failsCheck = ({ status }: Host, service: string, name: string): boolean =>
+export const failsCheck = ({ status }: Host, service: string, name: string): boolean =>
   status?.about?.checks.some((c) => c.service === service && c.check === name && c.outcome === 'fail') ===
   true;
 
@@ -107,7 +107,7 @@ export const replicaOf = (
     );
     const row = { parts, state, streams: false, ...(source && { follows: source.member.id }) };
     // The agent leaves alone what a person has stopped.
-    const start = state === 'stopped' ? '; if a person stopped it, START REPLICA there' : '';
+    const start = state === 'stopped' ? ' # if a person stopped it, run START REPLICA in SQL there' : '';
     return {
       ...server,
       row,

@@ -8,9 +8,10 @@ export interface PulsarHost {
   readonly checks?: readonly AilingCheck[];
   /** Its ZooKeeper server does not serve. */
   readonly down?: true;
+  readonly noBroker?: true;
 }
 
-const forcedOf = (id: string, { checks = [], down }: PulsarHost): Forced => ({
+const forcedOf = (id: string, { checks = [], down, noBroker }: PulsarHost): Forced => ({
   about: { hostname: `events-${id.slice(2)}`, checks },
   status: {
     cluster: 'events',
@@ -22,7 +23,7 @@ const forcedOf = (id: string, { checks = [], down }: PulsarHost): Forced => ({
         written: '1 2 3',
       },
       bookkeeper: { version: '4.17.1' },
-      broker: { version: '4.0.4' },
+      ...(noBroker ? {} : { broker: { version: '4.0.4' } }),
     },
   },
 });

@@ -151,6 +151,11 @@ export const states = {
     facts: { arbiter: unknown('raft has no leader') },
   },
   'orchestrator-down-on-one': { hosts: { 'i-2': withoutRaft } },
+  'orchestrator-down-on-two': {
+    hosts: { 'i-2': withoutRaft, 'i-3': withoutRaft },
+    facts: { arbiter: unknown('raft has no leader') },
+  },
+  'orchestrator-electing': { facts: { arbiter: unknown('raft has no leader') } },
   'paused-host': { hosts: { 'i-2': paused } },
   'paused-replicas': { hosts: { 'i-2': paused, 'i-3': paused } },
   'errant-replica': { hosts: { 'i-2': errant } },
