@@ -5,6 +5,7 @@ import { defaultTerms } from '../failover/lease/terms.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { StateHolder } from '../host/state/holder.ts';
 import { messageOf } from '../lib/message.ts';
+import { withNames } from '../membership/names.ts';
 import type { Paths } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Outcome } from '../model/plan.ts';
@@ -208,7 +209,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
       supervision,
       inbox,
       random: Math.random,
-      sentence: deps.sentence,
+      sentence: (outcome) => withNames(deps.sentence(outcome), onlooker.names()),
       journal: deps.journal,
       ended: (snapshot) => {
         launched.tell();

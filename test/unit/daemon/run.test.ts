@@ -14,6 +14,7 @@ import { OperatorError } from '../../../src/model/errors.ts';
 import { emptyState } from '../../../src/model/state.ts';
 import type { ServicePorts } from '../../../src/services/profile.ts';
 import { agentConfig, snapshotOf } from '../../support/builders/daemon.ts';
+import { peerStatus } from '../../support/builders/mysql.ts';
 import { ask } from '../../support/builders/view.ts';
 import { guardedServer, guardIn } from '../../support/fakes/guard.ts';
 import { FakeStateStore } from '../../support/fakes/machine.ts';
@@ -165,6 +166,14 @@ describe('a daemon', () => {
     void start();
     await expect.poll(() => counts.cycles).toBe(1);
     expect(await lease()).toMatchObject({ held: true, because: '2 of 3 voters know no higher epoch' });
+  });
+
+  it('calls hosts by their names in its log and in what systemd shows', async () => {
+    const { start, agent, said, notified } = setUp({ sentence: () => 'waiting for i-0b' });
+    Object.assign(agent, { facts: facts(), told: peerStatus('i-0a') });
+    void start();
+    await expect.poll(() => notified).toContain('STATUS=waiting for 10.77.0.12');
+    expect(said).toContain('info waiting for 10.77.0.12');
   });
 
   it('does not start where its socket cannot be', async () => {
