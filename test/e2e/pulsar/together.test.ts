@@ -1,7 +1,7 @@
 /** Everybody at the same moment: three blank hosts form a Pulsar cluster, and it comes back when all of them lose their power. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Cluster } from '../../support/cluster/cluster.ts';
-import { sentenceOf, until, untilConverged } from '../../support/cluster/look.ts';
+import { sentenceOf, until, untilAnswered, untilConverged } from '../../support/cluster/look.ts';
 import { layPulsar, startsOf, untilWell } from '../../support/pulsar/hosts.ts';
 
 let cluster: Cluster;
@@ -35,6 +35,10 @@ it('form a cluster, start each service once, and give back what a client writes'
     [1, 1, 1],
     [1, 1, 0],
   ]);
+  const serving =
+    'is healthy. 3 of 3 ZooKeeper servers serve, 3 of 3 bookies take writes, 2 of 2 brokers write and read a message; the loss of any one host would be survived.';
+  // Also on the host without a broker.
+  await Promise.all(cluster.hosts.map((host) => untilAnswered(host, ['status'], 0, serving)));
   await client('produce', '-m', 'kept through the night', 'greetings');
 }, 600_000);
 
