@@ -1,4 +1,4 @@
-/** The images that hosts boot from: Debian as debootstrap makes it, and layers of packages on top of it. */
+/** The images that hosts boot from: a minimal Debian, and layers of packages on top of it. */
 import { copyFileSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cached } from './cache.ts';
@@ -18,7 +18,7 @@ const basePackages = [
   'libatomic1',
 ];
 
-/** The mirror that this machine itself installs from, or debootstrap's own default. */
+/** The mirror that this machine itself installs from, or mmdebstrap's own default. */
 const mirrorOf = async (suite: string): Promise<readonly string[]> => {
   const format = '$(REPO_URI) $(CODENAME) $(COMPONENT) $(ORIGIN)';
   const text = await must(['apt-get', 'indextargets', '--format', format, 'Created-By: Packages']);
@@ -29,12 +29,30 @@ const mirrorOf = async (suite: string): Promise<readonly string[]> => {
   return own?.[0] === undefined ? [] : [own[0]];
 };
 
-const debootstrap = async (suite: string, packages: readonly string[], directory: string): Promise<void> => {
-  const include = `--include=${packages.join(',')}`;
-  const argv = ['debootstrap', '--variant=minbase', include, suite, directory, ...(await mirrorOf(suite))];
+/** mmdebstrap installs what debootstrap does, in a fraction of the time. */
+const bootstrap = async (suite: string, packages: readonly string[], directory: string): Promise<void> => {
+  const options = [
+    '--mode=root',
+    '--variant=minbase',
+    `--include=${packages.join(',')}`,
+    '--skip=cleanup/apt/lists',
+    '--aptopt=Acquire::Check-Valid-Until "false"',
+    '--aptopt=Acquire::Retries "5"',
+    '--dpkgopt=force-unsafe-io',
+    // In later releases the packages themselves make /bin a link into /usr.
+    ...(suite === 'bookworm' ? ['--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr'] : []),
+  ];
+  const argv = ['mmdebstrap', ...options, suite, directory, ...(await mirrorOf(suite))];
   // What it mounts ends with it, also when it is killed.
   await must(['unshare', '--mount', ...argv], { timeoutMs: 900_000 }, argv.join(' '));
   rmSync(join(directory, 'var/cache/apt/archives'), { recursive: true, force: true });
+  // Those options are for this build, not for hosts.
+  for (const file of ['etc/apt/apt.conf.d/99mmdebstrap', 'etc/dpkg/dpkg.cfg.d/99mmdebstrap'])
+    rmSync(join(directory, file));
+  // Without these marks `apt-get autoremove` takes nothing of the base away.
+  rmSync(join(directory, 'var/lib/apt/extended_states'), { force: true });
+  // As the package of dbus leaves it on a real machine: the seal of an image has to remove it.
+  writeFileSync(join(directory, 'var/lib/dbus/machine-id'), `${'0123456789abcdef'.repeat(2)}\n`);
   // A name and an identity of the building machine would travel into every host.
   writeFileSync(join(directory, 'etc/machine-id'), '');
   rmSync(join(directory, 'etc/hostname'), { force: true });
@@ -48,7 +66,7 @@ export const baseImage = async (): Promise<Image> => {
   const layer = await cached({
     name: 'base',
     inputs: recipe,
-    build: (directory) => debootstrap(recipe.suite, basePackages, directory),
+    build: (directory) => bootstrap(recipe.suite, basePackages, directory),
   });
   return { name: 'base', layers: [layer] };
 };
@@ -125,7 +143,7 @@ export const mysqlImage = async (): Promise<Image> => {
   const layer = await cached({
     name: 'mysql',
     inputs: { suite: 'sid', packages, version: 2 },
-    build: (directory) => debootstrap('sid', packages, directory),
+    build: (directory) => bootstrap('sid', packages, directory),
   });
   return { name: 'mysql', layers: [layer], unified: true };
 };

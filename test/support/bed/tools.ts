@@ -3,7 +3,7 @@ import { ensurePackages } from '../apt.ts';
 
 /** A file that is there once the package is. */
 const wanted: readonly (readonly [packageName: string, file: string])[] = [
-  ['debootstrap', '/usr/sbin/debootstrap'],
+  ['mmdebstrap', '/usr/bin/mmdebstrap'],
   ['systemd-container', '/usr/bin/systemd-nspawn'],
   ['iproute2', '/usr/sbin/ip'],
   ['nftables', '/usr/sbin/nft'],
