@@ -12,11 +12,14 @@ import { until } from './wait.ts';
 
 export type Row = { readonly [column: string]: unknown };
 
+/** Of the template too: each server would copy a larger log, and then make it anew. */
+const redoLog = '--innodb-log-file-size=16M';
+
 /** An empty data directory, made once for all servers. */
 const template = (): Promise<string> =>
   cached({
     name: 'mariadb-template',
-    inputs: 'socket authentication, no test database',
+    inputs: ['socket authentication, no test database', redoLog],
     build: async (draft) => {
       await runTool('mariadb-install-db', [
         '--no-defaults',
@@ -24,6 +27,7 @@ const template = (): Promise<string> =>
         `--datadir=${join(draft, 'data')}`,
         '--auth-root-authentication-method=socket',
         '--skip-test-db',
+        redoLog,
       ]);
     },
   });
@@ -96,7 +100,7 @@ export class Mariadb {
       '--slave-net-timeout=4',
       '--master-retry-count=0',
       '--innodb-buffer-pool-size=32M',
-      '--innodb-log-file-size=16M',
+      redoLog,
       '--innodb-flush-log-at-trx-commit=0',
       '--skip-name-resolve',
       '--performance-schema=OFF',
