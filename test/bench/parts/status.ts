@@ -1,43 +1,87 @@
-/** `agent status` on a primary under load, also while the other hosts and AWS are silent. */
+/** `agent status` and the page on a primary under load, and on a host to which the other hosts and AWS are silent. */
+import { loadavg } from 'node:os';
+import type { Host } from '../../support/bed/index.ts';
 import { startLoad } from '../../support/client/load.ts';
 import { agent, untilConverged } from '../../support/cluster/look.ts';
-import { writerOf } from '../../support/cluster/standing.ts';
+import { openTab, startBrowser } from '../../support/page/browser.ts';
+import { forward } from '../../support/page/forward.ts';
 import { agentNode, compareIn } from '../lab.ts';
-import { type Contender, comparisonTable } from '../measure.ts';
+import { type Contender, comparisonTable, median } from '../measure.ts';
 import type { Part, Result } from '../part.ts';
+import { spreadCells, spreadHead } from '../spread.ts';
+import { tableOf } from '../table.ts';
 
 const bare: Contender = { name: 'bare Node, `node -e 0`', argv: [agentNode, '-e', '0'] };
 const asking: Contender = { name: '`agent status`', argv: ['agent', 'status'], accept: [0, 1, 3] };
+const pageLoads = 3;
 
-const resultOf = (title: string, rows: Awaited<ReturnType<typeof compareIn>>): Result => ({
-  text: `### ${title}\n\n${comparisonTable(rows)}`,
-  budgets: [
-    {
-      what: `status, ${title.toLowerCase()}`,
-      measured: rows[1]?.wallMs ?? Number.NaN,
-      allowed: 300,
-      unit: 'ms',
-    },
-  ],
-});
+/** A promise, because the page's policy forbids the `eval` with which Playwright polls. */
+const noteFirstPicture = `window.drawnAt = new Promise((resolve) => new MutationObserver(() => {
+  if (document.querySelector('.card')) requestAnimationFrame(() => resolve(performance.now()));
+}).observe(document, { childList: true, subtree: true }))`;
+
+/** ms from the request to the first frame with the hosts, each time in a new tab with an empty cache. */
+const firstPictures = async (host: Host): Promise<readonly number[]> => {
+  const browser = await startBrowser();
+  const { url, close } = await forward(host);
+  try {
+    const times: number[] = [];
+    while (times.length < pageLoads) {
+      const { page } = await openTab(browser);
+      await page.addInitScript(noteFirstPicture);
+      await page.goto(url);
+      await page.locator('.card').first().waitFor();
+      times.push(await page.evaluate<number>('window.drawnAt'));
+      await page.close();
+    }
+    return times;
+  } finally {
+    close();
+    await browser.close();
+  }
+};
+
+const measure = async (host: Host, where: string, rounds: number): Promise<Result> => {
+  const rows = await compareIn(host, [bare, asking], rounds);
+  const walls = rows[1]?.walls ?? [];
+  const pictures = await firstPictures(host);
+  const spread = tableOf(
+    ['ms', ...spreadHead],
+    [
+      [asking.name, ...spreadCells(walls, 0)],
+      ["the page's first picture", ...spreadCells(pictures, 0)],
+    ],
+  );
+  const load = `The machine's load at the end: ${loadavg()[0]?.toFixed(1)}.`;
+  return {
+    text: [`### On ${where}`, spread, comparisonTable(rows), load].join('\n\n'),
+    budgets: [
+      { what: `status on ${where}`, measured: median(walls), allowed: 300, unit: 'ms' },
+      { what: `the page on ${where}`, measured: median(pictures), allowed: 1_000, unit: 'ms' },
+    ],
+  };
+};
 
 export const status: Part = {
   name: 'status',
   title: 'A look at the cluster',
-  about: 'The whole command, from the start of its process. All three hosts share the machine.',
+  about:
+    '`agent status` is timed from the start of its process. The page is timed in Chromium through a forwarded port, from the ' +
+    'request to the first picture of the hosts. The budgets are for the medians. The machine is busy: three hosts, the client ' +
+    'and Chromium share its processors with whatever else runs there. A load above the number of processors lengthens every time.',
   grouped: async (cluster, { rounds }) => {
-    const primary = await writerOf(cluster.hosts);
-    const [replica = primary, ...others] = cluster.hosts.filter((host) => host !== primary);
     const load = await startLoad(cluster);
-    const busy = await compareIn(primary, [bare, asking], rounds).finally(() => load.stop());
-    await cluster.bed.partition([replica.name], [primary.name, ...others.map(({ name }) => name), 'bridge']);
-    // The first look waits a second for those who answered the last time.
+    const busy = await measure(load.writer, 'the primary, while a client writes', rounds).finally(load.stop);
+    const [replica = load.writer] = cluster.hosts.filter((host) => host !== load.writer);
+    const others = cluster.hosts.filter((host) => host !== replica).map(({ name }) => name);
+    await cluster.bed.partition([replica.name], [...others, 'bridge']);
+    const began = performance.now();
     await agent(replica, 'status');
-    const alone = await compareIn(replica, [bare, asking], rounds).finally(() => cluster.bed.heal());
+    const first = `Not counted: the first look after the cut, which waits for the agents that answered before. It took ${Math.round(performance.now() - began)} ms.`;
+    const alone = await measure(replica, 'a host that reaches neither its peers nor AWS', rounds).finally(
+      () => cluster.bed.heal(),
+    );
     await untilConverged(cluster.hosts);
-    return [
-      resultOf('On the primary, while a client writes', busy),
-      resultOf('On a host that reaches nobody', alone),
-    ];
+    return [busy, { ...alone, text: `${alone.text} ${first}` }];
   },
 };

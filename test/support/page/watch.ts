@@ -1,27 +1,10 @@
 /** A failover of real hosts as an operator watches it: in Chromium, through a forwarded port, without a reload. */
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished } from 'vitest';
 import type { Host } from '../bed/index.ts';
 import { until } from '../cluster/look.ts';
 import { keepPicture, openTab, startBrowser } from './browser.ts';
+import { forward } from './forward.ts';
 import { cardOf, verdictOf } from './read.ts';
-
-const relay = 'exec 3<>/dev/tcp/127.0.0.1/8700 || exit; cat <&0 >&3 & exec cat <&3';
-
-/** As `ssh -L` does it, until the test ends. Answers the address here. */
-const forward = async (host: Host): Promise<string> => {
-  const server = createServer((socket) => {
-    const { stdin, stdout } = host.spawn(['bash', '--norc', '-c', relay]);
-    if (stdin === null || stdout === null) throw new Error(`no pipes to ${host.name}`);
-    for (const stream of [socket, stdin]) stream.on('error', () => socket.destroy());
-    socket.on('close', () => stdin.end()).pipe(stdin);
-    stdout.pipe(socket);
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void server.close());
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-};
 
 export interface Watched {
   /** The page comes to show another primary, the failover that led to it, and no healthy cluster. */
@@ -35,7 +18,8 @@ export const watchPage = async (hosts: readonly Host[], primary: Host): Promise<
   const browser = await startBrowser();
   onTestFinished(() => browser.close());
   const { page, requests } = await openTab(browser);
-  const url = await forward(host);
+  const { url, close } = await forward(host);
+  onTestFinished(close);
   await page.goto(url);
   const text = (): Promise<string> => page.locator('body').innerText();
   const writers = async (): Promise<readonly Host[]> => {
