@@ -73,13 +73,14 @@ describe('the page', () => {
   });
 
   it('has its first picture within a second', async () => {
-    await page.addInitScript(`new MutationObserver(() => {
-      if (document.querySelector('.link')) requestAnimationFrame(() => { window.drawnAt ??= performance.now(); });
-    }).observe(document, { childList: true, subtree: true })`);
+    // A promise, because the page's policy forbids the `eval` with which Playwright polls.
+    await page.addInitScript(`window.drawnAt = new Promise((resolve) => new MutationObserver(() => {
+      if (document.querySelector('.link')) requestAnimationFrame(() => resolve(performance.now()));
+    }).observe(document, { childList: true, subtree: true }))`);
     const times: number[] = [];
     while (times.length < 3) {
       await show(ledBy(2), history);
-      times.push((await (await page.waitForFunction('window.drawnAt')).jsonValue()) as number);
+      times.push(await page.evaluate<number>('window.drawnAt'));
     }
     // The best of three, and longer by as much as other work takes of the processors.
     const busy = Math.max(1, (loadavg()[0] ?? 0) / availableParallelism());
