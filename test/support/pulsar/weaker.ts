@@ -22,6 +22,8 @@ const status = async (port: string, path: string): Promise<string> => {
 const opens = async (host: LabHost, port: string): Promise<string> => {
   const question = { host: host.address, port: Number(port), line: '' };
   const { kind } = await tcpLines().ask(question, within(300));
+  // A server that resets each connection is sometimes quicker than the news that it was made.
+  if (kind === 'unreachable') return 'closed';
   return kind === 'silent' ? '**opens**' : kind;
 };
 
