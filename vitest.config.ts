@@ -51,6 +51,7 @@ export default defineConfig({
         globalSetup: ['test/support/orchestrator/lab/ahead.ts'],
       }),
       onHosts('image', pairs),
+      onHosts('services', pairs),
       onHosts('pulsar', pairs),
       onHosts('pulsar-life', pairs),
       onHosts('forming', pairs),

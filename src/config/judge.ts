@@ -3,6 +3,7 @@ import * as z from 'zod';
 import type { AgentConfig, ServiceConfig } from '../model/config.ts';
 import type { Json, JsonObject } from '../model/json.ts';
 import { specimenOf } from '../model/specimen.ts';
+import { aloneSections } from './alone.ts';
 import { isObject } from './merge.ts';
 import { type Path, showPath, valueAt } from './path.ts';
 import type { ProfileSchema } from './profiles.ts';
@@ -71,10 +72,10 @@ const topLevel = z.strictObject(
   Object.fromEntries([...Object.keys(sections), 'services'].map((key) => [key, z.unknown().optional()])),
 );
 
-const judgeSections = (judge: Judge, value: Json): Sections => ({
-  cluster: judge.part(sections.cluster, own(value, 'cluster'), ['cluster']).output,
-  secrets: judge.part(sections.secrets, own(value, 'secrets'), ['secrets']).output,
-  roles: judge.part(sections.roles, own(value, 'roles'), ['roles']).output,
+const judgeSections = (judge: Judge, value: Json, defaults: Sections): Sections => ({
+  cluster: defaults.cluster ?? judge.part(sections.cluster, own(value, 'cluster'), ['cluster']).output,
+  secrets: defaults.secrets ?? judge.part(sections.secrets, own(value, 'secrets'), ['secrets']).output,
+  roles: defaults.roles ?? judge.part(sections.roles, own(value, 'roles'), ['roles']).output,
   api: judge.part(sections.api, own(value, 'api'), ['api']).output,
   timing: judge.part(sections.timing, own(value, 'timing'), ['timing']).output,
   host: judge.part(sections.host, own(value, 'host'), ['host']).output,
@@ -148,7 +149,7 @@ export const judge = (
   j.findings.push(...resolved.problems.map((p): Finding => ({ ...p, part: 'value' })));
   j.findings.push(...referencesTooEarly(resolved));
   j.part(topLevel, value, []);
-  const parts = judgeSections(j, value);
+  const parts = judgeSections(j, value, aloneSections(value, profiles));
   const services = judgeServices(j, value, profiles);
   const names = profiles.map((p) => p.name);
   const named = services.map(({ name }) => own(value, 'services', name, 'profile'));

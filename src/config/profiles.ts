@@ -10,6 +10,8 @@ export interface ProfileSchema {
   readonly options: z.ZodType;
   /** Hosts of this service decide by majority, so their number must be odd. */
   readonly votes?: boolean;
+  /** The service needs no peers and no role record. */
+  readonly alone?: boolean;
   /**
    * Problems that the schema cannot express. It is a method so that profiles with their own options type fit this interface.
    * `options` is always the output of that profile's schema.

@@ -8,7 +8,8 @@ export interface StaticMember {
 
 export interface ClusterConfig {
   readonly name: string;
-  readonly provider: 'aws-asg' | 'static';
+  /** `alone`: a host without peers and without a role record. */
+  readonly provider: 'aws-asg' | 'static' | 'alone';
   readonly expected: 'auto' | number;
   readonly members: readonly StaticMember[];
   readonly incarnation?: string;
@@ -25,13 +26,13 @@ export interface ClusterConfig {
 }
 
 export interface SecretsConfig {
-  readonly provider: 'aws-secrets-manager' | 'file';
+  readonly provider: 'aws-secrets-manager' | 'file' | 'none';
   /** Name of the secret, or the path of the file. */
   readonly credentials: string;
 }
 
 export interface RolesConfig {
-  readonly provider: 'ssm' | 'dynamodb' | 'file';
+  readonly provider: 'ssm' | 'dynamodb' | 'file' | 'none';
   readonly path: string;
 }
 
@@ -55,7 +56,19 @@ export interface ServiceConfig {
   readonly stage: StageConfig;
 }
 
+/** Where `agent up` runs services as its own children. The command sets it; no file does. */
+export interface Foreground {
+  /** The folder of the configuration file. Relative paths start here, and programs run here. */
+  readonly directory: string;
+  /** The folder of the state, the programs, and the services' settings and data. */
+  readonly home: string;
+  /** Set unless it runs as root. This account then owns every file and runs every program. */
+  readonly account?: { readonly user: string; readonly group: string };
+}
+
 export interface AgentConfig {
+  /** Absent under systemd. */
+  readonly foreground?: Foreground;
   readonly cluster: ClusterConfig;
   readonly secrets: SecretsConfig;
   readonly roles: RolesConfig;

@@ -39,6 +39,10 @@ const encoders = {
   /** Between the double quotes of a value in a my.cnf-like file. */
   cnf: (value: string): string =>
     value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n').replaceAll('\t', '\\t'),
+  /** Between the double quotes of a value in a systemd EnvironmentFile=. */
+  environment: (value: string): string => value.replaceAll(/[\\"$`]/g, '\\$&'),
+  /** As the user or the password of a URL. */
+  url: (value: string): string => encodeURIComponent(value.toWellFormed()),
 } as const;
 
 export type Encoding = keyof typeof encoders;
@@ -70,6 +74,18 @@ export const secretMatches = (secret: Secret, form: RegExp): boolean => form.tes
 
 /** Text with secrets in it. The parts are joined without a separator when it is finally revealed. */
 export type Text = readonly (string | Secret)[];
+
+/** Escapes every part of a text, secret or not. */
+export const encodeAll = (text: Text, encoding: Encoding): Text =>
+  text.map((part) => (typeof part === 'string' ? encodeText(part, encoding) : encodeSecret(part, encoding)));
+
+/** The variables as the lines of a systemd EnvironmentFile=. */
+export const environmentLines = (environment: { readonly [name: string]: Text }): Text =>
+  Object.entries(environment).flatMap(([name, value]) => [
+    `${name}="`,
+    ...encodeAll(value, 'environment'),
+    '"\n',
+  ]);
 
 /** How a text is shown to people: secrets by their names. */
 export const describeText = (text: Text): string => text.map(String).join('');

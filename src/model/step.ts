@@ -73,6 +73,12 @@ export interface StepKinds {
     readonly argv: readonly string[];
     readonly user?: string;
     readonly env?: { readonly [name: string]: string };
+    /** Variables that may hold secrets. They reach the command through no argument and no readable file. */
+    readonly environment?: { readonly [name: string]: Text };
+    /** Its standard input. */
+    readonly input?: Text;
+    /** Its working directory. */
+    readonly directory?: string;
     readonly timeoutMs: number;
   };
   /** One tag of one instance, in the region where this host runs. */

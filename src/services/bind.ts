@@ -18,7 +18,7 @@ import type { RebuildView } from '../model/rebuild.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../model/switchover.ts';
 import type { Serving, Verdict } from '../model/verdict.ts';
 import type { DesiredStage, PackageWant, WaitWant } from '../model/want.ts';
-import type { BaseFacts, Profile, ServicePorts, Settled } from './profile.ts';
+import type { BaseFacts, Offer, Profile, ServicePorts, Settled } from './profile.ts';
 
 export interface BoundService {
   readonly name: string;
@@ -80,7 +80,8 @@ export interface AnyProfile extends ProfileSchema {
   readonly elects: boolean;
   /** Finds a writable server of this profile on the host, regardless of the configuration; undefined when there is none. */
   unspoken(ports: ServicePorts, ctx: CallContext): Promise<Guarded | undefined>;
-  bind(service: string, config: AgentConfig): BoundService;
+  offer(service: string, config: AgentConfig): Offer | undefined;
+  bind(service: string, config: AgentConfig, offers?: readonly Offer[]): BoundService;
 }
 
 /** The options in effect for each observation. After a reload, the last observation is still judged by its own options. */
@@ -104,6 +105,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
   summary: profile.summary,
   options: profile.options,
   votes: profile.votes === true,
+  alone: profile.alone === true,
   elects: profile.leader !== undefined,
   // The caller parsed the options with this profile's own schema.
   validate: ({ service, options, config }) =>
@@ -115,9 +117,14 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
   render: ({ service, options, config, specimen }) =>
     profile.render({ service, options: options as Options, config }, specimen),
   unspoken: async (ports, ctx) => profile.writer?.guarded.unspoken(ports, ctx),
-  bind(service, config) {
+  offer(service, config) {
+    if (profile.offer === undefined) return undefined;
     const options = profile.options.parse(config.services[service]?.options ?? {});
-    const whole: Settled<Options> = { input: { service, options, config } };
+    return { service, environment: profile.offer({ service, options, config }) };
+  },
+  bind(service, config, offers = []) {
+    const options = profile.options.parse(config.services[service]?.options ?? {});
+    const whole: Settled<Options> = { input: { service, options, config, offers } };
     let latest: Settled<Options> | undefined;
     const settle = async (base: BaseFacts, ports: ServicePorts, ctx: CallContext) => {
       const now = await profile.writer?.guarded.settle(whole.input, base, ports, ctx).catch(() => latest);
@@ -182,6 +189,11 @@ export const hasLeader = (config: AgentConfig, profiles: readonly AnyProfile[]):
 export const errantOf = (services: readonly BoundService[], facts: Facts): FindErrant =>
   services.map((service) => service.errant(facts)).find((found) => found !== undefined) ?? (() => undefined);
 
+const offersTo = (service: string, config: AgentConfig, profiles: readonly AnyProfile[]): readonly Offer[] =>
+  (config.services[service]?.dependsOn ?? []).flatMap(
+    (name) => profiles.find((p) => p.name === config.services[name]?.profile)?.offer(name, config) ?? [],
+  );
+
 /** The services of a configuration, in the order in which it lists them. */
 export const bindServices = (
   config: AgentConfig,
@@ -198,5 +210,5 @@ export const bindServices = (
         `use one of: ${profiles.map((p) => p.name).join(', ')}`,
       );
     }
-    return profile.bind(service, config);
+    return profile.bind(service, config, offersTo(service, config, profiles));
   });

@@ -3,6 +3,7 @@ import type { z } from 'zod';
 import type { Files } from '../host/files/port.ts';
 import type { Http } from '../host/http/port.ts';
 import type { Lines } from '../host/line/port.ts';
+import type { Processes } from '../host/processes/port.ts';
 import type { Sql } from '../host/sql/port.ts';
 import type { Units } from '../host/units/port.ts';
 import type { Coordination } from '../membership/governor.ts';
@@ -17,6 +18,7 @@ import type { Guarded, GuardedView } from '../model/lease.ts';
 import type { PromotionDecision, PromotionWish } from '../model/promotion.ts';
 import type { Reading } from '../model/reading.ts';
 import type { RebuildView } from '../model/rebuild.ts';
+import type { SecretBundle, Text } from '../model/secret.ts';
 import type { Specimen } from '../model/specimen.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../model/switchover.ts';
 import type { Serving, Verdict } from '../model/verdict.ts';
@@ -29,6 +31,15 @@ export interface ServicePorts {
   readonly sql: Sql;
   readonly http: Http;
   readonly lines: Lines;
+  /** For checks that are commands. */
+  readonly processes: Processes;
+}
+
+/** What a service hands to those that depend on it, such as the URL of its database. Pure. */
+export interface Offer {
+  readonly service: string;
+  /** Variables for their environment; undefined while the secret lacks a key that they need. */
+  readonly environment: (secrets: SecretBundle | undefined) => { readonly [name: string]: Text } | undefined;
 }
 
 export interface ProfileInput<Options> {
@@ -36,6 +47,8 @@ export interface ProfileInput<Options> {
   readonly service: string;
   readonly options: Options;
   readonly config: AgentConfig;
+  /** From the services in its `depends_on`. Absent during validation. */
+  readonly offers?: readonly Offer[];
 }
 
 /** Facts before any service was observed. */
@@ -182,6 +195,8 @@ export interface Profile<Options, Observed> {
   readonly options: z.ZodType<Options>;
   /** The service's hosts decide by majority, so there must be an odd number of them. */
   readonly votes?: true;
+  /** The service needs no peers and no role record, so a configuration may leave out `cluster` and `roles`. */
+  readonly alone?: true;
   /** Problems that a schema cannot say (a pattern that does not compile, sizes that do not fit). */
   readonly validate: (input: ProfileInput<Options>) => readonly string[];
   /** Warnings about options that work, but probably not as intended. Pure. */
@@ -213,6 +228,8 @@ export interface Profile<Options, Observed> {
    * this service. A host that could not be asked counts as unknown, never as down.
    */
   readonly cluster?: Check<Options>;
+  /** For a service that tells its dependents how to reach it. */
+  readonly offer?: (input: ProfileInput<Options>) => Offer['environment'];
   /** What the service needs from outside the host. */
   readonly needs?: Needs<Options>;
   /** For a service of which one server takes the writes. */

@@ -125,12 +125,15 @@ const said = ({ stdout, stderr }: RunResult): string => {
 
 const running =
   (processes: Processes): Executor<'command.run'> =>
-  async ({ argv, user, env, timeoutMs, because }, context) => {
+  async ({ argv, user, env, environment, input, directory, timeoutMs, because }, context) => {
     const description = `hostkeel: ${because}`.slice(0, 120);
     const options = {
       description,
       ...(user === undefined ? {} : { user }),
       ...(env === undefined ? {} : { env }),
+      ...(environment === undefined ? {} : { environment }),
+      ...(input === undefined ? {} : { input }),
+      ...(directory === undefined ? {} : { directory }),
     };
     const result = await processes.runTransient(argv, options, within(context, timeoutMs));
     if (result.code === 0 && !result.timedOut) return { changed: true, said: said(result) };

@@ -1,5 +1,6 @@
 /** The port for running commands. */
 import type { CallContext } from '../../model/call.ts';
+import type { Text } from '../../model/secret.ts';
 
 export interface RunResult {
   /** null when a signal ended it. */
@@ -24,6 +25,12 @@ export interface Processes {
       user?: string;
       description: string;
       env?: { readonly [key: string]: string };
+      /** Variables that may hold secrets. Unlike `env`, they stand in no argument of any process. */
+      environment?: { readonly [key: string]: Text };
+      /** Its standard input. */
+      input?: Text;
+      /** Its working directory. */
+      directory?: string;
       /** Directories that appear empty to the command. What it writes there is discarded. */
       scratch?: readonly string[];
       /** The only directory that the command may write to. */

@@ -1,18 +1,24 @@
 /** The `Processes` adapter: child processes, and transient units for what must run outside the agent's sandbox. */
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import type { CallContext } from '../../model/call.ts';
+import { runtimeDirectory } from '../../model/places.ts';
+import { environmentLines } from '../../model/secret.ts';
+import { reveal } from '../reveal.ts';
 import { runChild } from './child.ts';
-import type { Processes } from './port.ts';
+import type { Processes, RunResult } from './port.ts';
 import { runArguments } from './transient.ts';
 
 let serial = 0;
 
-const transient: Processes['runTransient'] = async (argv, options, ctx) => {
-  serial += 1;
-  const unit = `hostkeel-run-${process.pid}-${serial}.service`;
-  const full = [...runArguments(unit, ctx, options), ...argv];
+const runUnit = async (
+  unit: string,
+  full: readonly string[],
+  input: { readonly input?: string },
+  ctx: CallContext,
+): Promise<RunResult> => {
   // The deadline is a little longer than the unit's own, because the unit's result is more informative.
   const started = performance.now();
-  const result = await runChild(full, { ...ctx, deadlineMs: ctx.deadlineMs + 2_000 }).catch(
+  const result = await runChild(full, { ...ctx, ...input, deadlineMs: ctx.deadlineMs + 2_000 }).catch(
     async (error: unknown) => {
       if (ctx.signal.aborted) await stopUnit(unit);
       throw error;
@@ -21,6 +27,23 @@ const transient: Processes['runTransient'] = async (argv, options, ctx) => {
   // RuntimeMaxSec= counts in whole seconds, and its end looks to systemd-run like any other failure.
   const late = result.code !== 0 && performance.now() - started >= ctx.deadlineMs;
   return { ...result, timedOut: result.timedOut || late };
+};
+
+const transient: Processes['runTransient'] = async (argv, options, ctx) => {
+  serial += 1;
+  const unit = `hostkeel-run-${process.pid}-${serial}.service`;
+  const input = options.input === undefined ? {} : { input: reveal(options.input) };
+  if (options.environment === undefined)
+    return runUnit(unit, [...runArguments(unit, ctx, options), ...argv], input, ctx);
+  // Every user can read a unit's properties, so secrets go through a file in memory that only root can read.
+  const file = `${runtimeDirectory}/${unit}.env`;
+  try {
+    await mkdir(runtimeDirectory, { recursive: true, mode: 0o755 });
+    await writeFile(file, reveal(environmentLines(options.environment)), { mode: 0o600 });
+    return await runUnit(unit, [...runArguments(unit, ctx, options, file), ...argv], input, ctx);
+  } finally {
+    await rm(file, { force: true });
+  }
 };
 
 /** Killing systemd-run does not stop the unit that it started. */

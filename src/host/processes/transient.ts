@@ -34,11 +34,13 @@ export const runArguments = (
   unit: string,
   { deadlineMs }: Pick<CallContext, 'deadlineMs'>,
   options: Parameters<Processes['runTransient']>[1],
+  environmentFile?: string,
 ): readonly string[] => {
   const properties = [
     // systemd enforces the deadline, even if the agent that started the unit has died.
     `RuntimeMaxSec=${Math.ceil(Math.min(deadlineMs, DAY_MS) / 1000)}`,
     ...(options.scratch ?? []).map((path) => `TemporaryFileSystem=${path}`),
+    ...(environmentFile === undefined ? [] : [`EnvironmentFile=${environmentFile}`]),
     ...sandboxOf(options),
   ];
   return [
@@ -51,6 +53,7 @@ export const runArguments = (
     `--description=${options.description}`,
     ...properties.map((property) => `--property=${property}`),
     ...(options.user === undefined ? [] : [`--uid=${options.user}`]),
+    ...(options.directory === undefined ? [] : [`--working-directory=${options.directory}`]),
     ...Object.entries(options.env ?? {}).map(([key, value]) => `--setenv=${key}=${value}`),
     '--',
   ];

@@ -8,15 +8,18 @@ export const iamActions = {
       'ec2:DescribeInstances',
     ],
     static: [],
+    alone: [],
   },
   secrets: {
     'aws-secrets-manager': ['secretsmanager:GetSecretValue'],
     file: [],
+    none: [],
   },
   roles: {
     ssm: ['ssm:GetParameter', 'ssm:GetParameters', 'ssm:GetParametersByPath', 'ssm:PutParameter'],
     dynamodb: ['dynamodb:GetItem', 'dynamodb:PutItem', 'dynamodb:Query'],
     file: [],
+    none: [],
   },
   tags: {
     'aws-asg': ['ec2:CreateTags'],

@@ -3,6 +3,7 @@ import type { Clock } from '../../host/clock/port.ts';
 import type { Http } from '../../host/http/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Aws } from '../aws/client.ts';
+import { createAlone } from './alone.ts';
 import { type AwsAsgOptions, createAwsAsg } from './aws-asg/index.ts';
 import { metadataEndpoint } from './aws-asg/metadata.ts';
 import type { Cloud } from './port.ts';
@@ -22,6 +23,8 @@ export interface CloudDeps {
 
 export const createCloud = (config: AgentConfig, deps: CloudDeps): Cloud => {
   const { http, clock, aws, seen, tagsSeen } = deps;
+  if (config.cluster.provider === 'alone')
+    return createAlone(config.cluster, () => readLocal(deps.machineId));
   if (config.cluster.provider === 'static')
     return createStatic(config.cluster, () => readLocal(deps.machineId));
   const metadata = metadataEndpoint(deps.env ?? process.env);

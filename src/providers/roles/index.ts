@@ -6,6 +6,7 @@ import type { CopyPlace } from './copy.ts';
 import { createDynamoStore } from './dynamodb.ts';
 import { createFileStore } from './file.ts';
 import { prefixOf } from './key.ts';
+import { noStore } from './none.ts';
 import type { RoleStore } from './port.ts';
 import { createSsmStore } from './ssm.ts';
 
@@ -22,6 +23,7 @@ export const tableOf = (path: string): string => path.replace(/^\/+|\/+$/g, '').
 
 /** `incarnation` from the member list: a destroyed cluster of the same name has another one. */
 export const createRoleStore = (config: AgentConfig, incarnation: string, deps: RoleStoreDeps): RoleStore => {
+  if (config.roles.provider === 'none') return noStore;
   const prefix = prefixOf(config.roles.path, config.cluster.name, incarnation);
   const options = { prefix, region: deps.region, aws: deps.aws, clock: deps.clock };
   if (config.roles.provider === 'file') return createFileStore(prefix);

@@ -15,8 +15,11 @@ export interface SecretsDeps {
   readonly region?: string | undefined;
 }
 
-export const createSecrets = (config: AgentConfig, deps: SecretsDeps): Secrets =>
-  config.secrets.provider === 'file'
+const noSecret: Secrets = { bundle: async () => ({ name: 'none', version: '0', credentials: {} }) };
+
+export const createSecrets = (config: AgentConfig, deps: SecretsDeps): Secrets => {
+  if (config.secrets.provider === 'none') return noSecret;
+  return config.secrets.provider === 'file'
     ? createFileSecrets(config.secrets.credentials, deps.keys)
     : createAwsSecrets({
         secret: config.secrets.credentials,
@@ -25,3 +28,4 @@ export const createSecrets = (config: AgentConfig, deps: SecretsDeps): Secrets =
         aws: deps.aws,
         clock: deps.clock,
       });
+};

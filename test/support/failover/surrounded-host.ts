@@ -210,7 +210,7 @@ export class SurroundedHost {
     const say = (_: object, message: string): void => void this.said.push(message);
     const { ports } = this.server;
     const opened = {
-      adapters: { clock: this.clock, processes: this.#systemctl(), ...ports },
+      adapters: { clock: this.clock, ...ports, processes: this.#systemctl() },
       state: stateHolder(this.#state, this.#state.saved),
       agent,
       proofs: this.proofs,

@@ -1,4 +1,5 @@
 /** A collector over fakes: three members listed, one peer up, a secret, an empty store. */
+
 import { Collector, type CollectPorts } from '../../../src/facts/collect.ts';
 import { ProofsGiven } from '../../../src/failover/lease/proofs-given.ts';
 import { decodeRecord } from '../../../src/failover/record/entries.ts';
@@ -12,6 +13,7 @@ import { FakeHttp } from './http.ts';
 import { FakeLines } from './lines.ts';
 import { FakeSql } from './machine.ts';
 import { FakePeers, fakeStatus } from './peers.ts';
+import { noProcesses } from './processes.ts';
 import { FakeRoles } from './roles.ts';
 import { FakeSecrets } from './secrets.ts';
 import { FakeUnits } from './units.ts';
@@ -48,6 +50,7 @@ export const collecting = (state: AgentState = emptyState) => {
     service: {
       files: new FakeFiles(clock),
       units: new FakeUnits(clock),
+      processes: noProcesses,
       sql: new FakeSql(),
       http: new FakeHttp(),
       lines: new FakeLines(),

@@ -1,9 +1,11 @@
 /** What a profile reads on a host of a lab, which shares this machine with others. */
+
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { diskFiles } from '../../../src/host/files/disk.ts';
 import type { Files } from '../../../src/host/files/port.ts';
 import type { ServicePorts } from '../../../src/services/profile.ts';
+import { noProcesses } from '../fakes/processes.ts';
 import type { ServerProcess } from './process.ts';
 
 /**
@@ -32,6 +34,7 @@ export const labPorts = (
   server: Pick<ServerProcess, 'state'>,
 ): ServicePorts => ({
   files: ownNetwork(diskFiles({ root: '/', state })),
+  processes: noProcesses,
   sql,
   units: {
     states: async () => [server.state],

@@ -1,4 +1,5 @@
 /** One host of a lab: the profiles' own wants carried out on real servers. */
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ownStatus } from '../../../src/daemon/own-status.ts';
@@ -24,6 +25,7 @@ import type { DesiredStage, Want } from '../../../src/model/want.ts';
 import { bindServices } from '../../../src/services/bind.ts';
 import { profiles } from '../../../src/services/index.ts';
 import type { BaseFacts, ServicePorts } from '../../../src/services/profile.ts';
+import { noProcesses } from '../fakes/processes.ts';
 import type { ServerProcess } from '../mysql/process.ts';
 import { LabService } from './service.ts';
 
@@ -73,6 +75,7 @@ export class LabHost {
       files: diskFiles({ root: '/', state: join(dir, 'state') }),
       lines: tcpLines(),
       http: createHttp(),
+      processes: noProcesses,
       sql: { query: unexpected },
       units: {
         states: async (names) => names.flatMap((name) => this.services.flatMap((s) => s.stateOf(name) ?? [])),

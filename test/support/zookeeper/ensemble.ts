@@ -1,4 +1,5 @@
 /** Agents with the profile, each with its real cycle, engine and turns at restarts, on one store in memory. */
+
 import { Cycle, type Engine } from '../../../src/daemon/cycle.ts';
 import { Governor } from '../../../src/daemon/governor.ts';
 import type { Snapshot } from '../../../src/daemon/snapshot.ts';
@@ -14,6 +15,7 @@ import { zookeeperProfile } from '../../../src/services/zookeeper/index.ts';
 import { unitName } from '../../../src/services/zookeeper/places.ts';
 import { facts, input } from '../builders/zookeeper.ts';
 import { EngineHost } from '../engine/host.ts';
+import { noProcesses } from '../fakes/processes.ts';
 import { FakeRoles } from '../fakes/roles.ts';
 import { answer, identity, instant, list, member } from '../membership/build.ts';
 import { Network } from './network.ts';
@@ -62,7 +64,7 @@ export class Member extends EngineHost {
 
   #collector(): Partial<Collector> {
     const { number, service, files, units, sql, http } = this;
-    const ports = { files, units, sql, http, lines: this.#world.network };
+    const ports = { files, units, processes: noProcesses, sql, http, lines: this.#world.network };
     return {
       base: async (_state, _fresh, _wake, ctx) => {
         const { observed: _, ...base } = facts(number, {

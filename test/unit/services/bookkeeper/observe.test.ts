@@ -1,4 +1,5 @@
 /** One look at a host: its disks, its unit, the bookie's own word and ZooKeeper's, all in memory. */
+
 import { describe, expect, it } from 'vitest';
 import { observe } from '../../../../src/services/bookkeeper/observe.ts';
 import { unitName } from '../../../../src/services/bookkeeper/places.ts';
@@ -11,6 +12,7 @@ import { FakeFiles } from '../../../support/fakes/files.ts';
 import { FakeHttp, type FakeRoute } from '../../../support/fakes/http.ts';
 import { FakeLines } from '../../../support/fakes/lines.ts';
 import { FakeSql } from '../../../support/fakes/machine.ts';
+import { noProcesses } from '../../../support/fakes/processes.ts';
 import { FakeUnits } from '../../../support/fakes/units.ts';
 
 const state = 'GET http://127.0.0.1:8000/api/v1/bookie/state';
@@ -36,7 +38,7 @@ const host = (said: FakeRoute = { body: '{"running":true,"readOnly":false}' }) =
   });
   const units = new FakeUnits(new FakeClock()).put(unitName, { active: 'active' });
   const http = new FakeHttp().on(state, said);
-  const ports = { files, lines, units, http, sql: new FakeSql() };
+  const ports = { files, lines, units, http, processes: noProcesses, sql: new FakeSql() };
   return { ...ports, look: (options = {}) => observe(by.input(options), facts(), ports, within(2_000)) };
 };
 

@@ -1,4 +1,5 @@
 /** What the whole cluster does for its clients, as any of its hosts sees it; who is not heard is not down. */
+
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { brokerProfile } from '../../../../src/services/broker/index.ts';
@@ -12,6 +13,7 @@ import { FakeFiles } from '../../../support/fakes/files.ts';
 import { FakeHttp, type FakeRoute } from '../../../support/fakes/http.ts';
 import { FakeLines, type FakeService } from '../../../support/fakes/lines.ts';
 import { FakeSql } from '../../../support/fakes/machine.ts';
+import { noProcesses } from '../../../support/fakes/processes.ts';
 import { FakeUnits } from '../../../support/fakes/units.ts';
 import type { FakeTree } from '../../../support/zookeeper/tree.ts';
 
@@ -55,7 +57,14 @@ const verdicts = async ({
   const lines = new FakeLines();
   if (zookeeper !== 'refused') for (const number of [1, 2, 3]) lines.on(`10.0.0.${number}:2181`, zookeeper);
   const clock = new FakeClock();
-  const ports = { files: new FakeFiles(clock), units: new FakeUnits(clock), http, lines, sql: new FakeSql() };
+  const ports = {
+    files: new FakeFiles(clock),
+    units: new FakeUnits(clock),
+    http,
+    lines,
+    processes: noProcesses,
+    sql: new FakeSql(),
+  };
   const found = (await brokerProfile.cluster?.(by.input(), seen(answers), ports, within(3_000))) ?? [];
   return Object.fromEntries(found.map((v) => [v.check, `${v.outcome}: ${v.found}`]));
 };

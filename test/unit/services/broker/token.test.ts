@@ -1,4 +1,5 @@
 /** A broker that asks for a token: it answers all the same, and is shown the one of the secret. */
+
 import { describe, expect, it } from 'vitest';
 import type { HttpRequest } from '../../../../src/host/http/port.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
@@ -14,6 +15,7 @@ import { FakeFiles } from '../../../support/fakes/files.ts';
 import { FakeHttp } from '../../../support/fakes/http.ts';
 import { FakeLines } from '../../../support/fakes/lines.ts';
 import { FakeSql } from '../../../support/fakes/machine.ts';
+import { noProcesses } from '../../../support/fakes/processes.ts';
 import { FakeUnits } from '../../../support/fakes/units.ts';
 import { instant } from '../../../support/membership/build.ts';
 
@@ -30,7 +32,7 @@ const ask = async (good: readonly string[], keys: readonly string[]) => {
     good.some((key) => describeText(request.bearer ?? []).includes(`/${key} `)) ? { body } : { status: 401 };
   const http = new FakeHttp().on(`${api}/version`, answer('4.0.7')).on(`${api}/health`, answer('ok'));
   const units = new FakeUnits(clock).put('hostkeel-broker.service', { active: 'active' });
-  const ports = { files, units, http, lines: new FakeLines(), sql: new FakeSql() };
+  const ports = { files, units, http, lines: new FakeLines(), processes: noProcesses, sql: new FakeSql() };
   const credentials = Object.fromEntries(
     keys.map((key) => [key, { username: key, password: new Secret(`orders/${key}`, '1', 't0ken') }]),
   );

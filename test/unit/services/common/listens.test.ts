@@ -1,4 +1,5 @@
 /** A port that is changed on all hosts at once: each process is asked at its old one until its turn to restart has come. */
+
 import { expect, it } from 'vitest';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { unknown } from '../../../../src/model/reading.ts';
@@ -16,6 +17,7 @@ import { FakeFiles } from '../../../support/fakes/files.ts';
 import { FakeHttp } from '../../../support/fakes/http.ts';
 import { FakeLines } from '../../../support/fakes/lines.ts';
 import { FakeSql } from '../../../support/fakes/machine.ts';
+import { noProcesses } from '../../../support/fakes/processes.ts';
 import { FakeUnits } from '../../../support/fakes/units.ts';
 
 const srvr = 'Zookeeper version: 3.9.4-x, built\nZxid: 0x1\nMode: follower\n';
@@ -67,7 +69,11 @@ class World {
     const ports = { files: this.files, units: this.units, http: this.http, lines: this.#lines };
     const { state, roles } = this;
     const base = facts(1, roles === undefined ? { state } : { state, roles });
-    const seen = await bound?.observe(base, { ...ports, sql: new FakeSql() }, within(2_000));
+    const seen = await bound?.observe(
+      base,
+      { ...ports, processes: noProcesses, sql: new FakeSql() },
+      within(2_000),
+    );
     const stages = bound?.desired({ ...base, observed: { [this.#service]: seen } }) ?? [];
     for (const want of stages.flatMap(({ wants }) => wants)) {
       if (want.kind === 'file') this.files.put(want.path, describeText(want.content));

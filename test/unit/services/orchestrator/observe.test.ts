@@ -1,4 +1,5 @@
 /** Looking at Orchestrator: recorded answers, refusals, silence; each told apart. */
+
 import { describe, expect, it } from 'vitest';
 import { reveal } from '../../../../src/host/reveal.ts';
 import type { Sql } from '../../../../src/host/sql/port.ts';
@@ -15,6 +16,7 @@ import { FakeClock } from '../../../support/fakes/clock.ts';
 import { FakeFiles } from '../../../support/fakes/files.ts';
 import { FakeHttp } from '../../../support/fakes/http.ts';
 import { FakeLines } from '../../../support/fakes/lines.ts';
+import { noProcesses } from '../../../support/fakes/processes.ts';
 import { identity, instant } from '../../../support/membership/build.ts';
 import { bundle, facts, input, unit } from '../../../support/membership/orchestrator.ts';
 import { answerOf, bodyOf, type RecordedAnswer } from '../../../support/recordings/read.ts';
@@ -74,7 +76,7 @@ const portsOf = ({
       return [[{ 1: 1 }]];
     },
   };
-  return { http, units, sql, files, lines: new FakeLines() };
+  return { http, units, processes: noProcesses, sql, files, lines: new FakeLines() };
 };
 
 const base = { ...facts({ identity: known({ ...identity(2), address: '127.0.0.2' }, instant(0)) }) };

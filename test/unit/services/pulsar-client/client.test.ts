@@ -1,4 +1,5 @@
 /** What clients on a host are given, when it changes, and what a lookup by them tells. */
+
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
@@ -13,6 +14,7 @@ import { FakeFiles } from '../../../support/fakes/files.ts';
 import { FakeHttp, type FakeRoute } from '../../../support/fakes/http.ts';
 import { FakeLines } from '../../../support/fakes/lines.ts';
 import { FakeSql } from '../../../support/fakes/machine.ts';
+import { noProcesses } from '../../../support/fakes/processes.ts';
 import { FakeUnits } from '../../../support/fakes/units.ts';
 import { instant } from '../../../support/membership/build.ts';
 
@@ -93,7 +95,14 @@ const lookup = async (written: string | undefined, ...said: readonly FakeRoute[]
   const where = (host: number) =>
     `GET http://10.0.0.${host}:8080/lookup/v2/topic/persistent/public/default/hostkeel`;
   for (const [i, answer] of said.entries()) http.on(where(i + 2), answer);
-  const ports = { files, units: new FakeUnits(clock), http, lines: new FakeLines(), sql: new FakeSql() };
+  const ports = {
+    files,
+    units: new FakeUnits(clock),
+    http,
+    lines: new FakeLines(),
+    processes: noProcesses,
+    sql: new FakeSql(),
+  };
   const [verdict] = await pulsarClientProfile.check(by.input(), facts(), ports, within(1_000));
   return `${verdict?.outcome}: ${verdict?.found}`;
 };

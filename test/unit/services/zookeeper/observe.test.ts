@@ -1,4 +1,5 @@
 /** One look at a host: its disk, its unit, and a server in memory that answers words. */
+
 import { describe, expect, it } from 'vitest';
 import type { Units } from '../../../../src/host/units/port.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
@@ -10,6 +11,7 @@ import { FakeClock } from '../../../support/fakes/clock.ts';
 import { FakeFiles } from '../../../support/fakes/files.ts';
 import { FakeHttp } from '../../../support/fakes/http.ts';
 import { FakeLines } from '../../../support/fakes/lines.ts';
+import { noProcesses } from '../../../support/fakes/processes.ts';
 
 const serving = 'Zookeeper version: 3.9.4-x, built\nZxid: 0x1\nMode: follower\n';
 
@@ -25,7 +27,12 @@ const look = ({
       throw new Error('nobody asks a database');
     },
   };
-  return observe(by.input(options), facts, { files, lines, units, sql, http: new FakeHttp() }, within(2_000));
+  return observe(
+    by.input(options),
+    facts,
+    { files, lines, units, processes: noProcesses, sql, http: new FakeHttp() },
+    within(2_000),
+  );
 };
 
 const folder = { type: 'directory' } as const;
@@ -125,6 +132,7 @@ it('knows nothing of a unit that systemd does not tell of', async () => {
     lines: new FakeLines(),
     units,
     http: new FakeHttp(),
+    processes: noProcesses,
     sql: { query: async () => [] },
   };
   const seen = await observe(by.input(), by.facts(), ports, within(2_000));

@@ -1,4 +1,5 @@
 /** An ensemble keeps its ports: other ones in the options are refused, and all goes on with the old ones. */
+
 import { expect, it } from 'vitest';
 import { known } from '../../../../src/model/reading.ts';
 import { describeText } from '../../../../src/model/secret.ts';
@@ -14,6 +15,7 @@ import { FakeFiles } from '../../../support/fakes/files.ts';
 import { FakeHttp } from '../../../support/fakes/http.ts';
 import { FakeLines } from '../../../support/fakes/lines.ts';
 import { FakeSql } from '../../../support/fakes/machine.ts';
+import { noProcesses } from '../../../support/fakes/processes.ts';
 import { FakeUnits } from '../../../support/fakes/units.ts';
 import { instant } from '../../../support/membership/build.ts';
 
@@ -37,7 +39,14 @@ const look = async (options: object, myid = true, facts = by.facts()) => {
     .put('/opt/pulsar/conf/zookeeper.conf', settingsOf());
   if (myid) files.put('/var/lib/zookeeper/myid', '1\n');
   const lines = new FakeLines();
-  const ports = { files, units: new FakeUnits(clock), http: new FakeHttp(), lines, sql: new FakeSql() };
+  const ports = {
+    files,
+    units: new FakeUnits(clock),
+    http: new FakeHttp(),
+    lines,
+    processes: noProcesses,
+    sql: new FakeSql(),
+  };
   const seen = await observe(by.input({ ...options }), facts, ports, within(2_000));
   return { seen, asked: new Set(lines.calls.map(({ port }) => port)) };
 };

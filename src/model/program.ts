@@ -1,0 +1,44 @@
+/** A program that keeps running, as data. systemd runs it as a unit, and `agent up` as a child process. */
+import type { Text } from './secret.ts';
+
+export interface Restart {
+  /** `on_failure`: after an exit code other than 0, or a signal. */
+  readonly policy: 'always' | 'on_failure' | 'never';
+  /** The delay before the first restart, ms. It doubles with each further one. */
+  readonly backoffMs: number;
+  readonly maxBackoffMs: number;
+}
+
+export const defaultRestart: Restart = { policy: 'always', backoffMs: 500, maxBackoffMs: 10_000 };
+
+/** A program that ran for this long starts again with the first delay, ms. */
+export const forgetAfterMs = 30_000;
+
+export type StopSignal = 'SIGTERM' | 'SIGINT' | 'SIGQUIT';
+
+export interface Program {
+  readonly description: string;
+  /** No shell reads it. It holds no secret, because every user can read the arguments of a process. */
+  readonly argv: readonly string[];
+  readonly environment: { readonly [name: string]: Text };
+  /** The working directory. */
+  readonly directory?: string;
+  /** Absent: whoever runs the agent. */
+  readonly user?: string;
+  readonly restart: Restart;
+  /** After `timeoutMs` all of its processes are killed. */
+  readonly stop: { readonly signal: StopSignal; readonly timeoutMs: number };
+  /** Services that it needs until it has stopped. They are stopped after it. */
+  readonly after: readonly string[];
+}
+
+/** A program as `agent up` reads it from its file, with its secrets in the clear. */
+export type StoredProgram = Omit<Program, 'environment'> & {
+  readonly environment: { readonly [name: string]: string };
+};
+
+/** The unit of a service that has none of its own. */
+export const unitNameOf = (service: string): string => `hostkeel-${service}.service`;
+
+/** Where `agent up` keeps the program of a unit. `home` is that of `Foreground`. */
+export const programPath = (home: string, unit: string): string => `${home}/programs/${unit}.json`;
