@@ -19,6 +19,7 @@ import {
 } from '../../support/cluster/look.ts';
 import { topEpoch } from '../../support/cluster/record.ts';
 import { settledCluster } from '../../support/cluster/standing.ts';
+import { variation } from '../../support/runner/variation.ts';
 import { describeGaps } from '../../support/watch/watch.ts';
 
 const yamlAtBoot = agentYaml.replace(
@@ -64,18 +65,23 @@ const end = async (what: string, load: Load, lost: Host): Promise<Host> => {
 };
 
 describe('fencing: fast', () => {
-  it('by the power of its host: the successor takes writes without a wait for the lease', async () => {
-    const load = await startLoad(cluster);
-    const { writer: lost } = load;
-    const at = Date.now();
-    await lost.pullPlug();
-    await load.untilAcknowledged(at, rest(lost));
-    expect(await topEpoch(cluster.aws)).toMatchObject({ previousClosed: 'none' });
-    await lost.boot();
-    await untilSettled(cluster.hosts);
-    await end('power off with fast fencing', load, lost);
-    await untilWhole(cluster.hosts);
-  }, 300_000);
+  // By default: the next test. To the others, a writer that is cut off is one without power.
+  variation(
+    'by the power of its host: the successor takes writes without a wait for the lease',
+    async () => {
+      const load = await startLoad(cluster);
+      const { writer: lost } = load;
+      const at = Date.now();
+      await lost.pullPlug();
+      await load.untilAcknowledged(at, rest(lost));
+      expect(await topEpoch(cluster.aws)).toMatchObject({ previousClosed: 'none' });
+      await lost.boot();
+      await untilSettled(cluster.hosts);
+      await end('power off with fast fencing', load, lost);
+      await untilWhole(cluster.hosts);
+    },
+    300_000,
+  );
 
   it('cut off from the others and not from its clients: both may write for a while, and one does in the end', async () => {
     const load = await startLoad(cluster);
@@ -83,6 +89,7 @@ describe('fencing: fast', () => {
     const at = Date.now();
     await cluster.bed.partition([lost.name], [...rest(lost).map((h) => h.name)]);
     await load.untilAcknowledged(at, rest(lost));
+    expect(await topEpoch(cluster.aws)).toMatchObject({ previousClosed: 'none' });
     await cluster.bed.heal();
     await untilConverged(rest(lost));
     // What it acknowledged alone is lost with this fencing, and told: once it looked at the new writer.

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sentenceOf, until } from '../../support/cluster/look.ts';
 import { topEpoch, untilEpoch } from '../../support/cluster/record.ts';
 import { type Loss, Losses } from '../../support/failover/loss.ts';
+import { variation } from '../../support/runner/variation.ts';
 
 const losses = new Losses({ name: 'partition' });
 
@@ -53,18 +54,23 @@ describe('a writer that is cut off', () => {
     expect(others).toContain(writer);
   }, 300_000);
 
-  it('from everybody until another one has claimed is succeeded, and follows', async () => {
-    const loss = await losses.begin();
-    const { cluster, others, load } = loss;
-    const at = Date.now();
-    await cutOff(loss);
-    await untilEpoch(cluster.aws, loss.epoch + 1);
-    await cluster.bed.heal();
-    await load.untilAcknowledged(at, others);
-    const { writer, epoch } = await losses.end('cut off until another one claimed', loss);
-    expect(others).toContain(writer);
-    expect(epoch).toBe(loss.epoch + 1);
-  }, 300_000);
+  // By default: the test above, and unit/failover/model/histories, where links come back at any moment.
+  variation(
+    'from everybody until another one has claimed is succeeded, and follows',
+    async () => {
+      const loss = await losses.begin();
+      const { cluster, others, load } = loss;
+      const at = Date.now();
+      await cutOff(loss);
+      await untilEpoch(cluster.aws, loss.epoch + 1);
+      await cluster.bed.heal();
+      await load.untilAcknowledged(at, others);
+      const { writer, epoch } = await losses.end('cut off until another one claimed', loss);
+      expect(others).toContain(writer);
+      expect(epoch).toBe(loss.epoch + 1);
+    },
+    300_000,
+  );
 
   it('from its peers, and not from the store and its clients, closes, too; what it alone has is named', async () => {
     const loss = await losses.begin();

@@ -80,8 +80,9 @@ describe("the successor's agent", () => {
     ['has opened', 'after:mysql/role/sql.run/open'],
   ] as const;
 
-  // By default: a death after each entry of the record, and those at any moment of the model in unit/failover.
-  it.each(rowsOf(points, ([, point]) => !point.includes('/store.create/')))(
+  // By default: the death after the claim, those at any moment in unit/failover/model/histories, and for an epoch that is
+  // recorded as open, "opens as long as the proof holds" in unit/failover/role/open.
+  it.each(rowsOf(points, ([, point]) => !point.includes('/store.create/writer/')))(
     'is killed as soon as it %s, and goes on',
     async (_, point) => {
       const loss = await losses.begin();
@@ -131,19 +132,24 @@ describe("the successor's agent", () => {
 });
 
 describe('the successor', () => {
-  it('loses its power before it opened, and the old writer is back: one of them writes', async () => {
-    const loss = await losses.begin();
-    const { before, others, load, cluster } = loss;
-    const at = Date.now();
-    await cluster.bed.partition([before.name], [...others.map((h) => h.name), 'bridge']);
-    await untilEpoch(cluster.aws, loss.epoch + 1);
-    const successor = await holderOf(loss);
-    await successor.pullPlug();
-    expect((await topEpoch(cluster.aws)).opened).toBe(false);
-    await cluster.bed.heal();
-    await sleep(5_000);
-    await successor.boot();
-    await load.untilAcknowledged(at, cluster.hosts);
-    await losses.end('the successor lost its power', loss);
-  }, 300_000);
+  // By default: unit/failover/model/histories, where any host loses its power at any moment, and unit/failover/claim/decide.
+  variation(
+    'loses its power before it opened, and the old writer is back: one of them writes',
+    async () => {
+      const loss = await losses.begin();
+      const { before, others, load, cluster } = loss;
+      const at = Date.now();
+      await cluster.bed.partition([before.name], [...others.map((h) => h.name), 'bridge']);
+      await untilEpoch(cluster.aws, loss.epoch + 1);
+      const successor = await holderOf(loss);
+      await successor.pullPlug();
+      expect((await topEpoch(cluster.aws)).opened).toBe(false);
+      await cluster.bed.heal();
+      await sleep(5_000);
+      await successor.boot();
+      await load.untilAcknowledged(at, cluster.hosts);
+      await losses.end('the successor lost its power', loss);
+    },
+    300_000,
+  );
 });

@@ -11,7 +11,13 @@ import type { BackupReport } from '../../../src/report/backup.ts';
 import type { Aws } from '../../support/aws/index.ts';
 import type { Host } from '../../support/bed/index.ts';
 import { must, run } from '../../support/bed/run.ts';
-import { agentYaml, type Cluster, environmentOf, prepareHost } from '../../support/cluster/cluster.ts';
+import {
+  agentYaml,
+  type Cluster,
+  environmentOf,
+  hurried,
+  prepareHost,
+} from '../../support/cluster/cluster.ts';
 import { agent, sql, until, untilConverged } from '../../support/cluster/look.ts';
 import { allowOwn } from '../../support/cluster/policy.ts';
 import { settledCluster, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
@@ -19,7 +25,10 @@ import { variation } from '../../support/runner/variation.ts';
 
 const target = '/srv/backups';
 const options = `{ backup: { target: ${target}, every: 24h, logs: 1m, begin: latest } }`;
-const yaml = `${agentYaml.replace('profile: mysql\n', `profile: mysql\n    options: ${options}\n`)}timing:\n  discovery: 5s\n`;
+const yaml = hurried(
+  agentYaml.replace('profile: mysql\n', `profile: mysql\n    options: ${options}\n`),
+  'discovery: 5s',
+);
 
 let cluster: Cluster;
 const disk = mkdtempSync(join(tmpdir(), 'hostkeel-shared-'));
@@ -132,13 +141,9 @@ it('brings back every row up to the last stored binary log, on all hosts of the 
     async () => JSON.stringify(await stored(writer)),
     240_000,
   );
-  await untilStored(writer, 'seq_1001_to_1500', () => look(cluster.hosts, 'hostkeel-logs'));
-  // Right after a run: nothing waits longer for the next one.
-  const written = Date.now();
-  const position = await untilStored(writer, 'seq_1501_to_2000', () => sleep(3_000));
-  console.log(
-    `stored by the timers alone ${Math.round((Date.now() - written) / 1_000)} s after it was written`,
-  );
+  // By the timers alone, which have been counting since the boot. A run by hand would make them start over, so that comes second.
+  await untilStored(writer, 'seq_1001_to_1500', () => sleep(2_000));
+  const position = await untilStored(writer, 'seq_1501_to_2000', () => look(cluster.hosts, 'hostkeel-logs'));
   await lose(cluster);
 
   const hosts = await launchAnew(cluster);

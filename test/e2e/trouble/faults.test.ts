@@ -48,8 +48,8 @@ const sufferAndHeal = async (trouble: Trouble): Promise<void> => {
   await bed.removeHost(host.name);
 };
 
-// By default: the full disk and the data without a marker, and unit/services/mysql/datadir.
-const tried = rowsOf(troubles, ({ name }) => ['nearly-full', 'foreign'].includes(name));
+// By default: the two full disks and the data without a marker, unit/services/mysql/datadir, and EROFS in unit/host/files.
+const tried = rowsOf(troubles, ({ name }) => ['nearly-full', 'foreign', 'read-only'].includes(name));
 
 // Some at once, so that many waits cost little time.
 vi.setConfig({ maxConcurrency: 3 });

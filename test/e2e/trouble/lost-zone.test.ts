@@ -3,12 +3,12 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Aws } from '../../support/aws/index.ts';
 import type { Host } from '../../support/bed/index.ts';
 import { startLoad } from '../../support/client/load.ts';
-import { agentYaml, type Cluster, idOf, prepareHost } from '../../support/cluster/cluster.ts';
+import { agentYaml, type Cluster, hurried, idOf, prepareHost } from '../../support/cluster/cluster.ts';
 import { sentenceOf, until } from '../../support/cluster/look.ts';
 import { settledCluster, streamsFrom } from '../../support/cluster/standing.ts';
 
 const options = 'profile: mysql\n    options: { tags: true, durability: semi-sync }\n';
-const yaml = `${agentYaml.replace('profile: mysql\n', options)}timing:\n  discovery: 5s\n`;
+const yaml = hurried(agentYaml.replace('profile: mysql\n', options), 'discovery: 5s');
 const zone = 'eu-west-1c';
 
 let cluster: Cluster;

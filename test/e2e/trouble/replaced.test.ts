@@ -9,6 +9,7 @@ import type { Cluster } from '../../support/cluster/cluster.ts';
 import { agent, untilConverged } from '../../support/cluster/look.ts';
 import {
   enter,
+  hurriedReplacingYaml,
   launch,
   layNewcomer,
   replacingYaml,
@@ -27,9 +28,9 @@ afterEach(async () => {
 }, 120_000);
 
 /** The group takes these away and launches as many, at the same moment. Answers the size of each list of voters. */
-const replace = async (all: Cluster, old: readonly Host[]): Promise<readonly number[]> => {
+const replace = async (all: Cluster, old: readonly Host[], yaml: string): Promise<readonly number[]> => {
   const started = Date.now();
-  const launched = await Promise.all(old.map((_, i) => layNewcomer(all, 4 + i)));
+  const launched = await Promise.all(old.map((_, i) => layNewcomer(all, 4 + i, yaml)));
   const present = [...all.hosts.filter((host) => !old.includes(host)), ...launched];
   await Promise.all(launched.map((host) => launch(all, host)));
   const client = await startClient({ bed: all.bed, hosts: [...all.hosts, ...launched] });
@@ -53,8 +54,8 @@ const replace = async (all: Cluster, old: readonly Host[]): Promise<readonly num
 };
 
 it("replaces the writer's host, and loses no row that was acknowledged", async () => {
-  cluster = await settledCluster({ name: 'replaced', yamlAtBoot: replacingYaml });
-  expect(await replace(cluster, [await writerOf(cluster.hosts)])).toEqual([3, 2, 3]);
+  cluster = await settledCluster({ name: 'replaced', yamlAtBoot: hurriedReplacingYaml });
+  expect(await replace(cluster, [await writerOf(cluster.hosts)], hurriedReplacingYaml)).toEqual([3, 2, 3]);
 }, 900_000);
 
 // By default: the test above, and the random histories of unit/membership/change-property.
@@ -62,7 +63,7 @@ variation(
   'replaces all hosts of MySQL at once, and loses no row that was acknowledged',
   async () => {
     cluster = await settledCluster({ name: 'mysql-replaced', server: 'mysql', yamlAtBoot: replacingYaml });
-    expect(await replace(cluster, cluster.hosts)).toEqual([3, 2, 3, 2, 3, 2, 3]);
+    expect(await replace(cluster, cluster.hosts, replacingYaml)).toEqual([3, 2, 3, 2, 3, 2, 3]);
   },
   1_200_000,
 );

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StageResult } from '../../../src/model/plan.ts';
 import type { VotersEntry } from '../../../src/model/roles.ts';
 import type { Host } from '../../support/bed/index.ts';
-import { agentYaml, type Cluster, layCluster, prepareHost } from '../../support/cluster/cluster.ts';
+import { agentYaml, type Cluster, hurried, layCluster, prepareHost } from '../../support/cluster/cluster.ts';
 import {
   agent,
   sentenceOf,
@@ -15,7 +15,7 @@ import {
 } from '../../support/cluster/look.ts';
 import { raftStanding, untilStreamed } from '../../support/cluster/standing.ts';
 
-const yaml = agentYaml.replace('expected: 3\n', 'expected: 3\n  bootstrap_timeout: 40s\n');
+const yaml = hurried(agentYaml.replace('expected: 3\n', 'expected: 3\n  bootstrap_timeout: 20s\n'));
 const third = '10.77.0.13';
 
 let cluster: Cluster;
@@ -49,10 +49,12 @@ const exists = async (host: Host, path: string): Promise<boolean> =>
 
 describe('two instances where three are expected', () => {
   it('configure nothing, and say for whom they wait', async () => {
+    const isReady = async (host: Host): Promise<boolean> =>
+      ((await statusOf(host))?.members.stableForMs ?? 0) > 6_000 &&
+      (await stageOf(host, 'mysql'))?.result === 'completed';
     await until(
-      'both have seen the list of two unchanged for longer than it takes to settle',
-      async () =>
-        (await Promise.all(present.map(statusOf))).every((s) => (s?.members.stableForMs ?? 0) > 12_000),
+      'both have their servers, and have seen the list of two unchanged for longer than it takes to settle',
+      async () => (await Promise.all(present.map(isReady))).every(Boolean),
       seen,
       120_000,
     );
@@ -123,7 +125,7 @@ describe('a third that is listed and never boots', () => {
     for (const host of present) {
       const stage = await stageOf(host, 'mysql/role');
       expect(stage?.reason).toMatch(
-        /40s after voters\/1 was claimed not every voter is present: i-[0-9a-f]+ \(10\.77\.0\.13\)/,
+        /20s after voters\/1 was claimed not every voter is present: i-[0-9a-f]+ \(10\.77\.0\.13\)/,
       );
       expect(stage?.remedy).toContain('delete the group and make a new one');
       expect(stage?.exit).toBe('tempfail');
@@ -149,7 +151,7 @@ describe('a new group of the same name, as the remedy says', () => {
       instances: addresses.map((address) => ({ address })),
     });
     for (const [i, address] of addresses.entries())
-      await prepareHost(await bed.addHost({ name: `orders-${i + 1}`, address }), aws, yaml);
+      await prepareHost(await bed.addHost({ name: `orders-${i + 1}`, address }), aws, hurried(agentYaml));
     await bed.bootAll();
     await untilConverged(bed.hosts, 240_000);
     expect(await writersOf(bed.hosts)).toHaveLength(1);

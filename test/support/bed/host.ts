@@ -11,7 +11,7 @@ import type { BootUntil, ExecOptions, Host } from './types.ts';
 
 const ready: Readonly<Record<Exclude<BootUntil, 'started'>, string>> = {
   reachable:
-    'systemctl is-active -q dbus.socket 2>/dev/null && ip -4 -o addr show host0 | grep -q "inet $1/"',
+    'test -S /run/dbus/system_bus_socket && systemctl is-active -q dbus.socket 2>/dev/null && ip -4 -o addr show host0 | grep -q "inet $1/"',
   running:
     'systemctl is-system-running | grep -qE "running|degraded" && ip -4 -o addr show host0 | grep -q "inet $1/"',
 };

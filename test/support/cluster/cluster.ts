@@ -40,6 +40,13 @@ services:
 
 export const agentYaml: string = agentYamlFor(3);
 
+/**
+ * The file with short timers, for a scenario that does not test how long a member list takes to settle. `timing`: further keys of that
+ * section.
+ */
+export const hurried = (yaml: string, ...timing: readonly string[]): string =>
+  `${yaml.replace('cluster:\n', 'cluster:\n  settle: 2s\n')}timing: { ${['forming_cycle: 2s', ...timing].join(', ')} }\n`;
+
 export interface Cluster {
   readonly bed: Bed;
   readonly aws: Aws;

@@ -7,9 +7,12 @@ import { sql } from './sql.ts';
 
 export { sql };
 
+/** Spares each command but a host's first a third of its processor time. It is in memory, so no disk that a test compares changes. */
+const compiled = { NODE_COMPILE_CACHE: '/dev/shm/compiled' };
+
 /** `agent …` in the host, as root at a shell. */
 export const agent = (host: Host, ...args: readonly string[]): Promise<ExecResult> =>
-  host.exec(['agent', ...args], { timeoutMs: 120_000 });
+  host.exec(['agent', ...args], { timeoutMs: 120_000, env: compiled });
 
 const http = createHttp();
 

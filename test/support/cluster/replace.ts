@@ -1,17 +1,22 @@
 /** Instances that a group replaces by its lifecycle hooks, as in an instance refresh. */
 import type { VotersEntry } from '../../../src/model/roles.ts';
 import type { Host } from '../bed/index.ts';
-import { agentYaml, type Cluster, idOf, prepareHost } from './cluster.ts';
+import { agentYaml, type Cluster, hurried, idOf, prepareHost } from './cluster.ts';
 import { sentenceOf, until } from './look.ts';
 import { raftStanding } from './standing.ts';
 
 const hooks = { launch: 'hello', termination: 'goodbye' } as const;
 
-/** The group is read often, so that one waits for what the agents do and not for their next look. */
-export const replacingYaml = `${agentYaml.replace(
+const withHooks = agentYaml.replace(
   'expected: 3\n',
   `expected: 3\n  launch_hook: ${hooks.launch}\n  termination_hook: ${hooks.termination}\n`,
-)}timing: { cycle: 5s, discovery: 5s }\n`;
+);
+
+/** The group is read often, so that one waits for what the agents do and not for their next look. */
+export const replacingYaml = `${withHooks}timing: { cycle: 5s, discovery: 5s }\n`;
+
+/** The same with a member list that settles soon. */
+export const hurriedReplacingYaml: string = hurried(withHooks, 'cycle: 5s', 'discovery: 5s');
 
 /** A switchover that began and failed, on a busy machine, is tried again after minutes. */
 const long = 600_000;
@@ -19,11 +24,15 @@ const long = 600_000;
 type Group = Pick<Cluster, 'bed' | 'aws' | 'group'>;
 
 /** A machine that is off, and that the group does not have yet. */
-export const layNewcomer = async ({ bed, aws }: Group, number: number): Promise<Host> => {
+export const layNewcomer = async (
+  { bed, aws }: Group,
+  number: number,
+  yaml = replacingYaml,
+): Promise<Host> => {
   const [name, address] = [`orders-${number}`, `10.77.0.1${number}`];
   const { id } = await aws.world.runInstance({ address });
   const host = await bed.addHost({ name, address, instanceId: id });
-  await prepareHost(host, aws, replacingYaml);
+  await prepareHost(host, aws, yaml);
   return host;
 };
 

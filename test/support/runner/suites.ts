@@ -75,10 +75,10 @@ export const suites: readonly Suite[] = [
     needs: clusters,
     about: 'clusters that form from blank hosts, and are left alone then',
   },
-  { name: 'failover', minutes: 9, varies: true, needs: clusters, about: 'clusters that lose their writer' },
+  { name: 'failover', minutes: 7, varies: true, needs: clusters, about: 'clusters that lose their writer' },
   {
     name: 'trouble',
-    minutes: 13,
+    minutes: 11,
     varies: true,
     needs: clusters,
     about: 'what goes wrong around a host or a cluster, and crashes',

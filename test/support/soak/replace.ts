@@ -82,7 +82,7 @@ const findingsOf = async (cluster: Cluster, bytes: number): Promise<Findings> =>
   const pairs: (readonly [Host, Host])[] = [];
   for (const [i, host] of old.entries()) pairs.push([host, await layNewcomer(cluster, old.length + 1 + i)]);
   const launched = pairs.map(([, next]) => next);
-  const load = await startLoad({ ...cluster, hosts: [...old, ...launched] });
+  const load = await startLoad({ ...cluster, hosts: [...old, ...launched] }, { raft: true });
   const replaced: Replaced[] = [];
   for (const [host, next] of pairs) replaced.push(await replaceOne(cluster, host, next, bytes));
   await untilAllVote(cluster, launched);

@@ -19,7 +19,7 @@ import { SqlProbe } from './sql-probe.ts';
 
 /** argv: the bed's name, JSON of `WatchOptions`. Environment: WATCH_AUTH, user:password of Orchestrator's API. */
 const [name = '', options = '{}'] = process.argv.slice(2);
-const { intervalMs = defaultIntervalMs, primary = false } = JSON.parse(options) as WatchOptions;
+const { intervalMs = defaultIntervalMs, primary = false, raft = true } = JSON.parse(options) as WatchOptions;
 const auth = process.env['WATCH_AUTH'] ?? '';
 
 const write = (sample: Sample): void => void process.stdout.write(`${JSON.stringify(sample)}\n`);
@@ -83,7 +83,9 @@ flushCompileCache();
 
 const watched = attachBed(name).hosts.flatMap((host) => [
   follow(host, 'sql', new SqlProbe(), intervalMs),
-  follow(host, 'raft', raftProbe(host.address, auth), Math.max(intervalMs, raftIntervalMs)),
+  ...(raft
+    ? [follow(host, 'raft', raftProbe(host.address, auth), Math.max(intervalMs, raftIntervalMs))]
+    : []),
   ...(primary
     ? [follow(host, 'primary', primaryProbe(host.address), Math.max(intervalMs, primaryIntervalMs))]
     : []),

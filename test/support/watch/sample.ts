@@ -38,6 +38,8 @@ export interface WatchOptions {
   readonly intervalMs?: number;
   /** Looks at /primary, too. Default false. */
   readonly primary?: boolean;
+  /** Looks at raft, too. Default true. */
+  readonly raft?: boolean;
 }
 
 export const defaultIntervalMs = 50;

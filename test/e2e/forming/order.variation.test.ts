@@ -13,7 +13,6 @@ import {
   sighted,
 } from '../../support/cluster/order.ts';
 import { raftStanding, untilStreamed } from '../../support/cluster/standing.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 let cluster: Cluster | undefined;
 
@@ -32,23 +31,21 @@ const expectOneGroup = async ({ hosts, aws }: Cluster): Promise<void> => {
   await aws.assertNoUnknownActions();
 };
 
-// By default: the next test, bootstrap.test.ts, and unit/failover/claim/first-epoch-histories. The soak plays all orders.
-variation(
-  'forms one cluster in an order and with delays of chance',
-  async () => {
-    const seed = Number(process.env['HOSTKEEL_SEED'] ?? Date.now() % 1_000_000);
-    const random = dice(seed);
-    const boots = delayed(shuffled(3, random), random);
-    console.log(`HOSTKEEL_SEED=${seed}: ${describeBoots(boots)}`);
-    const formed = await sighted(() => formInOrder('boot-order', boots));
-    cluster = formed.cluster;
-    expect(formed.verdict.violations).toEqual([]);
-    expect(formed.verdict.opened).toHaveLength(1);
-    await expectOneGroup(cluster);
-  },
-  500_000,
-);
+// By default: bootstrap.test.ts, and unit/failover/claim/first-epoch-histories. The soak plays all orders.
+it('forms one cluster in an order and with delays of chance', async () => {
+  const seed = Number(process.env['HOSTKEEL_SEED'] ?? Date.now() % 1_000_000);
+  const random = dice(seed);
+  const boots = delayed(shuffled(3, random), random);
+  console.log(`HOSTKEEL_SEED=${seed}: ${describeBoots(boots)}`);
+  const formed = await sighted(() => formInOrder('boot-order', boots));
+  cluster = formed.cluster;
+  expect(formed.verdict.violations).toEqual([]);
+  expect(formed.verdict.opened).toHaveLength(1);
+  await expectOneGroup(cluster);
+}, 500_000);
 
+// By default: the third member that trouble/waiting.test.ts lists late, "begins anew with every change" in unit/membership/stability,
+// and "waits out the settle time" in unit/membership/voters.
 it('takes in a member that is listed just before the list settles, and settles anew', async () => {
   const formed = await sighted(() => formWithLateMember('boot-late'));
   cluster = formed.cluster;
