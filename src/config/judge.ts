@@ -4,6 +4,7 @@ import type { AgentConfig, ServiceConfig } from '../model/config.ts';
 import type { Json, JsonObject } from '../model/json.ts';
 import { specimenOf } from '../model/specimen.ts';
 import { aloneSections } from './alone.ts';
+import { type Claims, findClashes } from './clashes.ts';
 import { isObject } from './merge.ts';
 import { type Path, showPath, valueAt } from './path.ts';
 import type { ProfileSchema } from './profiles.ts';
@@ -87,6 +88,7 @@ interface JudgedService {
   readonly check: ((config: AgentConfig) => readonly Finding[]) | undefined;
   readonly advise: ((config: AgentConfig) => readonly Finding[]) | undefined;
   readonly render: ((config: AgentConfig) => Rehearsed) | undefined;
+  readonly claims?: (config: AgentConfig, files: readonly string[]) => Claims;
 }
 
 const unjudged = { check: undefined, advise: undefined, render: undefined };
@@ -117,6 +119,14 @@ const judgeService = (
       const input = { ...given, specimen: specimenOf(whole, profile.secretKeys?.(given)) };
       return rehearse(() => profile.render(input), raw, [...base, 'options']);
     },
+    claims: (whole, files) => ({
+      service,
+      options: raw,
+      clustered: profile.alone !== true,
+      files,
+      ports: profile.listens?.({ service, options, config: whole }) ?? [],
+      footprint: profile.leaves?.({ service, options, config: whole }),
+    }),
   };
 };
 
@@ -157,7 +167,8 @@ export const judge = (
   const votes = used.some((p) => p.votes === true);
   j.findings.push(...checkRules(value, parts, votes), ...checkServices(value, names));
   const config = complete(parts, services);
-  const rendered = config === undefined ? [] : services.flatMap((s) => tryOut(j, config, s));
+  const claims = config === undefined ? [] : services.flatMap((s) => tryOut(j, config, s));
+  if (config !== undefined) j.found(findClashes(claims, config));
   return {
     config,
     findings: j.findings,
@@ -166,16 +177,20 @@ export const judge = (
       ...services.flatMap(({ advise }) => (config === undefined ? [] : (advise?.(config) ?? []))),
     ],
     references: resolved.leaves.map((l) => showPath(l.path)),
-    rendered,
+    rendered: claims.flatMap(({ files }) => files),
   };
 };
 
-/** Runs the profile's validation and, if that passes, renders its files as a test. Returns their paths. */
-const tryOut = (judge: Judge, config: AgentConfig, { check, render }: JudgedService): readonly string[] => {
+/** Runs the profile's validation and, if that passes, renders its files as a test. Returns what the service claims. */
+const tryOut = (
+  judge: Judge,
+  config: AgentConfig,
+  { check, render, claims }: JudgedService,
+): readonly Claims[] => {
   if (judge.found(check?.(config) ?? []) || render === undefined) return [];
   const { paths, findings } = render(config);
   judge.found(findings);
-  return paths;
+  return claims === undefined ? [] : [claims(config, paths)];
 };
 
 const complete = (

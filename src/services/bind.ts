@@ -114,6 +114,8 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
     profile.advise?.({ service, options: options as Options, config }) ?? [],
   secretKeys: ({ service, options, config }) =>
     profile.needs?.secretKeys?.({ service, options: options as Options, config }) ?? [],
+  listens: (given) => profile.listens?.({ ...given, options: given.options as Options }) ?? [],
+  leaves: (given) => profile.leaves?.({ ...given, options: given.options as Options }),
   render: ({ service, options, config, specimen }) =>
     profile.render({ service, options: options as Options, config }, specimen),
   unspoken: async (ports, ctx) => profile.writer?.guarded.unspoken(ports, ctx),

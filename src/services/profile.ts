@@ -13,6 +13,7 @@ import type { CallContext } from '../model/call.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { DrillSettings } from '../model/drill.ts';
 import type { Facts } from '../model/facts.ts';
+import type { Footprint } from '../model/footprint.ts';
 import type { JsonObject } from '../model/json.ts';
 import type { Guarded, GuardedView } from '../model/lease.ts';
 import type { PromotionDecision, PromotionWish } from '../model/promotion.ts';
@@ -230,6 +231,10 @@ export interface Profile<Options, Observed> {
   readonly cluster?: Check<Options>;
   /** For a service that tells its dependents how to reach it. */
   readonly offer?: (input: ProfileInput<Options>) => Offer['environment'];
+  /** The TCP ports that the service listens on. Validation refuses two services with one port. Pure. */
+  readonly listens?: (input: ProfileInput<Options>) => readonly number[];
+  /** What the service leaves on a host. Only a service that says so can be removed by `agent remove`. Pure. */
+  readonly leaves?: (input: ProfileInput<Options>) => Footprint;
   /** What the service needs from outside the host. */
   readonly needs?: Needs<Options>;
   /** For a service of which one server takes the writes. */

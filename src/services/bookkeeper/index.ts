@@ -16,6 +16,7 @@ export const bookkeeperProfile: Profile<BookkeeperOptions, Observed> = {
   options: optionsSchema,
   validate: problemsOf,
   render,
+  listens: ({ options }) => [options.port, options.http_port],
   observe,
   desired,
   publish: (_input, { volumes, version }) => ({

@@ -12,6 +12,7 @@ export const brokerProfile: Profile<BrokerOptions, Observed> = {
   options: optionsSchema,
   validate: problemsOf,
   render,
+  listens: ({ options }) => [options.port, options.web_port],
   observe,
   desired,
   publish: (_input, { version }) => ({ version: version.kind === 'known' ? version.value : null }),

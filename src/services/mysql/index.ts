@@ -76,6 +76,7 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
   validate: problemsOf,
   advise: ({ options }) => [...misreadAdvice(options.settings), ...actionAdvice(options.actions)],
   render,
+  listens: ({ options }) => [options.port],
   observe,
   desired: (input, facts, observed) => [
     ...desired(input, facts, observed),

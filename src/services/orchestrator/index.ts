@@ -51,6 +51,7 @@ export const orchestratorProfile: Profile<OrchestratorOptions, Observed> = {
     ...patternProblems(input.options),
   ],
   render,
+  listens: ({ options }) => [options.http_port, options.raft_port],
   observe,
   desired,
   publish: (_input, observed) => publish(observed),

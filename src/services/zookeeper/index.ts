@@ -15,6 +15,12 @@ export const zookeeperProfile: Profile<ZookeeperOptions, Observed> = {
   votes: true,
   validate: problemsOf,
   render,
+  listens: ({ options }) => [
+    options.client_port,
+    options.follower_port,
+    options.election_port,
+    options.admin_port,
+  ],
   observe,
   desired,
   publish: (_input, observed) => ({ ...tellOf(observed) }),
