@@ -57,6 +57,12 @@ export const suites: readonly Suite[] = [
   },
   { name: 'image', minutes: 2, about: 'images baked by the real Packer, and hosts that boot from them' },
   {
+    name: 'services',
+    minutes: 4,
+    varies: true,
+    about: 'described services and PostgreSQL on hosts without a cluster',
+  },
+  {
     name: 'pulsar',
     minutes: 3,
     varies: true,
