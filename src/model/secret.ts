@@ -75,6 +75,28 @@ export const secretMatches = (secret: Secret, form: RegExp): boolean => form.tes
 /** Text with secrets in it. The parts are joined without a separator when it is finally revealed. */
 export type Text = readonly (string | Secret)[];
 
+/** The base64 of a text, as HTTP basic authentication sends it. */
+export const base64Secret = (name: string, text: Text): Secret => {
+  const clear = text.map((part) => (part instanceof Secret ? openSecret(part) : part)).join('');
+  return new Secret(name, '', Buffer.from(clear).toString('base64'));
+};
+
+/** So many characters in a row count as a piece of a secret: a server may echo only a part of what it was sent. */
+const pieceLength = 8;
+
+/** Foreign text with `[secret]` in place of these secrets, also where they are escaped or cut. */
+export const withoutSecrets = (text: string, secrets: readonly Secret[]): string => {
+  const hidden = new Uint8Array(text.length);
+  const clear = secrets.map(openSecret).filter((value) => value !== '');
+  const forms = clear.flatMap((value) => [value, ...Object.values(encoders).map((encode) => encode(value))]);
+  for (const form of new Set(forms)) {
+    const length = Math.min(pieceLength, form.length);
+    for (let at = 0; at + length <= text.length; at++)
+      if (form.includes(text.slice(at, at + length))) hidden.fill(1, at, at + length);
+  }
+  return text.replaceAll(/./gs, (one, at: number) => (!hidden[at] ? one : hidden[at - 1] ? '' : '[secret]'));
+};
+
 /** Escapes every part of a text, secret or not. */
 export const encodeAll = (text: Text, encoding: Encoding): Text =>
   text.map((part) => (typeof part === 'string' ? encodeText(part, encoding) : encodeSecret(part, encoding)));

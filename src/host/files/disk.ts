@@ -128,7 +128,8 @@ export const diskFiles = (options: DiskOptions): DiskFiles => {
     inspect: (path, want) =>
       explained('look at', path, async () => lookAt(path, await locate(path), owners, want?.text ?? false)),
     exists: (path) => explained('look at', path, async () => isThere(await locate(path))),
-    changedAt: (path) => explained('look at', path, async () => changedAt(await locate(path))),
+    changedAt: (path, link) =>
+      explained('look at', path, async () => changedAt(await locate(path), link?.follow)),
     fingerprint: (content) => sha256(reveal(content)),
     keep: (path) =>
       explained('keep the previous version of', path, async () =>

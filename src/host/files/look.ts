@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { constants, type Dirent, type Stats } from 'node:fs';
-import { type FileHandle, lstat, open } from 'node:fs/promises';
+import { type FileHandle, stat as followed, lstat, open } from 'node:fs/promises';
 import type { FileState } from '../../model/files.ts';
 import type { Owners } from './owners.ts';
 import { codeOf } from './trouble.ts';
@@ -68,9 +68,9 @@ const contentOf = async (real: string, text: boolean): Promise<{ sha256: string;
   }
 };
 
-const statOf = async (real: string): Promise<Stats | undefined> => {
+const statOf = async (real: string, follow = false): Promise<Stats | undefined> => {
   try {
-    return await lstat(real);
+    return await (follow ? followed : lstat)(real);
   } catch (error) {
     if (isMissing(error)) return undefined;
     throw error;
@@ -79,7 +79,8 @@ const statOf = async (real: string): Promise<Stats | undefined> => {
 
 export const isThere = async (real: string): Promise<boolean> => (await statOf(real)) !== undefined;
 
-export const changedAt = async (real: string): Promise<number | undefined> => (await statOf(real))?.mtimeMs;
+export const changedAt = async (real: string, follow = false): Promise<number | undefined> =>
+  (await statOf(real, follow))?.mtimeMs;
 
 /** `path` is the name to report, `real` the place on disk. */
 export const lookAt = async (

@@ -15,8 +15,8 @@ export interface Files {
   inspect(path: string, want?: { readonly text: boolean }): Promise<FileState>;
   /** Whether the path exists, without reading its content. Rejects like `inspect`. */
   exists(path: string): Promise<boolean>;
-  /** The mtime in ms since 1970, without reading the content; undefined when absent. */
-  changedAt(path: string): Promise<number | undefined>;
+  /** The mtime in ms since 1970, without reading the content; undefined when absent. That of a link, unless it is followed. */
+  changedAt(path: string, link?: { readonly follow: true }): Promise<number | undefined>;
   /** Hex sha256 of the text with its secrets revealed. Nothing is written. */
   fingerprint(content: Text): string;
   /**

@@ -1,4 +1,5 @@
 /** The HTTP client: one request, one deadline, a bounded answer. Redirects and proxies are not followed. */
+import { readFile } from 'node:fs/promises';
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
@@ -33,6 +34,9 @@ const headersOf = (request: HttpRequest): Record<string, string> => {
   const authorization = authorisationOf(request);
   return {
     ...request.headers,
+    ...Object.fromEntries(
+      Object.entries(request.secretHeaders ?? {}).map(([name, text]) => [name, reveal(text)]),
+    ),
     ...(request.body === undefined ? {} : { 'content-length': String(Buffer.byteLength(request.body)) }),
     ...(authorization === undefined ? {} : { authorization }),
   };
@@ -52,6 +56,19 @@ const readBody = async (answer: IncomingMessage, maxBytes: number): Promise<stri
   return Buffer.concat(chunks).toString('utf8');
 };
 
+const trustOf = async ({ trust }: HttpRequest): Promise<https.RequestOptions> => {
+  if (trust === undefined) return {};
+  if (trust === 'anyone') return { rejectUnauthorized: false };
+  const ca = await readFile(trust.file, 'utf8').catch(codeOf);
+  if (ca.includes('-----BEGIN ')) return { ca, allowPartialTrustChain: true };
+  const why = /^E[A-Z]+$/.test(ca) ? `cannot be read (${ca})` : 'holds no certificate';
+  throw new ProviderError(
+    'invalid',
+    `${trust.file} ${why}`,
+    'name a PEM file with the certificates to trust',
+  );
+};
+
 const exchange = async (request: HttpRequest, url: URL, signal: AbortSignal): Promise<HttpAnswer> => {
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const send = url.protocol === 'https:' ? https.request : http.request;
@@ -60,6 +77,7 @@ const exchange = async (request: HttpRequest, url: URL, signal: AbortSignal): Pr
     method: request.method,
     headers: headersOf(request),
     agent: false,
+    ...(request.trust === undefined ? {} : await trustOf(request)),
     signal,
     ...(request.socket === undefined ? {} : { socketPath: request.socket }),
   });
@@ -87,9 +105,23 @@ const words: { readonly [code: string]: string } = {
   EAI_AGAIN: 'the name does not resolve for now',
   EPIPE: 'the connection was dropped',
   ETIMEDOUT: 'the connection timed out',
+  EPROTO: 'the server does not speak TLS on this port, or refused the handshake',
+  CERT_HAS_EXPIRED: 'its certificate has expired',
+  DEPTH_ZERO_SELF_SIGNED_CERT: 'its certificate is self-signed and not trusted',
+  SELF_SIGNED_CERT_IN_CHAIN: 'its certificate is from an authority that is not trusted',
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: 'its certificate is from an authority that is not trusted',
+  ERR_TLS_CERT_ALTNAME_INVALID: 'its certificate is for another name',
+  HPE_INVALID_CONSTANT: 'the answer is not HTTP',
 };
 
 const toProviderError = (error: unknown, what: string, url: URL, maxBytes: number): ProviderError => {
+  if (error instanceof ProviderError) return error;
+  if (codeOf(error) === 'ERR_INVALID_CHAR')
+    return new ProviderError(
+      'invalid',
+      `${what}: a header has a character that HTTP forbids`,
+      'keep to one line of ASCII',
+    );
   if (error instanceof DeadlineExceeded)
     return new ProviderError(
       'timeout',

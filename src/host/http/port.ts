@@ -8,6 +8,10 @@ export interface HttpRequest {
   /** Path of a unix socket to ask instead of the URL's host. */
   readonly socket?: string;
   readonly headers?: { readonly [name: string]: string };
+  /** Headers whose values may hold secrets. */
+  readonly secretHeaders?: { readonly [name: string]: Text };
+  /** For https: the certificates of this PEM file instead of Node's, or no verification. */
+  readonly trust?: { readonly file: string } | 'anyone';
   /** `user:password` for HTTP basic. */
   readonly auth?: Text;
   /** A bearer token, instead of `auth`. */

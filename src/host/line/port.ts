@@ -21,11 +21,13 @@ export interface LineQuestion {
    * `answer` when the packet's last byte arrives.
    */
   readonly packet?: true;
+  /** The call returns `answer` as soon as this text has arrived. If it is empty, that is when the connection is made. */
+  readonly until?: string;
 }
 
 /** How far the exchange got. Each kind has its own cause and remedy, so all are returned and none is thrown. */
 export type LineAnswer =
-  /** Everything received until the other side closed; at least one byte. */
+  /** Everything received until the other side closed, or until `packet` or `until` was complete. */
   | { readonly kind: 'answer'; readonly text: string }
   /** Nothing listens. */
   | { readonly kind: 'refused' }

@@ -67,19 +67,24 @@ const converse = (
   deadlineMs: number,
   answer: (answer: LineAnswer) => void,
 ): (() => void) => {
-  const { maxBytes = defaultMaxBytes, encoding = 'utf8', packet } = question;
+  const { maxBytes = defaultMaxBytes, encoding = 'utf8', packet, until } = question;
   const received = new Received(encoding);
   let connected = false;
   const timer = setTimeout(() => answer(late(deadlineMs, connected, received)), Math.max(0, deadlineMs));
   socket.once('connect', () => {
     connected = true;
+    if (until === '') return answer({ kind: 'answer', text: '' });
     // Our side stays open: some services drop a request from a client that has half-closed.
     socket.write(bytesOf(question));
   });
   socket.on('data', (chunk: Buffer) => {
     received.add(chunk);
     if (received.size > maxBytes) answer({ kind: 'too-long', maxBytes, text: received.text(maxBytes) });
-    else if (packet === true && received.isPacket) answer({ kind: 'answer', text: received.text() });
+    else if (
+      (packet === true && received.isPacket) ||
+      (until !== undefined && received.text().includes(until))
+    )
+      answer({ kind: 'answer', text: received.text() });
   });
   socket.once('end', () =>
     answer(received.size === 0 ? { kind: 'closed' } : { kind: 'answer', text: received.text() }),

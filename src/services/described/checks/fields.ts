@@ -1,0 +1,105 @@
+/** The keys that a check may have, each with its own type. Which of them go together is in schema.ts. */
+import * as z from 'zod';
+import { absolutePath, duration, name, parsed } from '../../../config/values.ts';
+import { parseSize } from '../../../lib/quantity.ts';
+import { parseJsonPath } from './json-path.ts';
+
+const address = parsed(
+  'text or number',
+  { wanted: 'a port such as 6379, or host:port such as db.internal:5432', example: 1 },
+  (value) => {
+    const [, host = '127.0.0.1', digits] =
+      /^(?:(\[[\da-fA-F:.]+\]|[\w.-]+):)?(\d{1,5})$/.exec(`${value}`) ?? [];
+    const port = Number(digits);
+    return port >= 1 && port <= 65_535 ? { host: host.replaceAll(/[[\]]/g, ''), port } : undefined;
+  },
+);
+
+const url = parsed(
+  'text or number',
+  { wanted: 'a URL such as http://127.0.0.1:8080/health', example: 'http://127.0.0.1:1/' },
+  (value) => (/^https?:\/\/[^/]/i.test(`${value}`) && URL.canParse(`${value}`) ? `${value}` : undefined),
+);
+
+const unit = parsed('text', { wanted: 'a unit such as cron.service', example: 'a.service' }, (value) => {
+  if (!/^\w[\w:.@\\-]*$/.test(`${value}`)) return undefined;
+  const hasType = /\.(service|socket|timer|mount|automount|path|target|swap|device|slice|scope)$/;
+  return hasType.test(`${value}`) ? `${value}` : `${value}.service`;
+});
+
+const minFree = parsed(
+  'text or number',
+  { wanted: 'a share such as 10%, or a size such as 5GiB', example: '10%' },
+  (value) => {
+    const percent = Number(/^(\d+(?:\.\d+)?) ?%$/.exec(`${value}`)?.[1]);
+    if (percent > 0 && percent < 100) return { percent };
+    const bytes = parseSize(`${value}`);
+    return bytes === undefined ? undefined : { bytes };
+  },
+);
+
+const jsonPath = parsed(
+  'text',
+  {
+    wanted: 'a path to one value such as status, nodes[0].name or ["a.b"].c, without wildcards',
+    example: 'a',
+  },
+  (value) => {
+    const steps = parseJsonPath(`${value}`);
+    return steps === undefined ? undefined : { text: `${value}`, steps };
+  },
+);
+
+const oneOrMore = <T>(one: z.ZodType<T>, wanted: string) =>
+  z
+    .union([one, z.array(one).min(1)], { error: `expected ${wanted}, or a list of which one must fit` })
+    .transform((value): readonly T[] => (Array.isArray(value) ? value : [value]));
+
+const statusWanted = 'an HTTP status from 100 to 599';
+const status = z.int().min(100, `expected ${statusWanted}`).max(599, `expected ${statusWanted}`);
+const scalar = z.union([z.string(), z.number(), z.boolean(), z.null()]);
+const some = z.string().min(1);
+
+const argv = z
+  .array(z.union([z.string(), z.number()]).transform(String), {
+    error: "expected a list such as [redis-cli, ping]; for a shell write [sh, -c, 'a | b']",
+  })
+  .min(1, 'expected a program and its arguments, such as [redis-cli, ping]');
+
+const header = z.string().regex(/^[\w!#$%&'*+.^`|~-]+$/, 'expected the name of a header, such as X-Api-Key');
+
+export const fields = z
+  .strictObject({
+    tcp: address,
+    http: url,
+    command: argv.describe("passes with exit code 0; runs as the service's user, with its environment"),
+    systemd: unit,
+    file_age: absolutePath('a file that must be fresh'),
+    disk: absolutePath('a place on the file system that must have room'),
+    send: some.describe('tcp: what to send, with its line ends'),
+    expect: some.describe('tcp, command: text that the answer or the standard output must contain'),
+    status: oneOrMore(status, statusWanted).describe('http: 200 to 299 when absent'),
+    body: some.describe('http: text that the body must contain'),
+    json: z
+      .strictObject({
+        path: jsonPath,
+        equals: oneOrMore(scalar, 'text, a number, true, false or null').optional(),
+      })
+      .describe('http: a value that the body must have'),
+    headers: z.record(header, z.string().regex(/^[\t -~]*$/, 'expected one line of ASCII')),
+    login: z.strictObject({ user: some, password: z.string() }).describe('http: basic authentication'),
+    ca: absolutePath('https: a PEM file with the certificates to trust'),
+    insecure: z.boolean().describe('https: accept any certificate'),
+    max_age: duration(1_000),
+    min_free: minFree,
+    name: name('a name'),
+    level: z
+      .enum(['process', 'listen', 'self', 'member', 'quorum', 'write'])
+      .describe('how much a pass proves'),
+    counts_as: z.enum(['fail', 'degraded']).describe('the outcome when it does not hold; fail when absent'),
+    timeout: duration(10),
+    readiness: z.boolean().describe('whether the service is ready only when it passes'),
+  })
+  .partial();
+
+export type Fields = z.output<typeof fields>;

@@ -1,0 +1,90 @@
+/** The check `http`: the status, the body and a JSON value of the answer to a GET. */
+import type { HttpAnswer, HttpRequest } from '../../../host/http/port.ts';
+import { ProviderError } from '../../../model/errors.ts';
+import { base64Secret } from '../../../model/secret.ts';
+import type { Probes } from './check.ts';
+import { type Finding, fails, holds, type Means, type Prober } from './finding.ts';
+import { valueAtPath } from './json-path.ts';
+
+type Http = Probes['http'];
+type Json = NonNullable<Http['json']>;
+type Quote = (text: string) => string;
+
+/** Enough for the metrics of a large host. */
+const maxBytes = 4 * 1024 ** 2;
+
+/** Without the query, which may be confidential. */
+const placeOf = ({ url }: Http): string => `${new URL(url).origin}${new URL(url).pathname}`;
+
+const wantedOf = ({ path, equals }: Json): string =>
+  equals === undefined
+    ? `a value at ${path.text}`
+    : `${path.text} = ${equals.map((value) => JSON.stringify(value)).join(' or ')}`;
+
+const documentOf = (body: string): unknown => {
+  try {
+    return JSON.parse(body.replace(/^\ufeff/, ''));
+  } catch {
+    return undefined;
+  }
+};
+
+const judgeJson = (json: Json, body: string, place: string, quote: Quote): Finding => {
+  const document = documentOf(body);
+  if (document === undefined) return fails(quote(body), `the answer of ${place} is not JSON`);
+  const value = valueAtPath(document, json.path.steps);
+  if (value === undefined) return fails(quote(body), `the answer of ${place} has no ${json.path.text}`);
+  const plain = typeof value === 'object' && value !== null ? 'a list or an object' : String(value);
+  const found = `${json.path.text} = ${typeof value === 'string' ? quote(value) : plain}`;
+  if (json.equals?.some((wanted) => wanted === value) ?? true) return holds(found, `${place} answered so`);
+  const isOtherType = json.equals?.some((wanted) => String(wanted) === plain) === true;
+  const hint = isOtherType ? `: write equals ${typeof value === 'string' ? 'in' : 'without'} quotes` : '';
+  return fails(found, `${place} must have ${wantedOf(json)}${hint}`);
+};
+
+const judgeAnswer = (probe: Http, { status, headers, body }: HttpAnswer, quote: Quote): Finding => {
+  const place = placeOf(probe);
+  if (!(probe.status?.includes(status) ?? (status >= 200 && status < 300))) {
+    const to = status >= 300 && status < 400 ? headers['location'] : undefined;
+    const said = to === undefined ? quote(body) : `a redirect to ${quote(to)}, which a check does not follow`;
+    return fails(`status ${status}`, `${place} answered ${status} with ${said}`);
+  }
+  if (probe.body !== undefined && !body.includes(probe.body))
+    return fails(quote(body), `${quote(probe.body)} is not in the answer of ${place}`);
+  return probe.json === undefined
+    ? holds(`status ${status}`, `${place} answered so`)
+    : judgeJson(probe.json, body, place, quote);
+};
+
+const requestOf = ({ url, headers = {}, login, ca, insecure }: Http, { fill }: Means): HttpRequest => ({
+  method: 'GET',
+  url,
+  maxBytes,
+  secretHeaders: Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, fill(value)])),
+  ...(login === undefined ? {} : { auth: [...fill(login.user), ':', ...fill(login.password)] }),
+  ...(ca === undefined ? {} : { trust: { file: ca } }),
+  ...(insecure === true ? { trust: 'anyone' } : {}),
+});
+
+export const http: Prober<Http> = {
+  expected: (probe) =>
+    [
+      `${placeOf(probe)} answers ${probe.status?.join(' or ') ?? '2xx'}`,
+      ...(probe.body === undefined ? [] : [JSON.stringify(probe.body)]),
+      ...(probe.json === undefined ? [] : [wantedOf(probe.json)]),
+    ].join(', '),
+  doesNotProve: () => 'that it answers other requests',
+  look: async (probe, means) => {
+    const request = requestOf(probe, means);
+    // A server may echo the header that holds the login.
+    const sent = request.auth === undefined ? [] : [base64Secret('login', request.auth)];
+    try {
+      const answer = await means.ports.http.request(request, means.ctx);
+      return judgeAnswer(probe, answer, (text) => means.quote(text, sent));
+    } catch (error) {
+      const isSilence = error instanceof ProviderError && /^(timeout|unreachable)$/.test(error.fault);
+      if (isSilence) return fails('no answer', error.message);
+      throw error;
+    }
+  },
+};

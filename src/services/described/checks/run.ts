@@ -1,0 +1,124 @@
+/** Runs the checks of a described service side by side, and turns their findings into verdicts. */
+import { messageOf } from '../../../lib/message.ts';
+import type { CallContext } from '../../../model/call.ts';
+import type { AgentConfig } from '../../../model/config.ts';
+import { lastKnown, type Reading } from '../../../model/reading.ts';
+import { Secret, type Text } from '../../../model/secret.ts';
+import type { UnitState } from '../../../model/units.ts';
+import type { Verdict } from '../../../model/verdict.ts';
+import { attempt, unitOf } from '../../common/look.ts';
+import type { BaseFacts, ServicePorts } from '../../profile.ts';
+import { type Check, type Kind, localPortOf, namesOf, type Probes } from './check.ts';
+import type { Means, Prober } from './finding.ts';
+import { http } from './http.ts';
+import { command, disk, fileAge, systemd } from './local.ts';
+import { quoted } from './quote.ts';
+import { tcp } from './tcp.ts';
+
+export interface Checked {
+  readonly service: string;
+  readonly checks: readonly Check[];
+  /** The service's unit. Absent for a service without one, and for `wait_for`. */
+  readonly unit?: string | undefined;
+  /** These three are for `command`. */
+  readonly user?: string | undefined;
+  readonly directory?: string | undefined;
+  readonly environment?: { readonly [name: string]: Text } | undefined;
+  readonly config: AgentConfig;
+}
+
+const probers: { readonly [K in Kind]: Prober<Probes[K]> } = {
+  tcp,
+  http,
+  command,
+  systemd,
+  file_age: fileAge,
+  disk,
+};
+const proberOf = <K extends Kind>(kind: K): Prober<Probes[K]> => probers[kind];
+
+const meansOf = (input: Checked, base: BaseFacts, ports: ServicePorts): Omit<Means, 'ctx'> => {
+  const { service, user, directory, environment, config } = input;
+  const bundle = lastKnown(base.secrets)?.value;
+  const secrets = [
+    ...Object.values(bundle?.credentials ?? {}).map(({ password }) => password),
+    ...Object.values(environment ?? {}).flatMap((text) => text.filter((part) => part instanceof Secret)),
+  ];
+  return {
+    ports,
+    now: Date.now,
+    fill: (template) => [template],
+    quote: (text, also = []) => quoted(text, [...secrets, ...also]),
+    runAs: {
+      description: `a check of ${service}`,
+      ...(user === undefined || config.foreground?.account !== undefined ? {} : { user }),
+      ...(directory === undefined ? {} : { directory }),
+      ...(environment === undefined ? {} : { environment }),
+    },
+  };
+};
+
+type Result = Pick<Verdict, 'outcome' | 'found' | 'because'>;
+
+const resultOf = async (check: Check, means: Means): Promise<Result> => {
+  try {
+    const { holds, found, because } = await proberOf(check.kind).look(check, means);
+    return { outcome: holds ? 'pass' : check.countsAs, found, because };
+  } catch (error) {
+    means.ctx.signal.throwIfAborted();
+    return { outcome: 'unknown', found: 'not seen', because: messageOf(error) };
+  }
+};
+
+/** A pass on a port of this host counts only while the service runs: otherwise another process gave the answer. */
+const ownResult = (check: Check, port: number, unit: Reading<UnitState>): Partial<Result> => {
+  if (unit.kind === 'unknown')
+    return {
+      outcome: 'unknown',
+      because: `port ${port} answers, but its unit was not seen: ${unit.because}`,
+    };
+  const { name, active } = unit.value;
+  if (active === 'active' || active === 'reloading') return {};
+  const isDown =
+    active === 'inactive' || active === 'failed' || /^auto-restart|start-pre/.test(unit.value.sub);
+  const whose = isDown ? ': another process holds the port, and "ss -ltnp" names it' : '';
+  return { outcome: check.countsAs, because: `port ${port} answers, but ${name} is ${active}${whose}` };
+};
+
+/**
+ * One verdict for each check, in their order. Each check gets its own time limit, whatever the deadline of `ctx`. Rejects only
+ * when the caller aborts.
+ */
+export const runChecks = async (
+  input: Checked,
+  base: BaseFacts,
+  ports: ServicePorts,
+  ctx: CallContext,
+): Promise<readonly Verdict[]> => {
+  const { service, checks, unit } = input;
+  const means = meansOf(input, base, ports);
+  const names = namesOf(checks);
+  let seen: Promise<Reading<UnitState>> | undefined;
+  const verdictOf = async (check: Check, at: number): Promise<Verdict> => {
+    const began = performance.now();
+    const result = await resultOf(check, {
+      ...means,
+      ctx: { signal: ctx.signal, deadlineMs: check.timeoutMs },
+    });
+    const prober = proberOf(check.kind);
+    const verdict = {
+      service,
+      check: names[at] ?? check.kind,
+      level: check.level,
+      expected: prober.expected(check),
+      ...result,
+      doesNotProve: prober.doesNotProve(check),
+      durationMs: Math.round(performance.now() - began),
+    };
+    const port = localPortOf(check);
+    if (result.outcome !== 'pass' || unit === undefined || port === undefined) return verdict;
+    seen ??= attempt(base.at, () => unitOf(ports.units, unit, ctx));
+    return { ...verdict, ...ownResult(check, port, await seen) };
+  };
+  return Promise.all(checks.map(verdictOf));
+};

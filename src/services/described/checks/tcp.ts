@@ -1,0 +1,45 @@
+/** The check `tcp`: a port accepts a connection, and may have to answer. */
+import type { LineAnswer } from '../../../host/line/port.ts';
+import { showDuration, showSize } from '../../../lib/quantity.ts';
+import type { Probes } from './check.ts';
+import { type Finding, fails, holds, type Means, type Prober } from './finding.ts';
+
+type Tcp = Probes['tcp'];
+
+const addressOf = ({ host, port }: Tcp): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;
+
+const judgeAnswer = (probe: Tcp, answer: LineAnswer, { quote }: Means): Finding => {
+  const address = addressOf(probe);
+  const { expect = '' } = probe;
+  switch (answer.kind) {
+    case 'refused':
+      return fails('connection refused', `nothing listens on ${address}`);
+    case 'unreachable':
+      return fails('no connection', `${address}: ${answer.because}`);
+    case 'unconnected':
+      return fails('no connection', `${address} accepted none within ${showDuration(answer.afterMs)}`);
+    case 'silent':
+      return fails('no answer', `${address} sent nothing within ${showDuration(answer.afterMs)}`);
+    case 'closed':
+      return fails('no answer', `${address} closed the connection without a byte`);
+    default: {
+      if (expect === '') return holds('connected', `${address} accepted a connection`);
+      if (answer.text.includes(expect)) return holds(quote(expect), `${address} answered so`);
+      const part =
+        answer.kind === 'too-long' ? `the first ${showSize(answer.maxBytes)} from` : 'the answer of';
+      return fails(quote(answer.text), `${quote(expect)} is not in ${part} ${address}`);
+    }
+  }
+};
+
+export const tcp: Prober<Tcp> = {
+  expected: (probe) =>
+    `${addressOf(probe)} ${probe.expect === undefined ? 'accepts a connection' : `answers ${JSON.stringify(probe.expect)}`}`,
+  doesNotProve: ({ expect }) =>
+    expect === undefined ? 'that it answers anybody' : 'that it answers other requests',
+  look: async (probe, means) => {
+    const { host, port, send = '', expect = '' } = probe;
+    const question = { host, port, login: means.fill(send), line: '', until: expect };
+    return judgeAnswer(probe, await means.ports.lines.ask(question, means.ctx), means);
+  },
+};
