@@ -5,6 +5,8 @@ import type { Exit } from '../model/errors.ts';
 export interface OptionSpec {
   /** Without the dashes: `detailed-exitcode`. */
   readonly name: string;
+  /** One letter: `-c`. */
+  readonly short?: string;
   readonly type: 'string' | 'boolean';
   /** The value's placeholder in help: `FILE`. Shells complete FILE and DIR as paths. */
   readonly value?: string;
@@ -79,6 +81,12 @@ export interface CommandEntry {
 export const optionText = (options: Options, name: string): string | undefined => {
   const value = options[name];
   return typeof value === 'string' ? value : undefined;
+};
+
+/** The values of an option that may be given several times. */
+export const optionList = (options: Options, name: string): readonly string[] => {
+  const value = options[name];
+  return typeof value === 'object' ? value : [];
 };
 
 export const optionFlag = (options: Options, name: string): boolean => options[name] === true;

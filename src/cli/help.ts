@@ -15,7 +15,7 @@ const exits = (): readonly string[] => [
 /** As help and the manual page write it: `--format text|json`. */
 export const shownOption = (spec: OptionSpec): string => {
   const value = spec.type === 'string' ? ` ${spec.choices?.join('|') ?? spec.value ?? 'VALUE'}` : '';
-  return `${spec.name === 'help' ? '-h, ' : ''}--${spec.name}${value}`;
+  return `${spec.short === undefined ? '' : `-${spec.short}, `}--${spec.name}${value}`;
 };
 
 const optionLines = (title: string, specs: readonly OptionSpec[]): readonly string[] =>

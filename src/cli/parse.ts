@@ -7,6 +7,7 @@ import { UsageError } from './usage-error.ts';
 export const globalOptions: readonly OptionSpec[] = [
   {
     name: 'config',
+    short: 'c',
     type: 'string',
     value: 'FILE',
     summary:
@@ -21,7 +22,7 @@ export const globalOptions: readonly OptionSpec[] = [
     choices: logLevels,
     summary: 'of what is logged to stderr',
   },
-  { name: 'help', type: 'boolean', summary: 'show this' },
+  { name: 'help', short: 'h', type: 'boolean', summary: 'show this' },
 ];
 
 export interface Parsed {
@@ -33,7 +34,7 @@ const config = (specs: readonly OptionSpec[]) =>
   Object.fromEntries(
     specs.map((s) => [
       s.name,
-      { type: s.type, multiple: s.multiple ?? false, ...(s.name === 'help' ? { short: 'h' } : {}) },
+      { type: s.type, multiple: s.multiple ?? false, ...(s.short === undefined ? {} : { short: s.short }) },
     ]),
   );
 

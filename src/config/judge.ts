@@ -1,6 +1,6 @@
 /** Resolves a configuration's references, validates it, and collects all errors and warnings. Pure. */
 import * as z from 'zod';
-import type { AgentConfig, ServiceConfig } from '../model/config.ts';
+import type { AgentConfig, Foreground, ServiceConfig } from '../model/config.ts';
 import type { Json, JsonObject } from '../model/json.ts';
 import { specimenOf } from '../model/specimen.ts';
 import { aloneSections } from './alone.ts';
@@ -152,6 +152,7 @@ export const judge = (
   lookup: Lookup,
   offline: boolean,
   profiles: readonly ProfileSchema[],
+  foreground?: Foreground,
 ): Judged => {
   const resolved = resolveWith(raw, lookup);
   const { value } = resolved;
@@ -166,7 +167,8 @@ export const judge = (
   const used = profiles.filter((p) => named.includes(p.name));
   const votes = used.some((p) => p.votes === true);
   j.findings.push(...checkRules(value, parts, votes), ...checkServices(value, names));
-  const config = complete(parts, services);
+  const filed = complete(parts, services);
+  const config = filed && foreground ? { ...filed, foreground } : filed;
   const claims = config === undefined ? [] : services.flatMap((s) => tryOut(j, config, s));
   if (config !== undefined) j.found(findClashes(claims, config));
   return {

@@ -1,5 +1,5 @@
 /** Loads the configuration files into one validated configuration, or reports all its problems at once. */
-import type { AgentConfig, Origin } from '../model/config.ts';
+import type { AgentConfig, Foreground, Origin } from '../model/config.ts';
 import type { HostFacts } from '../model/host.ts';
 import type { JsonObject } from '../model/json.ts';
 import type { Identity } from '../model/membership.ts';
@@ -11,7 +11,7 @@ import { ConfigProblems, type Problem, sortProblems } from './problem.ts';
 import type { ProfileSchema } from './profiles.ts';
 import { factsLookup, placeholders } from './references.ts';
 import type { Finding } from './rules.ts';
-import { type ConfigSource, digestOf, diskSource, readSources } from './source.ts';
+import { type ConfigSource, digestOf, diskSource, readSources, type SourceFile } from './source.ts';
 
 export interface LoadedConfig {
   /** References hold placeholders here: call `resolve` once the host is known. */
@@ -61,19 +61,16 @@ const accept = (
   return judged.config;
 };
 
-/**
- * Reads `path`, then conf.d/*.yaml next to it in lexical order. Later files win, leaf by leaf. Throws OperatorError `config`
- * for an unreadable file, and ConfigProblems for invalid content.
- */
-export const loadConfig = async (
+/** Validates documents that are read already. `foreground` is set by `agent up`. Throws ConfigProblems. */
+export const loadDocuments = (
   path: string,
+  files: readonly SourceFile[],
+  documents: readonly ConfigDocument[],
   profiles: readonly ProfileSchema[],
-  source: ConfigSource = diskSource,
-): Promise<LoadedConfig> => {
-  const files = await readSources(path, source);
-  const documents = files.map(parseConfigDocument);
+  foreground?: Foreground,
+): LoadedConfig => {
   const merged = mergeDocuments(documents);
-  const judged = judge(merged.raw, placeholders, true, profiles);
+  const judged = judge(merged.raw, placeholders, true, profiles, foreground);
   const config = accept(path, judged, merged, documents);
   return {
     config,
@@ -87,6 +84,19 @@ export const loadConfig = async (
     resolve: (identity, host) =>
       judged.references.length === 0
         ? config
-        : accept(path, judge(merged.raw, factsLookup(identity, host), false, profiles), merged),
+        : accept(path, judge(merged.raw, factsLookup(identity, host), false, profiles, foreground), merged),
   };
+};
+
+/**
+ * Reads `path`, then conf.d/*.yaml next to it in lexical order. Later files win, leaf by leaf. Throws OperatorError `config`
+ * for an unreadable file, and ConfigProblems for invalid content.
+ */
+export const loadConfig = async (
+  path: string,
+  profiles: readonly ProfileSchema[],
+  source: ConfigSource = diskSource,
+): Promise<LoadedConfig> => {
+  const files = await readSources(path, source);
+  return loadDocuments(path, files, files.map(parseConfigDocument), profiles);
 };
