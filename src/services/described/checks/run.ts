@@ -10,6 +10,7 @@ import { attempt, unitOf } from '../../common/look.ts';
 import type { BaseFacts, ServicePorts } from '../../profile.ts';
 import { type Check, type Kind, localPortOf, namesOf, type Probes } from './check.ts';
 import type { Means, Prober } from './finding.ts';
+import { doubtOf } from './holder.ts';
 import { http } from './http.ts';
 import { command, disk, fileAge, systemd } from './local.ts';
 import { quoted } from './quote.ts';
@@ -70,21 +71,6 @@ const resultOf = async (check: Check, means: Means): Promise<Result> => {
   }
 };
 
-/** A pass on a port of this host counts only while the service runs: otherwise another process gave the answer. */
-const ownResult = (check: Check, port: number, unit: Reading<UnitState>): Partial<Result> => {
-  if (unit.kind === 'unknown')
-    return {
-      outcome: 'unknown',
-      because: `port ${port} answers, but its unit was not seen: ${unit.because}`,
-    };
-  const { name, active } = unit.value;
-  if (active === 'active' || active === 'reloading') return {};
-  const isDown =
-    active === 'inactive' || active === 'failed' || /^auto-restart|start-pre/.test(unit.value.sub);
-  const whose = isDown ? ': another process holds the port, and "ss -ltnp" names it' : '';
-  return { outcome: check.countsAs, because: `port ${port} answers, but ${name} is ${active}${whose}` };
-};
-
 /**
  * One verdict for each check, in their order. Each check gets its own time limit, whatever the deadline of `ctx`. Rejects only
  * when the caller aborts.
@@ -95,7 +81,7 @@ export const runChecks = async (
   ports: ServicePorts,
   ctx: CallContext,
 ): Promise<readonly Verdict[]> => {
-  const { service, checks, unit } = input;
+  const { service, checks, unit, config } = input;
   const means = meansOf(input, base, ports);
   const names = namesOf(checks);
   let seen: Promise<Reading<UnitState>> | undefined;
@@ -118,7 +104,9 @@ export const runChecks = async (
     const port = localPortOf(check);
     if (result.outcome !== 'pass' || unit === undefined || port === undefined) return verdict;
     seen ??= attempt(base.at, () => unitOf(ports.units, unit, ctx));
-    return { ...verdict, ...ownResult(check, port, await seen) };
+    const doubt = await doubtOf({ port, unit: await seen, config, now: means.now() }, ports, ctx);
+    if (doubt === undefined) return verdict;
+    return { ...verdict, outcome: doubt.isSure ? check.countsAs : 'unknown', because: doubt.because };
   };
   return Promise.all(checks.map(verdictOf));
 };

@@ -1,0 +1,94 @@
+/**
+ * Whether an answer on a port of this host is the service's own. A program whose port is taken runs for a moment before it
+ * fails, so an active unit proves that only after a while. Until then `ss` says whose the port is.
+ */
+import { showDuration } from '../../../lib/quantity.ts';
+import type { CallContext } from '../../../model/call.ts';
+import type { AgentConfig } from '../../../model/config.ts';
+import { forgetAfterMs } from '../../../model/program.ts';
+import type { Reading } from '../../../model/reading.ts';
+import type { UnitState } from '../../../model/units.ts';
+import type { ServicePorts } from '../../profile.ts';
+
+/** Why a pass does not count. `isSure`: it is a failure, not only a lack of proof. */
+export interface Doubt {
+  readonly isSure: boolean;
+  readonly because: string;
+}
+
+interface Asked {
+  readonly port: number;
+  readonly unit: Reading<UnitState>;
+  readonly config: Pick<AgentConfig, 'foreground'>;
+  /** ms since the Unix epoch. */
+  readonly now: number;
+}
+
+/** Who holds the socket in this line of `ss`. Undefined if that is the unit, or if the line does not tell. */
+const otherUnit = (line: string, { name }: UnitState): string | undefined => {
+  const groups = / cgroup:(\/\S*)/.exec(line)?.[1]?.split('/') ?? [];
+  const holder = groups.findLast((group) => /\.(service|scope)$/.test(group));
+  // systemd itself holds the sockets that activate a unit.
+  return groups.includes(name) || holder === 'init.scope' ? undefined : holder;
+};
+
+/** The same for a child of `agent up`, which leads a process group. */
+const otherProcess = async (
+  line: string,
+  { mainPid }: UnitState,
+  { files }: ServicePorts,
+  isRoot: boolean,
+) => {
+  const holders = [...line.matchAll(/\("([\w.-]*)[^"]*",pid=(\d+)/g)];
+  if (holders.length === 0) return isRoot ? undefined : "another user's process";
+  for (const [, , pid] of holders) {
+    const group = /\) \S \d+ (\d+) [^)]*$/.exec((await files.read(`/proc/${pid}/stat`)) ?? '')?.[1];
+    if (group === undefined || Number(group) === mainPid) return undefined;
+  }
+  return `process ${holders[0]?.[2]} (${holders[0]?.[1]})`;
+};
+
+const strangerOn = async (
+  { port, config }: Asked,
+  unit: UnitState,
+  ports: ServicePorts,
+  ctx: CallContext,
+) => {
+  const { foreground } = config;
+  const argv = ['ss', foreground === undefined ? '-Hltne' : '-Hltnp', `sport = :${port}`];
+  const { stdout } = await ports.processes.run(argv, {}, { ...ctx, deadlineMs: 2_000 });
+  const holders = await Promise.all(
+    stdout
+      .split('\n')
+      .filter((line) => line.startsWith('LISTEN'))
+      .map((line) =>
+        foreground === undefined
+          ? otherUnit(line, unit)
+          : otherProcess(line, unit, ports, foreground.account === undefined),
+      ),
+  );
+  return holders.includes(undefined) ? undefined : holders[0];
+};
+
+export const doubtOf = async (
+  asked: Asked,
+  ports: ServicePorts,
+  ctx: CallContext,
+): Promise<Doubt | undefined> => {
+  const answers = `port ${asked.port} answers, but`;
+  if (asked.unit.kind === 'unknown')
+    return { isSure: false, because: `${answers} the service's unit was not seen: ${asked.unit.because}` };
+  const unit = asked.unit.value;
+  const isUp = unit.active === 'active' || unit.active === 'reloading';
+  if (isUp && asked.now - (unit.startedAt ?? 0) >= forgetAfterMs) return undefined;
+  // Without `ss`, the state of the unit is all there is to go by.
+  const stranger = await strangerOn(asked, unit, ports, ctx).catch(() => undefined);
+  const remedy = 'stop that, or choose another port';
+  if (!isUp) {
+    const held = stranger === undefined ? '' : `, and ${stranger} holds the port: ${remedy}`;
+    return { isSure: true, because: `${answers} ${unit.name} is ${unit.active}${held}` };
+  }
+  if (stranger === undefined) return undefined;
+  const proxy = `a proxy counts once ${unit.name} has run for ${showDuration(forgetAfterMs)}`;
+  return { isSure: false, because: `${answers} ${stranger} holds it: ${remedy}; ${proxy}` };
+};
