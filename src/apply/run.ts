@@ -2,20 +2,46 @@
 import type { Outcome, Plan, PlannedStage, StageResult } from '../model/plan.ts';
 import type { AgentState } from '../model/state.ts';
 import type { Executors } from './executor.ts';
+import { passedEnd, reportedEnd } from './left-out.ts';
+import { withinLimit } from './limit.ts';
 import { circle, circular, hindrance, type Turn } from './order.ts';
 import { type End, nextRecord } from './record.ts';
-import { type ApplyDeps, failedBy, runStage, type StageRun } from './stage.ts';
+import { type ApplyDeps, failedBy, runStage, type StageRun, type StepEvent } from './stage.ts';
+import { isSlow, withGraph, withRunning, withWork } from './work.ts';
 
 interface Finished extends Turn {
   readonly result: StageResult;
   readonly changed: boolean;
 }
 
-const begun = async (stage: PlannedStage, executors: Executors, deps: ApplyDeps): Promise<StageRun> => {
+/** Runs the steps, and notes each slow one as it begins. No step waits for that note: it is only for people. */
+const worked = async (
+  stage: PlannedStage,
+  plan: Plan,
+  executors: Executors,
+  deps: ApplyDeps,
+): Promise<StageRun> => {
+  const began = deps.clock.now();
+  const onStep = (event: StepEvent): void => {
+    deps.onStep?.(event);
+    if (event.phase !== 'begun' || !isSlow(event.step)) return;
+    const noted = (state: AgentState) => withRunning(withGraph(state, plan), stage, event.step, began.wall);
+    deps.state.update(noted).catch(() => undefined);
+  };
+  const run = await runStage(stage, executors, { ...deps, onStep });
+  return stage.steps.length === 0 ? run : { ...run, ms: deps.clock.now().mono - began.mono };
+};
+
+const begun = async (
+  stage: PlannedStage,
+  plan: Plan,
+  executors: Executors,
+  deps: ApplyDeps,
+): Promise<StageRun> => {
   if (stage.skip !== undefined) {
     return { end: { kind: 'skipped', reason: stage.skip }, done: [], changed: false };
   }
-  return runStage(stage, executors, deps);
+  return withinLimit(stage, plan, deps, () => worked(stage, plan, executors, deps));
 };
 
 /** Clears a stage's rejection once it is healthy with the wanted files. */
@@ -26,12 +52,14 @@ const withoutRejected = ({ rejected, ...state }: AgentState, name: string): Agen
 };
 
 /** Saves the stage's record. Failing to save is itself a failure: work that is not recorded counts as not done. */
-const remembered = async (stage: PlannedStage, end: End, deps: ApplyDeps): Promise<End> => {
+const remembered = async (stage: PlannedStage, plan: Plan, run: StageRun, deps: ApplyDeps): Promise<End> => {
+  const { end } = run;
+  if (run.unrecorded === true) return end;
   const now = deps.clock.now();
   const random = deps.random();
   const isTried = end.kind === 'completed' && end.pending !== true && end.unproven !== true;
   const change = (state: AgentState): AgentState => ({
-    ...(isTried ? withoutRejected(state, stage.name) : state),
+    ...withWork(withGraph(isTried ? withoutRejected(state, stage.name) : state, plan), stage, run, now.wall),
     stages: { ...state.stages, [stage.name]: nextRecord(end, state.stages[stage.name], now, random) },
   });
   try {
@@ -70,6 +98,7 @@ const verdict = (
 
 const takeTurn = async (
   stage: PlannedStage,
+  plan: Plan,
   hindered: End | undefined,
   executors: Executors,
   deps: ApplyDeps,
@@ -77,9 +106,13 @@ const takeTurn = async (
   const started = deps.clock.now().mono;
   const run: StageRun =
     hindered === undefined
-      ? await begun(stage, executors, deps)
+      ? await begun(stage, plan, executors, deps)
       : { end: hindered, done: [], changed: false };
-  const end = await remembered(stage, run.end, deps);
+  // A step that may not wait has run although the stage is left out. Its failure counts like any other.
+  const hasFailed = hindered === undefined && run.done.length < stage.steps.length;
+  const leftOut = hasFailed ? undefined : stage.leftOut;
+  const end =
+    leftOut === undefined ? await remembered(stage, plan, run, deps) : reportedEnd(leftOut, run.end);
   const now = deps.clock.now();
   const since = deps.state.now().stages[stage.name]?.at ?? now.wall;
   const result: StageResult = {
@@ -92,8 +125,10 @@ const takeTurn = async (
     waitingFor: end.kind === 'waiting' ? end.for : [],
     ...(end.kind === 'waiting' ? { waitingSince: since, waitedMs: Math.max(0, now.wall - since) } : {}),
     pending: stage.pending,
+    ...(leftOut !== undefined && leftOut.lacks === undefined ? { leftOut: true } : {}),
   };
-  return { stage, end, blocked: hindered?.kind === 'skipped', result, changed: run.changed };
+  const passed = leftOut === undefined ? end : (hindered ?? passedEnd(leftOut, run.end));
+  return { stage, end: passed, blocked: hindered?.kind === 'skipped', result, changed: run.changed };
 };
 
 /**
@@ -108,11 +143,12 @@ export const applyPlan = async (plan: Plan, executors: Executors, deps: ApplyDep
     const known = turns.get(stage.name);
     if (known !== undefined) return known;
     const promise = (async () => {
-      if (stuck.has(stage.name)) return takeTurn(stage, circle(stuck), executors, deps);
+      if (stuck.has(stage.name)) return takeTurn(stage, plan, circle(stuck), executors, deps);
       const before = stage.dependsOn.flatMap((name) => byName.get(name) ?? []);
       const ended = new Map((await Promise.all(before.map(turn))).map((one) => [one.stage.name, one]));
       return takeTurn(
         stage,
+        plan,
         hindrance(stage, (name) => ended.get(name)),
         executors,
         deps,

@@ -3,6 +3,7 @@
 import type { Clock } from '../host/clock/port.ts';
 import type { StateHolder } from '../host/state/holder.ts';
 import { messageOf } from '../lib/message.ts';
+import type { Slots } from '../lib/slots.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { PlannedStage } from '../model/plan.ts';
 import type { EffectRecord } from '../model/state.ts';
@@ -36,6 +37,8 @@ export interface ApplyDeps {
   readonly signal: AbortSignal;
   /** In [0, 1). Jitters the backoff, so that hosts that failed together do not retry together. */
   readonly random: () => number;
+  /** The stages of these services work only in a free slot. */
+  readonly limit?: { readonly slots: Slots; readonly services: ReadonlySet<string> };
   readonly onStep?: (event: StepEvent) => void;
   /** Called with errors that are bugs, not OperatorErrors. The outcome does not include their stack. */
   readonly onBug?: ((error: unknown) => void) | undefined;
@@ -50,6 +53,10 @@ export interface StageRun {
   readonly end: End;
   readonly done: readonly string[];
   readonly changed: boolean;
+  /** How long its steps took. */
+  readonly ms?: number;
+  /** The stage keeps the record that it had. */
+  readonly unrecorded?: true;
 }
 
 const contextOf = (stage: string, { state, clock, signal }: ApplyDeps): StepContext => ({

@@ -4,6 +4,7 @@ import { type CommandContext, emit, optionText } from '../cli/command.ts';
 import type { Snapshot } from '../daemon/snapshot.ts';
 import { parseDuration } from '../lib/quantity.ts';
 import { type Exit, OperatorError, ProviderError } from '../model/errors.ts';
+import type { Selection } from '../model/selection.ts';
 import { outcomeExit, outcomeReport, outcomeText } from '../report/outcome.ts';
 import type { StatusReport } from '../report/status.ts';
 import { styled } from '../report/style.ts';
@@ -26,9 +27,27 @@ export const tell = (ctx: CommandContext, outcome: Snapshot['outcome']): Exit =>
   return outcomeExit(outcome);
 };
 
-const askCycle = async (ctx: CommandContext, deadlineMs: number): ReturnType<typeof askDaemon> => {
+const pathOf = (selection: Selection | undefined): string => {
+  if (selection === undefined) return '/cycle';
+  const query = new URLSearchParams();
+  for (const key of ['only', 'from'] as const) for (const name of selection[key]) query.append(key, name);
+  return `/cycle-of?${query}`;
+};
+
+const tooOld = (): OperatorError =>
+  new OperatorError(
+    'unavailable',
+    'the running agent is of an older version, which cannot run chosen stages',
+    'restart it (systemctl restart --no-block hostkeel), or leave out --only and --from',
+  );
+
+const askCycle = async (
+  ctx: CommandContext,
+  path: string,
+  deadlineMs: number,
+): ReturnType<typeof askDaemon> => {
   try {
-    return await askDaemon(ctx.paths, 'POST', '/cycle', { signal: ctx.signal, deadlineMs });
+    return await askDaemon(ctx.paths, 'POST', path, { signal: ctx.signal, deadlineMs });
   } catch (error) {
     if (!(error instanceof ProviderError) || error.fault !== 'timeout') throw error;
     throw new OperatorError(
@@ -45,10 +64,12 @@ export const byDaemon = async (
   ctx: CommandContext,
   until: number,
   isOver: (exit: Exit) => boolean,
+  selection?: Selection,
 ): Promise<Exit | undefined> => {
   for (let said = ''; ; ) {
-    const answer = await askCycle(ctx, Math.max(1, until - Date.now()));
+    const answer = await askCycle(ctx, pathOf(selection), Math.max(1, until - Date.now()));
     if (answer === undefined) return undefined;
+    if (answer.status === 404 && selection !== undefined) throw tooOld();
     if (answer.status !== 200) throw refusalOf(answer);
     const { stages } = answer.body as StatusReport;
     const outcome = { stages, changed: stages.some((s) => s.done.length > 0) };

@@ -1,5 +1,4 @@
-/** `agent once [--wait] [--timeout DURATION]`: one convergence, then a report. */
-import { join } from 'node:path';
+/** `agent once [--only STAGE] [--from STAGE] [--wait] [--timeout DURATION]`: one convergence, then a report. */
 import { type Command, type CommandContext, optionFlag } from '../cli/command.ts';
 import { bugTeller } from '../cli/failure.ts';
 import { openAgent, peerKeyOf } from '../compose/open.ts';
@@ -7,8 +6,9 @@ import { openPeerListener } from '../daemon/listeners.ts';
 import { Board } from '../daemon/snapshot.ts';
 import { viewOf } from '../daemon/view.ts';
 import { Wakeups } from '../daemon/wakeups.ts';
-import { acquireLock } from '../host/lock/agent.ts';
+import { lockAgent } from '../host/lock/agent.ts';
 import type { Exit } from '../model/errors.ts';
+import type { Selection } from '../model/selection.ts';
 import { outcomeExit, outcomeReport } from '../report/outcome.ts';
 import { byDaemon, limitOf, tell } from './cycling.ts';
 
@@ -17,6 +17,12 @@ const defaultTimeoutMs = 15 * 60_000;
 /** Whether to stop: converged, failed for good, or not asked to wait at all. */
 const isOver = (ctx: CommandContext, exit: Exit): boolean =>
   exit !== 'tempfail' || !optionFlag(ctx.options, 'wait');
+
+const selectionOf = ({ options }: CommandContext): Selection | undefined => {
+  const named = (option: string): readonly string[] => [options[option] ?? []].flat().map(String);
+  const [only, from] = [named('only'), named('from')];
+  return only.length + from.length === 0 ? undefined : { only, from };
+};
 
 /** Runs the cycles with the peer listener open: peers must be able to query this host while it waits for them. */
 const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
@@ -38,7 +44,7 @@ const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
     await files.sweep();
     for (let said = ''; ; ) {
       await journal();
-      const { outcome } = await agent.run(ctx.signal);
+      const { outcome } = await agent.run(ctx.signal, undefined, false, selectionOf(ctx));
       const exit = outcomeExit(outcome);
       if (isOver(ctx, exit) || Date.now() >= until || ctx.signal.aborted) return tell(ctx, outcome);
       const { sentence } = outcomeReport(outcome);
@@ -53,7 +59,7 @@ const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
 
 /** Runs without a daemon. Holds the agent's lock, so that nothing else acts meanwhile. */
 const alone = async (ctx: CommandContext, until: number): Promise<Exit> => {
-  const lock = acquireLock(join(ctx.paths.runtime, 'agent.lock'));
+  const lock = lockAgent(ctx.paths, 'agent once');
   try {
     return await heard(ctx, until);
   } finally {
@@ -62,17 +68,26 @@ const alone = async (ctx: CommandContext, until: number): Promise<Exit> => {
 };
 
 export const command: Command = {
-  usage: ['[--wait] [--timeout DURATION]'],
+  usage: ['[--only STAGE]... [--from STAGE]... [--wait] [--timeout DURATION]'],
   about:
     'Where a daemon runs, that one makes the cycle. Stopped by a wait for others it exits 75 and names them;\n' +
-    'with --wait it goes on until all is as desired or the time is over.',
+    'with --wait it goes on until all is as desired or the time is over. Stages that are left out keep\n' +
+    'their records, and a chosen stage is refused while one that it needs has not completed.',
   options: [
+    { name: 'only', type: 'string', value: 'STAGE', multiple: true, summary: 'run this stage, and no other' },
+    {
+      name: 'from',
+      type: 'string',
+      value: 'STAGE',
+      multiple: true,
+      summary: 'run this stage and all that need it',
+    },
     { name: 'wait', type: 'boolean', summary: 'go on while others are waited for' },
     { name: 'timeout', type: 'string', value: 'DURATION', summary: 'for the whole wait; default 15m' },
   ],
   run: async (ctx) => {
     const until = Date.now() + limitOf(ctx, defaultTimeoutMs);
     // A running daemon holds the lock. It runs the cycles, and this process only shows the outcome.
-    return (await byDaemon(ctx, until, (exit) => isOver(ctx, exit))) ?? alone(ctx, until);
+    return (await byDaemon(ctx, until, (exit) => isOver(ctx, exit), selectionOf(ctx))) ?? alone(ctx, until);
   },
 };

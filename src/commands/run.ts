@@ -13,7 +13,7 @@ import { runDaemon } from '../daemon/run.ts';
 import { keepVeto } from '../daemon/veto.ts';
 import { systemClock } from '../host/clock/system.ts';
 import { tmpfsLease } from '../host/lease/tmpfs.ts';
-import { acquireLock } from '../host/lock/agent.ts';
+import { lockAgent } from '../host/lock/agent.ts';
 import { notifier } from '../host/native/notify.ts';
 import { measure } from '../host/processes/size.ts';
 import { holdProgram } from '../host/program/hold.ts';
@@ -45,7 +45,7 @@ const restBeforeEnd = async ({ env, paths, signal }: CommandContext): Promise<vo
 };
 
 const act = async (ctx: CommandContext, log: Log): Promise<void> => {
-  const lock = acquireLock(join(ctx.paths.runtime, 'agent.lock'));
+  const lock = lockAgent(ctx.paths, 'agent run');
   try {
     const onBug = (err: unknown) => log.error({ err }, 'a bug of the agent itself ended a stage');
     const opened = await openAgent({ ...ctx, onBug, isDaemon: true });

@@ -5,6 +5,11 @@ export const table: readonly CommandEntry[] = [
   { name: 'run', summary: 'the daemon: keeps this host converged', load: () => import('./run.ts') },
   { name: 'once', summary: 'one convergence, then a report', load: () => import('./once.ts') },
   { name: 'plan', summary: 'what would change and why; writes nothing', load: () => import('./plan.ts') },
+  {
+    name: 'stages',
+    summary: 'the graph of stages: state, reason, duration',
+    load: () => import('./stages.ts'),
+  },
   { name: 'check', summary: 'run the health checks now', load: () => import('./check.ts') },
   { name: 'status', summary: 'last cycle, members, peers', load: () => import('./status.ts') },
   { name: 'peers', summary: "the other members' agents", load: () => import('./peers.ts') },

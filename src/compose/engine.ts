@@ -7,9 +7,10 @@ import type { Engine } from '../daemon/cycle.ts';
 import type { CollectPorts } from '../facts/collect.ts';
 import { inspect } from '../facts/inspect.ts';
 import type { StateHolder } from '../host/state/holder.ts';
+import { Slots } from '../lib/slots.ts';
 import { holdersToRemember, votersToRemember } from '../membership/remembered.ts';
 import { turnOf } from '../membership/tickets.ts';
-import type { AgentConfig } from '../model/config.ts';
+import { type AgentConfig, defaultParallelStages } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Facts } from '../model/facts.ts';
 import type { MemberList } from '../model/membership.ts';
@@ -19,6 +20,7 @@ import { makePlan } from '../plan/make.ts';
 import { heldByPause } from '../plan/pause.ts';
 import type { RoleStore } from '../providers/roles/port.ts';
 import { describeStep } from '../report/step.ts';
+import { profiles } from '../services/index.ts';
 import type { Adapters } from './adapters.ts';
 
 declare const HOSTKEEL_FAULTS: boolean | undefined;
@@ -92,6 +94,16 @@ const withReadings = (before: AgentState, facts: Facts): AgentState => {
   };
 };
 
+/** Only services that need no cluster are limited. */
+const limitOf = ({ host, services }: AgentConfig): NonNullable<ApplyDeps['limit']> => ({
+  slots: new Slots(host.parallelStages ?? defaultParallelStages),
+  services: new Set(
+    Object.keys(services).filter((name) =>
+      profiles.some((p) => p.alone && p.name === services[name]?.profile),
+    ),
+  ),
+});
+
 export const createEngine = (options: EngineOptions): Engine => {
   const { adapters, state, config } = options;
   const { clock, files, units, seenUnits, packages, users, processes, sql, http, download } = adapters;
@@ -109,6 +121,7 @@ export const createEngine = (options: EngineOptions): Engine => {
     store: storeOf(options),
     times: config.timing,
   });
+  const limit = limitOf(config);
   return {
     inspect: (desired, ctx) =>
       inspect(desired, { files, units: seenUnits, packages, users, online: options.online }, ctx),
@@ -126,7 +139,7 @@ export const createEngine = (options: EngineOptions): Engine => {
         if (event.phase === 'begun') doing?.(`${event.stage}: ${describeStep(event.step)}`);
       };
       const { onBug } = options;
-      const deps = { state, clock, signal: ctx.signal, random: Math.random, onStep, onBug, ...faults };
+      const deps = { state, clock, signal: ctx.signal, random: Math.random, limit, onStep, onBug, ...faults };
       return applyPlan(plan, executors, deps);
     },
     state: () => state.now(),

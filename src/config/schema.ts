@@ -1,6 +1,6 @@
 /** The configuration's schema with all its defaults. `agent config schema` is generated from it. */
 import * as z from 'zod';
-import type { ServiceConfig } from '../model/config.ts';
+import { defaultParallelStages, type ServiceConfig } from '../model/config.ts';
 import type { Json } from '../model/json.ts';
 import { absolutePath, duration, endpoint, ipv4, isLoopback, name, parsed, size, text } from './values.ts';
 
@@ -114,8 +114,18 @@ const host = z
     memory: size(64 * 1024 ** 2)
       .optional()
       .describe('never use more than this for sizing'),
+    parallel_stages: parsed('text or number', { wanted: 'a whole number from 1', example: 2 }, (value) =>
+      typeof value === 'number' && Number.isInteger(value) && value >= 1 ? value : undefined,
+    )
+      .optional()
+      .describe(
+        `how many stages work at once, ${defaultParallelStages} unless set; those of a cluster do not count`,
+      ),
   })
-  .transform(({ memory }) => (memory === undefined ? {} : { memoryBytes: memory }));
+  .transform(({ memory, parallel_stages }) => ({
+    ...(memory === undefined ? {} : { memoryBytes: memory }),
+    ...(parallel_stages === undefined ? {} : { parallelStages: parallel_stages }),
+  }));
 
 const stage = z
   .strictObject({

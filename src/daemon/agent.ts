@@ -3,6 +3,7 @@ import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import type { PeerStatus } from '../model/peer.ts';
 import type { Plan } from '../model/plan.ts';
+import type { Selection } from '../model/selection.ts';
 import type { AgentState } from '../model/state.ts';
 import type { BoundService } from '../services/bind.ts';
 import type { Cycle, Progress } from './cycle.ts';
@@ -52,7 +53,7 @@ export interface PresentAgent {
   /** The status sent to peers: `status`, or what is known so far until the first pass ends. */
   readonly told: PeerStatus | undefined;
   /** `hooked`: a failover hook came since the last cycle. */
-  run(signal: AbortSignal, progress?: Progress, hooked?: boolean): Promise<Snapshot>;
+  run(signal: AbortSignal, progress?: Progress, hooked?: boolean, selection?: Selection): Promise<Snapshot>;
   /** Plans what a cycle would do now. Waits for a running cycle to end first. */
   plan(signal: AbortSignal): Promise<Plan>;
   /** Rejects and keeps everything as it was when the new configuration is wrong. */
@@ -125,9 +126,16 @@ export class Agent<L extends Loaded, A extends Assembled> implements PresentAgen
     return this.#deps.assemble(loaded, see, signal, this.#assembled);
   }
 
-  async run(signal: AbortSignal, progress?: Progress, hooked = false): Promise<Snapshot> {
+  async run(
+    signal: AbortSignal,
+    progress?: Progress,
+    hooked = false,
+    selection?: Selection,
+  ): Promise<Snapshot> {
     this.#planning.abort();
-    return this.#inTurn(async () => (await this.assembly(signal)).cycle.run(signal, progress, hooked));
+    return this.#inTurn(async () =>
+      (await this.assembly(signal)).cycle.run(signal, progress, hooked, selection),
+    );
   }
 
   async plan(signal: AbortSignal): Promise<Plan> {

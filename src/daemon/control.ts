@@ -8,6 +8,7 @@ import type { Plan } from '../model/plan.ts';
 import { reloadAgent } from '../model/remedies.ts';
 import type { PauseRecord } from '../model/state.ts';
 import type { Assembled, PresentAgent } from './agent.ts';
+import { chosenWake } from './chosen.ts';
 import type { Control } from './http/routes.ts';
 import type { Board } from './snapshot.ts';
 import type { Wakeups } from './wakeups.ts';
@@ -77,6 +78,10 @@ export const controlOf = ({
       }
       wakeups.wake('agent once');
     }
+  },
+  cycleOf(selection) {
+    wakeups.wake(chosenWake);
+    return board.chosen.ask(selection);
   },
   async pause(record) {
     await state.update((s) => (outlasts(s.pause, record) ? s : { ...s, pause: record }));

@@ -2,21 +2,22 @@
  * Runs one cycle: passes of read, plan and act, repeated until a pass changes nothing or waits for other hosts. The next
  * cycle does what this one could not finish. Progress is carried over only through the saved state.
  */
-import type { Collector, Freshness } from '../facts/collect.ts';
+import type { Collector } from '../facts/collect.ts';
 import type { Clock } from '../host/clock/port.ts';
-import { discoveryIntervalMs } from '../membership/discovery.ts';
 import type { CallContext } from '../model/call.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Current } from '../model/current.ts';
 import type { Facts } from '../model/facts.ts';
-import type { Member } from '../model/membership.ts';
 import type { Outcome, Plan } from '../model/plan.ts';
+import type { Selection } from '../model/selection.ts';
 import type { AgentState } from '../model/state.ts';
 import type { Verdict } from '../model/verdict.ts';
 import type { DesiredStage } from '../model/want.ts';
 import { onlyUrgent } from '../plan/pause.ts';
+import { selected } from '../plan/select.ts';
 import type { BoundService } from '../services/bind.ts';
 import type { BaseFacts } from '../services/profile.ts';
+import { freshnessOf } from './freshness.ts';
 import type { Governor } from './governor.ts';
 import { isConverged, type Snapshot } from './snapshot.ts';
 import { calm, isNews, trackUrgency, type Urgency } from './urgency.ts';
@@ -80,26 +81,7 @@ const localPauseMs = (waitedMs: number, urgent: boolean): number =>
   urgent ? localPausesMs.least : Math.min(Math.max(waitedMs / 10, localPausesMs.least), localPausesMs.most);
 
 const waitsLocally = (plan: Plan): boolean =>
-  plan.stages.some((s) => s.stop?.kind === 'wait' && s.stop.scope === 'local');
-
-/** `members`: the last known list. While the primary moves, the role store is read in each pass. */
-const freshnessOf = (
-  config: AgentConfig,
-  {
-    converged,
-    urgent,
-    members,
-  }: { readonly converged: boolean; readonly urgent: boolean; readonly members: readonly Member[] },
-): Freshness => {
-  if (urgent) return { membersMs: 5_000, secretsMs: config.timing.discoveryMs, rolesMs: 0 };
-  return converged
-    ? {
-        membersMs: discoveryIntervalMs(config.timing.discoveryMs, members),
-        secretsMs: config.timing.discoveryMs,
-        rolesMs: config.timing.cycleMs / 2,
-      }
-    : { membersMs: 2_000, secretsMs: 5_000, rolesMs: 1_000 };
-};
+  plan.stages.some((s) => s.stop?.kind === 'wait' && s.stop.scope === 'local' && s.leftOut === undefined);
 
 export class Cycle {
   readonly #deps: CycleDeps;
@@ -155,8 +137,13 @@ export class Cycle {
     return news;
   }
 
-  /** `hooked`: a failover hook came since the last cycle. */
-  async run(signal: AbortSignal, progress?: Progress, hooked = false): Promise<Snapshot> {
+  /** `hooked`: a failover hook came since the last cycle. A cycle of a `selection` is cut short while the primary moves. */
+  async run(
+    signal: AbortSignal,
+    progress?: Progress,
+    hooked = false,
+    selection?: Selection,
+  ): Promise<Snapshot> {
     const { clock, engine, collector, governor } = this.#deps;
     const started = clock.now();
     if (hooked) this.#hooked(started.mono);
@@ -165,9 +152,10 @@ export class Cycle {
     for (let pass = 1; ; pass += 1) {
       const wake = this.#wakePeers;
       this.#wakePeers = false;
-      const { facts, plan } = await this.#pass(wake, signal);
-      await this.#remember(facts, plan, signal);
+      const { facts, plan: whole } = await this.#pass(wake, signal);
+      await this.#remember(facts, whole, signal);
       this.#wakePeers = [this.#tell(facts), this.#hasten(facts)].includes(true);
+      const plan = selection === undefined ? whole : selected(whole, selection, facts.state);
       const outcome = await engine.apply(
         plan,
         { signal, deadlineMs: Number.POSITIVE_INFINITY },
@@ -177,7 +165,8 @@ export class Cycle {
       changed ||= outcome.changed;
       const waitedMs = clock.now().mono - actedAt;
       const again = outcome.changed || (waitsLocally(plan) && waitedMs < localWaitMs);
-      if (!again || signal.aborted || pass >= maxPasses) {
+      const givesWay = selection !== undefined && this.#urgency.urgent;
+      if (!again || givesWay || signal.aborted || pass >= maxPasses) {
         this.#converged = isConverged(outcome);
         // `#tell` comes first so that it always runs: the peers must see the state that this pass ended with.
         this.#wakePeers = this.#tell(facts) || this.#wakePeers;

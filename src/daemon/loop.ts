@@ -6,6 +6,8 @@ import { messageOf } from '../lib/message.ts';
 import type { AgentConfig } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Outcome } from '../model/plan.ts';
+import type { Selection } from '../model/selection.ts';
+import { chosenWake } from './chosen.ts';
 import type { Progress } from './cycle.ts';
 import type { InboxWatch } from './inbox.ts';
 import type { Board, Snapshot } from './snapshot.ts';
@@ -33,7 +35,14 @@ export interface LoopDeps {
   /** The current configuration and its cycle. A reload replaces both. */
   readonly present: () => {
     readonly config: AgentConfig;
-    readonly cycle: { run(signal: AbortSignal, progress?: Progress, hooked?: boolean): Promise<Snapshot> };
+    readonly cycle: {
+      run(
+        signal: AbortSignal,
+        progress?: Progress,
+        hooked?: boolean,
+        selection?: Selection,
+      ): Promise<Snapshot>;
+    };
   };
   readonly journal: () => Promise<readonly JournaledEvent[]>;
   /** Called after each cycle, to update what the host maintains outside its plan. */
@@ -70,7 +79,7 @@ export class Loop {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, wakeups, random, present, log } = this.#deps;
+    const { clock, random, present } = this.#deps;
     while (!signal.aborted) {
       const { pace, due = Number.POSITIVE_INFINITY } = await this.#turn(signal);
       const { timing } = present().config;
@@ -81,8 +90,24 @@ export class Loop {
       };
       const untilDue = due - clock.now().mono;
       const pause = jittered(pauses[pace], random());
-      const reasons = await wakeups.wait(untilDue > 0 ? Math.min(untilDue, pause) : pause, signal);
+      await this.#rest(untilDue > 0 ? Math.min(untilDue, pause) : pause, signal);
+    }
+  }
+
+  /** Waits for the next full cycle. Cycles of chosen stages run meanwhile, and do not bring it forward. */
+  async #rest(ms: number, signal: AbortSignal): Promise<void> {
+    const { clock, wakeups, board, present, log, sentence } = this.#deps;
+    const until = clock.now().mono + ms;
+    for (let left = ms; ; left = until - clock.now().mono) {
+      const reasons = await wakeups.wait(left, signal);
       if (reasons.length > 0) log.debug({ reasons, at: clock.now().wall }, 'woken');
+      if (!reasons.includes(chosenWake)) return;
+      const urgent = await board.chosen.serve(async (selection) => {
+        const snapshot = await present().cycle.run(signal, undefined, false, selection);
+        log.info({ selection }, sentence(snapshot.outcome));
+        return snapshot;
+      });
+      if (urgent || reasons.length > 1 || clock.now().mono >= until) return;
     }
   }
 

@@ -5,6 +5,7 @@ import type { LeaseView } from '../model/lease.ts';
 import type { Outcome, Plan } from '../model/plan.ts';
 import type { Instant } from '../model/time.ts';
 import type { Verdict } from '../model/verdict.ts';
+import { Chosen } from './chosen.ts';
 
 export interface Snapshot {
   readonly at: Instant;
@@ -41,6 +42,7 @@ export class Board {
   #latest: Snapshot | undefined;
   #waiting: ((ended: Ended) => void)[] = [];
   readonly startedAt: Instant;
+  readonly chosen = new Chosen();
   cycles = 0;
   /** Why the newest configuration is not the one in force. */
   refused: string | undefined;

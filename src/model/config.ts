@@ -43,6 +43,9 @@ export interface ApiConfig {
   readonly peerListen: string;
 }
 
+/** How many stages work at once unless `host.parallel_stages` says otherwise. */
+export const defaultParallelStages = 8;
+
 export interface StageConfig {
   readonly timeoutMs: number;
   readonly required: boolean;
@@ -82,7 +85,7 @@ export interface AgentConfig {
     readonly startTimeoutMs: number;
     readonly stopTimeoutMs: number;
   };
-  readonly host: { readonly memoryBytes?: number };
+  readonly host: { readonly memoryBytes?: number; readonly parallelStages?: number };
   readonly services: { readonly [name: string]: ServiceConfig };
 }
 

@@ -1,5 +1,6 @@
 /** The plan of a pass as data: the stages with their steps, and the results of running them. */
 import type { Exit } from './errors.ts';
+import type { LeftOut } from './selection.ts';
 import type { Trial } from './state.ts';
 import type { Step } from './step.ts';
 import type { RefuseWant, WaitWant } from './want.ts';
@@ -42,12 +43,15 @@ export interface PlannedStage {
   readonly trial?: Trial;
   /** The stage's services keep their previous files instead of the wanted ones. */
   readonly keepsPrevious?: true;
+  readonly leftOut?: LeftOut;
   /** Unified diff per file that would be written; secrets redacted. */
   readonly diffs: readonly { readonly path: string; readonly diff: string }[];
 }
 
 export interface Plan {
   readonly stages: readonly PlannedStage[];
+  /** The host has more stages than these. */
+  readonly partial?: true;
 }
 
 export const isEmpty = (plan: Plan): boolean =>
@@ -67,6 +71,8 @@ export interface StageResult {
   /** Since when (ms since the epoch) and how long (ms) the stage has waited for one reason. Absent unless it waits. */
   readonly waitingSince?: number;
   readonly waitedMs?: number;
+  /** The operator chose other stages for this run. */
+  readonly leftOut?: true;
   readonly pending: readonly Skip[];
 }
 

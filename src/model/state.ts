@@ -53,6 +53,25 @@ export interface StageRecord {
   readonly trial?: Trial;
 }
 
+/** A stage of the last plan. */
+export interface StageNode {
+  readonly name: string;
+  readonly service: string;
+  readonly dependsOn: readonly string[];
+  readonly required: boolean;
+}
+
+/** A stage's last piece of work: its steps, and the wait for its own service. Instants are ms since the epoch. */
+export interface WorkRecord {
+  readonly ms: number;
+  /** The work is not finished. */
+  readonly open?: true;
+  /** The wait for its own service since then is not in `ms` yet. */
+  readonly waitsSince?: number;
+  /** A step has begun. It stays here if the agent is killed. The time since then is not in `ms` yet. */
+  readonly running?: { readonly step: string; readonly since: number };
+}
+
 /** Files with which a service in use did not come up. They are not written again until the wanted content changes. */
 export interface RejectedRecord {
   /** By path, the sha256 of the wanted content; empty: the file was not wanted. */
@@ -116,6 +135,9 @@ export interface AgentState {
   readonly v: 1;
   readonly loaded: { readonly [unit: string]: LoadedRecord };
   readonly stages: { readonly [stage: string]: StageRecord };
+  readonly graph?: readonly StageNode[];
+  /** By stage. */
+  readonly work?: { readonly [stage: string]: WorkRecord };
   /** By stage. */
   readonly rejected?: { readonly [stage: string]: RejectedRecord };
   /** Last complete member list, so that an outage after a restart does not empty it. */

@@ -25,6 +25,7 @@ export const onlyUrgent = ({ stages }: Plan): Plan => ({
   stages: stages
     .map((stage) => ({ ...stage, steps: stage.steps.filter((step) => !mayWait(step) || step.evenFull) }))
     .filter(({ steps }) => steps.length > 0),
+  partial: true,
 });
 
 /** The plan with every step that a pause holds back turned into a pending one. */

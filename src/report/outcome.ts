@@ -44,16 +44,16 @@ export const stageLines = (stage: StageResult, style: Style): readonly string[] 
 
 const isQuiet = (stage: StageResult): boolean =>
   stage.done.length === 0 &&
-  stage.pending.length === 0 &&
-  (stage.result === 'completed' || stage.result === 'skipped');
+  (stage.leftOut === true ||
+    (stage.pending.length === 0 && (stage.result === 'completed' || stage.result === 'skipped')));
 
 /** The sentence, then the stages that did something or could not; one line on a converged host. */
 export const outcomeText = (report: OutcomeReport, style: Style): string =>
   `${[report.sentence, ...report.stages.filter((s) => !isQuiet(s)).flatMap((s) => stageLines(s, style))].join('\n')}\n`;
 
-/** Only required stages count: the first failure's exit code, or else `tempfail` while one is waiting. */
+/** Only required stages that took part count: the first failure's exit code, or else `tempfail` while one is waiting. */
 export const outcomeExit = (outcome: Outcome): Exit => {
-  const required = outcome.stages.filter((s) => s.required);
+  const required = outcome.stages.filter((s) => s.required && s.leftOut !== true);
   const failed = required.find((s) => s.result === 'failed');
   if (failed !== undefined) return failed.exit === 'ok' ? 'failed' : failed.exit;
   return required.some((s) => s.result === 'waiting') ? 'tempfail' : 'ok';

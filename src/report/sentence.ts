@@ -22,20 +22,23 @@ const part = (
  */
 export const cycleSentence = (outcome: Outcome): string => {
   const of = (result: StageResult['result']): readonly StageResult[] =>
-    outcome.stages.filter((s) => s.result === result);
+    outcome.stages.filter((s) => s.result === result && s.leftOut !== true);
   const [failed, waits, completed] = [of('failed'), of('waiting'), of('completed')];
   const done = outcome.stages.reduce((sum, s) => sum + s.done.length, 0);
-  const pending = outcome.stages.flatMap((s) => s.pending);
+  const pending = outcome.stages.flatMap((s) => (s.leftOut === true ? [] : s.pending));
   const trouble = [...part('failed', failed, failure), ...part('waiting', waits, waiting)];
+  const leftOut = outcome.stages.filter((s) => s.leftOut === true).length;
   const counts = [
     ...(completed.length === 0 ? [] : [`${counted(completed.length, 'stage')} completed`]),
     ...(done === 0 ? [] : [`${counted(done, 'step')} done`]),
+    ...(leftOut === 0 ? [] : [`${leftOut} left out`]),
   ];
   const held =
     pending.length === 0 ? [] : [`pending: ${pending.map((p) => `${p.subject} (${p.because})`).join(', ')}`];
   if (trouble.length > 0)
     return [...trouble, ...(counts.length === 0 ? [] : [counts.join(', ')]), ...held].join('; ');
   if (outcome.stages.length === 0) return 'converged: no service runs on this host';
+  if (leftOut > 0) return [`as chosen: ${counts.join(', ')}`, ...held].join('; ');
   const rest = counts.length === 0 ? 'nothing to do' : counts.join(', ');
   return [`converged: ${outcome.changed ? rest : 'nothing to do'}`, ...held].join('; ');
 };

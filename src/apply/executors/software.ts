@@ -5,6 +5,7 @@ import type { Packages } from '../../host/packages/port.ts';
 import type { Processes, RunResult } from '../../host/processes/port.ts';
 import type { Users } from '../../host/users/port.ts';
 import { messageOf } from '../../lib/message.ts';
+import { Slots } from '../../lib/slots.ts';
 import { isVersion } from '../../lib/version.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { archiveMarker, type ExactPackage } from '../../model/image.ts';
@@ -118,6 +119,16 @@ const installing =
     return { changed: true };
   };
 
+/** A package manager works for one caller at a time, and apt does not wait for the lock of its lists. So stages take turns. */
+const oneAtATime = (install: Executor<'package.install'>): Executor<'package.install'> => {
+  const turns = new Slots(1);
+  return (step, context) =>
+    turns.run(() => {
+      context.signal.throwIfAborted();
+      return install(step, context);
+    });
+};
+
 const said = ({ stdout, stderr }: RunResult): string => {
   const text = (stderr.trim() === '' ? stdout : stderr).trim().replaceAll(/\s*\n\s*/g, '; ');
   return text.length > MAX_SAID ? `…${text.slice(-MAX_SAID)}` : text;
@@ -181,7 +192,7 @@ export interface SoftwarePorts extends Sources {
 export const softwareExecutors = (
   ports: SoftwarePorts,
 ): Pick<Executors, 'package.install' | 'archive.unpack' | 'user.create' | 'command.run'> => ({
-  'package.install': installing(ports),
+  'package.install': oneAtATime(installing(ports)),
   'archive.unpack': unpacking(ports, ports.processes),
   'user.create': async ({ name, home }, context) => {
     await ports.users.create({ name, home }, within(context, QUICK_MS));

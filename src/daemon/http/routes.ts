@@ -1,6 +1,7 @@
 /** The routes of the loopback listener and the root-only socket. They show details, but no secrets. */
-import type { Plan } from '../../model/plan.ts';
+import type { Outcome, Plan } from '../../model/plan.ts';
 import type { PromotionWish } from '../../model/promotion.ts';
+import type { Selection } from '../../model/selection.ts';
 import type { DrainRecord, PauseRecord } from '../../model/state.ts';
 import type { ClusterPauseReport } from '../../report/cluster-pause.ts';
 import type { DrillReport } from '../../report/drill.ts';
@@ -66,6 +67,7 @@ export interface Control {
   readonly cluster: ClusterPauseControl;
   plan(of: PlanOf, signal: AbortSignal): Promise<Plan>;
   cycle(): Promise<Snapshot>;
+  cycleOf(selection: Selection): Promise<Outcome>;
   pause(record: PauseRecord): Promise<void>;
   resume(): Promise<void>;
   /** A record that ends now cancels the current drain. */
@@ -155,6 +157,9 @@ export const controlRoutes = (view: View, control: Control): Routes => ({
       return done(async () => planReport(await control.plan(of, AbortSignal.timeout(planMs))));
     },
     '/cycle': () => done(async () => statusReport(await control.cycle(), view.refused(), view.image())),
+    // A path of its own: an older agent would ignore the query of /cycle, and run all stages.
+    '/cycle-of': ({ query }) =>
+      done(() => control.cycleOf({ only: query.getAll('only'), from: query.getAll('from') })),
     ...pauseRoutes(control),
     '/cluster-resume': ({ query }) => done(() => control.cluster.resume(query.get('by') ?? 'somebody')),
     '/resume': () =>

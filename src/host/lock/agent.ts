@@ -1,6 +1,17 @@
 /** One acting agent per host: a lock on <runtime>/agent.lock. */
-import { closeSync, constants, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs';
-import { dirname } from 'node:path';
+import {
+  closeSync,
+  constants,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { isFields, parseJson } from '../../lib/json.ts';
+import type { Paths } from '../../model/config.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { fileTrouble } from '../files/trouble.ts';
 import { tryLock } from '../native/flock.ts';
@@ -9,14 +20,36 @@ export interface Lock {
   release(): void;
 }
 
-const holderOf = (path: string): string => {
+/** What the holder of a lock says of itself. An older release says only its pid. */
+export interface Holder {
+  readonly pid: number;
+  readonly command?: string;
+  /** The absolute path of its configuration. */
+  readonly config?: string;
+}
+
+const textOf = (path: string): string => {
   try {
-    const pid = readFileSync(path, 'utf8').trim();
-    return pid === '' ? '' : ` (pid ${pid})`;
+    return readFileSync(path, 'utf8').trim();
   } catch {
     return '';
   }
 };
+
+/** The lock's file holds only the pid, as it always has. The rest is in a file beside it. */
+const notePath = (path: string): string => `${path}.holder`;
+
+const holderOf = (path: string): Holder | undefined => {
+  const pid = Number(textOf(path));
+  if (!Number.isInteger(pid) || pid <= 0) return undefined;
+  const note = parseJson(textOf(notePath(path)));
+  if (!isFields(note) || note['pid'] !== pid) return { pid };
+  return { pid, command: String(note['command']), config: String(note['config']) };
+};
+
+/** `pid 812, agent run, configuration /etc/hostkeel/agent.yaml`. */
+export const shownHolder = ({ pid, command, config }: Holder): string =>
+  command === undefined ? `pid ${pid}` : `pid ${pid}, ${command}, configuration ${config}`;
 
 const openLock = (path: string): number => {
   try {
@@ -35,13 +68,50 @@ export const acquireLock = (path: string): Lock => {
   const fd = openLock(path);
   if (!tryLock(fd)) {
     closeSync(fd);
+    const holder = holderOf(path);
     throw new OperatorError(
       'tempfail',
-      `another agent${holderOf(path)} holds ${path}`,
+      `another agent${holder === undefined ? '' : ` (${shownHolder(holder)})`} holds ${path}`,
       'wait until it is done, or ask the running daemon (agent status)',
     );
   }
   ftruncateSync(fd);
   writeSync(fd, `${process.pid}\n`, 0);
   return { release: () => closeSync(fd) };
+};
+
+const agentLock = ({ runtime }: Pick<Paths, 'runtime'>): string => join(runtime, 'agent.lock');
+
+/** Takes the lock of the one agent that may act, and says who has it. `command`: such as `agent run`. */
+export const lockAgent = (paths: Pick<Paths, 'runtime' | 'config'>, command: string): Lock => {
+  const path = agentLock(paths);
+  const lock = acquireLock(path);
+  const note = (text: string): void => {
+    try {
+      writeFileSync(notePath(path), text, { mode: 0o644 });
+    } catch {
+      // A full /run must not keep an agent from starting. Others then learn only its pid.
+    }
+  };
+  note(`${JSON.stringify({ pid: process.pid, command, config: resolve(paths.config) })}\n`);
+  return {
+    release: () => {
+      note('');
+      lock.release();
+    },
+  };
+};
+
+const isAlive = (pid: number): boolean => {
+  try {
+    return process.kill(pid, 0);
+  } catch (error) {
+    return isFields(error) && error['code'] === 'EPERM';
+  }
+};
+
+/** The agent that acts now. The lock is not tried, because that could refuse an agent that is just starting. */
+export const actingAgent = (paths: Pick<Paths, 'runtime'>): Holder | undefined => {
+  const holder = holderOf(agentLock(paths));
+  return holder?.command !== undefined && isAlive(holder.pid) ? holder : undefined;
 };

@@ -37,6 +37,17 @@ const isStage = (value: unknown): boolean =>
   value['changed'].every((path) => typeof path === 'string') &&
   optional(value['trial'], isTrial);
 
+const isTexts = (value: unknown): boolean =>
+  Array.isArray(value) && value.every((text) => typeof text === 'string');
+
+const isNode = (value: unknown): boolean =>
+  isFields(value) && isTexts([value['name'], value['service']]) && isTexts(value['dependsOn']);
+
+const isWork = (value: unknown): boolean =>
+  isFields(value) &&
+  typeof value['ms'] === 'number' &&
+  optional(value['running'], (v) => isFields(v) && isTexts([v['step']]) && typeof v['since'] === 'number');
+
 const isMembers = (value: unknown): boolean =>
   isFields(value) && value['kind'] === 'known' && isInstant(value['at']) && isFields(value['value']);
 
@@ -68,6 +79,8 @@ const problem = (value: { readonly [key: string]: unknown }): string | undefined
   const checks: readonly (readonly [string, boolean])[] = [
     ['loaded', entriesAre(value['loaded'], isLoaded)],
     ['stages', entriesAre(value['stages'], isStage)],
+    ['graph', optional(value['graph'], (v) => Array.isArray(v) && v.every(isNode))],
+    ['work', optional(value['work'], (v) => entriesAre(v, isWork))],
     ['notes', entriesAre(value['notes'], isFields)],
     ['members', optional(value['members'], isMembers)],
     ['acknowledged', optional(value['acknowledged'], (v) => isFields(v) && typeof v['epoch'] === 'number')],

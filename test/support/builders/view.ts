@@ -67,6 +67,10 @@ export const controlSample = (over: Partial<Control> = {}): ToldControl => {
       calls.push(['cycle']);
       return snapshotOf();
     },
+    cycleOf: async (selection) => {
+      calls.push(['cycleOf', JSON.stringify(selection)]);
+      return snapshotOf().outcome;
+    },
     pause: async (record) => void calls.push(['pause', record]),
     resume: async () => void calls.push(['resume']),
     drain: async (record) => void calls.push(['drain', record]),

@@ -20,6 +20,7 @@ describe('what the verbs load', () => {
     'peers',
     'explain',
     'failovers',
+    'stages',
     'switchover',
     'pause',
     'resume',
