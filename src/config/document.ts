@@ -25,6 +25,10 @@ import type { SourceFile } from './source.ts';
 export interface Place {
   readonly key: Origin;
   readonly value: Origin;
+  /** Where the first character of a text is, if the text keeps its lines. */
+  readonly text?: Origin;
+  /** A number or a boolean as it is written, if its value prints otherwise. */
+  readonly spelling?: string;
 }
 
 export interface ConfigDocument {
@@ -109,11 +113,22 @@ class Reader {
     return null;
   }
 
+  #details(node: Node | null): Pick<Place, 'text' | 'spelling'> {
+    if (!isScalar(node)) return {};
+    const { value, source, range } = node;
+    if (node.type === 'BLOCK_LITERAL' && range) {
+      const indent = /\n( *)\S/.exec(this.#text.slice(range[0], range[1]))?.[1]?.length ?? 0;
+      return { text: { file: this.#file, line: this.at(range[0]).line + 1, column: indent + 1 } };
+    }
+    const isTyped = typeof value === 'number' || typeof value === 'boolean';
+    return isTyped && source !== undefined && source !== String(value) ? { spelling: source } : {};
+  }
+
   #list(node: YAMLSeq, path: Path): Json {
     return node.items.map((item, i) => {
       const child = item as Node;
       const origin = this.at(child.range?.[0] ?? node.range?.[0] ?? 0);
-      this.places.set(showPath([...path, i]), { key: origin, value: origin });
+      this.places.set(showPath([...path, i]), { key: origin, value: origin, ...this.#details(child) });
       return this.read(child, [...path, i]);
     });
   }
@@ -137,7 +152,11 @@ class Reader {
     const inner = [...path, written];
     const key = this.at(offset);
     const start = pair.value?.range?.[0];
-    this.places.set(showPath(inner), { key, value: start === undefined ? key : this.at(start) });
+    this.places.set(showPath(inner), {
+      key,
+      value: start === undefined ? key : this.at(start),
+      ...this.#details(pair.value),
+    });
     return [[written, this.read(pair.value, inner)]];
   }
 }

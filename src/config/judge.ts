@@ -13,6 +13,7 @@ import { type Rehearsed, rehearse } from './rehearse.ts';
 import { adviceOf, checkRules, type Finding, type Sections } from './rules.ts';
 import { sections, serviceName, serviceSchema } from './schema.ts';
 import { checkServices } from './services.ts';
+import { templatedIn } from './templates.ts';
 import { validateTyped } from './typed.ts';
 
 export interface Judged {
@@ -117,7 +118,12 @@ const judgeService = (
     render: (whole) => {
       const given = { service, options, config: whole };
       const input = { ...given, specimen: specimenOf(whole, profile.secretKeys?.(given)) };
-      return rehearse(() => profile.render(input), raw, [...base, 'options']);
+      return rehearse(
+        () => profile.render(input),
+        raw,
+        [...base, 'options'],
+        profile.templating === undefined,
+      );
     },
     claims: (whole, files) => ({
       service,
@@ -154,7 +160,7 @@ export const judge = (
   profiles: readonly ProfileSchema[],
   foreground?: Foreground,
 ): Judged => {
-  const resolved = resolveWith(raw, lookup);
+  const resolved = resolveWith(raw, lookup, templatedIn(raw, profiles));
   const { value } = resolved;
   const j = new Judge(resolved, offline);
   j.findings.push(...resolved.problems.map((p): Finding => ({ ...p, part: 'value' })));

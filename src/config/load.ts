@@ -4,6 +4,7 @@ import type { HostFacts } from '../model/host.ts';
 import type { JsonObject } from '../model/json.ts';
 import type { Identity } from '../model/membership.ts';
 import { type ConfigDocument, parseConfigDocument } from './document.ts';
+import { type Included, include } from './include.ts';
 import { type Judged, judge } from './judge.ts';
 import { type Merged, mergeDocuments, placeOf } from './merge.ts';
 import { leavesOf, showPath } from './path.ts';
@@ -11,6 +12,7 @@ import { ConfigProblems, type Problem, sortProblems } from './problem.ts';
 import type { ProfileSchema } from './profiles.ts';
 import { factsLookup, placeholders } from './references.ts';
 import type { Finding } from './rules.ts';
+import { withNames } from './secret-text.ts';
 import { type ConfigSource, digestOf, diskSource, readSources, type SourceFile } from './source.ts';
 
 export interface LoadedConfig {
@@ -32,11 +34,18 @@ export interface LoadedConfig {
   resolve(identity: Identity, host: HostFacts): AgentConfig;
 }
 
+/** The exact place of a problem inside a text of several lines. */
+const inText = ({ path, inside }: Finding, { places }: Merged): Origin | undefined => {
+  const text = places.get(showPath(path))?.text;
+  return text && inside && { ...text, line: text.line + inside.lines, column: text.column + inside.columns };
+};
+
 const located = (findings: readonly Finding[], merged: Merged, main: string): readonly Problem[] =>
-  findings.map(({ path, part, message }) => ({
-    at: placeOf(merged.places, path, part) ?? { file: main, line: 1, column: 1 },
-    subject: showPath(path),
-    message,
+  findings.map((finding) => ({
+    at: inText(finding, merged) ??
+      placeOf(merged.places, finding.path, finding.part) ?? { file: main, line: 1, column: 1 },
+    subject: showPath(finding.path),
+    message: withNames(finding.message),
   }));
 
 const originsOf = (merged: Merged): ReadonlyMap<string, Origin> =>
@@ -51,33 +60,35 @@ const originsOf = (merged: Merged): ReadonlyMap<string, Origin> =>
 const accept = (
   path: string,
   judged: Judged,
-  merged: Merged,
+  merged: Included,
   documents: readonly ConfigDocument[] = [],
 ): AgentConfig => {
   const broken = documents.filter((d) => d.broken).map((d) => d.file);
   const judgeable = located(judged.findings, merged, path).filter((p) => !broken.includes(p.at?.file ?? ''));
-  const problems = [...documents.flatMap((d) => d.problems), ...judgeable];
+  const problems = [...documents.flatMap((d) => d.problems), ...merged.problems, ...judgeable];
   if (judged.config === undefined || problems.length > 0) throw new ConfigProblems(path, problems);
   return judged.config;
 };
 
 /** Validates documents that are read already. `foreground` is set by `agent up`. Throws ConfigProblems. */
-export const loadDocuments = (
+export const loadDocuments = async (
   path: string,
   files: readonly SourceFile[],
   documents: readonly ConfigDocument[],
   profiles: readonly ProfileSchema[],
   foreground?: Foreground,
-): LoadedConfig => {
-  const merged = mergeDocuments(documents);
+  source: ConfigSource = diskSource,
+): Promise<LoadedConfig> => {
+  const written = mergeDocuments(documents);
+  const merged = await include(written, profiles, source);
   const judged = judge(merged.raw, placeholders, true, profiles, foreground);
   const config = accept(path, judged, merged, documents);
   return {
     config,
-    raw: merged.raw,
+    raw: written.raw,
     files: files.map((f) => f.path),
-    digest: digestOf(files),
-    origins: originsOf(merged),
+    digest: digestOf([...files, ...merged.files]),
+    origins: originsOf(written),
     warnings: sortProblems(located(judged.advice, merged, path)),
     references: judged.references,
     rendered: judged.rendered,
@@ -98,5 +109,5 @@ export const loadConfig = async (
   source: ConfigSource = diskSource,
 ): Promise<LoadedConfig> => {
   const files = await readSources(path, source);
-  return loadDocuments(path, files, files.map(parseConfigDocument), profiles);
+  return loadDocuments(path, files, files.map(parseConfigDocument), profiles, undefined, source);
 };

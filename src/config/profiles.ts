@@ -2,8 +2,10 @@
 import type { z } from 'zod';
 import type { AgentConfig } from '../model/config.ts';
 import type { Footprint } from '../model/footprint.ts';
+import type { JsonObject } from '../model/json.ts';
 import type { Specimen } from '../model/specimen.ts';
 import type { FileWant } from '../model/want.ts';
+import type { Path } from './path.ts';
 
 interface Given {
   readonly service: string;
@@ -11,10 +13,29 @@ interface Given {
   readonly config: AgentConfig;
 }
 
+/** For a profile whose options are templates (config/templates.ts). Paths start at the options, which are not validated yet. */
+export interface Templating {
+  /** Rewrites what depends on how and where the options are written. It runs before references are resolved. */
+  prepare(
+    options: JsonObject,
+    written: {
+      /** The folder of the file that sets a value. */
+      folderOf(path: Path): string;
+      /** A number or a boolean as it is written, if YAML loses some of that: `1.10`, `0644`. */
+      spelling(path: Path): string | undefined;
+    },
+  ): JsonObject;
+  /** The mappings whose `source` may name a file. */
+  templates(options: JsonObject): readonly Path[];
+  /** Why no secret may stand at this place; undefined if one may. */
+  refusesSecret(path: Path): string | undefined;
+}
+
 export interface ProfileSchema {
   readonly name: string;
   readonly summary: string;
   readonly options: z.ZodType;
+  readonly templating?: Templating | undefined;
   /** Hosts of this service decide by majority, so their number must be odd. */
   readonly votes?: boolean;
   /** The service needs no peers and no role record. */

@@ -7,6 +7,8 @@ import type { HostFacts } from '../model/host.ts';
 import type { Json } from '../model/json.ts';
 import type { Identity } from '../model/membership.ts';
 import { leavesOf, type Path, withValueAt } from './path.ts';
+import { hasReserved } from './secret-text.ts';
+import { type Answer, answerIn, type Scalar, type Templated, templateNames } from './templates.ts';
 
 /** All references except tags, each with the placeholder that offline validation uses. */
 export const referenceNames = {
@@ -29,6 +31,8 @@ export type Lookup = (
 export interface ReferenceProblem {
   readonly path: Path;
   readonly message: string;
+  /** How far into the text the reference stands. */
+  readonly inside?: { readonly lines: number; readonly columns: number };
 }
 
 export interface Resolved {
@@ -72,51 +76,90 @@ const tag = (identity: Identity, name: string): ReturnType<Lookup> => {
 /** A literal `$${`, a reference, or an unclosed `${`. */
 const pattern = /\$\$\{|\$\{([^}]*)\}|\$\{/g;
 
-const checkName = (written: string): string | undefined => {
+const checkName = (written: string, further: readonly string[]): string | undefined => {
   const name = written.trim();
   if (isReferenceName(name) || (name.startsWith(tagPrefix) && name.length > tagPrefix.length))
     return undefined;
-  const known = [...Object.keys(referenceNames), `${tagPrefix}NAME`];
+  const known = [...Object.keys(referenceNames), `${tagPrefix}NAME`, ...further];
   const meant = didYouMean(name, known);
   if (meant !== '') return `unknown reference \${${written}}${meant}`;
-  // A plain name is probably a variable of a shell script or an action.
-  const literal = /^\w+$/.test(name) ? `; write $\${${written}} when it is meant literally` : '';
+  // A name without a dot is probably a variable of a shell script or of another program.
+  const literal = /^\w+($|:)/.test(name) ? `; write $\${${written}} when it is meant literally` : '';
   return `unknown reference \${${written}}: known are ${known.join(', ')}${literal}`;
 };
 
-/** Resolves one string. A string that is exactly one reference gets its type: `${host.memory}` becomes a number. */
-const resolveText = (text: string, lookup: Lookup) => {
-  const problems: string[] = [];
-  let found = 0;
-  let only: string | number | undefined;
-  const value = text.replaceAll(pattern, (all: string, name: string | undefined) => {
+const reserved = 'the characters U+FDD0 and U+FDD1 are refused';
+
+const factOf = (name: string, lookup: Lookup, further: readonly string[] = []): Answer => {
+  const wrong = checkName(name, further);
+  const answer = wrong === undefined ? lookup(name.trim()) : { missing: wrong };
+  return 'value' in answer && hasReserved(String(answer.value))
+    ? { missing: `\${${name}}: ${reserved}` }
+    : answer;
+};
+
+/**
+ * Resolves one string. A string that is exactly one reference gets its type: `${host.memory}` becomes a number. `varies`: its
+ * value depends on the host, or is not known.
+ */
+const resolveText = (text: string, answerTo: (written: string) => Answer) => {
+  const problems: Omit<ReferenceProblem, 'path'>[] = [];
+  let varies = false;
+  let only: Scalar | undefined;
+  const value = text.replaceAll(pattern, (all: string, name: string | undefined, offset: number) => {
     if (all === '$${') return '${';
-    found += 1;
-    const wrong =
-      name === undefined ? 'a "${" is not closed; write "$${" for the two characters' : checkName(name);
-    const answer = wrong === undefined ? lookup((name ?? '').trim()) : { missing: wrong };
+    const answer =
+      name === undefined
+        ? { missing: 'a "${" is not closed; write "$${" for the two characters' }
+        : answerTo(name);
+    varies ||= 'missing' in answer || answer.fixed !== true;
     if ('missing' in answer) {
-      problems.push(answer.missing);
+      const lines = text.slice(0, offset).split('\n');
+      problems.push({
+        message: answer.missing,
+        inside: { lines: lines.length - 1, columns: lines.at(-1)?.length ?? 0 },
+      });
       return all;
     }
     only = answer.value;
     return String(answer.value);
   });
-  const whole = found === 1 && /^\$\{[^}]*\}$/.test(text);
-  return { value: whole && only !== undefined ? only : value, found, whole, problems };
+  const whole = /^\$\{[^}]*\}$/.test(text);
+  return { value: whole && only !== undefined ? only : value, varies, whole, problems };
 };
 
-/** Resolves the references in all string values. Keys are left alone. Pure. */
-export const resolveWith = (raw: Json, lookup: Lookup): Resolved => {
+const inService =
+  (service: Templated, path: Path, lookup: Lookup) =>
+  (written: string): Answer =>
+    answerIn(written, {
+      service,
+      path,
+      fact: (name) => factOf(name, lookup, templateNames),
+      variable: (name, text) => {
+        const { value, varies } = resolveText(text, inService(service, ['vars', name], lookup));
+        return { value, fixed: !varies };
+      },
+    });
+
+/** Resolves the references in all string values. Keys are left alone. `templated`: the services that have further ones. Pure. */
+export const resolveWith = (raw: Json, lookup: Lookup, templated: readonly Templated[] = []): Resolved => {
   let value = raw;
   const leaves: { path: Path; whole: boolean }[] = [];
   const problems: ReferenceProblem[] = [];
-  for (const leaf of leavesOf(raw)) {
-    if (typeof leaf.value !== 'string' || !leaf.value.includes('${')) continue;
-    const resolved = resolveText(leaf.value, lookup);
-    value = withValueAt(value, leaf.path, resolved.value);
-    if (resolved.found > 0) leaves.push({ path: leaf.path, whole: resolved.whole });
-    problems.push(...resolved.problems.map((message) => ({ path: leaf.path, message })));
+  for (const { path, value: text } of leavesOf(raw)) {
+    if (typeof text !== 'string') continue;
+    if (hasReserved(text)) problems.push({ path, message: reserved });
+    if (!text.includes('${')) continue;
+    const service = templated.find(({ base }) => base.every((part, at) => path[at] === part));
+    const resolved = resolveText(
+      text,
+      service === undefined
+        ? (name) => factOf(name, lookup)
+        : inService(service, path.slice(service.base.length), lookup),
+    );
+    value = withValueAt(value, path, resolved.value);
+    if (resolved.varies) leaves.push({ path, whole: resolved.whole });
+    problems.push(...resolved.problems.map((problem) => ({ path, ...problem })));
   }
   return { value, leaves, problems };
 };

@@ -33,13 +33,18 @@ const judge = (file: FileWant, options: Json, base: Path): readonly Finding[] =>
     return { path: base, part: 'key', message: `${where} cannot be written so: ${message}` };
   });
 
-/** `base` is where `options` stands in the configuration. */
-export const rehearse = (render: () => readonly FileWant[], options: Json, base: Path): Rehearsed => {
+/** `base` is where `options` stands in the configuration. `isRead`: false for people's templates, whose names do not tell their format. */
+export const rehearse = (
+  render: () => readonly FileWant[],
+  options: Json,
+  base: Path,
+  isRead = true,
+): Rehearsed => {
   try {
     const files = render();
     return {
       paths: files.map((file) => file.path),
-      findings: files.flatMap((file) => judge(file, options, base)),
+      findings: isRead ? files.flatMap((file) => judge(file, options, base)) : [],
     };
   } catch (error) {
     const why = messageOf(error);

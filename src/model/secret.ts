@@ -109,6 +109,32 @@ export const environmentLines = (environment: { readonly [name: string]: Text })
     '"\n',
   ]);
 
+const percentDecoded = (text: string): string =>
+  text.replaceAll(/(%[\da-f]{2})+/gi, (run) => Buffer.from(run.replaceAll('%', ''), 'hex').toString());
+
+/**
+ * Takes the password out of a database URL, so that the rest may stand in argv. It is before the `@`, or the parameter
+ * `password`. `tag` tells whether the rest changed.
+ */
+export const splitLogin = (
+  text: Text,
+): { readonly url: Secret; readonly password?: Secret; readonly tag: string } => {
+  let password: string | undefined;
+  const take = (_all: string, before: string, found: string): string => {
+    password = percentDecoded(found);
+    return before;
+  };
+  const whole = text.map((part) => (typeof part === 'string' ? part : openSecret(part))).join('');
+  // Anything but a URL is left out whole, because its password could be anywhere.
+  const rest = (/^postgres(ql)?:\/\//.test(whole) ? whole : '')
+    .replace(/^(\w+:\/\/[^:/@]*):(.*)(?=@)/s, take)
+    .replaceAll(/([?&])password=([^&]*)&?/g, take)
+    .replace(/[?&]$/, '');
+  const url = new Secret('DATABASE_URL', 'without its password', rest);
+  const found = password === undefined ? {} : { password: new Secret('DATABASE_URL', 'password', password) };
+  return { url, ...found, tag: secretTag(url) };
+};
+
 /** How a text is shown to people: secrets by their names. */
 export const describeText = (text: Text): string => text.map(String).join('');
 

@@ -75,6 +75,8 @@ export interface StepKinds {
     readonly env?: { readonly [name: string]: string };
     /** Variables that may hold secrets. They reach the command through no argument and no readable file. */
     readonly environment?: { readonly [name: string]: Text };
+    /** What messages call the command, if `argv` wraps it. */
+    readonly shown?: string;
     /** Its standard input. */
     readonly input?: Text;
     /** Its working directory. */

@@ -72,6 +72,8 @@ export interface UnitWant {
   /** `free`: at once. `governed`: one host of the cluster at a time. `held`: not now; it is shown as pending. */
   readonly restart: 'free' | 'governed' | 'held';
   readonly restartBecause: string;
+  /** Although it restarts freely, others use it. So files that it did not come up with are not tried again and again. */
+  readonly inUse?: true;
   /** Before a governed restart: leadership is yielded first, for instance. */
   readonly beforeRestart?: readonly Step[];
   /** Restart a hung unit although it has loaded the wanted settings. Gives the reason, and how the restart is governed. */

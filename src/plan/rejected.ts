@@ -124,7 +124,7 @@ export const rejecting = (
 ): readonly Step[] => {
   const { stage, state } = view;
   const { awaited = false, changed = [] } = state.stages[stage.name] ?? {};
-  const inUse = awaited || runningUnits(stage).some(({ restart }) => restart !== 'free');
+  const inUse = awaited || runningUnits(stage).some((unit) => unit.restart !== 'free' || unit.inUse === true);
   if (!inUse) return [];
   // This attempt is one failure. A second one since the last rejection happened with the previous files.
   const before = forSame(view)?.failures ?? attempt.failures;

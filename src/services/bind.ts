@@ -104,6 +104,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
   name: profile.name,
   summary: profile.summary,
   options: profile.options,
+  templating: profile.templating,
   votes: profile.votes === true,
   alone: profile.alone === true,
   elects: profile.leader !== undefined,

@@ -2,6 +2,7 @@
 import { type AnyProfile, binder } from './bind.ts';
 import { bookkeeperProfile } from './bookkeeper/index.ts';
 import { brokerProfile } from './broker/index.ts';
+import { describedProfile } from './described/index.ts';
 import { mysqlProfile } from './mysql/index.ts';
 import { orchestratorProfile } from './orchestrator/index.ts';
 import { pulsarClientProfile } from './pulsar-client/index.ts';
@@ -14,4 +15,5 @@ export const profiles: readonly AnyProfile[] = [
   binder(bookkeeperProfile),
   binder(brokerProfile),
   binder(pulsarClientProfile),
+  binder(describedProfile),
 ];

@@ -1,11 +1,6 @@
 /** The interface of a profile: what a kind of service needs, and how to check that it works. */
 import type { z } from 'zod';
-import type { Files } from '../host/files/port.ts';
-import type { Http } from '../host/http/port.ts';
-import type { Lines } from '../host/line/port.ts';
-import type { Processes } from '../host/processes/port.ts';
-import type { Sql } from '../host/sql/port.ts';
-import type { Units } from '../host/units/port.ts';
+import type { Templating } from '../config/profiles.ts';
 import type { Coordination } from '../membership/governor.ts';
 import type { ArbiterView } from '../model/arbiter.ts';
 import type { BackupSettings } from '../model/backup.ts';
@@ -24,17 +19,9 @@ import type { Specimen } from '../model/specimen.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../model/switchover.ts';
 import type { Serving, Verdict } from '../model/verdict.ts';
 import type { DesiredStage, FileWant, PackageWant, WaitWant } from '../model/want.ts';
+import type { ServicePorts } from './common/ports.ts';
 
-/** The I/O that a profile may use, for reading only: every change to the host is a step. */
-export interface ServicePorts {
-  readonly files: Files;
-  readonly units: Units;
-  readonly sql: Sql;
-  readonly http: Http;
-  readonly lines: Lines;
-  /** For checks that are commands. */
-  readonly processes: Processes;
-}
+export type { ServicePorts };
 
 /** What a service hands to those that depend on it, such as the URL of its database. Pure. */
 export interface Offer {
@@ -194,6 +181,8 @@ export interface Profile<Options, Observed> {
   /** One line for `config schema` and help. */
   readonly summary: string;
   readonly options: z.ZodType<Options>;
+  /** The options may refer to secrets, to variables and to the service's folders. */
+  readonly templating?: Templating;
   /** The service's hosts decide by majority, so there must be an odd number of them. */
   readonly votes?: true;
   /** The service needs no peers and no role record, so a configuration may leave out `cluster` and `roles`. */

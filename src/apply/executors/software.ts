@@ -136,7 +136,7 @@ const said = ({ stdout, stderr }: RunResult): string => {
 
 const running =
   (processes: Processes): Executor<'command.run'> =>
-  async ({ argv, user, env, environment, input, directory, timeoutMs, because }, context) => {
+  async ({ argv, shown, user, env, environment, input, directory, timeoutMs, because }, context) => {
     const description = `hostkeel: ${because}`.slice(0, 120);
     const options = {
       description,
@@ -153,7 +153,7 @@ const running =
       : `exit code ${result.code ?? result.signal}`;
     throw new OperatorError(
       result.timedOut ? 'tempfail' : 'failed',
-      `${argv.join(' ')}: ${end}: ${said(result)}`,
+      `${shown ?? argv.join(' ')}: ${end}: ${said(result)}`,
       'run it by hand to see more',
     );
   };

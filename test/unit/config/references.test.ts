@@ -77,7 +77,7 @@ describe('a reference', () => {
   it('to what the host does not have is a problem, not an empty value', () => {
     const { region: _region, zone: _zone, ...bare } = identity;
     const { value, problems } = resolveWith({ a: '${instance.zone}' }, factsLookup(bare, host));
-    expect(problems).toEqual([{ path: ['a'], message: '${instance.zone} is not known on this host' }]);
+    expect(problems).toMatchObject([{ path: ['a'], message: '${instance.zone} is not known on this host' }]);
     expect(value).toEqual({ a: '${instance.zone}' });
   });
 

@@ -86,7 +86,7 @@ export const fields = z
         equals: oneOrMore(scalar, 'text, a number, true, false or null').optional(),
       })
       .describe('http: a value that the body must have'),
-    headers: z.record(header, z.string().regex(/^[\t -~]*$/, 'expected one line of ASCII')),
+    headers: z.record(header, z.string().regex(/^[\t -~\ufdd0\ufdd1]*$/, 'expected one line of ASCII')),
     login: z.strictObject({ user: some, password: z.string() }).describe('http: basic authentication'),
     ca: absolutePath('https: a PEM file with the certificates to trust'),
     insecure: z.boolean().describe('https: accept any certificate'),

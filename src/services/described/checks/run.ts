@@ -1,4 +1,5 @@
 /** Runs the checks of a described service side by side, and turns their findings into verdicts. */
+import { secretKeysIn, secretText } from '../../../config/secret-text.ts';
 import { messageOf } from '../../../lib/message.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { AgentConfig } from '../../../model/config.ts';
@@ -48,7 +49,12 @@ const meansOf = (input: Checked, base: BaseFacts, ports: ServicePorts): Omit<Mea
   return {
     ports,
     now: Date.now,
-    fill: (template) => [template],
+    fill: (template) => {
+      const text = secretText(template, bundle);
+      if (text === undefined)
+        throw new Error(`the secret lacks a key of ${secretKeysIn(template).join(', ')}`);
+      return text;
+    },
     quote: (text, also = []) => quoted(text, [...secrets, ...also]),
     runAs: {
       description: `a check of ${service}`,

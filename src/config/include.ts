@@ -1,0 +1,74 @@
+/** Prepares the options of services that people describe, and reads the templates that they name. */
+import { dirname, resolve } from 'node:path';
+import { OperatorError } from '../model/errors.ts';
+import type { Json, JsonObject } from '../model/json.ts';
+import { isObject, type Merged, placeOf } from './merge.ts';
+import { type Path, showPath, valueAt, withValueAt } from './path.ts';
+import type { Problem } from './problem.ts';
+import type { ProfileSchema } from './profiles.ts';
+import { type ConfigSource, readOne, type SourceFile } from './source.ts';
+import { templatedIn } from './templates.ts';
+
+export interface Included extends Merged {
+  readonly files: readonly SourceFile[];
+  readonly problems: readonly Problem[];
+}
+
+const template = { name: 'template', absent: 'write it, or correct its name' };
+
+/** The file, or why it cannot be had. */
+const readTemplate = async (
+  source: ConfigSource,
+  folder: string,
+  name: string,
+): Promise<SourceFile | string> => {
+  if (name.includes('${'))
+    return 'no reference can stand here: the template is read before they are resolved';
+  try {
+    return await readOne(source, resolve(folder, name), template);
+  } catch (error) {
+    if (error instanceof OperatorError) return `${error.message}; ${error.remedy}`;
+    throw error;
+  }
+};
+
+/** Each mapping with a `source` gets the text of that file as its `content`. A path is relative to the file that names it. */
+export const include = async (
+  merged: Merged,
+  profiles: readonly ProfileSchema[],
+  source: ConfigSource,
+): Promise<Included> => {
+  let raw: Json = merged.raw;
+  const places = new Map(merged.places);
+  const [files, problems]: [SourceFile[], Problem[]] = [[], []];
+  const folderOf = (path: Path): string => resolve(dirname(placeOf(places, path, 'value')?.file ?? '.'));
+  for (const { base, options, templating } of templatedIn(raw, profiles)) {
+    const prepared = templating.prepare(options, {
+      folderOf: (path) => folderOf([...base, ...path]),
+      spelling: (path) => places.get(showPath([...base, ...path]))?.spelling,
+    });
+    raw = withValueAt(raw, base, prepared);
+    for (const inner of templating.templates(prepared)) {
+      const [path, named] = [
+        [...base, ...inner],
+        [...base, ...inner, 'source'],
+      ];
+      const entry = valueAt(raw, path);
+      const at = placeOf(places, named, 'value');
+      if (!isObject(entry) || typeof entry['source'] !== 'string' || at === undefined) continue;
+      const { source: name, ...rest } = entry;
+      const file =
+        'content' in rest
+          ? 'give content or source, not both'
+          : await readTemplate(source, folderOf(named), name);
+      const isRead = typeof file !== 'string';
+      raw = withValueAt(raw, path, { ...rest, content: isRead ? file.text : '' });
+      if (isRead) {
+        files.push(file);
+        const text = { file: file.path, line: 1, column: 1 };
+        places.set(showPath([...path, 'content']), { key: at, value: at, text });
+      } else problems.push({ at, subject: showPath(named), message: file });
+    }
+  }
+  return { raw: raw as JsonObject, places, files, problems };
+};

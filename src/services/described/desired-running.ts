@@ -1,0 +1,87 @@
+/** What keeps a described service running: a unit of ours, or the unit of a package. Pure. */
+import { defaultRestart, type Program } from '../../model/program.ts';
+import { environmentLines, type SecretBundle } from '../../model/secret.ts';
+import type { AgentState } from '../../model/state.ts';
+import type { UnitState } from '../../model/units.ts';
+import type { FileWant, Want } from '../../model/want.ts';
+import { heading, textFile } from '../common/desired-files.ts';
+import { programFiles, programWants } from '../common/desired-program.ts';
+import { runningUnit } from '../common/desired-stage.ts';
+import { unitPlaces } from '../common/places.ts';
+import { environmentOf, type Input, runsAs } from './places.ts';
+
+type Secrets = SecretBundle | undefined;
+
+const programOf = (input: Input, command: readonly string[], secrets: Secrets): Program => {
+  const { service, config, options } = input;
+  const { signal = 'SIGTERM', timeout = config.foreground === undefined ? 90_000 : 5_000 } =
+    options.stop ?? {};
+  return {
+    description: service,
+    argv: [...command, ...(options.args ?? [])],
+    environment: environmentOf(input, secrets),
+    ...runsAs(input),
+    restart: options.restart ?? defaultRestart,
+    stop: { signal, timeoutMs: timeout },
+    after: config.services[service]?.dependsOn ?? [],
+  };
+};
+
+/** The variables of a later EnvironmentFile= win, so these replace the package's. */
+const dropIn = (input: Input, unit: string, secrets: Secrets): readonly FileWant[] => {
+  const { environmentPath } = unitPlaces(input.service);
+  const because = 'it gives the unit its environment';
+  const content = [heading, ...environmentLines(environmentOf(input, secrets))];
+  return [
+    { ...textFile(environmentPath, '', because), mode: 0o600, content },
+    textFile(
+      `/etc/systemd/system/${unit}.d/hostkeel.conf`,
+      `[Service]\nEnvironmentFile=${environmentPath}\n`,
+      because,
+    ),
+  ];
+};
+
+/** The files that tell the service manager about the service. */
+export const unitFilesOf = (input: Input, secrets: Secrets): readonly FileWant[] => {
+  const { command, unit } = input.options;
+  if (command !== undefined) return programFiles(input, programOf(input, command, secrets));
+  return unit === undefined ? [] : dropIn(input, unit, secrets);
+};
+
+interface Given {
+  readonly secrets: Secrets;
+  readonly reads: readonly FileWant[];
+  readonly unit: UnitState | undefined;
+  readonly state: AgentState;
+}
+
+const packaged = (input: Input, name: string, { secrets, reads, unit }: Given): readonly Want[] => {
+  const { service, options, config } = input;
+  const files = dropIn(input, name, secrets);
+  const rule = { restart: 'free', restartBecause: 'no other host depends on it' } as const;
+  // At boot systemd would start it without waiting for these.
+  const gates = [config.services[service]?.dependsOn ?? [], options.wait_for, options.tasks];
+  const running = {
+    ...runningUnit(name, [...reads, ...files], rule, service),
+    enabled: gates.flat().length === 0,
+  };
+  if (unit?.load !== 'not-found' || options.packages.length === 0) return [...files, running];
+  const because = 'its package may have started it with other settings';
+  const { cold, hot } = running;
+  const id = `${service}/unit.restart/${name}`;
+  return [
+    ...files,
+    running,
+    { kind: 'do', step: { id, kind: 'unit.restart', unit: name, cold, hot, because } },
+  ];
+};
+
+export const runningWants = (input: Input, given: Given): readonly Want[] => {
+  const { command, unit } = input.options;
+  const wants =
+    command === undefined
+      ? unit && packaged(input, unit, given)
+      : programWants(input, { ...given, program: programOf(input, command, given.secrets) });
+  return (wants || []).map((want) => (want.kind === 'unit' ? { ...want, inUse: true } : want));
+};

@@ -1,0 +1,61 @@
+/** Writes the psql script that applies the files of a task. A table in the database records which are applied. Pure. */
+import type { TaskFile } from './observed.ts';
+
+/** Qualified, because a migration may change the search path or create a schema that comes first in it. */
+const table = 'public.hostkeel_migrations';
+
+/** "hostkeel" as a 64-bit number. */
+const lock = '7525360446131692908';
+
+/** Reads the same as a string of SQL after `E`, and as an argument of a psql command. */
+const quoted = (text: string): string =>
+  `'${text.replaceAll('\\', '\\\\').replaceAll("'", "''").replaceAll('\n', '\\n').replaceAll('\r', '\\r')}'`;
+
+const literal = (text: string): string => `E${quoted(text)}`;
+
+interface Migrations {
+  readonly service: string;
+  readonly task: string;
+  readonly files: readonly TaskFile[];
+  readonly repeatable: boolean;
+}
+
+/** By name and content alone, so that renaming a service or a task applies nothing again. */
+const isApplied = ({ name, sha256 }: TaskFile): string =>
+  `EXISTS (SELECT FROM ${table} WHERE file = ${literal(name)} AND sha256 = '${sha256}')`;
+
+const ownRow = ({ service, task }: Migrations, { name }: TaskFile): string =>
+  `(service, task, file) = (${literal(service)}, ${literal(task)}, ${literal(name)})`;
+
+const refuseChanged = (given: Migrations, file: TaskFile): string => {
+  const message = `${file.path} was changed after it was applied, so nothing is applied`;
+  const hint = `put the file back, and write the change into a new one; if the database has the change already: UPDATE ${table} SET sha256 = '${file.sha256}' WHERE file = ${quoted(file.name)}`;
+  const body = `BEGIN IF EXISTS (SELECT FROM ${table} WHERE ${ownRow(given, file)}) AND NOT ${isApplied(file)} THEN RAISE EXCEPTION USING MESSAGE = ${literal(`${message}: ${hint}`)}; END IF; END`;
+  return `\\set VERBOSITY terse\nDO ${literal(body)};\n\\set VERBOSITY default\n`;
+};
+
+/** The record is part of the file's transaction. RESET undoes what the file has set for the session. */
+const apply = (given: Migrations, file: TaskFile): string => {
+  const row = [given.service, given.task, file.name, file.sha256].map(literal).join(', ');
+  const other = `EXISTS (SELECT FROM ${table} WHERE ${ownRow(given, file)} AND sha256 <> '${file.sha256}')`;
+  return `SELECT NOT ${isApplied(file)}${given.repeatable ? ` OR ${other}` : ''} AS hostkeel_due \\gset
+\\if :hostkeel_due
+BEGIN;
+\\include ${quoted(file.path)}
+RESET ROLE;
+RESET ALL;
+INSERT INTO ${table} VALUES (${row}) ON CONFLICT (service, task, file) DO UPDATE SET sha256 = excluded.sha256, applied_at = now();
+COMMIT;
+\\echo applied ${quoted(file.name)}
+\\else
+INSERT INTO ${table} VALUES (${row}) ON CONFLICT DO NOTHING;
+\\endif
+`;
+};
+
+/** The advisory lock keeps out other hosts and other services that use the database. */
+export const sqlScript = (given: Migrations): string => `\\set ON_ERROR_STOP on
+SET client_min_messages = warning;
+SELECT pg_advisory_lock(${lock}) AS hostkeel_lock \\gset
+CREATE TABLE IF NOT EXISTS ${table} (service text, task text, file text, sha256 text NOT NULL, applied_at timestamptz NOT NULL DEFAULT now(), PRIMARY KEY (service, task, file));
+${given.repeatable ? '' : given.files.map((file) => refuseChanged(given, file)).join('')}${given.files.map((file) => apply(given, file)).join('')}`;

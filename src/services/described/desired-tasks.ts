@@ -1,0 +1,148 @@
+/** The wants of one-time tasks. A file named after the task and the hash of its content says that it is done. Pure. */
+import { createHash } from 'node:crypto';
+import type { Facts } from '../../model/facts.ts';
+import type { Json } from '../../model/json.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { secretMatches, splitLogin } from '../../model/secret.ts';
+import type { StepKinds } from '../../model/step.ts';
+import type { FileWant, Want } from '../../model/want.ts';
+import { textFile } from '../common/desired-files.ts';
+import { ownerOf } from '../common/places.ts';
+import { waitFor } from '../common/wants.ts';
+import { sqlScript } from './desired-sql.ts';
+import type { TaskFile, TasksSeen } from './observed.ts';
+import type { Task } from './options.ts';
+import { type Environment, environmentOf, foldersOf, type Input, runsAs, withSecrets } from './places.ts';
+
+/** It is with the data, so that tasks run again on an empty disk, and not on a disk that moved to another host. */
+export const doneFolder = (input: Input): string => `${foldersOf(input).data}/.hostkeel-tasks`;
+
+/**
+ * The task inherits the lock, and the script writes the record. So a task that outlives the agent is neither run beside itself
+ * nor a second time.
+ */
+const runner = `# Usage: RECORD COMMAND... Runs the command under a lock, unless the record exists.
+record=$1
+shift
+mkdir -p "\${record%/*}" && exec 9>>"\${record%/*}/lock" && flock 9 || exit
+[ ! -e "$record" ] || exit 0
+command -v "$1" >/dev/null || { echo "$1 is not installed, or not in the PATH" >&2; exit 127; }
+env -- "$@" \${HOSTKEEL_DATABASE:+"--dbname=$HOSTKEEL_DATABASE"} || exit
+: >"$record" && sync "$record" "\${record%/*}"
+`;
+
+export const runnerFile = (input: Input): FileWant => ({
+  ...textFile(`${foldersOf(input).settings}/.run-task`, runner, 'it runs each task once'),
+  ...ownerOf('root', input.config),
+  lasting: true,
+});
+
+/**
+ * A dependency that holds data publishes a `dataId`, which changes when that data is made anew. It is null while it is not
+ * known.
+ */
+const identitiesOf = (
+  { service, config }: Input,
+  { published }: Facts,
+): readonly (readonly [string, Json])[] =>
+  (config.services[service]?.dependsOn ?? []).flatMap((name) => {
+    const identity = published?.[name]?.['dataId'];
+    return identity === undefined ? [] : [[name, identity] as const];
+  });
+
+type Run = Pick<StepKinds['command.run'], 'argv' | 'input'> & { readonly environment: Environment };
+
+const psql = (
+  { service }: Input,
+  task: Task,
+  files: readonly TaskFile[],
+  environment: Environment,
+): Run | undefined => {
+  if (environment['DATABASE_URL'] === undefined) return undefined;
+  const { url, password } = splitLogin(environment['DATABASE_URL']);
+  if (secretMatches(url, /^$/)) return undefined;
+  return {
+    argv: ['psql', '--no-psqlrc', '--quiet', '--no-password', '--output=/dev/null', '--file=-'],
+    input: [sqlScript({ service, task: task.name, files, repeatable: task.repeatable === true })],
+    environment: {
+      PGCLIENTENCODING: ['UTF8'],
+      PGCONNECT_TIMEOUT: ['10'],
+      ...environment,
+      HOSTKEEL_DATABASE: [url],
+      ...(password === undefined ? {} : { PGPASSWORD: [password] }),
+    },
+  };
+};
+
+const cannot = (task: Task, because: string, remedy: string): Want => ({
+  kind: 'refuse',
+  exit: 'config',
+  because: `task ${task.name}: ${because}`,
+  remedy,
+});
+
+const wantsOf = (
+  input: Input,
+  facts: Facts,
+  task: Task,
+  files: readonly TaskFile[],
+  done: readonly string[],
+): readonly Want[] => {
+  const secrets = lastKnown(facts.secrets)?.value;
+  const environment = { ...environmentOf(input, secrets), ...withSecrets(task.environment ?? {}, secrets) };
+  const run =
+    task.command === undefined ? psql(input, task, files, environment) : { argv: task.command, environment };
+  if (run === undefined)
+    return [
+      cannot(
+        task,
+        'it needs a DATABASE_URL that begins with postgresql://',
+        'add the database to depends_on, or set DATABASE_URL in environment',
+      ),
+    ];
+  // Secrets count by their names, so a new password runs nothing again.
+  const database = task.sql === undefined ? [] : [splitLogin(environment['DATABASE_URL'] ?? []).tag];
+  const content = [
+    task.command ?? [],
+    Object.entries(task.environment ?? {}).sort(),
+    files.map(({ name, sha256 }) => [name, sha256]),
+    identitiesOf(input, facts).map(([, identity]) => identity),
+    database,
+  ];
+  const hash = createHash('sha256').update(JSON.stringify(content)).digest('hex').slice(0, 16);
+  const record = `${task.name}.${hash}`;
+  if (done.includes(record)) return [];
+  const step = {
+    id: `${input.service}/command.run/${task.name}`,
+    kind: 'command.run',
+    because: `task ${task.name} has not run with this content`,
+    ...run,
+    ...runsAs(input),
+    argv: ['/bin/sh', runnerFile(input).path, `${doneFolder(input)}/${record}`, ...run.argv],
+    shown: task.sql === undefined ? run.argv.join(' ') : `psql with ${task.sql}`,
+    timeoutMs: task.timeout,
+  } as const;
+  return [{ kind: 'do', step }];
+};
+
+/** Empty when all tasks are done. */
+export const taskWants = (input: Input, facts: Facts, { done, files }: TasksSeen): readonly Want[] => {
+  const unseen = identitiesOf(input, facts).flatMap(([name, identity]) => (identity === null ? [name] : []));
+  if (input.options.tasks.length > 0 && unseen.length > 0)
+    return [
+      waitFor(
+        'local',
+        'it is known which tasks are done',
+        unseen,
+        `the data of ${unseen.join(', ')} was not seen`,
+      ),
+    ];
+  return input.options.tasks.flatMap((task, at) => {
+    const own = files[at];
+    if (done.kind === 'unknown') return [cannot(task, done.because, `look at ${doneFolder(input)}`)];
+    if (own !== undefined && own.kind !== 'unknown')
+      return wantsOf(input, facts, task, own.value, done.value);
+    const remedy = 'correct its files; under systemd the agent sees nothing in /home, /root and /tmp';
+    return [cannot(task, own?.because ?? 'its files were not read', remedy)];
+  });
+};

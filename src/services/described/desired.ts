@@ -1,0 +1,88 @@
+/** The stage of a described service: software, then what it waits for, files, tasks, its unit, and its checks. Pure. */
+import type { Facts } from '../../model/facts.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { withDoubts } from '../../model/secret.ts';
+import type { Verdict } from '../../model/verdict.ts';
+import type { DesiredStage, Want } from '../../model/want.ts';
+import { ownStage } from '../common/desired-stage.ts';
+import { waitFor } from '../common/wants.ts';
+import { readinessChecks } from './checks/index.ts';
+import { filesOf, groundOf } from './desired-files.ts';
+import { runningWants } from './desired-running.ts';
+import { runnerFile, taskWants } from './desired-tasks.ts';
+import type { Observed } from './observed.ts';
+import { type Input, secretKeysOf, unitIn } from './places.ts';
+
+/** A barrier, because somebody else has to act: no time-out ends it, and no file is rolled back for it. */
+const forSecret = (input: Input, facts: Facts): Want | undefined => {
+  const bundle = lastKnown(facts.secrets)?.value;
+  const keys = secretKeysOf(input).filter((key) => !Object.hasOwn(bundle?.credentials ?? {}, key));
+  const offers = (input.offers ?? []).filter(({ environment }) => environment(bundle) === undefined);
+  const missing = [
+    ...keys.map((key) => `key "${key}"`),
+    ...offers.map(({ service }) => `the key of ${service}`),
+  ];
+  if (missing.length === 0) return undefined;
+  const unread = facts.secrets.kind === 'unknown' ? facts.secrets.because : 'it was not read';
+  const because = bundle === undefined ? unread : withDoubts(`add it to ${bundle.name}`, bundle);
+  return waitFor('barrier', `the secret has ${missing.join(' and ')}`, ['the secret'], because);
+};
+
+const untilPassed = (until: string, whom: string, verdicts: readonly Verdict[]): readonly Want[] => {
+  const open = verdicts.filter(({ outcome }) => outcome !== 'pass');
+  const because = open.map(
+    ({ check, expected, found, because }) => `${check}: expected ${expected}, found ${found} (${because})`,
+  );
+  return open.length === 0 ? [] : [waitFor('local', until, [whom], because.join('; '))];
+};
+
+/** Whether this pass leaves the unit as it is. After a roll back it runs with its previous files. */
+const staysUp = (
+  { service }: Input,
+  { state }: Facts,
+  { unit }: Observed,
+  running: readonly Want[],
+): boolean =>
+  running.every(
+    (want) =>
+      want.kind !== 'unit' ||
+      (unit?.active === 'active' &&
+        (state.loaded[want.name]?.cold === want.cold || state.rejected?.[service] !== undefined)),
+  );
+
+const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[] => {
+  const { service, options } = input;
+  const ground = groundOf(input, observed.groups);
+  const missing = forSecret(input, facts);
+  if (missing !== undefined) return [...ground, missing];
+  const secrets = lastKnown(facts.secrets)?.value;
+  const files = filesOf(input, secrets, observed.groups);
+  const tasks = taskWants(input, facts, observed.tasks);
+  const running = runningWants(input, { secrets, reads: files, unit: observed.unit, state: facts.state });
+  const isSettled = tasks.length === 0 && staysUp(input, facts, observed, running);
+  const onlyWaits = running.length === 0 && options.tasks.length === 0;
+  const whom = unitIn(input) ?? service;
+  // What was seen before a start or a task says nothing about the service after it.
+  const unchecked =
+    readinessChecks(options.checks).length === 0
+      ? []
+      : [waitFor('local', 'its checks pass', [whom], 'they have not run since it started')];
+  return [
+    ...ground,
+    ...(isSettled && !onlyWaits ? [] : untilPassed('all of wait_for answers', service, observed.waitedFor)),
+    ...files,
+    ...(options.tasks.length === 0 ? [] : [runnerFile(input)]),
+    ...tasks,
+    ...running,
+    ...(isSettled ? untilPassed('its checks pass', whom, observed.readiness) : unchecked),
+  ];
+};
+
+export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
+  const { unit } = input.options;
+  if (unit === undefined || input.config.foreground === undefined)
+    return [ownStage(input, [], wantsOf(input, facts, observed))];
+  const because = `${input.service} is the systemd unit ${unit}, and agent up runs without systemd`;
+  const remedy = `give it a command in place of unit, or leave it out with --disable ${input.service}`;
+  return [ownStage(input, [], [{ kind: 'refuse', exit: 'config', because, remedy }])];
+};

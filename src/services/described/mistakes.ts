@@ -1,0 +1,87 @@
+/** Finds options of a described service that do not go together, each with its place. Pure. */
+import type { Path } from '../../config/path.ts';
+import { secretKeysIn } from '../../config/secret-text.ts';
+import type { Restart } from '../../model/program.ts';
+
+type Mistake = readonly [path: Path, message: string];
+type Keys<K extends string> = { readonly [key in K]?: unknown };
+
+interface File {
+  readonly content?: string | undefined;
+  readonly source?: string | undefined;
+  readonly mode?: number | undefined;
+}
+
+type Task = Keys<'name' | 'command' | 'sql' | 'repeatable' | 'inputs'>;
+
+interface Given extends Keys<'command' | 'unit' | 'args' | 'stop'> {
+  readonly restart?: Restart | undefined;
+  readonly files: { readonly [name: string]: File };
+  readonly tasks: readonly Task[];
+}
+
+const when = (isWrong: boolean, ...mistake: Mistake): readonly Mistake[] => (isWrong ? [mistake] : []);
+
+const ofProgram = (given: Given): readonly Mistake[] => [
+  ...when(
+    given.command !== undefined && given.unit !== undefined,
+    ['unit'],
+    'a service has a command or a unit, not both: delete one',
+  ),
+  ...(['args', 'restart', 'stop'] as const).flatMap((key) =>
+    when(
+      given[key] !== undefined && given.command === undefined,
+      [key],
+      given.unit === undefined
+        ? 'belongs to a command: add command'
+        : "the package's unit decides that: delete it",
+    ),
+  ),
+  ...when(
+    (given.restart?.backoffMs ?? 0) > (given.restart?.maxBackoffMs ?? 0),
+    ['restart', 'max_backoff'],
+    'must not be shorter than backoff',
+  ),
+];
+
+const ofFile = ([name, { content, source, mode = 0 }]: readonly [string, File]): readonly Mistake[] => [
+  ...when(
+    content === undefined && source === undefined,
+    ['files', name],
+    'has no text: add content or source',
+  ),
+  ...when(
+    (mode & 0o007) !== 0 && secretKeysIn(content ?? '').length > 0,
+    ['files', name, 'mode'],
+    'would open a file with a secret to every user: write 0600 or 0640, or leave the mode out',
+  ),
+];
+
+const ofTask = (task: Task, at: number, all: readonly Task[]): readonly Mistake[] => [
+  ...when(
+    (task.command === undefined) === (task.sql === undefined),
+    ['tasks', at],
+    'needs command or sql, and only one of them',
+  ),
+  ...when(
+    all.findIndex(({ name }) => name === task.name) < at,
+    ['tasks', at, 'name'],
+    'an earlier task has this name',
+  ),
+  ...when(
+    task.repeatable !== undefined && task.sql === undefined,
+    ['tasks', at, 'repeatable'],
+    'belongs to sql: a command runs again whenever it or its inputs change',
+  ),
+  ...when(
+    task.inputs !== undefined && task.sql !== undefined,
+    ['tasks', at, 'inputs'],
+    'belongs to a command: delete it',
+  ),
+];
+
+export const mistakesOf = (given: Given): readonly Mistake[] => [
+  ...ofProgram(given),
+  ...Object.entries(given.files).flatMap(ofFile),
+  ...given.tasks.flatMap(ofTask),
+];

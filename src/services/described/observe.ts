@@ -1,0 +1,81 @@
+/** Looks at a described service: its unit, its checks, what it waits for, and its tasks. */
+import type { CallContext } from '../../model/call.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { Verdict } from '../../model/verdict.ts';
+import { judge, judgeUnit, timed } from '../common/judgement.ts';
+import { attempt, unitOf } from '../common/look.ts';
+import type { BaseFacts, ServicePorts } from '../profile.ts';
+import { type Checked, readinessChecks, runChecks } from './checks/index.ts';
+import { observeTasks } from './observe-tasks.ts';
+import type { Observed } from './observed.ts';
+import { environmentOf, type Input, runsAs, unitIn } from './places.ts';
+
+const checked = (input: Input, { secrets }: BaseFacts): Omit<Checked, 'checks'> => ({
+  service: input.service,
+  config: input.config,
+  environment: environmentOf(input, lastKnown(secrets)?.value),
+  ...runsAs(input),
+});
+
+/** A user's group need not have the user's name: that of `nobody` is `nogroup`. */
+const groupsOf = async ({ options }: Input, { files }: ServicePorts): Promise<Observed['groups']> => {
+  const owned = [...Object.values(options.files), ...options.directories];
+  const users = [options.user, ...owned.map((one) => ('owner' in one ? one.owner : undefined))];
+  if (users.every((user) => user === undefined)) return {};
+  const rows = async (path: string) =>
+    ((await files.text(path).catch(() => '')) ?? '').split('\n').map((line) => line.split(':'));
+  const [accounts, groups] = await Promise.all([rows('/etc/passwd'), rows('/etc/group')]);
+  return Object.fromEntries(
+    accounts.flatMap(([user = '', , , id]) => {
+      const group = users.includes(user) ? groups.find((row) => row[2] === id)?.[0] : undefined;
+      return group === undefined ? [] : [[user, group]];
+    }),
+  );
+};
+
+export const observe = async (
+  input: Input,
+  base: BaseFacts,
+  ports: ServicePorts,
+  ctx: CallContext,
+): Promise<Observed> => {
+  const { checks, wait_for } = input.options;
+  const name = unitIn(input);
+  const common = checked(input, base);
+  const own = async () => {
+    const seen =
+      name === undefined ? undefined : await attempt(base.at, () => unitOf(ports.units, name, ctx));
+    const unit = seen && lastKnown(seen)?.value;
+    // Checks of a service that does not run would only cost their time limits.
+    const asked = name === undefined || unit?.active === 'active' ? readinessChecks(checks) : [];
+    return { unit, readiness: await runChecks({ ...common, unit: name, checks: asked }, base, ports, ctx) };
+  };
+  const [{ unit, readiness }, waitedFor, groups, tasks] = await Promise.all([
+    own(),
+    // The service's own user and folders may not exist yet.
+    runChecks({ ...common, user: undefined, directory: undefined, checks: wait_for }, base, ports, ctx),
+    groupsOf(input, ports),
+    observeTasks(input, base, ports.files),
+  ]);
+  return { unit, readiness, waitedFor, groups, tasks };
+};
+
+const running = judge('process', 'process', 'active', 'that it answers');
+
+export const check = async (
+  input: Input,
+  base: BaseFacts,
+  ports: ServicePorts,
+  ctx: CallContext,
+): Promise<readonly Verdict[]> => {
+  const unit = unitIn(input);
+  const verdicts = await Promise.all([
+    timed(input.service, async () =>
+      unit === undefined
+        ? []
+        : [judgeUnit(running, await attempt(base.at, () => unitOf(ports.units, unit, ctx)))],
+    ),
+    runChecks({ ...checked(input, base), unit, checks: input.options.checks }, base, ports, ctx),
+  ]);
+  return verdicts.flat();
+};

@@ -1,0 +1,29 @@
+/** What is known of a described service in one pass. */
+import type { Reading } from '../../model/reading.ts';
+import type { UnitState } from '../../model/units.ts';
+import type { Verdict } from '../../model/verdict.ts';
+
+/** A file that a task reads. */
+export interface TaskFile {
+  readonly path: string;
+  /** Below the folder that the task names. */
+  readonly name: string;
+  readonly sha256: string;
+}
+
+export interface TasksSeen {
+  /** The names in the folder of finished tasks. */
+  readonly done: Reading<readonly string[]>;
+  /** For each task, in their order. */
+  readonly files: readonly Reading<readonly TaskFile[]>[];
+}
+
+export interface Observed {
+  /** Undefined without a unit, or if it could not be read. */
+  readonly unit: UnitState | undefined;
+  /** The primary group of each account that owns something. One that does not exist yet is left out. */
+  readonly groups: { readonly [user: string]: string };
+  readonly readiness: readonly Verdict[];
+  readonly waitedFor: readonly Verdict[];
+  readonly tasks: TasksSeen;
+}

@@ -1,0 +1,47 @@
+/** Mistakes of a described service that show only beside the rest of the configuration. Pure. */
+import { secretKeysIn } from '../../config/secret-text.ts';
+import { unitFilesOf } from './desired-running.ts';
+import { type Input, pathOf, secretKeysOf } from './places.ts';
+
+export const validate = (input: Input): readonly string[] => {
+  const { service, options, config } = input;
+  const [key] = config.secrets.provider === 'none' ? secretKeysOf(input) : [];
+  const paths = [
+    ...Object.keys(options.files).map((name) => pathOf(name, input)),
+    ...unitFilesOf(input, undefined).map(({ path }) => path),
+  ];
+  const hasDatabase =
+    'DATABASE_URL' in options.environment || (config.services[service]?.dependsOn ?? []).length > 0;
+  const lost = options.tasks.filter(
+    (task) => task.sql !== undefined && !hasDatabase && task.environment?.['DATABASE_URL'] === undefined,
+  );
+  return [
+    ...(key === undefined
+      ? []
+      : [
+          `\${secret.${key}} needs a secret: add "secrets: { provider: file, credentials: /etc/hostkeel/secrets.json }" at the top`,
+        ]),
+    ...paths
+      .filter((path, at) => paths.indexOf(path) < at)
+      .map((path) => `files: ${path} would be written twice: rename one`),
+    ...lost.map(
+      ({ name }) =>
+        `tasks: ${name} has no database: add one to depends_on, or set DATABASE_URL in environment`,
+    ),
+  ];
+};
+
+export const advise = ({ options }: Input): readonly string[] =>
+  Object.entries(options.files).flatMap(([name, file]) => {
+    if (/^\/(usr\/(?!local\/)|boot\/|home\/|root\/)/.test(name))
+      return [
+        `files: the daemon cannot write ${name}: choose a place in /etc, /opt, /srv, /var or /usr/local`,
+      ];
+    const isRoots =
+      options.unit !== undefined && options.user === undefined && !('owner' in file || 'group' in file);
+    return isRoots && secretKeysIn(file.content ?? '').length > 0
+      ? [
+          `files: only root can read ${name}, because it holds a secret: set user if ${options.unit} runs as another`,
+        ]
+      : [];
+  });
