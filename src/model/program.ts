@@ -25,6 +25,10 @@ export interface Program {
   readonly directory?: string;
   /** Absent: whoever runs the agent. */
   readonly user?: string;
+  /** Commands that run in turn before each start, as the program would. If one fails, the start has failed. */
+  readonly before?: readonly (readonly string[])[];
+  /** Makes it read its files again. Absent: it cannot reload. */
+  readonly reloadSignal?: 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2';
   readonly restart: Restart;
   /** After `timeoutMs` all of its processes are killed. */
   readonly stop: { readonly signal: StopSignal; readonly timeoutMs: number };

@@ -1,8 +1,8 @@
 /** Time since boot, the suspended time included. */
-import { libc } from './libc.ts';
+import { isMac, libc } from './libc.ts';
 
-/** linux/time.h */
-const CLOCK_BOOTTIME = 7;
+/** linux/time.h. On macOS it is CLOCK_MONOTONIC that goes on during sleep. */
+const CLOCK_BOOTTIME = isMac ? 6 : 7;
 
 const answer = Buffer.alloc(16);
 

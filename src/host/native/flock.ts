@@ -1,9 +1,9 @@
 /** flock(2): the kernel frees it when the process dies, however it dies. */
-import { errno, libc } from './libc.ts';
+import { errno, isMac, libc } from './libc.ts';
 
 const LOCK_EX = 2;
 const LOCK_NB = 4;
-const EWOULDBLOCK = 11;
+const EWOULDBLOCK = isMac ? 35 : 11;
 
 /** False when somebody else holds it. */
 export const tryLock = (fd: number): boolean => {

@@ -7,18 +7,28 @@ const signatures = {
   socket: { arguments: ['i32', 'i32', 'i32'], return: 'i32' },
   sendto: { arguments: ['i32', 'buffer', 'u64', 'i32', 'buffer', 'u32'], return: 'i64' },
   close: { arguments: ['i32'], return: 'i32' },
-  __errno_location: { arguments: [], return: 'pointer' },
+  waitid: { arguments: ['i32', 'u32', 'buffer', 'i32'], return: 'i32' },
 } as const;
 
-const load = () => dlopen(null, signatures);
+/** `agent up` also runs on macOS, where some names and numbers differ. */
+export const isMac = process.platform === 'darwin';
+
+const errnoSignature = { arguments: [], return: 'pointer' } as const;
+
+const load = () => {
+  const { lib, functions } = dlopen(null, signatures);
+  return { lib, functions, errnoAt: lib.getFunction(isMac ? '__error' : '__errno_location', errnoSignature) };
+};
 
 let loaded: ReturnType<typeof load> | undefined;
 
 /** Loaded at the first use: not every command needs it. */
-export const libc = () => {
+const library = () => {
   loaded ??= load();
-  return loaded.functions;
+  return loaded;
 };
 
+export const libc = () => library().functions;
+
 /** The error number of the call just made. Valid only before anything else is called. */
-export const errno = (): number => getInt32(libc().__errno_location());
+export const errno = (): number => getInt32(library().errnoAt());

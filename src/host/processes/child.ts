@@ -84,19 +84,12 @@ export const notStarted = (command: string, error: unknown): OperatorError =>
     { cause: error },
   );
 
-/**
- * Resolves when the process has ended, also after a timeout (`timedOut`). If the caller aborts, rejects with the signal's
- * reason once the process has ended. Rejects with an OperatorError if the process cannot be started.
- */
-export const runChild = async (argv: readonly string[], options: ChildOptions): Promise<RunResult> => {
-  options.signal.throwIfAborted();
-  const [command = '', ...rest] = argv;
-  const child = spawn(command, rest, {
-    env: { ...baseEnvironment, ...options.env },
-    stdio: [options.input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
-    // Its own process group: TERM reaches its children too, and a Ctrl-C at the agent does not reach it first.
-    detached: true,
-  });
+/** Feeds a child that has just been started in its own process group, and waits for it as `runChild` does. */
+export const awaitChild = async (
+  child: ChildProcess,
+  command: string,
+  options: ChildOptions,
+): Promise<RunResult> => {
   let timedOut = false;
   const settle = stopper(child, options, () => {
     timedOut = true;
@@ -113,4 +106,20 @@ export const runChild = async (argv: readonly string[], options: ChildOptions): 
   } finally {
     settle();
   }
+};
+
+/**
+ * Resolves when the process has ended, also after a timeout (`timedOut`). If the caller aborts, rejects with the signal's
+ * reason once the process has ended. Rejects with an OperatorError if the process cannot be started.
+ */
+export const runChild = async (argv: readonly string[], options: ChildOptions): Promise<RunResult> => {
+  options.signal.throwIfAborted();
+  const [command = '', ...rest] = argv;
+  const child = spawn(command, rest, {
+    env: { ...baseEnvironment, ...options.env },
+    stdio: [options.input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
+    // Its own process group: TERM reaches its children too, and a Ctrl-C at the agent does not reach it first.
+    detached: true,
+  });
+  return awaitChild(child, command, options);
 };

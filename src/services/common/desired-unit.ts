@@ -72,6 +72,11 @@ export const systemdFiles = (service: string, program: Program): readonly FileWa
     // The colon keeps systemd from replacing $NAME in the arguments.
     `ExecStart=:${commandOf(argv)}`,
     ...restartLines(restart, script),
+    ...(program.before ?? []).map((command) => `ExecStartPre=:${commandOf(command)}`),
+    // Not every host has /bin/kill. systemd replaces $MAINPID before the shell reads the line.
+    ...(program.reloadSignal === undefined
+      ? []
+      : [`ExecReload=/bin/sh -c "kill -s ${program.reloadSignal.slice(3)} \${MAINPID}"`]),
     `SyslogIdentifier=${service}`,
     `KillSignal=${stop.signal}`,
     'KillMode=mixed',

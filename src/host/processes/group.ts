@@ -1,0 +1,121 @@
+/** Starts a command in a process group of its own, which the warden ends if this process dies. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { accessSync, constants, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { OperatorError } from '../../model/errors.ts';
+import { accountOf } from './account.ts';
+import { baseEnvironment, killGroup } from './child.ts';
+import { announcing, guard, mark, release, wardenPipe } from './warden.ts';
+
+export interface GroupOptions {
+  readonly user?: string | undefined;
+  readonly directory?: string | undefined;
+  /** Added to the variables that it inherits. */
+  readonly environment?: { readonly [name: string]: string };
+  readonly hasInput?: boolean;
+}
+
+/** What a service manager tells this process alone. A child would act on it in this process's name. */
+const notInherited =
+  /^(NOTIFY_SOCKET|WATCHDOG_(PID|USEC)|LISTEN_(PID|FDS|FDNAMES)|INVOCATION_ID|JOURNAL_STREAM|MAINPID|MANAGERPID|SYSTEMD_EXEC_PID|(CREDENTIALS|RUNTIME|STATE|CACHE|LOGS|CONFIGURATION)_DIRECTORY|NODE_CHANNEL_\w+)$/;
+/** These name places that belong to this process's user. */
+const personal = /^(XDG_\w+_(HOME|DIR)|MAIL|SSH_AUTH_SOCK|DBUS_SESSION_BUS_ADDRESS)$/;
+
+/** The user's own PATH comes first. The system's folders follow, since root's PATH may lack useradd after `su`. */
+export const searchPath = (): string => {
+  const folders = `${process.env['PATH'] ?? ''}:${baseEnvironment.PATH}`.split(':');
+  return [...new Set(folders.filter((folder) => folder !== ''))].join(':');
+};
+
+const inherited = (isOtherUser: boolean): NodeJS.ProcessEnv =>
+  Object.fromEntries(
+    Object.entries(process.env).filter(
+      ([name]) => !notInherited.test(name) && !(isOtherUser && personal.test(name)),
+    ),
+  );
+
+const kindOf = (path: string): 'program' | 'file' | 'directory' | 'nothing' => {
+  let kind: 'file' | 'nothing' = 'nothing';
+  try {
+    const found = statSync(path, { throwIfNoEntry: false });
+    if (found === undefined) return 'nothing';
+    if (found.isDirectory()) return 'directory';
+    kind = 'file';
+    accessSync(path, constants.X_OK);
+    return 'program';
+  } catch {
+    return kind;
+  }
+};
+
+/** The shell would only report these mistakes after a start that looked good. */
+const checkCommand = (command: string, path: string, directory: string): void => {
+  const refuse = (why: string, remedy: string): never => {
+    throw new OperatorError('unavailable', `cannot run ${command}: ${why}`, remedy);
+  };
+  if (kindOf(directory) !== 'directory')
+    refuse(`its working directory ${directory} does not exist`, 'create it, or name another');
+  const isPath = command.includes('/');
+  const places = (isPath ? [''] : path.split(':')).map((folder) => resolve(directory, folder, command));
+  if (places.some((place) => kindOf(place) === 'program')) return;
+  const file = places.find((place) => kindOf(place) === 'file');
+  if (file !== undefined) refuse(`${file} is not executable`, `chmod +x ${file}`);
+  if (isPath) refuse(`there is no file ${places[0]}`, 'install it, or correct the path');
+  refuse('it is not in PATH', 'install it, or give its path');
+};
+
+/** Throws an OperatorError if the command cannot be run. Call `endGroup` when the child has exited. */
+export const startGroup = (argv: readonly string[], options: GroupOptions): ChildProcess => {
+  const account = accountOf(options.user);
+  const env = {
+    ...inherited('USER' in account.environment),
+    PATH: searchPath(),
+    ...account.environment,
+    ...options.environment,
+    ...mark,
+  };
+  const cwd = options.directory ?? process.cwd();
+  checkCommand(argv[0] ?? '', env.PATH, cwd);
+  const [shell, ...words] = announcing;
+  const child = spawn(shell, [...words, ...account.prefix, ...argv], {
+    ...account.ids,
+    env,
+    cwd,
+    stdio: [options.hasInput === true ? 'pipe' : 'ignore', 'pipe', 'pipe', wardenPipe()],
+    // A Ctrl-C at the terminal reaches only the supervisor, which stops its children in order.
+    detached: true,
+  });
+  if (child.pid !== undefined) guard(child.pid);
+  return child;
+};
+
+/** Kills whatever is left in the child's group. */
+export const endGroup = (child: ChildProcess): void => {
+  killGroup(child, 'SIGKILL');
+  if (child.pid !== undefined) release(child.pid);
+};
+
+const runsIn = (group: number, pid: string): boolean => {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+    const [state, , itsGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    return state !== 'Z' && Number(itsGroup) === group;
+  } catch {
+    return false;
+  }
+};
+
+/** Whether a process of the group still runs. Zombies do not count where /proc tells them apart: nobody may ever reap them. */
+export const isGroupAlive = (group: number): boolean => {
+  try {
+    process.kill(-group, 0);
+  } catch {
+    return false;
+  }
+  try {
+    if (readlinkSync('/proc/self') !== String(process.pid)) return true;
+    return readdirSync('/proc').some((name) => /^\d+$/.test(name) && runsIn(group, name));
+  } catch {
+    return true;
+  }
+};

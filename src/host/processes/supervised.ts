@@ -1,0 +1,88 @@
+/** One run of a supervised command: its output, its end, and the end of its whole process group. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { killGroup, notStarted } from './child.ts';
+import { endGroup, type GroupOptions, isGroupAlive, startGroup } from './group.ts';
+import { readLines } from './lines.ts';
+
+export type Stream = 'stdout' | 'stderr';
+
+export interface Exit {
+  /** null when a signal ended it. */
+  readonly code: number | null;
+  readonly signal: string | null;
+}
+
+export interface Run {
+  readonly pid: number;
+  /** Resolves when the main process has exited and nothing of its group is left. */
+  readonly ended: Promise<Exit>;
+  /** Signals the main process only. */
+  signal(signal: NodeJS.Signals): void;
+  /** Signals the whole group. All of it may then take its time, until `kill`. */
+  stop(signal: NodeJS.Signals): void;
+  kill(): void;
+  /** Gives up output that has not been read yet. */
+  close(): void;
+}
+
+/** ms between looks at a group whose main process has exited. */
+const LOOK_MS = 10;
+/** How long to wait for killed processes, ms. One that waits for a disk cannot die. */
+const DYING_MS = 1_000;
+/** How long the end waits for the last output, ms. The reader may be slow, or a process outside the group may hold the pipe. */
+const DRAIN_MS = 100;
+
+const drained = (read: Promise<unknown>): Promise<void> =>
+  new Promise((resolve) => {
+    const timer = setTimeout(resolve, DRAIN_MS);
+    void read.then(() => resolve(clearTimeout(timer)));
+  });
+
+/** Rejects with an OperatorError if the command cannot be run. */
+export const startRun = async (
+  argv: readonly string[],
+  options: GroupOptions,
+  output: (stream: Stream, line: string) => unknown,
+): Promise<Run> => {
+  const child = startGroup(argv, options);
+  const { pid, stdout, stderr } = child;
+  const failure = new Promise((resolve) => child.on('error', resolve));
+  if (pid === undefined || stdout === null || stderr === null) throw notStarted(argv[0] ?? '', await failure);
+  const read = Promise.all([
+    readLines(stdout, (line) => output('stdout', line)),
+    readLines(stderr, (line) => output('stderr', line)),
+  ]);
+  let hasGrace = false;
+  let isOver = false;
+  const exited = new Promise<Exit>((resolve) =>
+    child.once('exit', (code, signal) => resolve({ code, signal })),
+  );
+  const ended = exited.then(async (exit) => {
+    while (hasGrace && isGroupAlive(pid)) await delay(LOOK_MS);
+    endGroup(child);
+    isOver = true;
+    for (let waited = 0; waited < DYING_MS && isGroupAlive(pid); waited += LOOK_MS) await delay(LOOK_MS);
+    await drained(read);
+    return exit;
+  });
+  const toGroup = (signal: NodeJS.Signals): void => (isOver ? undefined : killGroup(child, signal));
+  return {
+    pid,
+    ended,
+    signal: (signal) => void child.kill(signal),
+    stop(signal) {
+      hasGrace = true;
+      toGroup(signal);
+      // A suspended process would not see the signal.
+      toGroup('SIGCONT');
+    },
+    kill() {
+      hasGrace = false;
+      toGroup('SIGKILL');
+    },
+    close() {
+      stdout.destroy();
+      stderr.destroy();
+    },
+  };
+};

@@ -1,0 +1,199 @@
+/** The `Units` adapter for a host without systemd: each unit is a program that runs as a child of this process. */
+import { existsSync, readFileSync } from 'node:fs';
+import type { CallContext } from '../../model/call.ts';
+import { OperatorError } from '../../model/errors.ts';
+import { programPath, type StoredProgram, unitNameOf } from '../../model/program.ts';
+import type { UnitState } from '../../model/units.ts';
+import type { Clock } from '../clock/port.ts';
+import { reapOrphans } from '../processes/orphans.ts';
+import type { Stream } from '../processes/supervised.ts';
+import { ChildUnit, neverRan } from './children-unit.ts';
+import type { JobResult, Units } from './port.ts';
+
+export interface ChildrenOptions {
+  /** That of `Foreground`. */
+  readonly home: string;
+  readonly clock: Clock;
+  /** If it returns a promise, no more of that stream is read until the promise has settled. */
+  readonly output: (unit: string, stream: Stream, line: string) => unknown;
+  /** The state has changed. `note` says how: `exited with code 1; starts again in 500 ms`. */
+  readonly changed: (unit: string, note: string, state: UnitState) => void;
+}
+
+export interface ChildUnits extends Units {
+  /** Stops each unit once all that need it have stopped. Nothing is started from now on. */
+  stopAll(): Promise<void>;
+  /** Sends KILL to all groups before it returns its promise, which resolves when they are gone. */
+  killAll(): Promise<void>;
+  /** Signals the main process of every program that runs. */
+  signalAll(signal: NodeJS.Signals): void;
+}
+
+/** Lines of the journal that go with a failure. */
+const JOURNAL_LINES = 15;
+
+const readProgram = (path: string): StoredProgram | undefined => {
+  try {
+    const program = JSON.parse(readFileSync(path, 'utf8')) as StoredProgram;
+    const isWhole = [program.argv, program.after].every(Array.isArray) && program.restart && program.stop;
+    return isWhole ? program : undefined;
+  } catch {
+    return undefined;
+  }
+};
+
+/** As under systemd, the job goes on after the deadline. */
+const within = (job: Promise<string>, { deadlineMs, signal }: CallContext, clock: Clock): Promise<string> => {
+  const over = new AbortController();
+  const late = clock.sleep(Math.min(deadlineMs, 2 ** 31 - 1), AbortSignal.any([signal, over.signal]));
+  return Promise.race([job, late.then(() => 'timeout')]).finally(() => over.abort());
+};
+
+class Children implements ChildUnits {
+  readonly #options: ChildrenOptions;
+  readonly #units = new Map<string, ChildUnit>();
+  readonly #disabled = new Set<string>();
+  #isEnding = false;
+
+  constructor(options: ChildrenOptions) {
+    this.#options = options;
+  }
+
+  #stateOf(name: string): UnitState {
+    const state = this.#units.get(name)?.state ?? neverRan;
+    const isKnown = existsSync(programPath(this.#options.home, name));
+    const enabled = this.#disabled.has(name) ? 'disabled' : 'enabled';
+    const load =
+      isKnown || (state.active !== 'inactive' && state.active !== 'failed') ? 'loaded' : 'not-found';
+    return { name, load, enabled: isKnown ? enabled : '', needsDaemonReload: false, ...state };
+  }
+
+  #unit(name: string): ChildUnit {
+    const known = this.#units.get(name);
+    if (known !== undefined && this.#stateOf(name).load === 'loaded') return known;
+    const { home, clock, output, changed } = this.#options;
+    const path = programPath(home, name);
+    const program = readProgram(path);
+    if (program === undefined)
+      throw existsSync(path)
+        ? new OperatorError(
+            'failed',
+            `${path} does not describe a program`,
+            'remove it, and run agent up again',
+          )
+        : new OperatorError(
+            'failed',
+            `unit ${name} not found: agent up runs no units of systemd`,
+            'give the service a command',
+          );
+    const unit = new ChildUnit(name, program, {
+      clock,
+      read: () => readProgram(path),
+      output: (stream, line) => output(name, stream, line),
+      changed: (note) => changed(name, note, this.#stateOf(name)),
+    });
+    this.#units.set(name, unit);
+    return unit;
+  }
+
+  async #job(name: string, ctx: CallContext, act: (unit: ChildUnit) => Promise<string>): Promise<JobResult> {
+    ctx.signal.throwIfAborted();
+    const unit = this.#unit(name);
+    const result = await within(act(unit), ctx, this.#options.clock);
+    return {
+      result,
+      unit: this.#stateOf(name),
+      journal: result === 'done' ? [] : unit.journal(JOURNAL_LINES),
+    };
+  }
+
+  states: Units['states'] = async (names) => names.map((name) => this.#stateOf(name));
+
+  commands: Units['commands'] = async (names) =>
+    names.map((name) => {
+      const program = readProgram(programPath(this.#options.home, name));
+      return { load: this.#stateOf(name).load, start: program ? [program.argv.join(' ')] : [], stopPost: [] };
+    });
+
+  start: Units['start'] = (name, ctx) => this.#job(name, ctx, (unit) => unit.start(() => !this.#isEnding));
+
+  stop: Units['stop'] = (name, ctx) => this.#job(name, ctx, (unit) => unit.stop().then(() => 'done'));
+
+  restart: Units['restart'] = (name, ctx) =>
+    this.#job(name, ctx, async (unit) => {
+      // It would stop the unit out of its turn.
+      if (this.#isEnding) return 'canceled';
+      await unit.stop();
+      return unit.start(() => !this.#isEnding);
+    });
+
+  reload: Units['reload'] = (name, ctx) =>
+    this.#job(name, ctx, async (unit) => {
+      const { reloadSignal } = unit.program;
+      if (reloadSignal !== undefined && unit.signal(reloadSignal)) return 'done';
+      unit.note(
+        `cannot reload: ${reloadSignal === undefined ? 'it has no signal for that' : 'it does not run'}`,
+      );
+      return 'failed';
+    });
+
+  /** There is no boot, so this only changes what `states` says. */
+  enable: Units['enable'] = async (name) => {
+    this.#unit(name);
+    this.#disabled.delete(name);
+  };
+
+  disable: Units['disable'] = async (name) => void this.#disabled.add(name);
+
+  /** Each start reads the program's file. */
+  daemonReload: Units['daemonReload'] = async () => undefined;
+
+  journal: Units['journal'] = async (name, lines) => this.#units.get(name)?.journal(lines) ?? [];
+
+  stopAll = async (): Promise<void> => {
+    this.#isEnding = true;
+    for (const unit of this.#units.values()) unit.retire();
+    const stops = new Map<string, Promise<void>>();
+    const stopped = (name: string, unit: ChildUnit): Promise<void> => {
+      const known = stops.get(name);
+      if (known !== undefined) return known;
+      // Ends the search if files that were edited by hand make a cycle.
+      stops.set(name, Promise.resolve());
+      const needing = [...this.#units].filter(([, { program }]) =>
+        program.after.map(unitNameOf).includes(name),
+      );
+      const stop = Promise.all(needing.map((entry) => stopped(...entry))).then(() => unit.stop());
+      stops.set(name, stop);
+      return stop;
+    };
+    await Promise.all([...this.#units].map((entry) => stopped(...entry)));
+  };
+
+  killAll = async (): Promise<void> => {
+    this.#isEnding = true;
+    const units = [...this.#units.values()];
+    const stops = units.map((unit) => unit.stop());
+    for (const unit of units) unit.kill();
+    await Promise.all(stops);
+  };
+
+  signalAll = (signal: NodeJS.Signals): void => {
+    for (const unit of this.#units.values()) unit.signal(signal);
+  };
+}
+
+/** As PID 1, it also reaps orphans from now on. */
+export const childUnits = (options: ChildrenOptions): ChildUnits => {
+  reapOrphans();
+  return new Children(options);
+};
+
+/**
+ * Passes on the signals that mean nothing to the supervisor. Listening for USR1 also keeps Node from opening its inspector.
+ * A terminal sends QUIT and WINCH by itself, and WINCH stops some web servers. So only PID 1 passes these two on.
+ */
+export const passSignalsOn = (units: Pick<ChildUnits, 'signalAll'>): void => {
+  const asInit = process.pid === 1 ? (['SIGQUIT', 'SIGWINCH'] as const) : [];
+  for (const signal of ['SIGUSR1', 'SIGUSR2', ...asInit] as const)
+    process.on(signal, () => units.signalAll(signal));
+};
