@@ -1,4 +1,5 @@
 /** Plans a systemd unit: whether it exists, is enabled, runs, and has loaded the wanted files. */
+import { programPath } from '../../model/program.ts';
 import type { Step } from '../../model/step.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { UnitWant } from '../../model/want.ts';
@@ -18,12 +19,13 @@ const missing = (name: string): UnitState => ({
   restarts: 0,
 });
 
-/** Whether the stage itself installs the unit, by a package or a unit file. */
+/** Whether the stage itself installs the unit, by a package, a unit file or the program file of `agent up`. */
 const brought = (want: UnitWant, { steps }: PlanContext): boolean =>
   steps.some(
     (step) =>
       step.kind === 'package.install' ||
-      (step.kind === 'file.write' && isUnitFile(step.path) && step.path.endsWith(`/${want.name}`)),
+      (step.kind === 'file.write' && isUnitFile(step.path) && step.path.endsWith(`/${want.name}`)) ||
+      (step.kind === 'file.write' && step.path.endsWith(programPath('', want.name))),
   );
 
 const packagesOf = ({ stage }: PlanContext): string =>
