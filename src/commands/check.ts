@@ -3,8 +3,9 @@ import { type Command, type CommandContext, emit, optionFlag, optionText } from 
 import type { Assembly } from '../compose/assembly.ts';
 import { openAgent } from '../compose/open.ts';
 import { didYouMean } from '../lib/suggest.ts';
+import { hasPeers } from '../model/config.ts';
 import type { Exit } from '../model/errors.ts';
-import { OperatorError } from '../model/errors.ts';
+import { OperatorError, withoutCluster } from '../model/errors.ts';
 import { runChecks } from '../observe/checks.ts';
 import { type CheckReport, checkExit, checkReport, checkText } from '../report/check.ts';
 import { checkFormats } from '../report/check-formats.ts';
@@ -61,6 +62,8 @@ export const command: Command = {
   maxArgs: 64,
   run: async (ctx) => {
     const { agent, state } = await openAgent(ctx);
+    if (optionFlag(ctx.options, 'cluster') && !hasPeers(agent.config))
+      throw withoutCluster('check --cluster');
     const assembly = await agent.assembly(ctx.signal);
     const services = askable(assembly, optionFlag(ctx.options, 'cluster'));
     const { collector, ports } = assembly;

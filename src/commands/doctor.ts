@@ -44,9 +44,10 @@ const probesOf = async (
   try {
     const { ports, services, collector } = await agent.assembly(ctx.signal);
     const tags = services.flatMap((service) => service.tags);
+    const hasSecret = agent.config.secrets.provider !== 'none';
     const probes = [
       ...probesFor({ ...adapters, ...ports, tags }, agent.config, ctx.paths),
-      keysProbe(collector, services, state.now()),
+      ...(hasSecret ? [keysProbe(collector, services, state.now())] : []),
       ...packageProbes(adapters.packages, services),
     ];
     return services.some(({ backup }) => backup !== undefined) ? [...probes, backupProbe(ctx)] : probes;

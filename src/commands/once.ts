@@ -39,7 +39,8 @@ const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
     keyOf: peerKeyOf,
     proofs,
   });
-  const listener = await openPeerListener(agent.config.api, view, () => undefined);
+  const isAlone = agent.config.cluster.provider === 'alone';
+  const listener = isAlone ? undefined : await openPeerListener(agent.config.api, view, () => undefined);
   try {
     await files.sweep();
     for (let said = ''; ; ) {
@@ -53,7 +54,7 @@ const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
       await wakeups.wait(Math.min(agent.config.timing.formingCycleMs, until - Date.now()), ctx.signal);
     }
   } finally {
-    await listener.close();
+    await listener?.close();
   }
 };
 

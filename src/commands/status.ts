@@ -28,7 +28,9 @@ const show = async (ctx: CommandContext): Promise<Exit> => {
     return 'ok';
   }
   const { schema: _, ...cluster } = overview;
-  const details = optionFlag(ctx.options, 'verbose') ? `\n${statusText(host, style, Date.now())}` : '';
+  const details = optionFlag(ctx.options, 'verbose')
+    ? `\n${statusText(host, style, Date.now(), overview.alone)}`
+    : '';
   const report = { ...host, cluster };
   emit(ctx, report, () => glanceText(overview, host, style) + details);
   return overviewExit(overview);
@@ -53,7 +55,7 @@ export const command: Command = {
   about:
     'A table of the members, one sentence about the whole, then what is wrong, with remedies. Exit 0 when all is as it\n' +
     'should be, 1 when the cluster is degraded or down, 3 when this host cannot tell, 75 until its first cycle has ended,\n' +
-    '69 when its agent does not run.',
+    '69 when its agent does not run. On a host without a cluster the table lists its services.',
   options: [
     { name: 'verbose', type: 'boolean', summary: "also this host's stages, digests and instance ids" },
     { name: 'watch', type: 'boolean', summary: 'show it again each second until interrupted' },

@@ -92,7 +92,7 @@ const portsOf = (config: AgentConfig, identity: Identity, options: AssembleOptio
     clock,
     machine,
     cloud: cloudOf(config, options),
-    secrets: createSecrets(config, { clock, aws, region: identity.region, keys }),
+    secrets: createSecrets(config, { clock, aws, http, region: identity.region, keys }),
     store: storesOf(config, options, identity.region),
     decode: decodeRecord,
     peers: createPeers(config, { http }),

@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import type { Json, JsonObject } from '../model/json.ts';
 import { isObject } from './merge.ts';
+import { withValueAt } from './path.ts';
 import type { ProfileSchema } from './profiles.ts';
 import { sections, serviceName, serviceShape } from './schema.ts';
 
@@ -17,6 +18,27 @@ const serviceOf = (profile: ProfileSchema): z.ZodType => {
     .describe(profile.summary);
 };
 
+/** When `cluster` with a provider, `secrets` and `roles` are needed: with a service of a cluster, or without `services`. */
+const clusterRule = (profiles: readonly ProfileSchema[]): JsonObject => {
+  const clustered = profiles.filter(({ alone }) => alone !== true).map(({ name }) => name);
+  const other = { type: 'object', properties: { profile: { not: { enum: clustered } } } };
+  const provided = { properties: { cluster: { type: 'object', required: ['name', 'provider'] } } };
+  const named = { properties: { cluster: { type: 'object', propertyNames: { const: 'name' } } } };
+  return {
+    anyOf: [
+      { required: ['cluster', 'secrets', 'roles'], ...provided },
+      {
+        required: ['services'],
+        properties: { services: { type: 'object', additionalProperties: other } },
+        anyOf: [
+          { required: ['cluster'], ...provided },
+          { not: { required: ['roles'] }, ...named },
+        ],
+      },
+    ],
+  };
+};
+
 /** JSON Schema (draft 2020-12) of the input: durations and sizes as people write them. */
 export const configJsonSchema = (profiles: readonly ProfileSchema[]): JsonObject => {
   const [first, ...rest] = profiles.map(serviceOf);
@@ -29,7 +51,11 @@ export const configJsonSchema = (profiles: readonly ProfileSchema[]): JsonObject
     .describe('hostkeel agent configuration');
   const schema = z.toJSONSchema(whole, { io: 'input', unrepresentable: 'any' });
   // Drops zod's internal properties, which are not JSON.
-  return JSON.parse(JSON.stringify(schema)) as JsonObject;
+  const { required: _, ...plain } = JSON.parse(JSON.stringify(schema)) as JsonObject;
+  return {
+    ...(withValueAt(plain, ['properties', 'cluster', 'required'], []) as JsonObject),
+    allOf: [clusterRule(profiles)],
+  };
 };
 
 const branchFor = (schema: JsonObject, value: Json | undefined): JsonObject => {

@@ -1,9 +1,9 @@
 /** Resolves a configuration's references, validates it, and collects all errors and warnings. Pure. */
 import * as z from 'zod';
-import type { AgentConfig, Foreground, ServiceConfig } from '../model/config.ts';
+import type { AgentConfig, ClusterConfig, Foreground, ServiceConfig } from '../model/config.ts';
 import type { Json, JsonObject } from '../model/json.ts';
 import { specimenOf } from '../model/specimen.ts';
-import { aloneSections } from './alone.ts';
+import { absentSections, aloneCluster, isAlone, withoutSecrets } from './alone.ts';
 import { type Claims, findClashes } from './clashes.ts';
 import { isObject } from './merge.ts';
 import { type Path, showPath, valueAt } from './path.ts';
@@ -74,8 +74,10 @@ const topLevel = z.strictObject(
   Object.fromEntries([...Object.keys(sections), 'services'].map((key) => [key, z.unknown().optional()])),
 );
 
-const judgeSections = (judge: Judge, value: Json, defaults: Sections): Sections => ({
-  cluster: defaults.cluster ?? judge.part(sections.cluster, own(value, 'cluster'), ['cluster']).output,
+const judgeSections = (judge: Judge, value: Json, alone: boolean, defaults: Sections): Sections => ({
+  cluster: judge.part<ClusterConfig>(alone ? aloneCluster : sections.cluster, own(value, 'cluster'), [
+    'cluster',
+  ]).output,
   secrets: defaults.secrets ?? judge.part(sections.secrets, own(value, 'secrets'), ['secrets']).output,
   roles: defaults.roles ?? judge.part(sections.roles, own(value, 'roles'), ['roles']).output,
   api: judge.part(sections.api, own(value, 'api'), ['api']).output,
@@ -113,7 +115,11 @@ const judgeService = (
   const placed = (messages: readonly string[]) => messages.map((message) => place(value, service, message));
   return {
     ...shared,
-    check: (whole) => placed(profile.validate({ service, options, config: whole })),
+    check: (whole) => {
+      const given = { service, options, config: whole };
+      const lacking = whole.secrets.provider === 'none' ? (profile.secretKeys?.(given) ?? []) : [];
+      return [...placed(profile.validate(given)), ...withoutSecrets(service, lacking)];
+    },
     advise: (whole) => placed(profile.advise?.({ service, options, config: whole }) ?? []),
     render: (whole) => {
       const given = { service, options, config: whole };
@@ -166,7 +172,7 @@ export const judge = (
   j.findings.push(...resolved.problems.map((p): Finding => ({ ...p, part: 'value' })));
   j.findings.push(...referencesTooEarly(resolved));
   j.part(topLevel, value, []);
-  const parts = judgeSections(j, value, aloneSections(value, profiles));
+  const parts = judgeSections(j, value, isAlone(value, profiles), absentSections(value, profiles));
   const services = judgeServices(j, value, profiles);
   const names = profiles.map((p) => p.name);
   const named = services.map(({ name }) => own(value, 'services', name, 'profile'));

@@ -14,10 +14,17 @@ export interface ShownConfig {
   readonly origins: { readonly [path: string]: string };
 }
 
+/** A host without a cluster has a name, and none of the other defaults of `cluster`. */
+const withoutCluster = ({ cluster: _, ...rest }: JsonObject, { raw, config }: LoadedConfig): JsonObject => ({
+  cluster: { name: config.cluster.name, ...(isObject(raw['cluster']) ? raw['cluster'] : {}) },
+  ...rest,
+});
+
 /** In the files' own notation: durations as written, references unresolved. */
 export const shownConfig = (loaded: LoadedConfig, profiles: readonly ProfileSchema[]): ShownConfig => {
   const complete = withDefaults(configJsonSchema(profiles), loaded.raw);
-  const config = isObject(complete) ? complete : loaded.raw;
+  const whole = isObject(complete) ? complete : loaded.raw;
+  const config = loaded.config.cluster.provider === 'alone' ? withoutCluster(whole, loaded) : whole;
   const origins = leavesOf(config).map(({ path }) => {
     const origin = loaded.origins.get(showPath(path));
     return [showPath(path), origin === undefined ? 'default' : showOrigin(origin)] as const;

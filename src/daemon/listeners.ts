@@ -66,9 +66,9 @@ const openSocket = async (
   return server;
 };
 
-/** Opens all three listeners. If an address is taken, closes those already opened and throws an OperatorError. */
+/** Opens the listeners: on a host that is `alone`, none for peers. If an address is taken, closes those already opened and throws an OperatorError. */
 export const openListeners = async (
-  where: { readonly api: ApiConfig; readonly socket: string },
+  where: { readonly api: ApiConfig; readonly socket: string; readonly alone?: boolean },
   view: View,
   control: Control,
   onError: (error: unknown) => void,
@@ -84,7 +84,7 @@ export const openListeners = async (
     const local = listenerFor(localRoutes(view), onError);
     await listen(local, split(where.api.listen));
     opened.push({ close: () => close(local) });
-    opened.push(await openPeerListener(where.api, view, onError, copies));
+    if (where.alone !== true) opened.push(await openPeerListener(where.api, view, onError, copies));
   } catch (error) {
     await closeAll();
     throw error;

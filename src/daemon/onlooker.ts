@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../host/clock/port.ts';
 import { type HostNames, hostsCalled, namesOf } from '../membership/names.ts';
-import type { AgentConfig } from '../model/config.ts';
+import { type AgentConfig, hasPeers } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Facts } from '../model/facts.ts';
 import type { Overview } from '../model/overview.ts';
@@ -15,10 +15,12 @@ import type { Peers } from '../providers/peers/port.ts';
 import { overviewOf, startingOverview } from '../report/overview/index.ts';
 import { namedOf } from '../report/overview/input.ts';
 import { errantOf } from '../services/bind.ts';
+import type { ServicePorts } from '../services/profile.ts';
 import type { PresentAgent } from './agent.ts';
 import { drillSettings } from './drill.ts';
 import { withServing } from './own-status.ts';
 import type { Board } from './snapshot.ts';
+import { UnitLook } from './unit-look.ts';
 
 export interface OnlookerDeps {
   readonly clock: Clock;
@@ -28,6 +30,7 @@ export interface OnlookerDeps {
   readonly ownStatus: () => PeerStatus | undefined;
   readonly serving: () => Promise<Serving>;
   readonly wake: (because: string) => void;
+  readonly service?: Pick<ServicePorts, 'units'>;
 }
 
 /** For a peer that answered the last time, ms: it looks at its server for half a second at most. */
@@ -40,6 +43,7 @@ const sharedMs = 400;
 const wakeMs = 5_000;
 
 export class Onlooker {
+  readonly units: UnitLook;
   readonly #deps: OnlookerDeps;
   readonly #answers = new Map<string, { readonly answer: PeerAnswer; readonly mono: number }>();
   readonly #asking = new Map<string, Promise<void>>();
@@ -48,6 +52,7 @@ export class Onlooker {
 
   constructor(deps: OnlookerDeps) {
     this.#deps = deps;
+    this.units = new UnitLook(deps.agent, deps.service?.units);
   }
 
   /** Never waits for the cloud or the role store. */
@@ -62,7 +67,7 @@ export class Onlooker {
       wake('somebody looks at the cluster');
     }
     const asked = this.#newest(facts).map((peer) => this.#hear(peer, facts, wakes));
-    const [own] = await Promise.all([serving(), ...asked]);
+    const [own] = await Promise.all([serving(), this.units.read(), ...asked]);
     return this.recall(own);
   }
 
@@ -71,8 +76,10 @@ export class Onlooker {
     const { agent, board, clock } = this.#deps;
     const [known, { doing, failure, refused, unfenced, latest }] = [this.#known(), board];
     const busy = doing === undefined ? {} : { doing };
+    const { config } = agent;
+    const [now, alone] = [clock.now().wall, !hasPeers(config)];
     if (known === undefined)
-      return { ...startingOverview(agent.config.cluster.name, clock.now().wall, failure), ...busy };
+      return { ...startingOverview(config.cluster.name, now, failure, alone), ...busy };
     const { own } = known;
     const services = agent.assembled?.services ?? [];
     const overview = overviewOf({
@@ -88,6 +95,7 @@ export class Onlooker {
       profiles: Object.fromEntries(
         Object.entries(agent.config.services).map(([name, s]) => [name, s.profile]),
       ),
+      here: { services: this.units.services, now, alone, foreground: config.foreground !== undefined },
       failover: { errant: errantOf(services, known.facts), settings: drillSettings(services, known.facts) },
     });
     return { ...overview, ...(serving === undefined ? {} : { at: clock.now().wall }), ...busy };

@@ -35,6 +35,7 @@ import { type Notify, Supervision } from './supervision.ts';
 import { Switchover } from './switchover.ts';
 import type { ViewDeps } from './view.ts';
 import { Wakeups } from './wakeups.ts';
+import { refusingAlone } from './without-cluster.ts';
 
 /** Where each pass gets the daemon's own facts. It is created before the daemon, and stays empty without one. */
 export interface OwnBoard {
@@ -191,9 +192,13 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   const { view, onlooker } = lookingOf({ ...deps, board, wakeups, image, guard, switchesTo });
   const parting = new Parting({ clock, log, config: () => agent.config, switchover: controls.switchover });
   const listeners = await openListeners(
-    { api: agent.config.api, socket: join(paths.runtime, 'agent.sock') },
+    {
+      api: agent.config.api,
+      socket: join(paths.runtime, 'agent.sock'),
+      alone: agent.config.cluster.provider === 'alone',
+    },
     view,
-    takingNames(controls, onlooker),
+    refusingAlone(takingNames(controls, onlooker), agent),
     (error) => log.error({ err: error }, 'a request failed'),
     copiesOf({ agent, log, key: () => view.peerKey()?.copyKey() }),
   );
@@ -214,6 +219,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
       ended: (snapshot) => {
         launched.tell();
         onlooker.remember(snapshot.facts.peers);
+        void onlooker.units.read();
         lookAtFence({ board, agent }, deps.missingCloser).catch(() => undefined);
         parting.look(snapshot.facts);
         return deps.ended(snapshot);

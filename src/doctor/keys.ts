@@ -26,7 +26,17 @@ export const keysProbe = (
       .flatMap((service) => service.desired(facts))
       .flatMap(({ prerequisites }) => prerequisites)
       .filter(({ exit }) => exit === 'config');
-    const once = [...new Map(unmet.map((one) => [one.missing, one])).values()];
+    // A service without a cluster waits for a key, so it lists none among its prerequisites.
+    const { name, credentials = {} } = lastKnown(base.secrets)?.value ?? {};
+    const awaited = services
+      .filter(({ footprint }) => footprint !== undefined)
+      .flatMap((service) => (service.secretKeys ?? []).map((key) => ({ key, service: service.name })))
+      .filter(({ key }) => !Object.hasOwn(credentials, key))
+      .map(({ key, service }) => ({
+        missing: `key "${key}" in secret ${name}`,
+        remedy: `add it: ${service} reads it`,
+      }));
+    const once = [...new Map([...awaited, ...unmet].map((one) => [one.missing, one])).values()];
     if (once.length === 0) return { outcome: 'ok', found: 'it has all that the services of this host need' };
     return {
       outcome: 'bad',

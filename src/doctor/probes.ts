@@ -219,5 +219,11 @@ export const insideProbes = (
 
 export const probesFor = (ports: DoctorPorts, config: AgentConfig, paths: Paths): readonly Probe[] => {
   const seen: Seen = {};
-  return [...outside(ports, seen), ...rehearsals(ports, config, seen), ...insideProbes(ports, config, paths)];
+  const unused = [
+    ...(config.cluster.provider === 'alone' ? ['members'] : []),
+    ...(config.secrets.provider === 'none' ? ['credentials'] : []),
+    ...(config.roles.provider === 'none' ? ['role store'] : []),
+  ];
+  const used = outside(ports, seen).filter(({ subject }) => !unused.includes(subject));
+  return [...used, ...rehearsals(ports, config, seen), ...insideProbes(ports, config, paths)];
 };

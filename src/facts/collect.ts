@@ -8,7 +8,7 @@ import { newestVoters } from '../membership/listed.ts';
 import { mergeReading } from '../membership/reading.ts';
 import { stabilityOf, trackStability } from '../membership/stability.ts';
 import type { CallContext } from '../model/call.ts';
-import type { AgentConfig } from '../model/config.ts';
+import { type AgentConfig, hasPeers } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import type { Identity, Member, MemberList } from '../model/membership.ts';
 import type { PeerAnswer } from '../model/peer.ts';
@@ -115,9 +115,11 @@ export class Collector {
     const { clock, cloud, secrets } = this.#ports;
     const host = await this.#ports.machine.facts(this.config.host.memoryBytes);
     const identity = await this.memory.identity.get(Number.POSITIVE_INFINITY, (c) => cloud.identify(c), ctx);
+    // A file costs nothing to read, and without peers nobody else tells of a change.
+    const secretsMs = this.config.secrets.provider === 'file' && !hasPeers(this.config) ? 0 : fresh.secretsMs;
     const [members, bundle] = await Promise.all([
       this.#readMembers(identity, state, fresh.membersMs, ctx),
-      this.memory.secrets.get(fresh.secretsMs, (c) => secrets.bundle(c), ctx),
+      this.memory.secrets.get(secretsMs, (c) => secrets.bundle(c), ctx),
     ]);
     const peersAsked = clock.now().mono;
     const [roles, peers] = await Promise.all([
@@ -224,6 +226,7 @@ export class Collector {
     wake: boolean,
     ctx: CallContext,
   ): Promise<readonly PeerAnswer[]> {
+    if (!hasPeers(this.config)) return [];
     const self = lastKnown(identity)?.value.instance;
     const list = lastKnown(members)?.value;
     const others = (list === undefined ? [] : askedOf(list, state)).filter((p) => p.instance !== self);

@@ -89,6 +89,12 @@ export interface AgentConfig {
   readonly services: { readonly [name: string]: ServiceConfig };
 }
 
+/** `cluster.name` where the configuration gives none. */
+export const unnamedCluster = 'local';
+
+/** Whether this host's agent works with others. Without a role store hosts have nothing to agree on, also in a group. */
+export const hasPeers = ({ roles }: Pick<AgentConfig, 'roles'>): boolean => roles.provider !== 'none';
+
 /** The agent's paths. `--root` moves all but the configuration. */
 export interface Paths {
   readonly root: string;

@@ -53,3 +53,11 @@ export class ProviderError extends OperatorError {
     this.fault = fault;
   }
 }
+
+/** For a command that has no meaning on a host without a cluster. */
+export const withoutCluster = (command: string): OperatorError =>
+  new OperatorError(
+    'refused',
+    `agent ${command} is for a cluster, and this host's configuration has none`,
+    'agent status shows the services of this host',
+  );

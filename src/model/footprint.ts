@@ -1,7 +1,7 @@
 /** What a service leaves on a host, and what the agent remembers of it for `agent remove`. */
 
 export interface DataPlace {
-  /** A directory. It counts as the agent's only if it was absent or empty when the service came to the host. */
+  /** A directory. It counts as the agent's only if it was absent when the service came to the host, or empty and has a `marker`. */
   readonly path: string;
   /** The path of a file that the profile writes when it makes the data. Without that file the data is never removed. */
   readonly marker?: string;
@@ -17,3 +17,24 @@ export interface Footprint {
   readonly folders?: readonly string[];
   readonly data?: readonly DataPlace[];
 }
+
+/** A service that this agent has run here. It holds all that any configuration of the service had. */
+export interface ServiceRecord {
+  readonly dependsOn: readonly string[];
+  readonly units: readonly string[];
+  readonly files: readonly string[];
+  readonly folders: readonly string[];
+  readonly data: readonly DataPlace[];
+  /** The files, folders and data among these that were there before the service. They are never removed. */
+  readonly found: readonly string[];
+  /** The removal of its data has begun. */
+  readonly erasing?: true;
+}
+
+export interface ServiceRecords {
+  readonly [service: string]: ServiceRecord;
+}
+
+/** The service was removed without its data. */
+export const isDataOnly = ({ units, files, data, erasing }: ServiceRecord): boolean =>
+  units.length + files.length === 0 && data.length > 0 && erasing !== true;

@@ -35,6 +35,29 @@ export interface OverviewMember {
   readonly lease?: 'held' | 'lost';
 }
 
+/** A service of this host that needs no cluster. */
+export interface OverviewService {
+  readonly name: string;
+  readonly profile: string;
+  /** `ready`: it has no unit, and all is in place. `finished`: its program has ended well, as it may. */
+  readonly state:
+    | 'stopped'
+    | 'waiting'
+    | 'starting'
+    | 'running'
+    | 'ready'
+    | 'finished'
+    | 'failed'
+    | 'unknown';
+  readonly health: Outcome;
+  readonly waitsFor?: string;
+  /** When its program started or its wait began, ms since the epoch. */
+  readonly since?: number;
+  /** How often it was started again after it ended. Absent without a unit. */
+  readonly restarts?: number;
+  readonly checks: { readonly passed: number; readonly all: number };
+}
+
 /** Something that is not as it should be. */
 export interface Problem {
   readonly severity: Exclude<Outcome, 'pass'>;
@@ -48,6 +71,8 @@ export interface Problem {
 
 export interface Overview {
   readonly cluster: string;
+  /** The host has no peers. `members` is then only itself, and the outcome is that of its services. */
+  readonly alone?: true;
   /**
    * `pass`: all is well. `survives` is then false only if the configuration asks for no more. `degraded`: clients are
    * served, but something is wrong. `fail`: clients are not served. `unknown`: this host cannot tell.
@@ -66,6 +91,9 @@ export interface Overview {
   /** A failover or a switchover is under way. */
   readonly moving?: true;
   readonly members: readonly OverviewMember[];
+  readonly services?: readonly OverviewService[];
+  /** Worth knowing, and no problem. */
+  readonly remarks?: readonly string[];
   /** The worst first. */
   readonly problems: readonly Problem[];
   /** What this host's agent is doing, during its first cycle or a long one. */

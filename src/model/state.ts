@@ -1,5 +1,6 @@
 /** What the agent remembers across its own restarts (state.json, 0600). */
 import type { Exit } from './errors.ts';
+import type { ServiceRecords } from './footprint.ts';
 import type { JsonObject } from './json.ts';
 import type { Member, MemberList } from './membership.ts';
 import type { Known } from './reading.ts';
@@ -156,6 +157,8 @@ export interface AgentState {
   /** The last drain that was requested, even if it is over. */
   readonly drain?: DrainRecord;
   readonly effects?: EffectsRecord;
+  /** What services have left on this host, for `agent remove`. */
+  readonly services?: ServiceRecords;
   /** Free notes of profiles, by "<service>.<name>": e.g. which epoch was opened for which start of mysqld. */
   readonly notes: { readonly [key: string]: JsonObject };
 }

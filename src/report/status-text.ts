@@ -108,11 +108,13 @@ export const glanceText = (
   host: StatusReport | undefined,
   style: Style,
 ): string => {
-  const { members, checkedMs, page } = overview;
+  const { members, alone, checkedMs, page } = overview;
   const names = Object.fromEntries(members.map(({ instance, name }) => [instance, name]));
-  const said = (host === undefined ? [] : remarks(host)).map((line) => printable(withNames(line, names)));
+  const said = [...(host === undefined ? [] : remarks(host)), ...(overview.remarks ?? [])].map((line) =>
+    printable(withNames(line, names)),
+  );
   const foot = [
-    ...(members.length === 0 ? [] : ['* this host']),
+    ...(members.length === 0 || alone ? [] : ['* this host']),
     ...(checkedMs === undefined ? [] : [`checks up to ${Math.ceil(checkedMs / 1_000)} s old`]),
     `live: ${page}`,
   ];
@@ -120,11 +122,11 @@ export const glanceText = (
 };
 
 /** This host in full detail. `now`: Unix time in ms, to say how long ago the cycle was. */
-export const statusText = (report: StatusReport, style: Style, now: number): string => {
+export const statusText = (report: StatusReport, style: Style, now: number, alone = false): string => {
   const ago = showDuration(now - report.at);
   const word = report.converged ? style.good('as configured') : style.warn('not as configured yet');
   const secret =
-    report.secrets.name === undefined
+    report.secrets.name === undefined || (alone && report.secrets.name === 'none')
       ? 'none'
       : `${report.secrets.name} ${report.secrets.version ?? ''}`.trim();
   return `${[
@@ -135,9 +137,9 @@ export const statusText = (report: StatusReport, style: Style, now: number): str
     ...clusterPauseLines(report.clusterPause, style),
     selfLine(report),
     ...imageLines(report, style),
-    ...memberLines(report),
+    ...(alone ? [] : memberLines(report)),
     ...(report.peers.length === 0 ? [] : peersLines(report, style)),
-    ...roleLines(report, style),
+    ...(alone ? [] : roleLines(report, style)),
     `secrets: ${secret}${freshnessText(report.secrets)}`,
     ...checkLines(report, style),
     `stages: ${counted(report.stages.length, 'stage')}`,

@@ -10,6 +10,7 @@ import type { AgentConfig } from '../model/config.ts';
 import type { DrillSettings } from '../model/drill.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Facts } from '../model/facts.ts';
+import type { Footprint } from '../model/footprint.ts';
 import type { JsonObject } from '../model/json.ts';
 import type { Guarded, GuardedView } from '../model/lease.ts';
 import type { PromotionDecision, PromotionWish } from '../model/promotion.ts';
@@ -66,6 +67,8 @@ export interface BoundService {
   readonly tags: readonly string[];
   /** Undefined when the service needs no package from outside the distribution. */
   readonly package?: PackageWant | undefined;
+  /** What it leaves on a host besides its rendered files; undefined for the services of a cluster. */
+  readonly footprint?: Footprint | undefined;
   /** Undefined when its data is not backed up. */
   readonly backup?: BackupSettings | undefined;
   /** Empty when the service takes no part in a failover. */
@@ -147,6 +150,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
       secretKeys: profile.needs?.secretKeys?.(whole.input) ?? [],
       tags: profile.needs?.tags?.(whole.input) ?? [],
       package: profile.needs?.package?.(whole.input),
+      footprint: profile.leaves?.(whole.input),
       backup: profile.data?.backup?.(whole.input),
       observe: async (base, ports, ctx) => {
         const seen = await profile.observe(await settle(base, ports, ctx), base, ports, ctx);

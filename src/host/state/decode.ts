@@ -74,6 +74,15 @@ const isClosed = (value: unknown): boolean =>
   Array.isArray(value['epochs']) &&
   value['epochs'].every((epoch) => typeof epoch === 'number');
 
+const isTexts = (value: unknown): boolean =>
+  Array.isArray(value) && value.every((one) => typeof one === 'string');
+
+const isService = (value: unknown): boolean =>
+  isFields(value) &&
+  ['dependsOn', 'units', 'files', 'folders', 'found'].every((key) => isTexts(value[key])) &&
+  Array.isArray(value['data']) &&
+  value['data'].every((place) => isFields(place) && typeof place['path'] === 'string');
+
 /** The name of the first invalid field, or undefined. */
 const problem = (value: { readonly [key: string]: unknown }): string | undefined => {
   const checks: readonly (readonly [string, boolean])[] = [
@@ -91,6 +100,7 @@ const problem = (value: { readonly [key: string]: unknown }): string | undefined
       'holders',
       optional(value['holders'], (v) => Array.isArray(v) && v.every((id) => typeof id === 'string')),
     ],
+    ['services', optional(value['services'], (v) => entriesAre(v, isService))],
     ['effects', optional(value['effects'], isEffects)],
     ['pause', optional(value['pause'], (v) => isFields(v) && typeof v['since'] === 'number')],
     ['drain', optional(value['drain'], (v) => isFields(v) && typeof v['until'] === 'number')],

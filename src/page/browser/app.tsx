@@ -7,6 +7,7 @@ import { type Feed, useFeed } from './feed.ts';
 import { iconOf, Mark } from './mark.tsx';
 import { Moves } from './moves.tsx';
 import { Picture } from './picture.tsx';
+import { Services } from './services.tsx';
 import { ago, utc } from './words.ts';
 
 interface Said {
@@ -28,10 +29,15 @@ const unknown = (word: string, sentence: string, problems: readonly Problem[] = 
 const saidOf = ({ last, silence }: Feed): Said => {
   if (silence !== undefined) {
     const because = 'The port forwarding has ended, or the agent is down. The page keeps asking.';
-    const remedy = 'systemctl status hostkeel on this host, or agent status on another member';
-    return unknown('No answer', `${silence} The present state of the cluster is not known here.`, [
-      { severity: 'unknown', because, remedy },
-    ]);
+    const alone = last?.data.overview.alone === true;
+    const remedy = alone
+      ? 'agent status on this host'
+      : 'systemctl status hostkeel on this host, or agent status on another member';
+    return unknown(
+      'No answer',
+      `${silence} The present state of the ${alone ? 'services' : 'cluster'} is not known here.`,
+      [{ severity: 'unknown', because, remedy }],
+    );
   }
   if (last === undefined) return unknown('Asking', 'Waiting for the first answer of the agent.');
   const { overview, headline } = last.data;
@@ -104,7 +110,7 @@ const Cluster = ({ data, silentMs }: { readonly data: PageData; readonly silentM
   const now = overview.at + (silentMs ?? 0);
   return (
     <>
-      {overview.members.length > 0 && (
+      {overview.members.length > 0 && !overview.alone && (
         <section class="members">
           <h2>
             {stale ? 'Members, as last seen' : 'Members'}
@@ -116,6 +122,12 @@ const Cluster = ({ data, silentMs }: { readonly data: PageData; readonly silentM
           <Picture members={overview.members} stale={stale} />
         </section>
       )}
+      {(overview.services?.length ?? 0) > 0 && <Services overview={overview} stale={stale} />}
+      {overview.remarks?.map((remark) => (
+        <p key={remark} class="doing">
+          {remark}
+        </p>
+      ))}
       {(overview.epoch !== undefined || moves.length > 0) && <Moves moves={moves} now={now} />}
     </>
   );

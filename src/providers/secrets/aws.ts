@@ -13,6 +13,7 @@ export interface AwsSecretsOptions {
   readonly secret: string;
   /** The keys that the configured services read. */
   readonly keys?: readonly string[] | undefined;
+  readonly mayBeEmpty?: boolean;
   readonly region: string | undefined;
   readonly aws: Aws;
   readonly clock: Clock;
@@ -37,7 +38,7 @@ const read = async (options: AwsSecretsOptions, ctx: CallContext): Promise<Secre
       `${source.where(action)}: the secret ${options.secret} came without a value or a version`,
       'give the secret a value with the stage AWSCURRENT',
     );
-  return parseBundle(text, options.secret, answer.VersionId, options.keys);
+  return parseBundle(text, options.secret, answer.VersionId, options.keys, options.mayBeEmpty);
 };
 
 export const createAwsSecrets = (options: AwsSecretsOptions): Secrets => ({

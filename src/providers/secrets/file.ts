@@ -11,13 +11,14 @@ const octal = (mode: number): string => `0${(mode & 0o7777).toString(8)}`;
 const codeOf = (error: unknown): string =>
   error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
 
-const openFile = async (path: string): Promise<FileHandle> => {
+const openFile = async (path: string, mayBeEmpty: boolean): Promise<FileHandle> => {
   try {
     // Without O_NONBLOCK a named pipe in its place would hang the agent.
     return await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   } catch (error) {
     const code = codeOf(error);
-    const what = `the credentials file ${path} cannot be read (${code})`;
+    const isAwaited = mayBeEmpty && code === 'ENOENT';
+    const what = `the credentials file ${path} ${isAwaited ? 'does not exist yet' : `cannot be read (${code})`}`;
     if (code === 'ENOENT')
       throw new ProviderError(
         'not-found',
@@ -35,6 +36,7 @@ const readChecked = async (
   file: FileHandle,
   path: string,
   keys: readonly string[],
+  mayBeEmpty: boolean,
 ): Promise<SecretBundle> => {
   const info = await file.stat({ bigint: true });
   const mode = Number(info.mode);
@@ -61,15 +63,19 @@ const readChecked = async (
     );
   // Not a hash of the content: the version is displayed, and a short password could be guessed from its hash.
   const version = `${info.ino.toString(36)}-${info.ctimeNs.toString(36)}`;
-  return parseBundle(await file.readFile('utf8'), path, version, keys);
+  return parseBundle(await file.readFile('utf8'), path, version, keys, mayBeEmpty);
 };
 
-export const createFileSecrets = (path: string, keys: readonly string[] = []): Secrets => ({
+export const createFileSecrets = (
+  path: string,
+  keys: readonly string[] = [],
+  mayBeEmpty = false,
+): Secrets => ({
   bundle: (ctx) =>
     bounded(ctx, path, async () => {
-      const file = await openFile(path);
+      const file = await openFile(path, mayBeEmpty);
       try {
-        return await readChecked(file, path, keys);
+        return await readChecked(file, path, keys, mayBeEmpty);
       } finally {
         await file.close();
       }

@@ -109,19 +109,20 @@ const twice = (ours: readonly string[], { path, first, again }: Duplicate): stri
   return `${isOurs ? `key "${path.join('.')}"` : 'a key'} stands twice: ${first} and ${again}`;
 };
 
-/** `keys`: those that the configured services read. */
+/** `keys`: those that the configured services read. `mayBeEmpty`: without a cluster each service names the key that it lacks. */
 export const parseBundle = (
   saved: string,
   name: string,
   version: string,
   keys: readonly string[] = [],
+  mayBeEmpty = false,
 ): SecretBundle => {
   const ours = [...new Set([...purposes, ...keys])];
   // Editors on Windows save a byte order mark.
   const text = saved.replace(/^\uFEFF/, '');
   const parsed = parseObject(text, name);
   const used = ours.filter((purpose) => Object.hasOwn(parsed, purpose));
-  if (used.length === 0) throw wrong(name, `has none of the keys ${ours.join(', ')}`);
+  if (used.length === 0 && !mayBeEmpty) throw wrong(name, `has none of the keys ${ours.join(', ')}`);
   const logins = used.map((purpose): readonly [string, Credential] => {
     const login = loginOf(purpose, parsed[purpose]);
     if (login === undefined) throw wrong(name, `has a key "${purpose}" that is ${unfit(parsed[purpose])}`);

@@ -47,7 +47,11 @@ const silent = (host: Host): Ailment => {
 /** Its listener answers, and its loop has not come round for longer than a failover takes. */
 export const isStuck = ({ ageMs = 0 }: PeerStatus): boolean => ageMs > staleAfterMs;
 
-const ofAgent = (host: Host, about: About | undefined, own: OwnDetails | undefined): readonly Ailment[] => {
+export const ofAgent = (
+  host: Host,
+  about: About | undefined,
+  own: OwnDetails | undefined,
+): readonly Ailment[] => {
   const found: Ailment[] = [];
   if (about?.failing === true)
     found.push(

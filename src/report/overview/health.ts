@@ -1,6 +1,6 @@
 /** The overview for programs: as an exit code, as a check's verdict, as metrics. Pure. */
 import type { Exit } from '../../model/errors.ts';
-import type { Overview } from '../../model/overview.ts';
+import type { Overview, OverviewService } from '../../model/overview.ts';
 import type { Outcome, Verdict } from '../../model/verdict.ts';
 import { outcomeCodes, type Sample } from '../metrics.ts';
 
@@ -44,7 +44,30 @@ const gauge = (name: string, help: string, value: number): Sample => ({
   values: [{ value }],
 });
 
+const serviceSamples = ({ services = [] }: Overview): readonly Sample[] => {
+  const each = (name: string, help: string, value: (service: OverviewService) => number): Sample => ({
+    name,
+    help,
+    type: 'gauge',
+    values: services.map((service) => ({ labels: { service: service.name }, value: value(service) })),
+  });
+  if (services.length === 0) return [];
+  return [
+    each(
+      'service_health',
+      'As agent status says it: 0 well, 1 degraded, 2 down, 3 unknown.',
+      ({ health }) => outcomeCodes[health],
+    ),
+    each(
+      'service_restarts',
+      'How often it ended and was started again, since the agent or a person started it.',
+      ({ restarts }) => restarts ?? 0,
+    ),
+  ];
+};
+
 export const overviewSamples = (overview: Overview): readonly Sample[] => [
+  ...serviceSamples(overview),
   gauge(
     'cluster_health',
     'As agent status says it: 0 healthy, 1 degraded, 2 down, 3 unknown.',

@@ -6,9 +6,11 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Outcome } from '../../model/verdict.ts';
 import { counted } from '../style.ts';
 import { type Ailment, ailmentsOf, quorumProblems, stateOf } from './ailments.ts';
-import { type Host, hostsOf, type Judged, type OverviewInput, partsOf } from './input.ts';
+import { judgeAlone, leftBehind } from './alone.ts';
+import { type Host, hostsOf, type Judged, type OverviewInput, partsOf, problemOf } from './input.ts';
 import { judgePulsar, pulsarProfiles } from './pulsar.ts';
 import { judgeReplicated } from './replicated.ts';
+import { type JudgedService, judgeServices } from './services.ts';
 
 const judge = (input: OverviewInput, hosts: readonly Host[]): Judged => {
   const profiles = Object.entries(input.profiles);
@@ -104,14 +106,63 @@ const outcomeOf = ({ serves }: Judged, problems: readonly Problem[]): Outcome =>
   return problems.every(({ severity }) => severity === 'unknown') ? 'unknown' : 'degraded';
 };
 
+/** The other hosts of a group are no part of it: nobody asks them. */
+const aloneOverview = (input: OverviewInput, host: Host, services: readonly JudgedService[]): Overview => {
+  const { facts, own } = input;
+  const { problems: left, ...remarks } = leftBehind(input);
+  const unread = Object.entries({ 'the group': facts.members, 'the secret': facts.secrets }).flatMap(
+    ([what, reading]): readonly Problem[] =>
+      reading.kind === 'unknown'
+        ? [
+            {
+              severity: 'degraded',
+              because: `${what} cannot be read: ${reading.because}`,
+              remedy: 'agent doctor',
+            },
+          ]
+        : [],
+  );
+  const { problems, ...judged } = judgeAlone(input, host, services, [...unread, ...left]);
+  const { id: instance, address } = host.member;
+  const [{ outcome: health }, checkedMs] = [judged, own.about?.checkedMs];
+  const self = {
+    instance,
+    name: host.name,
+    self: true,
+    parts: partsOf(host),
+    state: stateOf(host, health),
+    health,
+  };
+  return {
+    cluster: own.cluster,
+    alone: true,
+    ...judged,
+    at: facts.at.wall,
+    ...(checkedMs === undefined ? {} : { checkedMs }),
+    members: [{ ...self, ...(address === undefined ? {} : { address }) }],
+    services: services.map(({ row }) => row),
+    problems: worstFirst(problems),
+    ...remarks,
+  };
+};
+
 export const overviewOf = (input: OverviewInput): Overview => {
   const hosts = hostsOf(input);
+  const services = input.here === undefined ? [] : judgeServices({ ...input.here, ...input.details });
+  const self = hosts.find((host) => host.self);
+  if (input.here?.alone === true && self !== undefined) return aloneOverview(input, self, services);
+  const { problems: left, ...remarks } = leftBehind(input);
+  const local = [...services.flatMap(({ unseen }) => unseen), ...left].flatMap(
+    ({ severity, because, remedy }) =>
+      self === undefined ? [] : [problemOf(self, severity, because, remedy)],
+  );
   const names = Object.fromEntries(hosts.map(({ member, name }) => [member.id, name]));
   const judged = judge(input, hosts);
   const seen = hosts.map((host) => ({ host, ailments: newsOf(host, input, judged) }));
   const problems = worstFirst([
     ...seen.flatMap(({ ailments }) => ailments.map(({ note: _, waits: __, ...problem }) => problem)),
     ...judged.problems,
+    ...local,
     ...quorumProblems(hosts, input.details),
     ...surroundings(input, hosts),
   ]).map((problem) => ({
@@ -130,16 +181,26 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ...(epoch === undefined ? {} : { epoch }),
     ...(survives === undefined ? {} : { survives }),
     ...(moving && { moving }),
-    members: seen.map(({ host, ailments }) => rowOf(host, ailments, judged, names)),
+    members: seen.map(({ host, ailments }) =>
+      rowOf(host, ailments, { ...judged, problems: [...judged.problems, ...local] }, names),
+    ),
+    ...(services.length === 0 ? {} : { services: services.map(({ row }) => row) }),
     problems,
+    ...remarks,
   };
 };
 
 /** Before this agent has looked at anything. `failure`: why its first cycle did not end. */
-export const startingOverview = (cluster: string, at: number, failure: string | undefined): Overview => ({
+export const startingOverview = (
+  cluster: string,
+  at: number,
+  failure: string | undefined,
+  alone = false,
+): Overview => ({
   cluster,
+  ...(alone ? { alone } : {}),
   outcome: 'unknown',
-  sentence: "This host's agent has not seen the cluster yet.",
+  sentence: `This host's agent has not seen ${alone ? 'its services' : 'the cluster'} yet.`,
   at,
   members: [],
   problems:

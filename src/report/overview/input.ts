@@ -11,6 +11,7 @@ import type { PeerStatus } from '../../model/peer.ts';
 import type { StageResult } from '../../model/plan.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Verdict } from '../../model/verdict.ts';
+import type { ServicesInput } from './services.ts';
 
 /** What only this host knows of itself: peers are told no reasons. */
 export interface OwnDetails {
@@ -33,6 +34,8 @@ export interface OverviewInput {
   readonly profiles: { readonly [service: string]: string };
   /** What each peer told last, however long ago: a silent host keeps its name and its services. */
   readonly remembered: ReadonlyMap<string, PeerStatus>;
+  /** This host's services that need no cluster. `alone`: it has no others, and no peers. */
+  readonly here?: Omit<ServicesInput, 'stages' | 'verdicts'> & { readonly alone: boolean };
   /** For the loss of the primary. */
   readonly failover: Pick<DrillInput, 'errant' | 'settings'>;
 }

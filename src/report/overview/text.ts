@@ -1,8 +1,10 @@
 /** The overview for people: a table, one sentence, and what is wrong. Pure. */
 import { columns } from '../../lib/columns.ts';
+import { unnamedCluster } from '../../model/config.ts';
 import type { Overview, OverviewMember, Problem } from '../../model/overview.ts';
 import type { Outcome } from '../../model/verdict.ts';
 import type { Style } from '../style.ts';
+import { serviceColumns } from './service-table.ts';
 
 /** Hosts and servers write these texts: none of them may move a terminal's cursor, or begin a line of its own. */
 export const printable = (text: string): string => text.replaceAll(/\s*\p{Cc}[\s\p{Cc}]*/gu, ' ');
@@ -47,6 +49,19 @@ const tableLines = ({ members }: Overview, style: Style): readonly string[] => {
     : [...columns([used.map(([title]) => style.strong(title)), ...members.map(rowOf)]), ''];
 };
 
+const serviceLines = (overview: Overview, style: Style): readonly string[] => {
+  const used = serviceColumns(overview);
+  const rows = (overview.services ?? []).map((service) =>
+    used.map(([title, cell]) => {
+      const text = printable(cell(service));
+      return title === 'State' ? colourOf(service.health, style)(text) : text;
+    }),
+  );
+  return rows.length === 0
+    ? []
+    : [...columns([used.map(([title]) => style.strong(title.toUpperCase())), ...rows]), ''];
+};
+
 /** A reason may have statements to run on lines of their own. These stay below its first. */
 const paragraph = (head: string, text: string): readonly string[] =>
   text.split('\n').map((line, i) => `${i === 0 ? head : '     '}${printable(line)}`);
@@ -57,10 +72,12 @@ const problemLines = ({ severity, because, remedy }: Problem, style: Style): rea
 ];
 
 export const overviewLines = (overview: Overview, style: Style): readonly string[] => {
-  const { cluster, outcome, sentence, problems, doing } = overview;
+  const { cluster, alone, outcome, sentence, problems, doing } = overview;
+  const subject = alone && cluster === unnamedCluster ? 'This host' : printable(cluster);
   return [
-    ...tableLines(overview, style),
-    `${colourOf(outcome, style)(`${printable(cluster)} is ${headline(overview)}.`)} ${printable(sentence)}`,
+    ...(alone ? [] : tableLines(overview, style)),
+    ...serviceLines(overview, style),
+    `${colourOf(outcome, style)(`${subject} is ${headline(overview)}.`)} ${printable(sentence)}`,
     ...(doing === undefined ? [] : [`this host is working: ${printable(doing)}`]),
     ...(problems.length === 0 ? [] : ['', ...problems.flatMap((problem) => problemLines(problem, style))]),
   ];

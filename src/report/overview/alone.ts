@@ -1,0 +1,69 @@
+/** The overview of a host whose services need no other host. Pure. */
+import { isDataOnly, type ServiceRecords } from '../../model/footprint.ts';
+import type { Overview, OverviewService, Problem } from '../../model/overview.ts';
+import type { Outcome } from '../../model/verdict.ts';
+import { counted } from '../style.ts';
+import { ofAgent } from './ailments.ts';
+import type { Host, OverviewInput } from './input.ts';
+import type { JudgedService } from './services.ts';
+
+/** What this host has of services that have left the configuration. */
+export const leftBehind = ({ facts, profiles, here }: OverviewInput) => {
+  const records: ServiceRecords = here?.foreground === true ? {} : (facts.state.services ?? {});
+  const left = Object.entries(records).filter(([name]) => !Object.hasOwn(profiles, name));
+  const withData = (name: string): string => `agent remove ${name} --data`;
+  const problems = left
+    .filter(([, record]) => !isDataOnly(record))
+    .map(
+      ([name, { erasing }]): Problem => ({
+        severity: 'degraded',
+        because: erasing
+          ? `the removal of the data of ${name} was interrupted`
+          : `${name} is no longer configured, and is still on this host`,
+        remedy: erasing ? withData(name) : `agent remove ${name}`,
+      }),
+    );
+  const remarks = left
+    .filter(([, record]) => isDataOnly(record))
+    .map(([name, { data }]) => {
+      const where = data.map(({ path }) => path).join(', ');
+      return `${name} was removed, and its data is kept in ${where} (${withData(name)})`;
+    });
+  return { problems, ...(remarks.length === 0 ? {} : { remarks }) };
+};
+
+const isServing = ({ state }: OverviewService): boolean => ['running', 'ready', 'finished'].includes(state);
+
+const sentenceOf = (rows: readonly OverviewService[]): string => {
+  const up = rows.filter(isServing).length;
+  if (rows.length === 0) return 'No service is configured.';
+  if (rows.length === 1) return `Its service is ${up === 1 ? 'up' : 'not up'}.`;
+  const all = counted(rows.length, 'service');
+  return up === rows.length ? `All ${all} are up.` : `${up} of ${all} ${up === 1 ? 'is' : 'are'} up.`;
+};
+
+const outcomeOf = (rows: readonly OverviewService[], problems: readonly Problem[]): Outcome => {
+  const all = [...rows.map(({ health }) => health), ...problems.map(({ severity }) => severity)];
+  if (rows.some(({ health }) => health === 'fail') && !rows.some(isServing)) return 'fail';
+  if (all.includes('fail') || all.includes('degraded')) return 'degraded';
+  return all.includes('unknown') ? 'unknown' : 'pass';
+};
+
+/** `around`: what is wrong besides the agent and its services. */
+export const judgeAlone = (
+  { details }: OverviewInput,
+  host: Host,
+  services: readonly JudgedService[],
+  around: readonly Problem[],
+): Pick<Overview, 'outcome' | 'sentence' | 'problems'> => {
+  const agent = ofAgent(host, host.status?.about, details).map(
+    ({ severity, because, remedy }): Problem => ({
+      severity,
+      because: because.replace(`${host.name}: its`, 'the'),
+      remedy,
+    }),
+  );
+  const rows = services.map(({ row }) => row);
+  const problems = [...agent, ...services.flatMap((service) => service.problems), ...around];
+  return { outcome: outcomeOf(rows, problems), sentence: sentenceOf(rows), problems };
+};
