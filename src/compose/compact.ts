@@ -47,6 +47,7 @@ const asOperator = (error: unknown): never => {
 export const openCompaction = async (options: CompactOptions): Promise<Compaction> => {
   const { env, signal } = options;
   const { config, references } = await loadConfig(options.config, profiles);
+  if (config.roles.provider === 'none') throw withoutCluster('compact');
   if (config.roles.provider !== 'ssm')
     throw new OperatorError(
       'usage',

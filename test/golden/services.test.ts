@@ -1,0 +1,18 @@
+import { describe, expect, it } from 'vitest';
+import { exitCodes } from '../../src/model/errors.ts';
+import { metricsText } from '../../src/report/metrics.ts';
+import { overviewExit, overviewSamples } from '../../src/report/overview/health.ts';
+import { glanceText } from '../../src/report/status-text.ts';
+import { plain } from '../../src/report/style.ts';
+import { serviceOverviews } from '../support/overview/services.ts';
+import { expectGolden } from './golden.ts';
+
+describe('status of services, its exit code and the metrics are those of the golden files:', () => {
+  it.each(serviceOverviews())('%s', (name, overview) => {
+    const report = { schema: 'hostkeel/overview/1', ...overview, page: 'http://127.0.0.1:8700/' } as const;
+    const metrics = metricsText(overviewSamples(overview)).replaceAll(/^#.*\n/gm, '');
+    const text = `${glanceText(report, undefined, plain)}\n${metrics}`;
+    expectGolden(`states/services-${name}`, exitCodes[overviewExit(overview)].code, 'txt', text);
+    expect(overview.outcome === 'pass').toBe(['healthy', 'data-kept'].includes(name));
+  });
+});
