@@ -2,7 +2,7 @@
 import { loadConfig } from '../config/load.ts';
 import { systemClock } from '../host/clock/system.ts';
 import type { ClusterConfig } from '../model/config.ts';
-import { OperatorError, ProviderError } from '../model/errors.ts';
+import { OperatorError, ProviderError, withoutCluster } from '../model/errors.ts';
 import { type AwsSource, createAws } from '../providers/aws/client.ts';
 import type { Environment } from '../providers/aws/endpoint.ts';
 import { usersInAws } from '../providers/cloud/aws-asg/users.ts';

@@ -74,9 +74,6 @@ const isClosed = (value: unknown): boolean =>
   Array.isArray(value['epochs']) &&
   value['epochs'].every((epoch) => typeof epoch === 'number');
 
-const isTexts = (value: unknown): boolean =>
-  Array.isArray(value) && value.every((one) => typeof one === 'string');
-
 const isService = (value: unknown): boolean =>
   isFields(value) &&
   ['dependsOn', 'units', 'files', 'folders', 'found'].every((key) => isTexts(value[key])) &&

@@ -1,12 +1,40 @@
 /** Which configurations may leave out `cluster`, `secrets` and `roles`. Validation, the schema and `config show` agree. */
-import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { configJsonSchema } from '../../../src/config/json-schema.ts';
+import { isObject } from '../../../src/config/merge.ts';
 import { shownConfig, shownConfigText } from '../../../src/config/show.ts';
 import { loadText, problemsOf, withPlain } from './plain.ts';
 
-const bySchema = new Ajv2020({ strict: false }).compile(configJsonSchema(withPlain));
+/** The keywords of JSON Schema that say which sections are needed. */
+interface Rule {
+  readonly required?: readonly string[];
+  readonly properties?: { readonly [key: string]: Rule };
+  readonly additionalProperties?: Rule | false;
+  readonly propertyNames?: Rule;
+  readonly const?: unknown;
+  readonly enum?: readonly unknown[];
+  readonly not?: Rule;
+  readonly anyOf?: readonly Rule[];
+  readonly allOf?: readonly Rule[];
+}
+
+const holds = (rule: Rule | false, value: unknown): boolean =>
+  rule !== false &&
+  (rule.required ?? []).every((key) => isObject(value) && key in value) &&
+  Object.entries(isObject(value) ? value : {}).every(
+    ([key, inner]) =>
+      holds(rule.properties?.[key] ?? rule.additionalProperties ?? {}, inner) &&
+      holds(rule.propertyNames ?? {}, key),
+  ) &&
+  (rule.const === undefined || rule.const === value) &&
+  (rule.enum?.includes(value) ?? true) &&
+  !(rule.not && holds(rule.not, value)) &&
+  (rule.anyOf?.some((one) => holds(one, value)) ?? true) &&
+  (rule.allOf ?? []).every((one) => holds(one, value));
+
+const schema = configJsonSchema(withPlain) as Rule;
+const bySchema = (value: unknown): boolean => holds(schema, value);
 
 const web = 'services: { web: { profile: plain } }\n';
 const both = 'services: { web: { profile: plain }, db: { profile: mysql } }\n';

@@ -10,9 +10,9 @@ const service = (index: number, ...path: readonly string[]) =>
   at('properties', 'services', 'additionalProperties', 'anyOf', index, ...path);
 
 describe('the JSON Schema', () => {
-  it('says what must be there', () => {
-    expect(schema['required']).toEqual(['cluster', 'secrets', 'roles']);
-    expect(at('properties', 'cluster', 'required')).toEqual(['name', 'provider']);
+  it('says what must be there for a cluster', () => {
+    expect(JSON.stringify(schema['allOf'])).toContain('"required":["cluster","secrets","roles"]');
+    expect(JSON.stringify(schema['allOf'])).toContain('"required":["name","provider"]');
   });
 
   it('has the defaults as people write them', () => {
