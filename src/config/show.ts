@@ -18,6 +18,7 @@ export interface ShownConfig {
 const withoutCluster = ({ cluster: _, ...rest }: JsonObject, { raw, config }: LoadedConfig): JsonObject => ({
   cluster: { name: config.cluster.name, ...(isObject(raw['cluster']) ? raw['cluster'] : {}) },
   ...rest,
+  services: rest['services'] ?? {},
 });
 
 /** In the files' own notation: durations as written, references unresolved. */
