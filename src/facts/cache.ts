@@ -2,6 +2,7 @@
 import type { Clock } from '../host/clock/port.ts';
 import { messageOf } from '../lib/message.ts';
 import type { CallContext } from '../model/call.ts';
+import { ProviderError } from '../model/errors.ts';
 import { type Known, known, type Reading, unknown } from '../model/reading.ts';
 
 export class Cached<T> {
@@ -36,7 +37,8 @@ export class Cached<T> {
       this.#stale = false;
       return this.#good;
     } catch (error) {
-      return unknown(messageOf(error), this.#good);
+      const isInvalid = error instanceof ProviderError && error.fault === 'invalid';
+      return { ...unknown(messageOf(error), this.#good), ...(isInvalid && { invalid: true }) };
     }
   }
 }

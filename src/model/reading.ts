@@ -13,6 +13,8 @@ export interface Unknown<T> {
   readonly because: string;
   /** The service answered, but refused this login. */
   readonly denied?: true;
+  /** The source answered with something that cannot be used, so waiting does not help. */
+  readonly invalid?: true;
   readonly lastGood?: Known<T>;
 }
 

@@ -1,6 +1,6 @@
 /** A secret value that prints as its name. Only `host/reveal.ts` may reveal it, which the architecture test enforces. */
 
-import { createHmac } from 'node:crypto';
+import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 
 const values = new WeakMap<Secret, string>();
 const inspect = Symbol.for('nodejs.util.inspect.custom');
@@ -68,6 +68,26 @@ export const deriveSecret = (secret: Secret, purpose: string): Secret =>
  */
 export const secretTag = (secret: Secret): string =>
   createHmac('sha256', secret.name).update(openSecret(secret)).digest('hex').slice(0, 6);
+
+/** RFC 4013 maps these to a space, and these to nothing. */
+const spaces = /[\u00a0\u1680\u2000-\u200b\u202f\u205f\u3000]/g;
+const ignored = /\u034f|[\u180b-\u180d]|[\ufe00-\ufe0f]|\u200c|\u200d|[\u00ad\u1806\u2060\ufeff]/g;
+
+/**
+ * What PostgreSQL stores of a password for SCRAM-SHA-256 (RFC 5803). Its clients normalize a password, unless it has a
+ * character that RFC 4013 forbids. Where that makes a difference there are two verifiers, and a login shows which one holds.
+ */
+export const scramVerifiers = (secret: Secret, salt: Buffer): readonly Secret[] => {
+  const raw = openSecret(secret).toWellFormed();
+  const prepared = raw.replaceAll(spaces, ' ').replaceAll(ignored, '').normalize('NFKC');
+  return [...new Set([prepared, raw])].map((password) => {
+    const salted = pbkdf2Sync(password, salt, 4096, 32, 'sha256');
+    const key = (purpose: string): Buffer => createHmac('sha256', salted).update(purpose).digest();
+    const stored = createHash('sha256').update(key('Client Key')).digest('base64');
+    const verifier = `SCRAM-SHA-256$4096:${salt.toString('base64')}$${stored}:${key('Server Key').toString('base64')}`;
+    return new Secret(`verifier of ${secret.name}`, secret.version, verifier);
+  });
+};
 
 /** Tests the value for a form that its reader would misunderstand. Only the answer is revealed. */
 export const secretMatches = (secret: Secret, form: RegExp): boolean => form.test(openSecret(secret));

@@ -5,12 +5,14 @@ import { brokerProfile } from './broker/index.ts';
 import { describedProfile } from './described/index.ts';
 import { mysqlProfile } from './mysql/index.ts';
 import { orchestratorProfile } from './orchestrator/index.ts';
+import { postgresqlProfile } from './postgresql/index.ts';
 import { pulsarClientProfile } from './pulsar-client/index.ts';
 import { zookeeperProfile } from './zookeeper/index.ts';
 
 export const profiles: readonly AnyProfile[] = [
   binder(mysqlProfile),
   binder(orchestratorProfile),
+  binder(postgresqlProfile),
   binder(zookeeperProfile),
   binder(bookkeeperProfile),
   binder(brokerProfile),

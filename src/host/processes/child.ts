@@ -1,6 +1,8 @@
 /** Runs one child process to its end, with bounded output. To stop it, its process group gets TERM and then KILL. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { OperatorError } from '../../model/errors.ts';
+import type { Text } from '../../model/secret.ts';
+import { reveal } from '../reveal.ts';
 import type { RunResult } from './port.ts';
 
 /** Bytes kept of each stream; what comes after is read and dropped, so that the child never blocks. */
@@ -18,6 +20,8 @@ export const baseEnvironment = {
 
 export interface ChildOptions {
   readonly env?: { readonly [key: string]: string };
+  /** Variables that may hold secrets. */
+  readonly environment?: { readonly [key: string]: Text };
   readonly input?: string;
   /** ms from now. */
   readonly deadlineMs: number;
@@ -115,8 +119,9 @@ export const awaitChild = async (
 export const runChild = async (argv: readonly string[], options: ChildOptions): Promise<RunResult> => {
   options.signal.throwIfAborted();
   const [command = '', ...rest] = argv;
+  const secrets = Object.entries(options.environment ?? {}).map(([name, text]) => [name, reveal(text)]);
   const child = spawn(command, rest, {
-    env: { ...baseEnvironment, ...options.env },
+    env: { ...baseEnvironment, ...options.env, ...Object.fromEntries(secrets) },
     stdio: [options.input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
     // Its own process group: TERM reaches its children too, and a Ctrl-C at the agent does not reach it first.
     detached: true,

@@ -15,7 +15,12 @@ export interface RunResult {
 export interface Processes {
   run(
     argv: readonly string[],
-    options: { env?: { readonly [key: string]: string }; input?: string },
+    options: {
+      env?: { readonly [key: string]: string };
+      /** Variables that may hold secrets. */
+      environment?: { readonly [key: string]: Text };
+      input?: string;
+    },
     ctx: CallContext,
   ): Promise<RunResult>;
   /** Runs in a transient unit with its own sandbox, outside the agent's (systemd-run --wait --pipe --collect). */

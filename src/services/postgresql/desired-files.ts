@@ -1,0 +1,144 @@
+/** The settings files of a PostgreSQL service: changed options applied, and people's edits kept or undone. Pure. */
+import { createHash } from 'node:crypto';
+import type { Facts } from '../../model/facts.ts';
+import type { UnitState } from '../../model/units.ts';
+import type { FileWant, Want } from '../../model/want.ts';
+import { note } from '../common/desired-steps.ts';
+import {
+  changedSettings,
+  describeEdits,
+  editsIn,
+  type FileKey,
+  fileNames,
+  mergeRules,
+  mergeSettings,
+  parseWritten,
+  type Texts,
+  type Written,
+  wholeFile,
+  withoutSettings,
+} from './edits.ts';
+import { type Disk, textsOf } from './observed.ts';
+import type { Input } from './options.ts';
+import { type Binaries, placesOf } from './places.ts';
+import { asked, type Lines, needsRestart } from './settings.ts';
+
+export const hashOf = (value: unknown): string =>
+  createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
+
+const nothing: Written = { settings: {}, hba: [], ident: [], corrections: 0, restarts: 0 };
+
+const wholeTexts = ({ settings, hba, ident }: Lines): Texts => ({
+  settings: wholeFile(Object.values(settings)),
+  hba: wholeFile(hba),
+  ident: wholeFile(ident),
+});
+
+const merged = (input: Input, texts: Texts, before: Lines, now: Lines): Texts => {
+  const whole = wholeTexts(now);
+  const forced = changedSettings(before.settings, now.settings).filter((name) =>
+    Object.hasOwn(asked(input), name),
+  );
+  const { settings, hba, ident, auto } = texts;
+  return {
+    settings:
+      settings === undefined
+        ? whole.settings
+        : mergeSettings(settings, before.settings, now.settings, forced),
+    hba: hba === undefined ? whole.hba : mergeRules(hba, before.hba, now.hba),
+    ident: ident === undefined ? whole.ident : mergeRules(ident, before.ident, now.ident),
+    auto: auto && withoutSettings(auto, forced),
+  };
+};
+
+/** The texts that the files should have, and the record of them. */
+const settled = (input: Input, disk: Disk, now: Lines, unit: UnitState | undefined): [Texts, Written] => {
+  const texts = textsOf(disk);
+  const before = parseWritten(texts.record) ?? nothing;
+  const kept = merged(input, texts, before, now);
+  const edits = editsIn(kept, now);
+  const { corrections, restarts } = before;
+  if (input.options.drift !== 'correct' || describeEdits(edits) === '')
+    return [kept, { ...now, corrections, restarts }];
+  // The files do not tell whether the server has started with such an edit, so that is assumed.
+  const isCold = unit?.active === 'active' && [...edits.settings, ...edits.auto].some(needsRestart);
+  return [
+    { ...wholeTexts(now), auto: kept.auto && withoutSettings(kept.auto, edits.auto) },
+    { ...now, corrections: corrections + 1, restarts: restarts + (isCold ? 1 : 0) },
+  ];
+};
+
+const settingsFiles = (input: Input, texts: Texts, disk?: Disk): readonly FileWant[] =>
+  (Object.keys(fileNames) as FileKey[]).flatMap((key) => {
+    const { data, own } = placesOf(input);
+    const [text, found] = [texts[key], disk?.files[key]];
+    // The server writes postgresql.auto.conf too, so the agent touches it only to take a line out.
+    if (text === undefined || (key === 'auto' && text === found?.text)) return [];
+    // A link, or a file that is no text, is a person's doing.
+    if (found !== undefined && found.type !== 'absent' && found.text === undefined) return [];
+    const { mode = 0o600, owner = own.owner, group = own.group } = found ?? {};
+    const path = `${data}/${fileNames[key]}`;
+    return [{ kind: 'file', path, mode, owner, group, content: [text], because: "the server's settings" }];
+  });
+
+/** `reads` has the same paths as `files`, but as content only what takes a restart to change. */
+export const filesOf = (
+  input: Input,
+  disk: Disk,
+  now: Lines,
+  unit: UnitState | undefined,
+): { readonly files: readonly FileWant[]; readonly reads: readonly FileWant[] } => {
+  const [texts, written] = settled(input, disk, now, unit);
+  const files = settingsFiles(input, { ...texts, record: `${JSON.stringify(written, null, 2)}\n` }, disk);
+  const cold = Object.entries(now.settings).filter(([name]) => needsRestart(name));
+  const content = [hashOf([cold.map(([, line]) => line).sort(), written.restarts])];
+  const reads = settingsFiles(input, { ...wholeTexts(now), record: '' }).map((file) => ({
+    ...file,
+    content,
+  }));
+  return { files, reads };
+};
+
+/** The settings of the options, without people's edits. */
+export const candidateFile = (input: Input, { settings }: Lines): FileWant => ({
+  kind: 'file',
+  path: `${placesOf(input).settings}/checked.conf`,
+  mode: 0o600,
+  ...placesOf(input).own,
+  content: [
+    `# A copy for checking. The server reads ${placesOf(input).data}/${fileNames.settings}.\n`,
+    Object.values(settings).join('\n'),
+    '\n',
+  ],
+  lasting: true,
+  because: 'PostgreSQL checks new settings before they are used',
+});
+
+/**
+ * Has the server's program read new settings before they reach its file; empty once it has accepted them. A running server
+ * would only log a bad line, and then fail at its next start.
+ */
+export const checkWants = (
+  input: Input,
+  stage: string,
+  { state }: Facts,
+  { bin, major }: Binaries,
+  lines: Lines,
+): readonly Want[] => {
+  const key = `${input.service}.accepted`;
+  const hash = hashOf([major, lines.settings]);
+  if (state.notes[key]?.hash === hash) return [];
+  const { settings: folder, as } = placesOf(input);
+  const file = candidateFile(input, lines);
+  const { path, because } = file;
+  const argv = [`${bin}/postgres`, '-D', folder, `--config-file=${path}`, '-C', 'port'];
+  const id = `${stage}/command.run/settings`;
+  return [
+    file,
+    {
+      kind: 'do',
+      step: { id, kind: 'command.run', argv, ...as, directory: '/', timeoutMs: 30_000, because },
+    },
+    { kind: 'do', step: note(stage, { [key]: { hash } }, 'PostgreSQL accepts these settings') },
+  ];
+};

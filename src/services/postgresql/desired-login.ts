@@ -1,0 +1,136 @@
+/** Makes the application's user and database, keeps the password as the secret has it, and waits for a real login. Pure. */
+import type { Facts } from '../../model/facts.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { type Secret, scramVerifiers, secretTag, type Text, withDoubts } from '../../model/secret.ts';
+import type { DoWant, RefuseWant, WaitWant, Want } from '../../model/want.ts';
+import { note } from '../common/desired-steps.ts';
+import { refuse, waitFor } from '../common/wants.ts';
+import { uniqueOf } from './desired-data.ts';
+import { type Login, loginOf, loginProblem } from './login.ts';
+import type { DataMarker, LoginAnswer } from './observed.ts';
+import { type Input, secretKeyOf, superuser } from './options.ts';
+import { type Binaries, placesOf } from './places.ts';
+
+/** ms before a password is set again that the server still refuses. */
+const againMs = 10_000;
+
+/** A step that runs SQL as the superuser, over the socket. */
+export const sqlWant = (
+  input: Input,
+  { bin }: Binaries,
+  subject: string,
+  sql: Text,
+  because: string,
+): DoWant => {
+  const { socket, port, as } = placesOf(input);
+  const target = [`--host=${socket}`, `--port=${port}`, `--username=${superuser}`, '--dbname=postgres'];
+  return {
+    kind: 'do',
+    step: {
+      id: `${input.service}/command.run/${subject}`,
+      kind: 'command.run',
+      // A terse error does not quote the statement.
+      argv: [`${bin}/psql`, '-Xwq', ...target, '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'],
+      ...as,
+      env: { PGCLIENTENCODING: 'UTF8', PGCONNECT_TIMEOUT: '5' },
+      input: sql,
+      directory: '/',
+      timeoutMs: 120_000,
+      because,
+    },
+  };
+};
+
+const literal = (text: string): string => `E'${text.replaceAll(/['\\]/g, '$&$&')}'`;
+const identifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
+/**
+ * The server gets only the password's verifier, and logs not even that. A user that is new to an existing database becomes a
+ * member of its owner, and so has the tables.
+ */
+const statements = ({ user, database }: Login, verifier: Secret, mayCreate: boolean): Text => [
+  `SET log_statement = none; SET log_min_error_statement = panic; SET log_min_duration_statement = -1;
+SET log_min_duration_sample = -1; SET log_transaction_sample_rate = 0; SET default_transaction_read_only = off;
+SELECT NOT EXISTS (SELECT FROM pg_roles WHERE rolname = ${literal(user)}) AS is_new \\gset
+BEGIN;
+\\if :is_new
+CREATE ROLE ${identifier(user)} LOGIN;
+SELECT format('GRANT %I TO %I', rolname, ${literal(user)}) FROM pg_database JOIN pg_roles ON pg_roles.oid = datdba
+  WHERE datname = ${literal(database)} AND NOT rolsuper \\gexec
+\\endif
+ALTER ROLE ${identifier(user)} PASSWORD '`,
+  verifier,
+  `';
+COMMIT;
+SELECT format('CREATE DATABASE %I OWNER %I', ${literal(database)}, ${literal(user)})
+  WHERE ${mayCreate} AND NOT EXISTS (SELECT FROM pg_database WHERE datname = ${literal(database)}) \\gexec
+`,
+];
+
+/** Why there is no login to set up. */
+export const secretTrouble = (
+  input: Input,
+  { secrets }: Pick<Facts, 'secrets'>,
+): WaitWant | RefuseWant | undefined => {
+  const key = secretKeyOf(input);
+  const bundle = lastKnown(secrets)?.value;
+  const wrong = (because: string, remedy: string) => ({
+    ...refuse(because, remedy),
+    exit: 'config' as const,
+  });
+  const give = `give it the key "${key}" with the password of the database's user`;
+  if (bundle === undefined && secrets.kind === 'unknown') {
+    return secrets.invalid === true
+      ? wrong(secrets.because, `correct the secret, and ${give}`)
+      : waitFor('barrier', 'the secret can be read', ['the secret'], secrets.because);
+  }
+  const login = loginOf(input, bundle);
+  if (login === undefined)
+    return wrong(`secret ${bundle?.name} has no key "${key}"`, withDoubts(give, bundle ?? {}));
+  const problem = loginProblem(login);
+  if (problem === undefined) return undefined;
+  return wrong(`key "${key}" in secret ${bundle?.name} cannot be used: ${problem}`, 'correct the secret');
+};
+
+interface Running {
+  readonly binaries: Binaries;
+  readonly marker: DataMarker;
+  readonly login: Login;
+  readonly answer: LoginAnswer;
+}
+
+/** For a server that takes connections. Empty once the application's login works. */
+export const loginWants = (
+  input: Input,
+  facts: Facts,
+  { binaries, marker, login, answer }: Running,
+): readonly Want[] => {
+  const { service } = input;
+  const { user, database, password } = login;
+  const { unit, socket, port } = placesOf(input);
+  const key = `${service}.login`;
+  const last = facts.state.notes[key];
+  const hadDatabase = last?.data === marker.id && last.database === database;
+  const isSet = hadDatabase && last.user === user && last.tag === secretTag(password);
+  if (isSet && answer.kind === 'ok') return [];
+  const until = `${user} can log in to ${database}`;
+  if (isSet && answer.kind === 'database') {
+    const create = `CREATE DATABASE ${identifier(database)} OWNER ${identifier(user)}`;
+    const remedy = `restore a backup; for an empty one, run in psql -h ${socket} -p ${port} -U ${superuser}: ${create}`;
+    return [refuse(`the database ${database} was there, and is gone`, remedy)];
+  }
+  const waiting = [waitFor('local', until, [unit], answer.said)];
+  if (isSet && answer.kind !== 'password') return waiting;
+  const verifiers = scramVerifiers(password, uniqueOf(facts, key));
+  const form = isSet ? (Number(last.form) + 1) % verifiers.length : 0;
+  const verifier = verifiers[form];
+  if (verifier === undefined || (isSet && form === 0 && Math.abs(facts.at.wall - Number(last.at)) < againMs))
+    return waiting;
+  const because = `${user} gets the password of the secret${hadDatabase ? '' : `, and the database ${database}`}`;
+  const set = { data: marker.id, database, user, tag: secretTag(password), form, at: facts.at.wall };
+  return [
+    sqlWant(input, binaries, 'login', statements(login, verifier, !hadDatabase), because),
+    { kind: 'do', step: note(service, { [key]: set }, 'the login is set up') },
+    waitFor('local', until, [unit], 'it is tried again'),
+  ];
+};

@@ -1,0 +1,171 @@
+/** The stages of a PostgreSQL service: programs, data, settings, the running server, and the application's login. Pure. */
+import type { Facts } from '../../model/facts.ts';
+import { defaultRestart, type Program } from '../../model/program.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { DesiredStage, Want } from '../../model/want.ts';
+import { programWants } from '../common/desired-program.ts';
+import { ownStage, sideStage } from '../common/desired-stage.ts';
+import { note } from '../common/desired-steps.ts';
+import { ownerOf } from '../common/places.ts';
+import { refuse, waitFor } from '../common/wants.ts';
+import { createWants, dataTurn, folderWant, versionRefusal, witnessFile } from './desired-data.ts';
+import { checkWants, filesOf, hashOf } from './desired-files.ts';
+import { loginWants, secretTrouble, sqlWant } from './desired-login.ts';
+import { noClusterPath, softwareWants } from './desired-software.ts';
+import { changedSettings, parseWritten } from './edits.ts';
+import { loginOf } from './login.ts';
+import type { DataMarker, Disk, Observed } from './observed.ts';
+import type { Input } from './options.ts';
+import { account, type Binaries, placesOf } from './places.ts';
+import { type Lines, linesOf } from './settings.ts';
+
+/** Port and socket are arguments, so that no edit takes the server out of the agent's reach. SIGINT is its fast shutdown. */
+export const programOf = (input: Input, bin: string): Program => {
+  const { data, port, socket, as } = placesOf(input);
+  return {
+    description: `PostgreSQL of ${input.service}`,
+    argv: [`${bin}/postgres`, '-D', data, '-p', String(port), '-k', socket],
+    environment: {},
+    directory: '/',
+    ...as,
+    restart: defaultRestart,
+    stop: { signal: 'SIGINT', timeoutMs: 90_000 },
+    after: input.config.services[input.service]?.dependsOn ?? [],
+  };
+};
+
+/** All that is known once the programs are there and the data is the service's own. */
+interface Own {
+  readonly input: Input;
+  readonly facts: Facts;
+  readonly observed: Observed;
+  readonly disk: Disk;
+  readonly binaries: Binaries;
+  readonly marker: DataMarker;
+}
+
+const groundWants = (input: Input, { hasSocketFolder }: Disk): readonly Want[] => {
+  const { service, config } = input;
+  const { settings, socket, folder, own, as } = placesOf(input);
+  const asRoot: readonly Want[] = [
+    { kind: 'absent', path: noClusterPath(service), because: 'the installation is over' },
+    { kind: 'user', name: account, home: folder, because: 'the server runs as it' },
+  ];
+  const sockets: Want = {
+    kind: 'directory',
+    path: socket,
+    mode: 0o755,
+    ...own,
+    because: 'it holds the socket',
+  };
+  return [
+    ...(as.user === undefined ? [] : asRoot),
+    {
+      kind: 'directory',
+      path: settings,
+      mode: 0o755,
+      ...ownerOf('root', config),
+      because: "it holds the agent's files",
+    },
+    ...(hasSocketFolder || socket === folder ? [] : [sockets]),
+  ];
+};
+
+/** Follows the record on disk, so that a reload is not lost when the agent ends between the two. */
+const reloadWants = ({ input, facts, disk, binaries }: Own): readonly Want[] => {
+  const key = `${input.service}.reloaded`;
+  const hash = hashOf(disk.files.record.text ?? '');
+  if (facts.state.notes[key]?.hash === hash) return [];
+  return [
+    sqlWant(input, binaries, 'reload', ['SELECT pg_reload_conf();\n'], 'the server reloads its settings'),
+    { kind: 'do', step: note(input.service, { [key]: { hash } }, 'the server has these settings') },
+  ];
+};
+
+const readyWants = (own: Own): readonly Want[] => {
+  const { input, facts, observed, disk, binaries, marker } = own;
+  const starts = (because: string) => [
+    waitFor('local', 'PostgreSQL takes connections', [placesOf(input).unit], because),
+  ];
+  if (lastKnown(observed.unit)?.value.active !== 'active' || disk.server?.isReady !== true)
+    return starts('it has not finished its start');
+  if (disk.data.includes('recovery.signal')) return starts('it replays its log after a restore');
+  const trouble = secretTrouble(input, facts);
+  if (trouble !== undefined) return [trouble];
+  const login = loginOf(input, lastKnown(facts.secrets)?.value);
+  const answer = observed.login;
+  if (login === undefined || answer === undefined) return starts('it listens on another port');
+  if (answer.kind === 'silent') return starts(answer.said);
+  return [...reloadWants(own), ...loginWants(input, facts, { binaries, marker, login, answer })];
+};
+
+const serverWants = (own: Own, lines: Lines): readonly Want[] => {
+  const { input, facts, observed, disk, binaries } = own;
+  const { state } = facts;
+  const unit = lastKnown(observed.unit)?.value;
+  const { files, reads } = filesOf(input, disk, lines, unit);
+  const running = programWants(input, { program: programOf(input, binaries.bin), reads, unit, state });
+  // What was observed says nothing of a server that is about to restart, and its dependents must wait for it.
+  const restarts =
+    state.rejected?.[input.service] === undefined &&
+    running.some((want) => want.kind === 'unit' && want.cold !== state.loaded[want.name]?.cold);
+  const again = waitFor('local', 'PostgreSQL takes connections', [placesOf(input).unit], 'it is started');
+  return [...files, ...running, ...(restarts ? [again] : readyWants(own))];
+};
+
+const portWants = (input: Input, { isPortTaken }: Observed): readonly Want[] => {
+  const { port } = input.options;
+  const remedy = `set the option port, or stop that program (ss -lntp 'sport = ${port}'; Debian's clusters: pg_lsclusters)`;
+  return isPortTaken ? [refuse(`another program listens on port ${port}`, remedy)] : [];
+};
+
+/** New settings are checked in a stage of their own. While PostgreSQL refuses them, the server runs with the previous ones. */
+const ownStages = (own: Own): readonly DesiredStage[] => {
+  const { input, facts, observed, disk, binaries } = own;
+  const { service } = input;
+  const first = [...groundWants(input, disk), witnessFile(input), ...portWants(input, observed)];
+  const lines = linesOf(input, facts.host);
+  const before = parseWritten(disk.files.record.text)?.settings;
+  const name = before === undefined ? service : `${service}/options`;
+  const isNew = before === undefined || changedSettings(before, lines.settings).length > 0;
+  const check = isNew ? checkWants(input, name, facts, binaries, lines) : [];
+  if (before === undefined || check.length === 0)
+    return [ownStage(input, [], [...first, ...check, ...serverWants(own, lines)])];
+  const canWait =
+    lastKnown(observed.unit)?.value.active !== 'active' && facts.state.stages[name]?.result !== 'failed';
+  const meanwhile = canWait
+    ? [waitFor('local', 'the new settings are checked', [name], 'the server starts with them')]
+    : serverWants(own, { ...lines, settings: before });
+  const side = sideStage({ service, name, timeoutMs: 60_000 }, [...groundWants(input, disk), ...check]);
+  const main = ownStage(input, [], [...first, ...meanwhile]);
+  return [main, { ...side, required: main.required }];
+};
+
+export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
+  const only = (...wants: readonly Want[]) => [ownStage(input, [], wants)];
+  if (observed.disk.kind === 'unknown')
+    return only(
+      waitFor(
+        'local',
+        'the data and the programs can be read',
+        [placesOf(input).data],
+        observed.disk.because,
+      ),
+    );
+  const disk = observed.disk.value;
+  const turn = dataTurn(input, disk);
+  if (turn.kind === 'foreign' || turn.kind === 'lost') return only(turn.refusal);
+  const mismatch = versionRefusal(input, disk, observed);
+  if (mismatch.length > 0) return only(...mismatch);
+  const { binaries, others } = observed;
+  if (binaries === undefined)
+    return only(...softwareWants(input, facts.host, input.options.version ?? disk.major, others));
+  if (turn.kind === 'own') return ownStages({ input, facts, observed, disk, binaries, marker: turn.marker });
+  return only(
+    ...portWants(input, observed),
+    ...groundWants(input, disk),
+    ...checkWants(input, input.service, facts, binaries, linesOf(input, facts.host)),
+    folderWant(input),
+    ...createWants(input, facts, binaries),
+  );
+};

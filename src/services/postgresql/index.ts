@@ -1,0 +1,50 @@
+/** Profile `postgresql`: one server beside an application, with its database and its user. */
+import { lastKnown } from '../../model/reading.ts';
+import { programFiles } from '../common/desired-program.ts';
+import { timed } from '../common/judgement.ts';
+import type { Profile } from '../profile.ts';
+import { desired, programOf } from './desired.ts';
+import { initFile } from './desired-data.ts';
+import { candidateFile } from './desired-files.ts';
+import { noClusterPath } from './desired-software.ts';
+import { urlOf, usableLogin } from './login.ts';
+import { observe } from './observe.ts';
+import type { Observed } from './observed.ts';
+import { optionsSchema, type PostgresqlOptions, secretKeyOf, validate } from './options.ts';
+import { binFolders, placesOf } from './places.ts';
+import { linesOf } from './settings.ts';
+import { verdicts } from './verdicts.ts';
+
+export const postgresqlProfile: Profile<PostgresqlOptions, Observed> = {
+  name: 'postgresql',
+  summary: 'a PostgreSQL server with a database and a user for an application',
+  options: optionsSchema,
+  alone: true,
+  validate,
+  // Not the files in the data directory: they hold people's edits, and go only with the data.
+  render: (input, { host }) => [
+    candidateFile(input, linesOf(input, host)),
+    initFile(input),
+    ...programFiles(input, programOf(input, binFolders(input, input.options.version, [])[0] ?? '')),
+  ],
+  observe,
+  desired,
+  publish: (_, { disk }) => ({ version: lastKnown(disk)?.value.major ?? null }),
+  check: (input, base, ports, ctx) =>
+    timed(input.service, async () => verdicts(input, base, await observe(input, base, ports, ctx))),
+  offer: (input) => (secrets) => {
+    const login = usableLogin(input, secrets);
+    return login && { [input.options.url_variable]: urlOf(login, input.options.port) };
+  },
+  listens: ({ options }) => [options.port],
+  leaves: (input) => {
+    const { unit, settings, witness, folder, marker } = placesOf(input);
+    return {
+      units: [unit],
+      files: [witness, noClusterPath(input.service)],
+      folders: [settings],
+      data: [{ path: folder, marker }],
+    };
+  },
+  needs: { secretKeys: (input) => [secretKeyOf(input)] },
+};

@@ -1,0 +1,163 @@
+/** Looks at a PostgreSQL service: its data, its programs, its unit, and whether the application can log in. */
+import type { Files } from '../../host/files/port.ts';
+import { messageOf } from '../../lib/message.ts';
+import type { CallContext } from '../../model/call.ts';
+import { lastKnown, unknown } from '../../model/reading.ts';
+import { attempt, listIf, missingOf, unitOf, within } from '../common/look.ts';
+import type { BaseFacts, ServicePorts } from '../profile.ts';
+import { fileNames } from './edits.ts';
+import { type Login, usableLogin } from './login.ts';
+import { type Disk, type LoginAnswer, type Observed, parseDataMarker } from './observed.ts';
+import type { Input } from './options.ts';
+import { type Binaries, binFolders, type Places, placesOf } from './places.ts';
+
+/** ms for one login. */
+const loginMs = 5_000;
+
+const lookAtDisk = async (places: Places, files: Files): Promise<Disk> => {
+  const [folder, data, witness, hasSocketFolder] = await Promise.all([
+    listIf(files, places.folder),
+    listIf(files, places.data),
+    files.read(places.witness),
+    files.exists(places.socket),
+  ]);
+  const read = (name: string) => files.read(`${places.data}/${name}`);
+  const [marker, version, pid, states] = await Promise.all([
+    files.read(places.marker),
+    read('PG_VERSION'),
+    read('postmaster.pid'),
+    Promise.all(
+      Object.entries(fileNames).map(async ([key, name]) => [
+        key,
+        await files.inspect(`${places.data}/${name}`, { text: true }),
+      ]),
+    ),
+  ]);
+  // The fourth line has the port, and the eighth the state (src/include/utils/pidfile.h).
+  const lines = pid?.split('\n');
+  return {
+    folder,
+    data,
+    marker: parseDataMarker(marker),
+    major: Number(version) || undefined,
+    witness: witness?.trim(),
+    files: Object.fromEntries(states),
+    server: lines && { port: Number(lines[3]), isReady: lines[7]?.trim() === 'ready' },
+    hasSocketFolder,
+  };
+};
+
+/** By the program's path and its time of change, so that it is not started in every pass. */
+const versions = new Map<string, number>();
+
+const binariesIn = async (
+  bin: string,
+  { files, processes }: ServicePorts,
+  ctx: CallContext,
+): Promise<Binaries[]> => {
+  const postgres = `${bin}/postgres`;
+  if ((await missingOf(files, [postgres, `${bin}/initdb`, `${bin}/psql`])).length > 0) return [];
+  const key = `${postgres} ${await files.changedAt(postgres)}`;
+  const ask = async (): Promise<number> => {
+    const { stdout, stderr } = await processes.run([postgres, '--version'], {}, within(ctx, loginMs));
+    const major = Number(/\(PostgreSQL\) (\d+)/.exec(stdout)?.[1]);
+    if (Number.isNaN(major)) throw new Error(`${postgres} --version names no version: ${stderr.trim()}`);
+    return major;
+  };
+  const major = versions.get(key) ?? (await ask());
+  versions.set(key, major);
+  return [{ bin, major }];
+};
+
+/** `major`: that of the data, if there is any. */
+export const findBinaries = async (
+  input: Input,
+  major: number | undefined,
+  ports: ServicePorts,
+  ctx: CallContext,
+): Promise<Pick<Observed, 'binaries' | 'others'>> => {
+  const wanted = input.options.version ?? major;
+  const others: Binaries[] = [];
+  for (const bin of binFolders(input, wanted, process.env.PATH?.split(':') ?? [])) {
+    for (const binaries of await binariesIn(bin, ports, ctx)) {
+      if (binaries.major === (wanted ?? binaries.major)) return { binaries, others: [] };
+      others.push(binaries);
+    }
+  }
+  return { binaries: undefined, others };
+};
+
+const kindOf = (said: string): LoginAnswer['kind'] => {
+  if (/^FATAL: +password authentication failed/.test(said)) return 'password';
+  if (/^FATAL: +database .* does not exist/.test(said)) return 'database';
+  const isSilent = /Connection refused|closed the connection unexpectedly|the database system is/.test(said);
+  return isSilent ? 'silent' : 'refused';
+};
+
+/** Logs in as the application does. The names are in variables, because psql reads an argument as a connection string. */
+const logIn = async (
+  { bin }: Binaries,
+  port: number,
+  { user, database, password }: Login,
+  { processes }: ServicePorts,
+  ctx: CallContext,
+): Promise<LoginAnswer> => {
+  const argv = [`${bin}/psql`, '-XwAt', '--host=127.0.0.1', `--port=${port}`, '--command=SELECT 1'];
+  const env = { PGUSER: user, PGDATABASE: database, PGAPPNAME: 'hostkeel', PGSSLMODE: 'allow', LC_ALL: 'C' };
+  try {
+    const result = await processes.run(
+      argv,
+      { env, environment: { PGPASSWORD: [password] } },
+      within(ctx, loginMs),
+    );
+    if (result.timedOut) return { kind: 'silent', said: 'no answer within 5 s' };
+    if (result.code === 0) return { kind: 'ok', said: '' };
+    const said = result.stderr.split(/connection to server at .*? failed: /)[1] ?? result.stderr;
+    const line = said.trim().replaceAll(/\s+/g, ' ').slice(0, 300);
+    return { kind: kindOf(line), said: line };
+  } catch (error) {
+    return { kind: 'silent', said: messageOf(error) };
+  }
+};
+
+const isListening = async (port: number, { lines }: ServicePorts, ctx: CallContext): Promise<boolean> => {
+  const { kind } = await lines.ask({ host: '127.0.0.1', port, line: '' }, { ...ctx, deadlineMs: 300 });
+  return !['refused', 'unreachable', 'unconnected'].includes(kind);
+};
+
+export const observe = async (
+  input: Input,
+  { at, secrets }: BaseFacts,
+  ports: ServicePorts,
+  ctx: CallContext,
+): Promise<Observed> => {
+  const places = placesOf(input);
+  const [unit, seen] = await Promise.all([
+    attempt(at, () => unitOf(ports.units, places.unit, ctx)),
+    attempt(at, async () => {
+      const disk = await lookAtDisk(places, ports.files);
+      return { disk, ...(await findBinaries(input, disk.major, ports, ctx)) };
+    }),
+  ]);
+  if (seen.kind === 'unknown')
+    return {
+      unit,
+      disk: unknown(seen.because),
+      binaries: undefined,
+      others: [],
+      isPortTaken: false,
+      login: undefined,
+    };
+  const { disk, binaries, others } = seen.value;
+  const active = lastKnown(unit)?.value.active;
+  const isElsewhere =
+    active === 'active' && disk.server?.isReady === true && disk.server.port !== places.port;
+  const isDown = active === 'inactive' || active === 'failed';
+  const isPortTaken = (isDown || isElsewhere) && (await isListening(places.port, ports, ctx));
+  // The login goes only to this service's own server, never to another one on the same port.
+  const isUp = active === 'active' && disk.server?.isReady === true && !isElsewhere;
+  const wanted = usableLogin(input, lastKnown(secrets)?.value);
+  const login =
+    isUp && binaries && wanted ? await logIn(binaries, places.port, wanted, ports, ctx) : undefined;
+  return { unit, disk: { ...seen, value: disk }, binaries, others, isPortTaken, login };
+};

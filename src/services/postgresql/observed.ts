@@ -1,0 +1,57 @@
+/** What one look at a PostgreSQL service finds. */
+import type { FileState } from '../../model/files.ts';
+import type { Reading } from '../../model/reading.ts';
+import type { UnitState } from '../../model/units.ts';
+import { markerReader, type Parsed } from '../common/marker-file.ts';
+import type { FileKey, Texts } from './edits.ts';
+import type { Binaries } from './places.ts';
+
+export interface DataMarker {
+  readonly v: 1;
+  readonly profile: 'postgresql';
+  readonly service: string;
+  /** Differs for each initdb. */
+  readonly id: string;
+}
+
+export const parseDataMarker = markerReader<DataMarker>(
+  ({ profile, service, id }) =>
+    profile === 'postgresql' && typeof service === 'string' && typeof id === 'string',
+);
+
+export interface Disk {
+  /** The entries of the folder, and of the data directory in it. */
+  readonly folder: readonly string[];
+  readonly data: readonly string[];
+  readonly marker: Parsed<DataMarker>;
+  /** From PG_VERSION. */
+  readonly major: number | undefined;
+  /** Where the witness says that there was data. */
+  readonly witness: string | undefined;
+  readonly files: { readonly [key in FileKey]: FileState };
+  /** From postmaster.pid, which a crash leaves behind. */
+  readonly server: { readonly port: number; readonly isReady: boolean } | undefined;
+  readonly hasSocketFolder: boolean;
+}
+
+export interface LoginAnswer {
+  /** `silent`: the server takes no connections. `password`: also for a user that does not exist. */
+  readonly kind: 'ok' | 'silent' | 'password' | 'database' | 'refused';
+  readonly said: string;
+}
+
+export interface Observed {
+  readonly unit: Reading<UnitState>;
+  readonly disk: Reading<Disk>;
+  /** The programs of the version that the options or the data ask for. */
+  readonly binaries: Binaries | undefined;
+  /** Other versions that were found instead. */
+  readonly others: readonly Binaries[];
+  /** Another program listens on the port. */
+  readonly isPortTaken: boolean;
+  /** Absent if no login was tried: the server is not up, or the secret has no usable login. */
+  readonly login: LoginAnswer | undefined;
+}
+
+export const textsOf = ({ files }: Disk): Texts =>
+  Object.fromEntries(Object.entries(files).map(([key, { text }]) => [key, text]));

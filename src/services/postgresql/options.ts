@@ -1,0 +1,131 @@
+/** The options of `profile: postgresql`, and their validation. */
+import { isAbsolute } from 'node:path';
+import * as z from 'zod';
+import { memory, port } from '../common/options.ts';
+import type { ProfileInput } from '../profile.ts';
+
+const path = z.string().regex(/^[^\0\n\r]+$/, 'a path');
+
+export const optionsSchema = z.strictObject({
+  version: z
+    .int()
+    .min(15)
+    .max(99)
+    .optional()
+    .describe(
+      'the major version; absent: that of the data, or what the host has, 16 where there is a choice',
+    ),
+  database: z.string().optional().describe("the application's database; absent: the service's name"),
+  user: z.string().optional().describe("its owner; absent: the secret's username, or the database's name"),
+  secret_key: z
+    .string()
+    .min(1)
+    .optional()
+    .describe("the key of the secret that has the user's password; absent: the service's name"),
+  url_variable: z
+    .string()
+    .regex(/^[A-Za-z_]\w*$/, 'the name of an environment variable')
+    .default('DATABASE_URL')
+    .describe('the variable in which dependents get the URL'),
+  port: port(5432),
+  listen: z
+    .array(z.union([z.literal('*'), z.ipv4(), z.ipv6()], 'an IP address, or "*" for all'))
+    .default([])
+    .describe('addresses to listen on besides 127.0.0.1'),
+  allow: z
+    .array(z.union([z.cidrv4(), z.cidrv6()], 'a network, such as 10.0.0.0/16'))
+    .optional()
+    .describe("the networks whose clients may log in; absent: this host's subnets, if `listen` is set"),
+  directory: path.optional().describe('the folder or mount point that holds the data, in `data` below it'),
+  bin: path.optional().describe('the folder of postgres, initdb and psql; no package is installed then'),
+  locale: z
+    .string()
+    .regex(/^[\w.@-]+$/, 'the name of a locale')
+    .default('C.UTF-8')
+    .describe('counts only when the data is created'),
+  memory: memory(128, "the host's memory"),
+  drift: z
+    .enum(['ignore', 'report', 'correct'])
+    .default('ignore')
+    .describe('what becomes of edits in postgresql.conf and pg_hba.conf, and of ALTER SYSTEM'),
+  settings: z
+    .record(
+      z.string().regex(/^[A-Za-z_]\w*(\.[A-Za-z_]\w*)*$/, 'the name of a setting'),
+      z.union([z.string(), z.number(), z.boolean()]),
+    )
+    .default({})
+    .describe('lines for postgresql.conf'),
+});
+
+export type PostgresqlOptions = z.output<typeof optionsSchema>;
+export type Input = ProfileInput<PostgresqlOptions>;
+
+/** The role that administers the server. It logs in only over the socket, as the owner of the data. */
+export const superuser = 'postgres';
+
+const isReservedRole = (name: string): boolean => /^(postgres|public|none|pg_.*)$/s.test(name);
+
+export const secretKeyOf = ({ service, options }: Input): string => options.secret_key ?? service;
+
+export const databaseOf = ({ service, options }: Input): string =>
+  options.database ?? (isReservedRole(service) ? 'app' : service);
+
+/** PostgreSQL would cut a longer name without an error. */
+const nameProblem = (name: string): string | undefined =>
+  name === '' || name.includes('\0') || !name.isWellFormed() || Buffer.byteLength(name) > 63
+    ? 'must have 1 to 63 bytes of UTF-8, and no NUL'
+    : undefined;
+
+export const userProblem = (name: string): string | undefined =>
+  isReservedRole(name) ? `PostgreSQL keeps the name "${name}" for itself` : nameProblem(name);
+
+const reserved = new Map([
+  ['port', 'set the option port'],
+  ['listen_addresses', 'set the option listen'],
+  ['data_directory', 'set the option directory'],
+  ['unix_socket_directories', 'the agent administers the server over that socket'],
+  ...['config_file', 'hba_file', 'ident_file'].map(
+    (key) => [key, 'the file is in the data directory'] as const,
+  ),
+  ...['include', 'include_dir', 'include_if_exists'].map(
+    (key) => [key, 'add that line to postgresql.conf yourself'] as const,
+  ),
+]);
+
+const settingProblems = (settings: PostgresqlOptions['settings']): readonly string[] =>
+  Object.entries(settings).flatMap(([key, value], at, all) => {
+    const because = reserved.get(key.toLowerCase());
+    if (because !== undefined) return [`settings.${key}: is managed by the agent: ${because}`];
+    const same = all.slice(0, at).find(([other]) => other.toLowerCase() === key.toLowerCase());
+    if (same !== undefined) return [`settings.${key}: is the same setting as ${same[0]}`];
+    return /[\n\r\0]/.test(String(value)) ? [`settings.${key}: must be one line`] : [];
+  });
+
+export const validate = (input: Input): readonly string[] => {
+  const { options, config } = input;
+  const database = databaseOf(input);
+  const relative = (given: string | undefined): string | undefined =>
+    given === undefined || isAbsolute(given) || config.foreground !== undefined
+      ? undefined
+      : 'must be an absolute path, except under agent up';
+  const byName = isReservedRole(database) ? `${userProblem(database)}: set the option user` : undefined;
+  const problems = {
+    database:
+      nameProblem(database) ??
+      (/^template[01]$/.test(database) ? 'is a template of PostgreSQL: choose another name' : undefined) ??
+      (options.user === undefined ? byName : undefined),
+    user: options.user === undefined ? undefined : userProblem(options.user),
+    allow:
+      options.allow !== undefined && options.listen.length === 0
+        ? 'has no effect while the server listens only on 127.0.0.1: set the option listen'
+        : undefined,
+    directory: relative(options.directory),
+    bin: relative(options.bin),
+  };
+  return [
+    ...Object.entries(problems).flatMap(([key, problem]) =>
+      problem === undefined ? [] : [`${key}: ${problem}`],
+    ),
+    ...settingProblems(options.settings),
+  ];
+};

@@ -1,0 +1,60 @@
+/** Judges a PostgreSQL service: its process, the application's login, and people's edits. Pure. */
+import type { Facts } from '../../model/facts.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
+import { judgeProcess } from '../common/verdicts.ts';
+import { secretTrouble } from './desired-login.ts';
+import { describeEdits, editsIn, parseWritten } from './edits.ts';
+import { type Observed, textsOf } from './observed.ts';
+import { databaseOf, type Input } from './options.ts';
+import { placesOf } from './places.ts';
+
+const judgeLogin = (input: Input, facts: Pick<Facts, 'secrets'>, { login, disk }: Observed): Judgement => {
+  const say = judge(
+    'login',
+    'self',
+    `the application logs in to ${databaseOf(input)}`,
+    'that a write would succeed',
+  );
+  const trouble = secretTrouble(input, facts);
+  if (trouble !== undefined) return say('unknown', 'not tried', trouble.because);
+  if (disk.kind === 'unknown') return say('unknown', 'not tried', disk.because);
+  if (login === undefined) return say('fail', 'no login', 'the server takes no connections');
+  if (login.kind !== 'ok') return say('fail', 'no login', login.said);
+  const { secrets } = facts;
+  return secrets.kind === 'unknown' && secrets.invalid === true
+    ? say('degraded', 'logged in with the last good password', secrets.because)
+    : say('pass', 'logged in', "the server took the secret's password");
+};
+
+const judgeDrift = ({ options }: Input, observed: Observed): readonly Judgement[] => {
+  const disk = lastKnown(observed.disk)?.value;
+  const written = parseWritten(disk?.files.record.text);
+  if (options.drift === 'ignore' || disk === undefined || written === undefined) return [];
+  const say = judge(
+    'drift',
+    'self',
+    'the settings are those of the options',
+    'that the server has loaded them',
+  );
+  const edits = describeEdits(editsIn(textsOf(disk), written));
+  return [
+    edits === ''
+      ? say('pass', 'no edits', 'the files are as the agent wrote them')
+      : say(
+          'degraded',
+          `edited: ${edits}`,
+          'move the edits into the options, or undo them with drift: correct',
+        ),
+  ];
+};
+
+export const verdicts = (
+  input: Input,
+  facts: Pick<Facts, 'secrets'>,
+  observed: Observed,
+): readonly Judgement[] => [
+  judgeProcess(observed.unit, placesOf(input).unit),
+  judgeLogin(input, facts, observed),
+  ...judgeDrift(input, observed),
+];
