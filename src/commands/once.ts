@@ -2,12 +2,13 @@
 import { type Command, type CommandContext, optionFlag } from '../cli/command.ts';
 import { bugTeller } from '../cli/failure.ts';
 import { openAgent, peerKeyOf } from '../compose/open.ts';
+import { areTwoFiles } from '../compose/owner.ts';
 import { openPeerListener } from '../daemon/listeners.ts';
 import { Board } from '../daemon/snapshot.ts';
 import { viewOf } from '../daemon/view.ts';
 import { Wakeups } from '../daemon/wakeups.ts';
-import { lockAgent } from '../host/lock/agent.ts';
-import type { Exit } from '../model/errors.ts';
+import { actingAgent, lockAgent, shownHolder } from '../host/lock/agent.ts';
+import { type Exit, OperatorError } from '../model/errors.ts';
 import type { Selection } from '../model/selection.ts';
 import { outcomeExit, outcomeReport } from '../report/outcome.ts';
 import { byDaemon, limitOf, tell } from './cycling.ts';
@@ -26,7 +27,7 @@ const selectionOf = ({ options }: CommandContext): Selection | undefined => {
 
 /** Runs the cycles with the peer listener open: peers must be able to query this host while it waits for them. */
 const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
-  const { adapters, agent, proofs, journal } = await openAgent({ ...ctx, onBug: bugTeller(ctx) });
+  const { adapters, agent, proofs, journal } = await openAgent({ ...ctx, onBug: bugTeller(ctx), acts: true });
   const { clock, files } = adapters;
   const wakeups = new Wakeups(clock);
   const board = new Board(clock.now());
@@ -68,6 +69,18 @@ const alone = async (ctx: CommandContext, until: number): Promise<Exit> => {
   }
 };
 
+/** A daemon runs its own configuration, whichever this command was given. That of another owner is refused. */
+const mindTheDaemon = async (ctx: CommandContext): Promise<void> => {
+  const holder = actingAgent(ctx.paths);
+  if (holder?.command !== 'agent run' || !areTwoFiles(holder.config ?? '', ctx.paths.config)) return;
+  const other = `another agent (${shownHolder(holder)})`;
+  await openAgent({ ...ctx, acts: true }).catch((error: unknown) => {
+    if (!(error instanceof OperatorError) || error.exit !== 'refused') return;
+    throw new OperatorError('refused', `${other} runs: ${error.message}`, error.remedy, { cause: error });
+  });
+  ctx.stderr.write(`${other} makes the cycle, and does not read ${ctx.paths.config}\n`);
+};
+
 export const command: Command = {
   usage: ['[--only STAGE]... [--from STAGE]... [--wait] [--timeout DURATION]'],
   about:
@@ -88,6 +101,7 @@ export const command: Command = {
   ],
   run: async (ctx) => {
     const until = Date.now() + limitOf(ctx, defaultTimeoutMs);
+    await mindTheDaemon(ctx);
     // A running daemon holds the lock. It runs the cycles, and this process only shows the outcome.
     return (await byDaemon(ctx, until, (exit) => isOver(ctx, exit), selectionOf(ctx))) ?? alone(ctx, until);
   },

@@ -20,8 +20,8 @@ import { makePlan } from '../plan/make.ts';
 import { heldByPause } from '../plan/pause.ts';
 import type { RoleStore } from '../providers/roles/port.ts';
 import { describeStep } from '../report/step.ts';
-import { profiles } from '../services/index.ts';
 import type { Adapters } from './adapters.ts';
+import { withStagesOf } from './graph.ts';
 
 declare const HOSTKEEL_FAULTS: boolean | undefined;
 
@@ -32,6 +32,8 @@ export interface EngineOptions {
   readonly config: AgentConfig;
   readonly online: boolean;
   readonly env: { readonly [name: string]: string | undefined };
+  /** Whether the stages of a profile count for `host.parallel_stages`. Absent: all do. */
+  readonly isLimited?: (profile: string) => boolean;
   readonly onBug?: ApplyDeps['onBug'];
   /** When the daemon started, ms since boot; absent without a daemon. */
   readonly watchedSince?: number | undefined;
@@ -94,14 +96,9 @@ const withReadings = (before: AgentState, facts: Facts): AgentState => {
   };
 };
 
-/** Only services that need no cluster are limited. */
-const limitOf = ({ host, services }: AgentConfig): NonNullable<ApplyDeps['limit']> => ({
+const limitOf = ({ config: { host, services }, isLimited = () => true }: EngineOptions): NonNullable<ApplyDeps['limit']> => ({
   slots: new Slots(host.parallelStages ?? defaultParallelStages),
-  services: new Set(
-    Object.keys(services).filter((name) =>
-      profiles.some((p) => p.alone && p.name === services[name]?.profile),
-    ),
-  ),
+  services: new Set(Object.entries(services).flatMap(([name, { profile }]) => (isLimited(profile) ? [name] : []))),
 });
 
 export const createEngine = (options: EngineOptions): Engine => {
@@ -121,7 +118,7 @@ export const createEngine = (options: EngineOptions): Engine => {
     store: storeOf(options),
     times: config.timing,
   });
-  const limit = limitOf(config);
+  const limit = limitOf(options);
   return {
     inspect: (desired, ctx) =>
       inspect(desired, { files, units: seenUnits, packages, users, online: options.online }, ctx),
@@ -140,7 +137,10 @@ export const createEngine = (options: EngineOptions): Engine => {
       };
       const { onBug } = options;
       const deps = { state, clock, signal: ctx.signal, random: Math.random, limit, onStep, onBug, ...faults };
-      return applyPlan(plan, executors, deps);
+      if (config.foreground === undefined) return applyPlan(plan, executors, deps);
+      // A failure to save shows in the stages' own records.
+      state.update((before) => withStagesOf(before, plan, config)).catch(() => undefined);
+      return applyPlan({ ...plan, partial: true }, executors, deps);
     },
     state: () => state.now(),
     remember: (facts) => state.update((before) => withReadings(before, facts)),

@@ -54,6 +54,19 @@ export interface StageRecord {
   readonly trial?: Trial;
 }
 
+/** The configuration that the last cycle ran with. */
+export interface OwnerRecord {
+  /** The absolute path of its main file. */
+  readonly config: string;
+  /** Absent on a host without a cluster. */
+  readonly cluster?: string;
+  readonly services: readonly string[];
+  /** Some of these need no cluster. */
+  readonly alone: boolean;
+  /** Of the services' settings. */
+  readonly digest: string;
+}
+
 /** A stage of the last plan. */
 export interface StageNode {
   readonly name: string;
@@ -136,6 +149,7 @@ export interface AgentState {
   readonly v: 1;
   readonly loaded: { readonly [unit: string]: LoadedRecord };
   readonly stages: { readonly [stage: string]: StageRecord };
+  readonly owner?: OwnerRecord;
   readonly graph?: readonly StageNode[];
   /** By stage. */
   readonly work?: { readonly [stage: string]: WorkRecord };
