@@ -96,9 +96,14 @@ const withReadings = (before: AgentState, facts: Facts): AgentState => {
   };
 };
 
-const limitOf = ({ config: { host, services }, isLimited = () => true }: EngineOptions): NonNullable<ApplyDeps['limit']> => ({
+const limitOf = ({
+  config: { host, services },
+  isLimited = () => true,
+}: EngineOptions): NonNullable<ApplyDeps['limit']> => ({
   slots: new Slots(host.parallelStages ?? defaultParallelStages),
-  services: new Set(Object.entries(services).flatMap(([name, { profile }]) => (isLimited(profile) ? [name] : []))),
+  services: new Set(
+    Object.entries(services).flatMap(([name, { profile }]) => (isLimited(profile) ? [name] : [])),
+  ),
 });
 
 export const createEngine = (options: EngineOptions): Engine => {

@@ -57,7 +57,13 @@ const owned = (engine: Engine, state: StateHolder, owner: OwnerRecord): Engine =
 });
 
 /** Reads the configuration and the state. Contacts nothing else yet. */
-export const openAgent = async ({ paths, env, onBug, isDaemon, acts = isDaemon }: OpenOptions): Promise<Opened> => {
+export const openAgent = async ({
+  paths,
+  env,
+  onBug,
+  isDaemon,
+  acts = isDaemon,
+}: OpenOptions): Promise<Opened> => {
   const load = () => loadConfig(paths.config, profiles);
   const loaded = await load();
   const adapters = createAdapters(paths, env);
@@ -90,7 +96,21 @@ export const openAgent = async ({ paths, env, onBug, isDaemon, acts = isDaemon }
             own: () => own.facts?.() ?? {},
             proofs,
             engine: (ports, config) =>
-              owned(createEngine({ adapters, state, ports, config, env, onBug, online, watchedSince, isLimited: needsNoCluster }), state, ownerFrom(paths.config, now.config)),
+              owned(
+                createEngine({
+                  adapters,
+                  state,
+                  ports,
+                  config,
+                  env,
+                  onBug,
+                  online,
+                  watchedSince,
+                  isLimited: needsNoCluster,
+                }),
+                state,
+                ownerFrom(paths.config, now.config),
+              ),
           },
           signal,
         ),

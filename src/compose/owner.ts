@@ -19,7 +19,8 @@ export const areTwoFiles = (a: string, b: string): boolean => {
   return one !== undefined && other !== undefined && one !== other;
 };
 
-export const needsNoCluster = (profile: string): boolean => profiles.some((p) => p.alone && p.name === profile);
+export const needsNoCluster = (profile: string): boolean =>
+  profiles.some((p) => p.alone && p.name === profile);
 
 export const ownerFrom = (path: string, { cluster, services }: AgentConfig): OwnerRecord => ({
   config: resolve(path),
@@ -42,7 +43,10 @@ const harmOf = (before: OwnerRecord, next: OwnerRecord): string => {
 };
 
 /** Why `next` may not act on the state of `before`. A file that was moved, copied or edited is the same owner. */
-export const ownerObjection = (before: OwnerRecord | undefined, next: OwnerRecord): OperatorError | undefined => {
+export const ownerObjection = (
+  before: OwnerRecord | undefined,
+  next: OwnerRecord,
+): OperatorError | undefined => {
   if (before === undefined || before.services.length === 0 || before.digest === next.digest) return undefined;
   const refusal = (remedy: string): OperatorError =>
     new OperatorError(

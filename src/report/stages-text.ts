@@ -39,7 +39,7 @@ const colourOf = ({ state, required }: ShownStage, style: Style): ((text: string
   return state === 'skipped' || state === 'not run' ? style.dim : style.warn;
 };
 
-const oneLine = (text: string): string => text.replaceAll(/\s*\n\s*/g, '; ');
+const oneLine = (text: string): string => text.replaceAll(/\s*\n\s*/g, ' ');
 
 const reasonOf = ({ state, reason, required, failures }: ShownStage): string => {
   const notes = [...(failures > 1 ? [`${failures} attempts`] : []), ...(required ? [] : ['not required'])];

@@ -7,7 +7,7 @@ export interface ShownStage extends StageNode {
   readonly state: StageState;
   readonly reason: string;
   readonly remedy?: string;
-  /** Since when it is in this state, as an ISO time. Absent if it has not run. */
+  /** Since when it is in this state, as an ISO time. Absent if that is not known. */
   readonly since?: string;
   /** Of its last real work, or of the work so far. Absent if none is known. */
   readonly durationMs?: number;
@@ -64,6 +64,11 @@ const shown = (node: StageNode, state: AgentState, isActing: boolean, now: numbe
   }
   if (record === undefined) return { ...node, state: 'not run', reason: '', failures };
   const { result, reason, remedy, at } = record;
+  // The write of a file makes a record without a time, for the rollback, before the stage has ended once.
+  if (at === 0)
+    return isActing
+      ? { ...node, state: 'running', reason: 'it writes its files', failures }
+      : { ...node, state: 'interrupted', reason: 'the next run goes on where it stopped', failures };
   const since = new Date(at).toISOString();
   return {
     ...node,

@@ -85,7 +85,10 @@ const problem = (value: { readonly [key: string]: unknown }): string | undefined
   const checks: readonly (readonly [string, boolean])[] = [
     ['loaded', entriesAre(value['loaded'], isLoaded)],
     ['stages', entriesAre(value['stages'], isStage)],
-    ['owner', optional(value['owner'], (v) => isFields(v) && isTexts([v['config']]) && isTexts(v['services']))],
+    [
+      'owner',
+      optional(value['owner'], (v) => isFields(v) && isTexts([v['config']]) && isTexts(v['services'])),
+    ],
     ['graph', optional(value['graph'], (v) => Array.isArray(v) && v.every(isNode))],
     ['work', optional(value['work'], (v) => entriesAre(v, isWork))],
     ['notes', entriesAre(value['notes'], isFields)],
