@@ -147,7 +147,7 @@ export const splitLogin = (
   const whole = text.map((part) => (typeof part === 'string' ? part : openSecret(part))).join('');
   // Anything but a URL is left out whole, because its password could be anywhere.
   const rest = (/^postgres(ql)?:\/\//.test(whole) ? whole : '')
-    .replace(/^(\w+:\/\/[^:/@]*):(.*)(?=@)/s, take)
+    .replace(/^(\w+:\/\/[^:/@]*):((?:[^@/]*@)*[^@/]*|[^@=]*)(?=@)/, take)
     .replaceAll(/([?&])password=([^&]*)&?/g, take)
     .replace(/[?&]$/, '');
   const url = new Secret('DATABASE_URL', 'without its password', rest);

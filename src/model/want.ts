@@ -74,6 +74,8 @@ export interface UnitWant {
   readonly restartBecause: string;
   /** Although it restarts freely, others use it. So files that it did not come up with are not tried again and again. */
   readonly inUse?: true;
+  /** It has no previous files that are worth going back to, so nothing is rolled back. */
+  readonly noWayBack?: true;
   /** Before a governed restart: leadership is yielded first, for instance. */
   readonly beforeRestart?: readonly Step[];
   /** Restart a hung unit although it has loaded the wanted settings. Gives the reason, and how the restart is governed. */

@@ -37,6 +37,7 @@ export const canRollBack = (context: PlanContext, cause: Cause): boolean => {
   if (cause !== 'crash' && startingUnits(context).length > 0) return false;
   return runningUnits(stage).some(
     (want) =>
+      want.noWayBack !== true &&
       state.loaded[want.name] !== undefined &&
       (cause === 'step' ? isDown(current.units.get(want.name)) : !isUntouched(want, context)),
   );

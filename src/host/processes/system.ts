@@ -40,7 +40,9 @@ const transient: Processes['runTransient'] = async (argv, options, ctx) => {
   try {
     await mkdir(runtimeDirectory, { recursive: true, mode: 0o755 });
     await writeFile(file, reveal(environmentLines(options.environment)), { mode: 0o600 });
-    return await runUnit(unit, [...runArguments(unit, ctx, options, file), ...argv], input, ctx);
+    // systemd would replace ${NAME} in the arguments, where every user could then read the secret.
+    const literal = argv.map((word, at) => (at === 0 ? word : word.replaceAll('$', () => '$$')));
+    return await runUnit(unit, [...runArguments(unit, ctx, options, file), ...literal], input, ctx);
   } finally {
     await rm(file, { force: true });
   }

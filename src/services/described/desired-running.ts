@@ -54,6 +54,7 @@ interface Given {
   readonly reads: readonly FileWant[];
   readonly unit: UnitState | undefined;
   readonly state: AgentState;
+  readonly hasPrevious: boolean;
 }
 
 const packaged = (input: Input, name: string, { secrets, reads, unit }: Given): readonly Want[] => {
@@ -83,5 +84,6 @@ export const runningWants = (input: Input, given: Given): readonly Want[] => {
     command === undefined
       ? unit && packaged(input, unit, given)
       : programWants(input, { ...given, program: programOf(input, command, given.secrets) });
-  return (wants || []).map((want) => (want.kind === 'unit' ? { ...want, inUse: true } : want));
+  const back = given.hasPrevious ? ({ inUse: true } as const) : ({ noWayBack: true } as const);
+  return (wants || []).map((want) => (want.kind === 'unit' ? { ...want, ...back } : want));
 };

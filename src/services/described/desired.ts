@@ -58,7 +58,8 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   const secrets = lastKnown(facts.secrets)?.value;
   const files = filesOf(input, secrets, observed.groups);
   const tasks = taskWants(input, facts, observed.tasks);
-  const running = runningWants(input, { secrets, reads: files, unit: observed.unit, state: facts.state });
+  const { unit, hasPrevious } = observed;
+  const running = runningWants(input, { secrets, reads: files, unit, hasPrevious, state: facts.state });
   const isSettled = tasks.length === 0 && staysUp(input, facts, observed, running);
   const onlyWaits = running.length === 0 && options.tasks.length === 0;
   const whom = unitIn(input) ?? service;

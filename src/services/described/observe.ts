@@ -4,6 +4,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { judge, judgeUnit, timed } from '../common/judgement.ts';
 import { attempt, unitOf } from '../common/look.ts';
+import { unitPlaces } from '../common/places.ts';
 import type { BaseFacts, ServicePorts } from '../profile.ts';
 import { type Checked, readinessChecks, runChecks } from './checks/index.ts';
 import { observeTasks } from './observe-tasks.ts';
@@ -33,6 +34,21 @@ const groupsOf = async ({ options }: Input, { files }: ServicePorts): Promise<Ob
   );
 };
 
+/**
+ * A service that was never ready still has its environment file among the untried changes, without a previous version. Under
+ * `agent up` nothing is rolled back, because a person who changes the file expects what it says to run.
+ */
+const hasPreviousFiles = async (
+  { service, config }: Input,
+  { state }: BaseFacts,
+  { files }: ServicePorts,
+): Promise<boolean> => {
+  const { environmentPath } = unitPlaces(service);
+  if (config.foreground !== undefined) return false;
+  if (state.stages[service]?.changed.includes(environmentPath) !== true) return true;
+  return (await files.kept(environmentPath).catch(() => undefined)) !== undefined;
+};
+
 export const observe = async (
   input: Input,
   base: BaseFacts,
@@ -50,14 +66,15 @@ export const observe = async (
     const asked = name === undefined || unit?.active === 'active' ? readinessChecks(checks) : [];
     return { unit, readiness: await runChecks({ ...common, unit: name, checks: asked }, base, ports, ctx) };
   };
-  const [{ unit, readiness }, waitedFor, groups, tasks] = await Promise.all([
+  const [{ unit, readiness }, waitedFor, groups, tasks, hasPrevious] = await Promise.all([
     own(),
     // The service's own user and folders may not exist yet.
     runChecks({ ...common, user: undefined, directory: undefined, checks: wait_for }, base, ports, ctx),
     groupsOf(input, ports),
     observeTasks(input, base, ports.files),
+    hasPreviousFiles(input, base, ports),
   ]);
-  return { unit, readiness, waitedFor, groups, tasks };
+  return { unit, readiness, waitedFor, groups, tasks, hasPrevious };
 };
 
 const running = judge('process', 'process', 'active', 'that it answers');

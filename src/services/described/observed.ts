@@ -23,6 +23,8 @@ export interface Observed {
   readonly unit: UnitState | undefined;
   /** The primary group of each account that owns something. One that does not exist yet is left out. */
   readonly groups: { readonly [user: string]: string };
+  /** It has been ready with files that a roll back would bring back. */
+  readonly hasPrevious: boolean;
   readonly readiness: readonly Verdict[];
   readonly waitedFor: readonly Verdict[];
   readonly tasks: TasksSeen;
