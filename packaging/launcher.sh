@@ -159,7 +159,7 @@ main() {
   # data goes for hours. Every other verb lives for a moment and is spared collections. Flags that change how V8 compiles would
   # have Node compile its own modules anew at each start.
   local memory=(--min-semi-space-size=16)
-  [[ $1 != @(run|backup|restore) ]] || memory=(--max-semi-space-size=1)
+  [[ $1 != @(run|up|backup|restore) ]] || memory=(--max-semi-space-size=1)
   # The parts of an upload count as growth of its small heap: by V8's own measure each would cost a full collection.
   [[ "$1 $2" != 'backup now' ]] || memory+=(--heap-growing-percent=100)
 

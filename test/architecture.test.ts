@@ -141,7 +141,8 @@ describe('architecture', () => {
       .filter((f) => /\b(mysql|mariadb|orchestrator|zookeeper|bookkeeper|broker|pulsar)\b/i.test(codeOf(f)));
     expect(named).toEqual([]);
     const knowing = graph.filter(
-      (i) => /^src\/services\/(?!(index|bind|profile)\.ts)/.test(i.to) && !i.from.startsWith('src/services/'),
+      (i) =>
+        /^src\/services\/(?!(index|lazy|bind|profile)\.ts)/.test(i.to) && !i.from.startsWith('src/services/'),
     );
     expect(show(knowing)).toEqual([]);
   });

@@ -8,10 +8,13 @@ import { glanceText, statusText } from '../report/status-text.ts';
 import { styled } from '../report/style.ts';
 import { needDaemon } from './daemon-client.ts';
 import { askOverview } from './overview-client.ts';
+import { showUp } from './up-status.ts';
 
 const watchMs = 1_000;
 
 const show = async (ctx: CommandContext): Promise<Exit> => {
+  const up = await showUp(ctx);
+  if (up !== undefined) return up;
   const style = styled(ctx.colour);
   const asked = needDaemon(ctx.paths, 'GET', '/status', { signal: ctx.signal }) as Promise<StatusReport>;
   const [host, overview] = await Promise.all([
@@ -59,6 +62,7 @@ export const command: Command = {
   options: [
     { name: 'verbose', type: 'boolean', summary: "also this host's stages, digests and instance ids" },
     { name: 'watch', type: 'boolean', summary: 'show it again each second until interrupted' },
+    { name: 'home', type: 'string', value: 'DIR', summary: 'ask the agent up that was given this folder' },
   ],
   run: async (ctx) => {
     if (!optionFlag(ctx.options, 'watch')) return show(ctx);

@@ -4,6 +4,7 @@ import type { CommandEntry } from '../cli/command.ts';
 export const table: readonly CommandEntry[] = [
   { name: 'run', summary: 'the daemon: keeps this host converged', load: () => import('./run.ts') },
   { name: 'once', summary: 'one convergence, then a report', load: () => import('./once.ts') },
+  { name: 'up', summary: 'run services in the foreground, without systemd', load: () => import('./up.ts') },
   { name: 'plan', summary: 'what would change and why; writes nothing', load: () => import('./plan.ts') },
   {
     name: 'stages',

@@ -26,7 +26,7 @@ import { withStagesOf } from './graph.ts';
 declare const HOSTKEEL_FAULTS: boolean | undefined;
 
 export interface EngineOptions {
-  readonly adapters: Adapters;
+  readonly adapters: Omit<Adapters, 'aws' | 'machineId'>;
   readonly state: StateHolder;
   readonly ports: CollectPorts;
   readonly config: AgentConfig;

@@ -20,12 +20,14 @@ import { pulsar } from './parts/pulsar.ts';
 import { pulsarStart } from './parts/pulsar-start.ts';
 import { start } from './parts/start.ts';
 import { status } from './parts/status.ts';
+import { up } from './parts/up.ts';
 import { budgetTable, writeReport } from './report.ts';
 
 /** In the order of the report. Failovers come last: they leave the cluster another one. */
 const parts: readonly Part[] = [
   start,
   hook,
+  up,
   packaged,
   baking,
   planning,

@@ -20,9 +20,12 @@ export interface ChildrenOptions {
   readonly changed: (unit: string, note: string, state: UnitState) => void;
 }
 
+/** Further services that a unit needs, beyond the `after` of its program. */
+type Needs = (unit: string) => readonly string[];
+
 export interface ChildUnits extends Units {
   /** Stops each unit once all that need it have stopped. Nothing is started from now on. */
-  stopAll(): Promise<void>;
+  stopAll(needs?: Needs): Promise<void>;
   /** Sends KILL to all groups before it returns its promise, which resolves when they are gone. */
   killAll(): Promise<void>;
   /** Signals the main process of every program that runs. */
@@ -150,7 +153,7 @@ class Children implements ChildUnits {
 
   journal: Units['journal'] = async (name, lines) => this.#units.get(name)?.journal(lines) ?? [];
 
-  stopAll = async (): Promise<void> => {
+  stopAll = async (needs: Needs = () => []): Promise<void> => {
     this.#isEnding = true;
     for (const unit of this.#units.values()) unit.retire();
     const stops = new Map<string, Promise<void>>();
@@ -159,8 +162,8 @@ class Children implements ChildUnits {
       if (known !== undefined) return known;
       // Ends the search if files that were edited by hand make a cycle.
       stops.set(name, Promise.resolve());
-      const needing = [...this.#units].filter(([, { program }]) =>
-        program.after.map(unitNameOf).includes(name),
+      const needing = [...this.#units].filter(([other, { program }]) =>
+        [...program.after, ...needs(other)].map(unitNameOf).includes(name),
       );
       const stop = Promise.all(needing.map((entry) => stopped(...entry))).then(() => unit.stop());
       stops.set(name, stop);

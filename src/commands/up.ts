@@ -1,0 +1,129 @@
+/** `agent up`: runs the services of a file as children of this process, without systemd. */
+import { resolve } from 'node:path';
+import { isatty } from 'node:tty';
+import { type Command, type CommandContext, optionList, optionText } from '../cli/command.ts';
+import { bugTeller } from '../cli/failure.ts';
+import { UsageError } from '../cli/usage-error.ts';
+import { Up } from '../compose/foreground.ts';
+import { claimHome } from '../compose/foreground-home.ts';
+import { type Chosen, choose, type Wish } from '../compose/foreground-rig.ts';
+import { Voice } from '../compose/foreground-voice.ts';
+import { upFile, upHome } from '../config/up/places.ts';
+import { passSignalsOn } from '../host/units/children.ts';
+import type { Exit } from '../model/errors.ts';
+
+const wishOf = ({ options, env }: CommandContext): Wish => {
+  if (options['root'] !== undefined)
+    throw new UsageError('up: --root has no meaning here; there is --home', 'up');
+  const config = optionText(options, 'config');
+  return {
+    file: upFile(config, env),
+    home: upHome({ home: optionText(options, 'home'), config }, env),
+    settings: optionList(options, 'set'),
+    only: optionList(options, 'only'),
+    disable: optionList(options, 'disable'),
+    broker: optionText(options, 'mqtt-broker'),
+  };
+};
+
+/** Resolves when it is asked to end. Later requests call `again`. A terminal that is closed sends SIGHUP, as a reload does. */
+const listen = (signal: AbortSignal, reload: () => void, again: () => void): Promise<void> =>
+  new Promise((asked) => {
+    let isAsked = signal.aborted;
+    const end = (): void => {
+      if (isAsked) again();
+      isAsked = true;
+      asked();
+    };
+    if (isAsked) asked();
+    const terminals = [0, 1, 2].filter(isatty);
+    process.on('SIGINT', end).on('SIGTERM', end);
+    process.on('SIGHUP', () => {
+      if (!isAsked) (terminals.every(isatty) ? reload : end)();
+    });
+  });
+
+const supervise = async (ctx: CommandContext, wish: Wish, chosen: Chosen): Promise<Exit> => {
+  const voice = new Voice(ctx);
+  const up = new Up(wish, chosen, { voice, env: ctx.env, onBug: bugTeller(ctx) });
+  const { units, lines } = up.adapters;
+  passSignalsOn(units);
+  let reload = (): void => undefined;
+  let isKilled = false;
+  const killed = Promise.withResolvers<void>();
+  const kill = (): void => {
+    isKilled = true;
+    voice.say('killing all programs');
+    killed.resolve(units.killAll());
+  };
+  const asked = listen(ctx.signal, () => reload(), kill).then((): Exit => {
+    voice.say('stopping; a second Ctrl-C kills all programs at once');
+    return 'ok';
+  });
+  if (chosen.broker !== undefined)
+    await (await import('../compose/foreground-broker.ts')).awaitBroker(chosen.broker, lines, ctx.signal);
+  ctx.signal.throwIfAborted();
+  reload = () => void up.reload();
+  await up.start();
+  const over = up.over.then((exit) => {
+    voice.say(exit === 'ok' ? 'all programs have ended' : 'nothing runs any more, and not all ended well');
+    return exit;
+  });
+  const exit = await Promise.race([asked, over]);
+  await Promise.race([up.stop(), killed.promise]);
+  return isKilled ? 'failed' : exit;
+};
+
+export const command: Command = {
+  usage: ['[-c FILE] [--disable NAME]… [--only NAME]… [--set KEY=VALUE]…'],
+  about:
+    'Reads hostkeel.yaml, agent.yaml or commonplace.json in the working directory, unless a file is named. The least is:\n' +
+    '  services: { web: { profile: service, options: { command: python3, args: [app.py] } } }\n' +
+    'A service starts when those it depends on are ready. Ctrl-C or SIGTERM stops all in reverse order (exit 0), and a\n' +
+    'second one kills them (exit 1). SIGHUP reads the file again. It ends by itself when all programs have ended for good.',
+  options: [
+    {
+      name: 'disable',
+      type: 'string',
+      value: 'NAME',
+      multiple: true,
+      summary: 'leave out this service, and those that depend on it',
+    },
+    {
+      name: 'only',
+      type: 'string',
+      value: 'NAME',
+      multiple: true,
+      summary: 'run only this service, without its dependencies',
+    },
+    {
+      name: 'set',
+      type: 'string',
+      value: 'KEY=VALUE',
+      multiple: true,
+      summary: 'replace a value of the file, such as services.web.options.vars.port=8081',
+    },
+    {
+      name: 'home',
+      type: 'string',
+      value: 'DIR',
+      summary: 'for state and data (default HOSTKEEL_HOME, else .hostkeel beside the file)',
+    },
+    {
+      name: 'mqtt-broker',
+      type: 'string',
+      value: 'HOST:PORT',
+      summary: 'replace mqtt_broker of a JSON file with "processes"',
+    },
+  ],
+  run: async (ctx) => {
+    const wish = wishOf(ctx);
+    const chosen = await choose(wish);
+    const lock = await claimHome(wish.home, resolve(wish.file));
+    try {
+      return await supervise(ctx, wish, chosen);
+    } finally {
+      lock.release();
+    }
+  },
+};

@@ -1,0 +1,70 @@
+/** The adapters of `agent up`: children in place of systemd, and everything of its own below one folder. */
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { systemClock } from '../host/clock/system.ts';
+import { diskFiles } from '../host/files/disk.ts';
+import { withScratch } from '../host/files/scratch.ts';
+import { createHttp } from '../host/http/node.ts';
+import { tcpLines } from '../host/line/tcp.ts';
+import { linuxMachine } from '../host/machine/linux.ts';
+import type { Machine } from '../host/machine/port.ts';
+import { systemPackages } from '../host/packages/index.ts';
+import { plainProcesses } from '../host/processes/plain.ts';
+import { mysql2Sql } from '../host/sql/mysql2.ts';
+import { fileStateStore } from '../host/state/file.ts';
+import { type StateHolder, stateHolder } from '../host/state/holder.ts';
+import { type ChildrenOptions, childUnits } from '../host/units/children.ts';
+import { localUsers } from '../host/users/local.ts';
+import type { AgentState } from '../model/state.ts';
+import type { Adapters } from './adapters.ts';
+
+/** Each pass of each service asks, and the answer does not change. */
+const readOnce = (machine: Machine): Machine => {
+  const known = new Map<number | undefined, ReturnType<Machine['facts']>>();
+  return {
+    facts: (limit) => {
+      const facts = known.get(limit) ?? machine.facts(limit);
+      known.set(limit, facts);
+      return facts;
+    },
+  };
+};
+
+export const foregroundAdapters = (options: Omit<ChildrenOptions, 'clock'>) => {
+  const { home } = options;
+  const clock = systemClock();
+  const processes = plainProcesses();
+  const units = childUnits({ ...options, clock });
+  return {
+    clock,
+    processes,
+    files: withScratch(diskFiles({ root: '/', state: join(home, 'state') }), join(home, 'programs')),
+    units,
+    seenUnits: units,
+    forgetUnits: () => undefined,
+    packages: systemPackages('/', processes),
+    users: localUsers('/', processes),
+    machine: readOnce(linuxMachine('/')),
+    sql: mysql2Sql(clock),
+    http: createHttp(),
+    download: async (wanted, ctx) => (await import('../host/http/download.ts')).downloads(wanted, ctx),
+    lines: tcpLines(),
+  } satisfies Omit<Adapters, 'aws' | 'machineId'>;
+};
+
+export type ForegroundAdapters = ReturnType<typeof foregroundAdapters>;
+
+/** The programs end with `agent up`, and so do their trials and backoffs. What lasts is what has been done, such as tasks. */
+const lasting = ({ rejected: _, ...state }: AgentState): AgentState => ({ ...state, loaded: {}, stages: {} });
+
+export const foregroundState = async (home: string): Promise<StateHolder> => {
+  const store = fileStateStore(join(home, 'state', 'state.json'));
+  let saved = lasting(await store.load());
+  const save = async (state: AgentState): Promise<void> => {
+    const next = lasting(state);
+    if (isDeepStrictEqual(next, saved)) return;
+    await store.save(next);
+    saved = next;
+  };
+  return stateHolder({ load: store.load, save }, saved);
+};

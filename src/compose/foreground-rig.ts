@@ -1,0 +1,99 @@
+/** Builds the engine of `agent up` from a configuration. It is the daemon's engine, on a host without peers. */
+import { resolve } from 'node:path';
+import { loadUp, type UpConfig, type UpWish } from '../config/up/load.ts';
+import { leftOut, type Selection } from '../config/up/select.ts';
+import type { Rig } from '../daemon/lane.ts';
+import { Collector, type CollectPorts } from '../facts/collect.ts';
+import { ProofsGiven } from '../failover/lease/proofs-given.ts';
+import { decodeRecord } from '../failover/record/entries.ts';
+import { ownersOf } from '../host/files/owners.ts';
+import type { StateHolder } from '../host/state/holder.ts';
+import type { AgentConfig, Foreground } from '../model/config.ts';
+import { runChecks } from '../observe/checks.ts';
+import { createAlone } from '../providers/cloud/alone.ts';
+import { readLocal } from '../providers/cloud/static.ts';
+import { noStore } from '../providers/roles/none.ts';
+import type { Secrets } from '../providers/secrets/port.ts';
+import { type AnyProfile, type BoundService, bindServices } from '../services/bind.ts';
+import { profilesFor } from '../services/lazy.ts';
+import { createEngine } from './engine.ts';
+import type { ForegroundAdapters } from './foreground-adapters.ts';
+
+export interface Wish extends Omit<UpWish, 'foreground'>, Selection {
+  readonly home: string;
+}
+
+/** A configuration that is valid, and what the options make of it. */
+export interface Chosen extends UpConfig<AnyProfile> {
+  /** The services that do not run, with the reason. */
+  readonly left: ReadonlyMap<string, string>;
+}
+
+const foregroundOf = async ({ file, home }: Wish): Promise<Foreground> => {
+  const places = { directory: resolve(file, '..'), home };
+  const [uid = 0, gid = 0] = [process.geteuid?.(), process.getegid?.()];
+  if (uid === 0) return places;
+  const { owner, group } = await ownersOf('/').names(uid, gid);
+  return { ...places, account: { user: owner, group } };
+};
+
+/** Reads the files, and changes nothing. */
+export const choose = async (wish: Wish): Promise<Chosen> => {
+  const read = await loadUp({ ...wish, foreground: await foregroundOf(wish) }, profilesFor);
+  return { ...read, left: leftOut(read.loaded.config.services, wish, read.label) };
+};
+
+export interface RigDeps {
+  readonly adapters: ForegroundAdapters;
+  readonly state: StateHolder;
+  readonly env: { readonly [name: string]: string | undefined };
+  readonly onBug: (error: unknown) => void;
+}
+
+/** Loads the code of a provider only if there is one. */
+const secretsOf = async (config: AgentConfig, keys: readonly string[], deps: RigDeps): Promise<Secrets> => {
+  const { provider, credentials } = config.secrets;
+  if (provider === 'none') return { bundle: async () => ({ name: 'none', version: '0', credentials: {} }) };
+  if (provider === 'file')
+    return (await import('../providers/secrets/file.ts')).createFileSecrets(credentials, keys, true);
+  const { createAws } = await import('../providers/aws/client.ts');
+  const { createSecrets } = await import('../providers/secrets/index.ts');
+  const { clock, http } = deps.adapters;
+  return createSecrets(config, { clock, http, aws: createAws(deps.env), keys });
+};
+
+export interface Rigged {
+  readonly rig: Rig;
+  readonly services: readonly BoundService[];
+}
+
+/** Throws ConfigProblems for a reference that this host cannot resolve. */
+export const rigUp = async ({ loaded, profiles, left }: Chosen, deps: RigDeps): Promise<Rigged> => {
+  const { adapters, state, env, onBug } = deps;
+  const { clock, machine } = adapters;
+  const cloud = createAlone(loaded.config.cluster, readLocal);
+  const identity = await cloud.identify({ signal: new AbortController().signal, deadlineMs: 1_000 });
+  const config = loaded.resolve(identity, await machine.facts(loaded.config.host.memoryBytes));
+  const all = bindServices(config, profiles, Object.keys(config.services));
+  const keys = all.flatMap(({ secretKeys = [] }) => secretKeys);
+  const ports: CollectPorts = {
+    clock,
+    machine,
+    cloud,
+    secrets: await secretsOf(config, keys, deps),
+    store: () => noStore,
+    decode: decodeRecord,
+    peers: { ask: async () => [] },
+    proofs: new ProofsGiven(clock.now().mono),
+    service: adapters,
+  };
+  // With the default limit, a few slow tasks would hold up everybody.
+  const isLimited = (): boolean => config.host.parallelStages !== undefined;
+  const rig: Rig = {
+    config,
+    collector: new Collector(ports, config, state.now()),
+    engine: createEngine({ adapters, state, ports, config, isLimited, env, onBug, online: true }),
+    check: (service, base, ctx) => runChecks([service], base, adapters, ctx),
+  };
+  return { rig, services: all.filter(({ name }) => !left.has(name)) };
+};

@@ -1,0 +1,62 @@
+/** Holds a lane for each service of `agent up`, and lets one go on the moment its dependencies are ready. */
+import type { BoundService } from '../services/bind.ts';
+import { Lane, type LaneDeps, type Rig } from './lane.ts';
+
+export class Lanes {
+  readonly #deps: Omit<LaneDeps, 'isFree'>;
+  readonly #lanes = new Map<string, Lane>();
+  /** The services that found a dependency not ready. */
+  readonly #held = new Set<string>();
+  #services: Rig['config']['services'] = {};
+
+  constructor(deps: Omit<LaneDeps, 'isFree'>) {
+    this.#deps = deps;
+  }
+
+  get(service: string): Lane | undefined {
+    return this.#lanes.get(service);
+  }
+
+  /** The first dependency that is not ready. One without a lane runs elsewhere. */
+  holder(service: string): string | undefined {
+    return this.#services[service]?.dependsOn.find((name) => this.#lanes.get(name)?.isReady === false);
+  }
+
+  /** Ends the lanes of all other services, and returns their names. Their programs still run. */
+  async keep(services: readonly string[]): Promise<readonly string[]> {
+    const gone = [...this.#lanes].filter(([name]) => !services.includes(name));
+    for (const [, lane] of gone) lane.stop();
+    await Promise.all(gone.map(([, lane]) => lane.ended));
+    for (const [name] of gone) this.#lanes.delete(name);
+    return gone.map(([name]) => name);
+  }
+
+  /** Starts a lane for each new service, and gives the others their new configuration. */
+  run(services: readonly BoundService[], rig: Rig): void {
+    this.#services = rig.config.services;
+    for (const service of services) {
+      const { name } = service;
+      const known = this.#lanes.get(name);
+      if (known !== undefined) known.replace(service, rig);
+      else {
+        const deps = { ...this.#deps, isFree: () => this.#isFree(name), told: () => this.#told() };
+        this.#lanes.set(name, new Lane(service, rig, deps));
+      }
+    }
+  }
+
+  #isFree(service: string): boolean {
+    if (this.holder(service) === undefined) return true;
+    this.#held.add(service);
+    return false;
+  }
+
+  #told(): void {
+    for (const service of this.#held) {
+      if (this.holder(service) !== undefined) continue;
+      this.#held.delete(service);
+      this.#lanes.get(service)?.wake();
+    }
+    this.#deps.told();
+  }
+}

@@ -1,0 +1,30 @@
+/** What `agent up` knows of its services, and tells `agent status`. */
+import type { Exit } from './errors.ts';
+
+export type ServiceState = 'stopped' | 'starting' | 'running' | 'failed';
+
+export interface Standing {
+  readonly state: ServiceState;
+  /** Empty while all is well. */
+  readonly because: string;
+  readonly remedy?: string;
+  /** Set if no process runs and none will start, unless somebody changes something. */
+  readonly over?: Exit;
+}
+
+export interface UpService extends Omit<Standing, 'over'> {
+  readonly name: string;
+  readonly pid?: number;
+  /** When the process started, ms since the epoch. */
+  readonly startedAt?: number;
+  readonly restarts: number;
+}
+
+export interface UpReport {
+  readonly schema: 'hostkeel/up/1';
+  readonly pid: number;
+  readonly file: string;
+  readonly services: readonly UpService[];
+  /** Why the newest configuration is not the one in force. */
+  readonly refusedConfiguration?: string;
+}

@@ -1,0 +1,77 @@
+/** Says how a service of `agent up` stands, from its stages and its process. Pure. */
+import type { Standing } from '../model/foreground.ts';
+import type { StageResult } from '../model/plan.ts';
+import type { UnitState } from '../model/units.ts';
+import type { Verdict } from '../model/verdict.ts';
+
+export interface Seen {
+  /** Empty before its first pass. */
+  readonly stages: readonly StageResult[];
+  /** Undefined if it has no program, or none was started yet. */
+  readonly unit: UnitState | undefined;
+  readonly verdicts: readonly Verdict[];
+  /** What a pass is doing now; undefined between passes. */
+  readonly doing: string | undefined;
+  /** The dependency that is not ready. */
+  readonly held: { readonly name: string; readonly standing: Standing } | undefined;
+}
+
+const ofFailure = ({ reason, remedy, exit }: StageResult, isAlive: boolean): Standing => ({
+  state: 'failed',
+  because: reason,
+  ...(remedy === undefined ? {} : { remedy }),
+  // What timed out may still come.
+  ...(isAlive || exit === 'tempfail' ? {} : { over: exit }),
+});
+
+const ofHeld = ({ name, standing }: NonNullable<Seen['held']>): Standing =>
+  standing.over === undefined
+    ? { state: 'starting', because: `waits for ${name}` }
+    : { state: 'stopped', because: `waits for ${name}, which does not run`, over: standing.over };
+
+const ofReady = (verdicts: readonly Verdict[]): Standing => {
+  const failing = verdicts.find(({ outcome }) => outcome === 'fail');
+  const ailing = failing ?? verdicts.find(({ outcome }) => outcome === 'degraded');
+  const because = ailing === undefined ? '' : `check ${ailing.check}: ${ailing.because}`;
+  return { state: failing === undefined ? 'running' : 'failed', because };
+};
+
+export const standingOf = ({ stages, unit, verdicts, doing, held }: Seen): Standing => {
+  const isRunning = unit?.mainPid !== undefined;
+  const willRestart = unit?.sub.startsWith('auto-restart') === true;
+  const isAlive = isRunning || willRestart || doing !== undefined;
+  // The first stage is the service's own. An optional one beside it, such as a backup, does not decide.
+  const deciding = stages.filter(({ required }, at) => required || at === 0);
+  const failed = deciding.find(({ result }) => result === 'failed');
+  const waiting = deciding.find(({ result }) => result === 'waiting');
+  if (failed !== undefined) return ofFailure(failed, isAlive);
+  if (willRestart)
+    return {
+      state: unit.result === 'success' ? 'starting' : 'failed',
+      because: 'it ended, and starts again',
+    };
+  if (held !== undefined && !isRunning) return ofHeld(held);
+  if (waiting !== undefined || stages.length === 0 || (!isRunning && isAlive))
+    return { state: 'starting', because: doing ?? waiting?.reason ?? '' };
+  if (!isRunning) return { state: 'stopped', because: 'it is done', over: 'ok' };
+  const aside = stages.find(({ result }) => result === 'failed');
+  const ready = ofReady(verdicts);
+  return aside === undefined || ready.because !== ''
+    ? ready
+    : { ...ready, because: `${aside.name}: ${aside.reason}` };
+};
+
+/** The engine speaks of units and of the journal. Under `agent up` these are programs and their output. */
+export const inForeground = (standing: Standing, label: (service: string) => string): Standing => {
+  const reworded = (text: string): string =>
+    text
+      .replaceAll(/hostkeel-([a-z0-9-]+)\.service/g, (_, service: string) => label(service))
+      .replaceAll(/journalctl -u [^\s;]+/g, 'read its output')
+      .replaceAll(/\b(its|the) journal\b/g, '$1 output');
+  const { because, remedy } = standing;
+  return {
+    ...standing,
+    because: reworded(because),
+    ...(remedy === undefined ? {} : { remedy: reworded(remedy) }),
+  };
+};

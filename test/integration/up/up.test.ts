@@ -1,0 +1,166 @@
+import { once } from 'node:events';
+import { readFileSync, rmSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { install, project, soon } from './project.ts';
+
+let installed = '';
+beforeAll(async () => {
+  installed = await install();
+  return () => rmSync(installed, { recursive: true });
+}, 300_000);
+
+/** It is ready once it has noted its start. */
+const service = (name: string, dependsOn: string[] = [], options: object = {}) => ({
+  profile: 'service',
+  depends_on: dependsOn,
+  options: {
+    command: 'program',
+    args: [name],
+    checks: [{ command: ['grep', '-q', `start ${name}`, 'events'] }],
+    ...options,
+  },
+});
+const shell = (script: string, restart: string) => ({
+  command: 'sh',
+  args: ['-c', script],
+  restart,
+  checks: [],
+});
+const yaml = (services: object): string => JSON.stringify({ services });
+const withServices = (services: object) => project(installed, { 'hostkeel.yaml': yaml(services) });
+
+const listener = async () => {
+  const server = createServer((socket) => socket.on('error', () => undefined).end()).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  onTestFinished(() => void server.close());
+  return { server, address: `127.0.0.1:${(server.address() as AddressInfo).port}` };
+};
+
+describe('agent up', { timeout: 90_000 }, () => {
+  it('starts each service when its dependencies are ready, whatever the others do, and stops in reverse', async () => {
+    const here = withServices({
+      web: service('web', ['glue']),
+      glue: { profile: 'service', depends_on: ['db'] },
+      db: service('db', [], { checks: [{ command: ['test', '-e', 'open'] }] }),
+      slow: service('slow', [], { tasks: [{ name: 'long', command: ['sleep', '600'] }] }),
+      broken: service('broken', [], { command: 'no-such-program' }),
+      behind: service('behind', ['broken']),
+      first: service('first'),
+      second: service('second', ['first']),
+    });
+    const up = here.agent('up');
+    await up.says('second is ready');
+    await up.says('web: waits for glue');
+    expect(await here.states()).toMatchObject({
+      web: 'starting',
+      db: 'starting',
+      slow: 'starting',
+      broken: 'failed',
+      second: 'running',
+    });
+    expect(up.said.stderr).toMatch(/broken has failed: .*no-such-program/);
+    expect(here.events()).not.toContain('start web');
+    here.write('open', '');
+    await up.says('web is ready');
+
+    const twice = await here.agent('up').ended;
+    expect(twice.code).toBe(75);
+    expect(twice.stderr).toContain(
+      `another agent up (pid ${up.child.pid}) runs ${here.folder}/hostkeel.yaml`,
+    );
+
+    up.child.kill('SIGINT');
+    const { code, stdout, stderr } = await up.ended;
+    expect(code).toBe(0);
+    const about = (names: RegExp) => here.events().filter((event) => names.test(event));
+    expect(about(/web|db/)).toEqual(['start db', 'start web', 'stop web', 'stop db']);
+    expect(about(/first|second|behind/)).toEqual([
+      'start first',
+      'start second',
+      'stop second',
+      'stop first',
+    ]);
+    expect(stdout).toContain('[web] hello from web and the user\n');
+    expect(stderr).toContain('[web] complaint\n');
+    expect(stderr).not.toMatch(/journal|systemctl/);
+    expect(readFileSync(join(here.folder, '.hostkeel/.gitignore'), 'utf8')).toBe('*\n');
+    expect(await here.agent('status').ended).toMatchObject({
+      code: 69,
+      stderr: expect.stringContaining('no agent up runs'),
+    });
+  });
+
+  it('kills all at a second signal', async () => {
+    const here = withServices({
+      deaf: service('deaf', [], shell('trap "" TERM; echo deaf >&2; sleep 600', 'always')),
+    });
+    const up = here.agent('up');
+    await up.says('[deaf] deaf');
+    up.child.kill('SIGTERM');
+    await up.says('deaf: stopping');
+    up.child.kill('SIGINT');
+    const { code, stderr } = await up.ended;
+    expect(code).toBe(1);
+    expect(stderr).not.toContain('had not stopped');
+  });
+
+  it('reloads at SIGHUP what has changed, and keeps all if the file is wrong', async () => {
+    const here = withServices({ same: service('same'), edited: service('edited'), gone: service('gone') });
+    const up = here.agent('up');
+    await soon(() => expect(here.events()).toHaveLength(3));
+    here.write('hostkeel.yaml', yaml({ same: service('same', ['nothing']) }));
+    up.child.kill('SIGHUP');
+    await up.says('the reload is refused');
+    await soon(async () => expect((await here.report()).refusedConfiguration).toContain('"nothing"'));
+    const edited = service('edited', [], { args: ['edited', 'again'] });
+    here.write('hostkeel.yaml', yaml({ same: service('same'), edited, added: service('added', ['same']) }));
+    up.child.kill('SIGHUP');
+    await soon(() =>
+      expect(here.events().slice(3).sort()).toEqual([
+        'start added',
+        'start edited again',
+        'stop edited',
+        'stop gone',
+      ]),
+    );
+  });
+
+  it('ends when all have ended for good, and remembers its tasks', async () => {
+    const tasks = [{ name: 'once', command: ['sh', '-c', 'echo task >>events'] }];
+    const here = withServices({
+      good: service('good', [], { ...shell('sleep 0.2', 'on_failure'), tasks }),
+      bad: service('bad', [], shell('exit 3', 'never')),
+    });
+    expect(await here.agent('up', '--disable', 'bad').ended).toMatchObject({ code: 0 });
+    expect(await here.agent('up').ended).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('bad: exited with code 3'),
+    });
+    expect(here.events()).toEqual(['task']);
+  });
+
+  it("runs the predecessor's file, but only if its broker answers", async () => {
+    const [open, closed] = [await listener(), await listener()];
+    closed.server.close();
+    const processes = {
+      Front_End: { command: './commonplace-front', args: ['$HOME', '${x}'], depends_on: ['store'] },
+      store: { command: 'program', args: ['store'] },
+    };
+    const here = project(installed, {
+      'commonplace.json': JSON.stringify({ mqtt_broker: closed.address, processes }),
+      'commonplace-front': '#!/bin/sh\necho "$@" >&2\nexec sleep 600\n',
+    });
+    const refused = await here.agent('up').ended;
+    expect(refused).toMatchObject({
+      code: 69,
+      stderr: expect.stringContaining(`MQTT broker at ${closed.address}`),
+    });
+    expect(here.events()).toEqual([]);
+    const up = here.agent('up', '-c', 'commonplace.json', '--mqtt-broker', open.address);
+    await up.says(`[Front_End] $HOME \${x} --mqtt-broker ${open.address}\n`);
+    expect(up.said.stderr).toMatch(/store: started.*Front_End: started/s);
+    await soon(async () => expect(await here.states()).toEqual({ Front_End: 'running', store: 'running' }));
+  });
+});
