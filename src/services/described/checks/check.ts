@@ -54,14 +54,15 @@ export type Check = Probe & {
 /** What a cycle allows for the checks of a service, ms. */
 export const maxTimeoutMs = 5_000;
 
-const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|\[?::1\]?|0\.0\.0\.0)$/.test(host);
+const loopback = /^(localhost|127(\.\d+){3}|\[?::1\]?|0\.0\.0\.0)$/;
 
-/** The port of this host that a check asks over loopback. */
-export const localPortOf = (check: Probe): number | undefined => {
-  if (check.kind === 'tcp') return isLoopback(check.host) ? check.port : undefined;
+/** The port of this host that a check asks, over loopback or at the host's `address`. */
+export const localPortOf = (check: Probe, address?: string): number | undefined => {
+  const isHere = (host: string): boolean => host === address || loopback.test(host);
+  if (check.kind === 'tcp') return isHere(check.host) ? check.port : undefined;
   if (check.kind !== 'http') return undefined;
   const { hostname, port, protocol } = new URL(check.url);
-  return isLoopback(hostname) ? Number(port || (protocol === 'https:' ? 443 : 80)) : undefined;
+  return isHere(hostname) ? Number(port || (protocol === 'https:' ? 443 : 80)) : undefined;
 };
 
 /** The ports of this host that the checks ask, each once. */
@@ -87,12 +88,3 @@ export const readinessChecks = (checks: readonly Check[]): readonly Check[] => {
   const names = namesOf(checks);
   return checks.map((check, at) => ({ ...check, name: names[at] })).filter(({ readiness }) => readiness);
 };
-
-/** The texts of the checks that may refer to secrets. */
-export const templatesOf = (checks: readonly Check[]): readonly string[] =>
-  checks.flatMap((check) => {
-    if (check.kind === 'tcp') return check.send ?? [];
-    return check.kind === 'http'
-      ? Object.values({ ...check.login }).concat(Object.values({ ...check.headers }))
-      : [];
-  });

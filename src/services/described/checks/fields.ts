@@ -68,6 +68,12 @@ const argv = z
 
 const header = z.string().regex(/^[\w!#$%&'*+.^`|~-]+$/, 'expected the name of a header, such as X-Api-Key');
 
+/** Monitoring systems call the severity a level. */
+const levelError = ({ input }: { readonly input?: unknown }): string | undefined =>
+  /^(crit|warn|err|fail|degraded|info)/i.test(String(input))
+    ? 'says how much a pass proves; for how bad a failure is, write counts_as: fail or counts_as: degraded'
+    : undefined;
+
 export const fields = z
   .strictObject({
     tcp: address,
@@ -94,7 +100,7 @@ export const fields = z
     min_free: minFree,
     name: name('a name'),
     level: z
-      .enum(['process', 'listen', 'self', 'member', 'quorum', 'write'])
+      .enum(['process', 'listen', 'self', 'member', 'quorum', 'write'], { error: levelError })
       .describe('how much a pass proves'),
     counts_as: z.enum(['fail', 'degraded']).describe('the outcome when it does not hold; fail when absent'),
     timeout: duration(10),

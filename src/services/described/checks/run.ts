@@ -51,9 +51,10 @@ const meansOf = (input: Checked, base: BaseFacts, ports: ServicePorts): Omit<Mea
     now: Date.now,
     fill: (template) => {
       const text = secretText(template, bundle);
-      if (text === undefined)
-        throw new Error(`the secret lacks a key of ${secretKeysIn(template).join(', ')}`);
-      return text;
+      if (text !== undefined) return text;
+      const key = secretKeysIn(template).find((one) => bundle?.credentials[one] === undefined);
+      const why = base.secrets.kind === 'unknown' ? base.secrets.because : 'add it to the secret';
+      throw new Error(`the key "${key}" is not known: ${why}`);
     },
     quote: (text, also = []) => quoted(text, [...secrets, ...also]),
     runAs: {
@@ -107,7 +108,7 @@ export const runChecks = async (
       doesNotProve: prober.doesNotProve(check),
       durationMs: Math.round(performance.now() - began),
     };
-    const port = localPortOf(check);
+    const port = localPortOf(check, lastKnown(base.identity)?.value.address);
     if (result.outcome !== 'pass' || unit === undefined || port === undefined) return verdict;
     seen ??= attempt(base.at, () => unitOf(ports.units, unit, ctx));
     const doubt = await doubtOf({ port, unit: await seen, config, now: means.now() }, ports, ctx);
