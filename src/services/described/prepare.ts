@@ -30,7 +30,7 @@ const placeOf = (path: Path): string =>
 
 const textual =
   /^(args|vars|(tasks\.\*\.)?(environment|command)|(checks|wait_for)\.\*\.command)\.|^files\.\*(\.content)?$|\.mode$/;
-const commands = /^(tasks\.\*\.)?command$/;
+const commands = /^((tasks|checks|wait_for)\.\*\.)?command$/;
 const paths = /^(directory|tasks\.\*\.(sql|inputs\.\*))$/;
 const secretive =
   /^(vars|files)\.[^.]+$|^files\.\*\.content$|^(tasks\.\*\.)?environment\.|^(checks|wait_for)\.\*\.(send$|headers\.|login\.)/;

@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { absolutePath, duration, name, parsed } from '../../../config/values.ts';
 import { parseSize } from '../../../lib/quantity.ts';
+import { command } from '../values.ts';
 import { parseJsonPath } from './json-path.ts';
 
 const address = parsed(
@@ -60,12 +61,6 @@ const status = z.int().min(100, `expected ${statusWanted}`).max(599, `expected $
 const scalar = z.union([z.string(), z.number(), z.boolean(), z.null()]);
 const some = z.string().min(1);
 
-const argv = z
-  .array(z.union([z.string(), z.number()]).transform(String), {
-    error: "expected a list such as [redis-cli, ping]; for a shell write [sh, -c, 'a | b']",
-  })
-  .min(1, 'expected a program and its arguments, such as [redis-cli, ping]');
-
 const header = z.string().regex(/^[\w!#$%&'*+.^`|~-]+$/, 'expected the name of a header, such as X-Api-Key');
 
 /** Monitoring systems call the severity a level. */
@@ -78,7 +73,7 @@ export const fields = z
   .strictObject({
     tcp: address,
     http: url,
-    command: argv.describe("passes with exit code 0; runs as the service's user, with its environment"),
+    command: command.describe("passes with exit code 0; runs as the service's user, with its environment"),
     systemd: unit,
     file_age: absolutePath('a file that must be fresh'),
     disk: absolutePath('a place on the file system that must have room'),

@@ -105,6 +105,8 @@ const kindMistakes = (given: Fields): readonly Mistake[] => {
 };
 
 export const checkSchema: z.ZodType<Check> = fields.transform((given, ctx): Check => {
+  // A mistyped key is reported already, and may be the one that seems to be missing.
+  if (ctx.issues.length > 0) return z.NEVER;
   const mistakes = kindMistakes(given);
   for (const [key, message] of mistakes)
     ctx.issues.push({ code: 'custom', message, input: given, path: key === undefined ? [] : [key] });
