@@ -11,6 +11,7 @@ import { actingAgent, lockAgent, shownHolder } from '../host/lock/agent.ts';
 import { type Exit, OperatorError } from '../model/errors.ts';
 import type { Selection } from '../model/selection.ts';
 import { outcomeExit, outcomeReport } from '../report/outcome.ts';
+import { leftBehind } from '../report/overview/left.ts';
 import { byDaemon, limitOf, tell } from './cycling.ts';
 
 const defaultTimeoutMs = 15 * 60_000;
@@ -27,7 +28,7 @@ const selectionOf = ({ options }: CommandContext): Selection | undefined => {
 
 /** Runs the cycles with the peer listener open: peers must be able to query this host while it waits for them. */
 const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
-  const { adapters, agent, proofs, journal } = await openAgent({ ...ctx, onBug: bugTeller(ctx), acts: true });
+  const { adapters, agent, state, proofs, journal } = await openAgent({ ...ctx, onBug: bugTeller(ctx), acts: true });
   const { clock, files } = adapters;
   const wakeups = new Wakeups(clock);
   const board = new Board(clock.now());
@@ -44,6 +45,8 @@ const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
   const listener = isAlone ? undefined : await openPeerListener(agent.config.api, view, () => undefined);
   try {
     await files.sweep();
+    for (const { because, remedy } of leftBehind(state.now().services, agent.config.services).problems)
+      ctx.stderr.write(`${because}: ${remedy}\n`);
     for (let said = ''; ; ) {
       await journal();
       const { outcome } = await agent.run(ctx.signal, undefined, false, selectionOf(ctx));

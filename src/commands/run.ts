@@ -73,6 +73,11 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
         guard: guardOf(opened, log, { runtime: ctx.paths.runtime, environment: ctx.env }),
         journal,
         measure: (directory) => measure(directory, ctx.signal),
+        remove: async (wish) => {
+          const { removeService } = await import('../compose/remove.ts');
+          const { config } = await agent.assembly(ctx.signal);
+          return removeService(wish, { adapters, state, paths: ctx.paths, config }, ctx.signal);
+        },
         sentence: cycleSentence,
         ended: ({ facts }) => keepVeto(adapters, facts),
         onHangup: (reload) => {

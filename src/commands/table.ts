@@ -34,6 +34,11 @@ export const table: readonly CommandEntry[] = [
     summary: 'give away what this host holds, before it goes',
     load: () => import('./drain.ts'),
   },
+  {
+    name: 'remove',
+    summary: 'take a service that is no longer configured off this host',
+    load: () => import('./remove.ts'),
+  },
   { name: 'doctor', summary: 'try what this host needs, with remedies', load: () => import('./doctor.ts') },
   { name: 'image', summary: 'make an image, verify it, seal it', load: () => import('./image.ts') },
   {

@@ -25,6 +25,7 @@ import { profiles } from '../services/index.ts';
 import type { Adapters } from './adapters.ts';
 import { refusingAmbiguity } from './ambiguous-secret.ts';
 import { awaitedStages } from './awaited.ts';
+import { recordingFootprints } from './footprints.ts';
 
 export interface Assembly {
   readonly config: AgentConfig;
@@ -110,7 +111,12 @@ export const assemble = async (options: AssembleOptions, signal: AbortSignal): P
   const services = bindServices(config, profiles, selectServices(config, identity.tags));
   const ports = portsOf(config, identity, options);
   const collector = new Collector(ports, config, state.now(), options.before?.collector);
-  const engine = options.engine(ports, config);
+  const engine = recordingFootprints(options.engine(ports, config), {
+    config,
+    services,
+    state,
+    ports: ports.service,
+  });
   const governor = new Governor(services, {
     intervalMs: config.timing.restartIntervalMs,
     tickets: !hasLeader(config, profiles),

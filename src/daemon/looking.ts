@@ -13,7 +13,7 @@ export interface Looking {
 /** `0.0.0.0` is no address that a browser takes. */
 const pageAt = (listen: string): string => `http://${listen.replace(/^0\.0\.0\.0:/, '127.0.0.1:')}/`;
 
-export const lookingOf = (deps: ViewDeps & Pick<OnlookerDeps, 'peers'>): Looking => {
+export const lookingOf = (deps: ViewDeps & Pick<OnlookerDeps, 'peers' | 'state'>): Looking => {
   const own = viewOf(deps);
   const onlooker = new Onlooker({ ...deps, ...own });
   const page = pageAt(deps.agent.config.api.listen);

@@ -3,6 +3,7 @@
  * no decision of the agent rests on it.
  */
 import type { Clock } from '../host/clock/port.ts';
+import type { StateHolder } from '../host/state/holder.ts';
 import { type HostNames, hostsCalled, namesOf } from '../membership/names.ts';
 import { type AgentConfig, hasPeers } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
@@ -30,6 +31,7 @@ export interface OnlookerDeps {
   readonly ownStatus: () => PeerStatus | undefined;
   readonly serving: () => Promise<Serving>;
   readonly wake: (because: string) => void;
+  readonly state?: Pick<StateHolder, 'now'>;
   readonly service?: Pick<ServicePorts, 'units'>;
 }
 
@@ -92,6 +94,7 @@ export class Onlooker {
         ...(unfenced === undefined ? {} : { unfenced }),
         ...(refused === undefined ? {} : { refused }),
       },
+      records: this.#deps.state?.now().services ?? {},
       profiles: Object.fromEntries(
         Object.entries(agent.config.services).map(([name, s]) => [name, s.profile]),
       ),

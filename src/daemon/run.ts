@@ -64,6 +64,7 @@ export interface DaemonDeps {
   readonly guard: (hooks: Pick<GuardDeps, 'wake' | 'keeps'>) => Guard;
   readonly journal: () => Promise<readonly JournaledEvent[]>;
   readonly measure: RebuildDeps['measure'];
+  readonly remove?: Control['remove'];
   readonly sentence: (outcome: Outcome) => string;
   /** After each cycle. */
   readonly ended: LoopDeps['ended'];
@@ -198,7 +199,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
       alone: agent.config.cluster.provider === 'alone',
     },
     view,
-    refusingAlone(takingNames(controls, onlooker), agent),
+    refusingAlone(takingNames({ ...controls, remove: deps.remove }, onlooker), agent),
     (error) => log.error({ err: error }, 'a request failed'),
     copiesOf({ agent, log, key: () => view.peerKey()?.copyKey() }),
   );

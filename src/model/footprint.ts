@@ -38,3 +38,27 @@ export interface ServiceRecords {
 /** The service was removed without its data. */
 export const isDataOnly = ({ units, files, data, erasing }: ServiceRecord): boolean =>
   units.length + files.length === 0 && data.length > 0 && erasing !== true;
+
+/** What an operator asks of `agent remove`. */
+export interface RemovalWish {
+  readonly service: string;
+  /** Also its dependencies that are no longer configured, and that nobody else needs. */
+  readonly dependencies: boolean;
+  readonly data: boolean;
+  /** The services whose names were typed a second time. */
+  readonly confirmed: readonly string[];
+  /** False: only show. */
+  readonly go: boolean;
+}
+
+/** What goes of one service. */
+export interface Removal {
+  readonly service: string;
+  readonly units: readonly string[];
+  readonly files: readonly string[];
+  readonly folders: readonly string[];
+  readonly data: readonly string[];
+  /** Data that the agent made, and that would go if it was asked for. */
+  readonly keptData: readonly string[];
+  readonly stays: readonly { readonly subject: string; readonly because: string }[];
+}

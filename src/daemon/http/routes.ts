@@ -21,6 +21,7 @@ import { pageRoutes } from './page.ts';
 import { peerRoutes } from './peer-routes.ts';
 import { notForSites } from './rebinding.ts';
 import { type RebuildControl, rebuildRoutes } from './rebuild.ts';
+import { type Remove, removalRoute } from './removal.ts';
 import { type Answer, type Ask, json, type Routes } from './server.ts';
 import type { View } from './view-port.ts';
 
@@ -75,6 +76,7 @@ export interface Control {
   /** Whether the last cycle found that no other host needs anything from this one. */
   drained(): boolean;
   retry(stage: string | undefined): Promise<void>;
+  readonly remove?: Remove | undefined;
 }
 
 const detailed = (view: View, make: (snapshot: Snapshot) => unknown): Answer => {
@@ -161,6 +163,7 @@ export const controlRoutes = (view: View, control: Control): Routes => ({
     '/cycle-of': ({ query }) =>
       done(() => control.cycleOf({ only: query.getAll('only'), from: query.getAll('from') })),
     ...pauseRoutes(control),
+    ...removalRoute(control.remove),
     '/cluster-resume': ({ query }) => done(() => control.cluster.resume(query.get('by') ?? 'somebody')),
     '/resume': () =>
       done(async () => {

@@ -58,6 +58,7 @@ export const previousVersions = (directory: string) => {
     const { mode, uid, gid } = now ?? privately();
     const kept: Kept = { v: 1, path, existed: now !== undefined, mode, uid, gid };
     await replaceFile(`${base(path)}.json`, `${JSON.stringify(kept)}\n`, privately());
+    if (now === undefined) await removeIfThere(`${base(path)}.content`);
   };
 
   const load = async (name: string): Promise<Kept | undefined> => {

@@ -1,36 +1,10 @@
 /** The overview of a host whose services need no other host. Pure. */
-import { isDataOnly, type ServiceRecords } from '../../model/footprint.ts';
 import type { Overview, OverviewService, Problem } from '../../model/overview.ts';
 import type { Outcome } from '../../model/verdict.ts';
 import { counted } from '../style.ts';
 import { ofAgent } from './ailments.ts';
 import type { Host, OverviewInput } from './input.ts';
 import type { JudgedService } from './services.ts';
-
-/** What this host has of services that have left the configuration. */
-export const leftBehind = ({ facts, profiles, here }: OverviewInput) => {
-  const records: ServiceRecords = here?.foreground === true ? {} : (facts.state.services ?? {});
-  const left = Object.entries(records).filter(([name]) => !Object.hasOwn(profiles, name));
-  const withData = (name: string): string => `agent remove ${name} --data`;
-  const problems = left
-    .filter(([, record]) => !isDataOnly(record))
-    .map(
-      ([name, { erasing }]): Problem => ({
-        severity: 'degraded',
-        because: erasing
-          ? `the removal of the data of ${name} was interrupted`
-          : `${name} is no longer configured, and is still on this host`,
-        remedy: erasing ? withData(name) : `agent remove ${name}`,
-      }),
-    );
-  const remarks = left
-    .filter(([, record]) => isDataOnly(record))
-    .map(([name, { data }]) => {
-      const where = data.map(({ path }) => path).join(', ');
-      return `${name} was removed, and its data is kept in ${where} (${withData(name)})`;
-    });
-  return { problems, ...(remarks.length === 0 ? {} : { remarks }) };
-};
 
 const isServing = ({ state }: OverviewService): boolean => ['running', 'ready', 'finished'].includes(state);
 

@@ -6,8 +6,9 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Outcome } from '../../model/verdict.ts';
 import { counted } from '../style.ts';
 import { type Ailment, ailmentsOf, quorumProblems, stateOf } from './ailments.ts';
-import { judgeAlone, leftBehind } from './alone.ts';
+import { judgeAlone } from './alone.ts';
 import { type Host, hostsOf, type Judged, type OverviewInput, partsOf, problemOf } from './input.ts';
+import { leftBehind } from './left.ts';
 import { judgePulsar, pulsarProfiles } from './pulsar.ts';
 import { judgeReplicated } from './replicated.ts';
 import { type JudgedService, judgeServices } from './services.ts';
@@ -109,7 +110,7 @@ const outcomeOf = ({ serves }: Judged, problems: readonly Problem[]): Outcome =>
 /** The other hosts of a group are no part of it: nobody asks them. */
 const aloneOverview = (input: OverviewInput, host: Host, services: readonly JudgedService[]): Overview => {
   const { facts, own } = input;
-  const { problems: left, ...remarks } = leftBehind(input);
+  const { problems: left, ...remarks } = leftBehind(input.records, input.profiles);
   const unread = Object.entries({ 'the group': facts.members, 'the secret': facts.secrets }).flatMap(
     ([what, reading]): readonly Problem[] =>
       reading.kind === 'unknown'
@@ -151,7 +152,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
   const services = input.here === undefined ? [] : judgeServices({ ...input.here, ...input.details });
   const self = hosts.find((host) => host.self);
   if (input.here?.alone === true && self !== undefined) return aloneOverview(input, self, services);
-  const { problems: left, ...remarks } = leftBehind(input);
+  const { problems: left, ...remarks } = leftBehind(input.records, input.profiles);
   const local = [...services.flatMap(({ unseen }) => unseen), ...left].flatMap(
     ({ severity, because, remedy }) =>
       self === undefined ? [] : [problemOf(self, severity, because, remedy)],

@@ -4,6 +4,7 @@ import { statusesOf } from '../../failover/switchover/look.ts';
 import { isFields } from '../../lib/json.ts';
 import { type Named, namesOf } from '../../membership/names.ts';
 import type { Facts } from '../../model/facts.ts';
+import type { ServiceRecords } from '../../model/footprint.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { Member } from '../../model/membership.ts';
 import type { Overview, OverviewMember, OverviewPart, Problem } from '../../model/overview.ts';
@@ -36,6 +37,8 @@ export interface OverviewInput {
   readonly remembered: ReadonlyMap<string, PeerStatus>;
   /** This host's services that need no cluster. `alone`: it has no others, and no peers. */
   readonly here?: Omit<ServicesInput, 'stages' | 'verdicts'> & { readonly alone: boolean };
+  /** What services have left on this host, as of now. */
+  readonly records?: ServiceRecords;
   /** For the loss of the primary. */
   readonly failover: Pick<DrillInput, 'errant' | 'settings'>;
 }

@@ -83,6 +83,10 @@ const ofWait = ({ name, state }: SeenService, stage: StageResult, all: readonly 
   const problems = isBehind ? [] : wait.problems;
   if (!isUp(state)) return { ...wait, problems, since: stage.waitingSince, ...(waitsFor && { waitsFor }) };
   const isOwn = stage.waitingFor.some((awaited) => awaited === name || awaited === state?.name);
+  // A wait that began long after the start is for a service that had been up.
+  const isRelapse = (stage.waitingSince ?? 0) - (state?.startedAt ?? 0) > forgetAfterMs;
+  if (isOwn && isRelapse)
+    return said('failed', 'fail', `${stage.name} ${stage.reason}`, `agent check ${name}`);
   return { ...wait, problems, state: isOwn ? 'starting' : 'running' };
 };
 

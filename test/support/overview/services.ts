@@ -1,9 +1,8 @@
 /** A host with a database, a cache and an application that needs both: well, and in forced states. */
-import type { ServiceRecord } from '../../../src/model/footprint.ts';
+import type { ServiceRecord, ServiceRecords } from '../../../src/model/footprint.ts';
 import type { Overview } from '../../../src/model/overview.ts';
 import type { StageResult } from '../../../src/model/plan.ts';
 import { unknown } from '../../../src/model/reading.ts';
-import { emptyState } from '../../../src/model/state.ts';
 import type { UnitState } from '../../../src/model/units.ts';
 import type { Verdict } from '../../../src/model/verdict.ts';
 import { overviewOf } from '../../../src/report/overview/index.ts';
@@ -15,6 +14,8 @@ interface Forced {
   readonly stage?: Partial<StageResult>;
   readonly check?: Partial<Verdict>;
 }
+
+type Around = State & { readonly records?: ServiceRecords };
 
 const now = by.now.wall;
 const names = ['db', 'cache', 'web'];
@@ -63,7 +64,7 @@ const verdictOf = (service: string, forced: Partial<Verdict> = {}): Verdict => (
 /** `alone`: otherwise the services run beside MySQL. */
 export const servicesIn = (
   forced: { readonly [name: string]: Forced },
-  state: State = {},
+  state: Around = {},
   alone = true,
 ): Overview => {
   const input = inputIn({
@@ -83,6 +84,7 @@ export const servicesIn = (
     ...input,
     own: alone ? { ...input.own, cluster: 'local' } : input.own,
     profiles: { ...(alone ? {} : input.profiles), ...Object.fromEntries(names.map((n) => [n, 'service'])) },
+    records: state.records ?? {},
     here: { services, now, alone, foreground: false },
   });
 };
@@ -97,9 +99,9 @@ const waits = (reason: string, ...waitingFor: string[]): Forced => ({
   check: refused,
 });
 
-const left = (record: Partial<ServiceRecord>): State => {
+const left = (record: Partial<ServiceRecord>): Around => {
   const queue = { dependsOn: [], units: [], files: [], folders: [], data: [], found: [], ...record };
-  return { facts: { state: { ...emptyState, services: { queue } } } };
+  return { records: { queue } };
 };
 
 export const serviceOverviews = (): readonly (readonly [string, Overview])[] => [

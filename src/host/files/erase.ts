@@ -1,0 +1,48 @@
+/** Removes directories. A kill at any moment leaves data either whole in its place, or out of its place. */
+import { rename, rmdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import type { CallContext } from '../../model/call.ts';
+import { OperatorError } from '../../model/errors.ts';
+import type { Processes } from '../processes/port.ts';
+import { syncDirectory } from './atomic.ts';
+import { isThere } from './look.ts';
+import { locator } from './rooted.ts';
+import { codeOf, explained } from './trouble.ts';
+
+/** Where data is between the decision and its removal. */
+export const condemnedName = (path: string): string => `${path}.hostkeel-removed`;
+
+export const eraser = (root: string, processes: Processes) => {
+  const locate = locator(root);
+  return {
+    /** Takes the directory out of its place in one step. */
+    condemn: (path: string): Promise<void> =>
+      explained('move aside', path, async () => {
+        const real = await locate(path);
+        if (!(await isThere(real))) return;
+        await rename(real, condemnedName(real)).catch((error: unknown) => {
+          if (codeOf(error) !== 'EBUSY') throw error;
+          throw new OperatorError('refused', `${path} is a mount point`, 'unmount it, and run this again');
+        });
+        await syncDirectory(dirname(real));
+      }),
+    /** Removes what `condemn` has moved. It follows no link, and enters no other file system. */
+    erase: async (path: string, ctx: CallContext): Promise<void> => {
+      const real = condemnedName(await locate(path));
+      const { code, stderr } = await processes.run(['rm', '-rf', '--one-file-system', '--', real], {}, ctx);
+      if (code === 0) return;
+      const why = stderr.trim().split('\n')[0] || 'rm was ended';
+      throw new OperatorError(
+        'failed',
+        `${condemnedName(path)} could not be removed: ${why}`,
+        'run this again',
+      );
+    },
+    removeIfEmpty: (path: string): Promise<void> =>
+      explained('remove', path, async () =>
+        rmdir(await locate(path)).catch((error: unknown) => {
+          if (!['ENOENT', 'ENOTEMPTY', 'ENOTDIR', 'EBUSY'].includes(codeOf(error) ?? '')) throw error;
+        }),
+      ),
+  };
+};
