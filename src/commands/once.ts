@@ -28,7 +28,11 @@ const selectionOf = ({ options }: CommandContext): Selection | undefined => {
 
 /** Runs the cycles with the peer listener open: peers must be able to query this host while it waits for them. */
 const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
-  const { adapters, agent, state, proofs, journal } = await openAgent({ ...ctx, onBug: bugTeller(ctx), acts: true });
+  const { adapters, agent, state, proofs, journal } = await openAgent({
+    ...ctx,
+    onBug: bugTeller(ctx),
+    acts: true,
+  });
   const { clock, files } = adapters;
   const wakeups = new Wakeups(clock);
   const board = new Board(clock.now());

@@ -6,6 +6,7 @@ import type { Overview } from '../../src/model/overview.ts';
 import type { EpochReport } from '../../src/report/epochs.ts';
 import { headline } from '../../src/report/overview/text.ts';
 import { pulsarOverview } from '../support/overview/pulsar.ts';
+import { serviceOverviews } from '../support/overview/services.ts';
 import { overviews } from '../support/overview/states.ts';
 import { keepPicture, openTab, reboundName, startBrowser, type Tab } from '../support/page/browser.ts';
 import { cardOf, overflowOf, verdictOf } from '../support/page/read.ts';
@@ -106,6 +107,21 @@ describe('the page', () => {
     await keepPicture(page, name);
     await page.setViewportSize(phone);
     await page.locator('.picture.list').waitFor();
+    expect(await overflowOf(page)).toBe(0);
+  });
+
+  it('lists the services of a host without a cluster, and no members, on a phone too', async () => {
+    const overview = new Map(serviceOverviews()).get('dependency-failed') as Overview;
+    await change(overview);
+    expect(await verdictOf(page)).toBe('Degraded: 1 of 3 services is up.');
+    expect(await page.locator('.services td:nth-child(2)').allInnerTexts()).toEqual([
+      'failed',
+      'running',
+      'waits for db',
+    ]);
+    expect(await page.locator('.members').count()).toBe(0);
+    await keepPicture(page, 'services');
+    await page.setViewportSize(phone);
     expect(await overflowOf(page)).toBe(0);
   });
 

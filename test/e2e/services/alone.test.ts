@@ -1,0 +1,89 @@
+/** A host without a cluster: what its commands say, and the removal of a service. Each test builds on the one before. */
+import { describe, expect, it, vi } from 'vitest';
+import { useBed } from '../../support/bed/fixture.ts';
+import { baseImage, withAgent } from '../../support/bed/index.ts';
+
+const fixture = useBed('alone', async () => withAgent(await baseImage()), [{ name: 'shop' }]);
+const host = () => fixture.bed.host('shop');
+const sh = async (script: string): Promise<string> => (await host().run(['sh', '-c', script])).trim();
+const patiently = { timeout: 60_000, interval: 300 };
+
+/** The exit code, then all that it printed. */
+const agent = async (words: string): Promise<string> => {
+  const { code, stdout, stderr } = await host().exec(['agent', ...words.split(' ')]);
+  return `${code}\n${stdout}${stderr}`;
+};
+const untilStatus = (expected: RegExp): Promise<void> =>
+  vi.waitFor(async () => expect(await agent('status')).toMatch(expected), patiently);
+
+const secret = '/etc/hostkeel/secrets.json';
+const configure = (services: string): Promise<void> =>
+  host().writeFile(
+    '/etc/hostkeel/agent.yaml',
+    `secrets: { provider: file, credentials: ${secret} }\ntiming: { forming_cycle: 1s }\nservices:\n${services}`,
+  );
+
+const services = `  store:
+    profile: service
+    options:
+      user: store
+      files: { store.conf: '\${instance.address} \${secret.store}' }
+      command: sh
+      args: [-c, 'echo 1 >rows; exec sleep 10000']
+  web:
+    profile: service
+    depends_on: [store]
+    options: { command: sh, args: [-c, 'test ! -e /run/broken && exec sleep 10000'] }
+`;
+
+describe('a host without a cluster', { timeout: 180_000 }, () => {
+  it('names the secret that it waits for, and takes it up when it comes and when it changes', async () => {
+    await configure(services);
+    await sh('systemctl start --no-block hostkeel');
+    await untilStatus(
+      /^1\n.*store +waits for the secret.*web +waits for store.*secrets.json does not exist yet/s,
+    );
+    await host().writeFile(secret, '{"store":"first-Pa55"}', { mode: 0o600 });
+    await untilStatus(/^0\n.*This host is healthy. All 2 services are up./s);
+    await host().writeFile(secret, '{"store":"second-Pa55"}', { mode: 0o600 });
+    expect(await agent('once')).toMatch(/^0\n/);
+    expect(await sh('cat /etc/hostkeel-store/store.conf')).toBe(`${host().address} second-Pa55`);
+  });
+
+  it('listens for no peer, passes its checks, and refuses what only a cluster can do', async () => {
+    expect(await sh('ss -Hltn')).not.toContain(':8701');
+    for (const command of ['plan', 'check', 'explain', 'doctor', 'iam-policy', 'peers', 'status --verbose'])
+      expect(await agent(command)).toMatch(/^0\n(?!.*(writer|role store))/s);
+    for (const command of ['switchover', 'promote', 'rebuild', 'drill', 'drain', 'pause --cluster --for 1m'])
+      expect(await agent(command)).toMatch(/^4\n.*is for a cluster, and this host's configuration has none/);
+  });
+
+  it('is not healthy at the first look after a unit has stopped, nor in a crash loop', async () => {
+    await sh('agent pause; systemctl stop hostkeel-web');
+    expect(await agent('status')).toMatch(/^1\n.*web +stopped/s);
+    await sh('systemctl start hostkeel-web; agent resume');
+    await untilStatus(/^0\n/);
+    await sh('touch /run/broken; systemctl kill hostkeel-web');
+    for (let look = 0; look < 4; look += 1)
+      expect(await agent('status')).toMatch(/^1\n.*web +(failed|starting)/s);
+  });
+
+  it('names services that left, and removes them: the data only when asked twice, also without a daemon', async () => {
+    expect(await agent('remove web --yes')).toMatch(/^4\n.*web is still configured/);
+    await configure('');
+    await sh('systemctl reload hostkeel');
+    await untilStatus(/^1\n.*web is no longer configured.*agent remove web/s);
+    expect(await agent('remove web --with-dependencies')).toMatch(/^2\n/);
+    expect(await agent('remove web --with-dependencies --yes')).toMatch(/^0\n/);
+    expect(
+      await sh('systemctl list-units --all --no-legend "hostkeel-[ws]*"; find /etc -name "hostkeel-[ws]*"'),
+    ).toBe('');
+    expect(await sh('grep -rl Pa55 /var/lib/hostkeel || :')).toBe('');
+    await untilStatus(/^0\n.*its data is kept in \/var\/lib\/hostkeel-store/s);
+    await sh('systemctl stop hostkeel');
+    expect(await agent('remove store --data --yes')).toMatch(/^4\n.*--confirm store/s);
+    expect(await sh('cat /var/lib/hostkeel-store/rows')).toBe('1');
+    expect(await agent('remove store --data --confirm store --yes')).toMatch(/^0\n/);
+    expect(await sh('find /var/lib -maxdepth 1 -name "hostkeel-*"')).toBe('');
+  });
+});
