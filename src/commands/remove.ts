@@ -32,7 +32,7 @@ const withoutDaemon = async (ctx: CommandContext, wish: RemovalWish): Promise<Re
   ]);
   const lock = lockAgent(ctx.paths, 'agent remove');
   try {
-    const { adapters, state, agent } = await openAgent(ctx);
+    const { adapters, state, agent } = await openAgent({ ...ctx, acts: true });
     const { config } = await agent.assembly(ctx.signal);
     return await removeService(wish, { adapters, state, paths: ctx.paths, config }, ctx.signal);
   } finally {

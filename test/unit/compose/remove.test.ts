@@ -19,7 +19,6 @@ import * as by from '../../support/builders/mysql.ts';
 import { EngineHost, Killed } from '../../support/engine/host.ts';
 
 const signal = new AbortController().signal;
-const ctx = { signal, deadlineMs: 1_000 };
 
 const service = (name: string, dependsOn = '', options = ''): string =>
   `  ${name}: { profile: service, depends_on: [${dependsOn}], options: { command: /bin/true, ${options} } }\n`;
@@ -53,7 +52,7 @@ const hostOf = () => {
       for (const path of [...files, ...data.map((place) => `${place.path}/rows`)]) put(path);
       for (const unit of units) {
         machine.units.put(unit);
-        await machine.units.start(unit, ctx);
+        await machine.units.start(unit);
       }
     }
     machine.units.calls.splice(0);
