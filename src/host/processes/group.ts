@@ -74,6 +74,14 @@ export const startGroup = (argv: readonly string[], options: GroupOptions): Chil
     ...options.environment,
     ...mark,
   };
+  // Node's own error would quote the value, which may be a secret.
+  const [zero] = Object.entries(env).find(([, value]) => value?.includes('\0')) ?? [];
+  if (zero !== undefined)
+    throw new OperatorError(
+      'failed',
+      `cannot run ${argv[0]}: ${zero} holds a zero byte`,
+      'encode the value as text',
+    );
   const cwd = options.directory ?? process.cwd();
   checkCommand(argv[0] ?? '', env.PATH, cwd);
   const [shell, ...words] = announcing;

@@ -30,6 +30,9 @@ export const mark = { HOSTKEEL_SUPERVISOR: `${process.pid}-${Math.random().toStr
 /** Put before a command, with the warden's pipe as descriptor 3. The shell does not interpret the command's words. */
 export const announcing = ['/bin/sh', '-c', 'echo "+ $$" >&3; exec "$@" 3>&-', 'hostkeel'] as const;
 
+/** How long the warden may take for its last work, ms. */
+const DISMISS_MS = 2_000;
+
 const groups = new Set<number>();
 let warden: ChildProcess | undefined;
 
@@ -46,7 +49,7 @@ const startWarden = (): ChildProcess => {
   });
   // Somebody has killed it. Another one takes over.
   child.once('exit', () => {
-    warden = startWarden();
+    if (warden === child) warden = startWarden();
   });
   child.stdin?.on('error', () => undefined).write([...groups].map((group) => `+ ${group}\n`).join(''));
   (child.stdin as Socket | null)?.unref();
@@ -67,4 +70,14 @@ export const guard = (group: number): void => void groups.add(group);
 export const release = (group: number): void => {
   groups.delete(group);
   warden?.stdin?.write(`- ${group}\n`);
+};
+
+/** Call this last. It kills what is left, as after a crash, and waits for the warden, so that nothing outlives this process. */
+export const dismissWarden = async (): Promise<void> => {
+  const child = warden;
+  warden = undefined;
+  if (child?.pid === undefined) return;
+  const late = setTimeout(() => child.kill('SIGKILL'), DISMISS_MS);
+  await new Promise((resolve) => child.once('exit', resolve).stdin?.end());
+  clearTimeout(late);
 };

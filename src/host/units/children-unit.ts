@@ -180,7 +180,7 @@ export class ChildUnit {
       const { result, note } = await this.#command(argv, began);
       if (result !== 'success' || wanted.aborted) return { result, note: `${argv[0]}: ${note}` };
     }
-    // Taken before the start, so that a file written after it counts as one that the program has not read.
+    // Rounded up, since the clock counts whole ms and the program's file may have been written in this one.
     const startedAt = this.#deps.clock.now().wall + 1;
     return this.#command(this.program.argv, (mainPid) => {
       this.#become({ active: 'active', sub: 'running', mainPid, startedAt }, `started (pid ${mainPid})`);
@@ -188,15 +188,16 @@ export class ChildUnit {
     });
   }
 
+  /** systemd tells when the last run began until the unit is inactive or has failed. */
+  #since(): Pick<Live, 'startedAt'> {
+    const { startedAt } = this.state;
+    return startedAt === undefined ? {} : { startedAt };
+  }
+
   /** Records an end that no restart follows. */
   #rest({ result, note }: Ending): void {
-    const { startedAt } = this.state;
-    if (result !== 'success') this.#become({ active: 'failed', sub: 'failed', result }, note);
-    else
-      this.#become(
-        { active: 'active', sub: 'exited', ...(startedAt === undefined ? {} : { startedAt }) },
-        note,
-      );
+    if (result === 'success') this.#become({ ...this.#since(), active: 'active', sub: 'exited' }, note);
+    else this.#become({ active: 'failed', sub: 'failed', result }, note);
     this.#settle('failed');
   }
 
@@ -213,7 +214,10 @@ export class ChildUnit {
       delayMs = isFirst ? backoffMs : Math.max(backoffMs, Math.min(delayMs * 2, maxBackoffMs));
       const slept = clock.sleep(delayMs, wanted).catch(() => undefined);
       const note = `${ending.note}; starts again in ${delayMs} ms`;
-      this.#become({ active: 'activating', sub: 'auto-restart', result: ending.result }, note);
+      this.#become(
+        { ...this.#since(), active: 'activating', sub: 'auto-restart', result: ending.result },
+        note,
+      );
       this.#settle('failed');
       await slept;
       if (!wanted.aborted) this.state = { ...this.state, restarts: this.state.restarts + 1 };

@@ -1,6 +1,7 @@
 /** The units that tests use keep the contract of systemd. */
 import { FakeClock } from '../../support/fakes/clock.ts';
 import { FakeUnits } from '../../support/fakes/units.ts';
+import { onlySystemd } from './only-systemd.ts';
 import { unitNames, unitsContract } from './suite.ts';
 
 unitsContract('in memory', async () => {
@@ -10,4 +11,4 @@ unitsContract('in memory', async () => {
   units.runs(hangs, { start: ['/bin/sleep 1000'], stopPost: ['/bin/echo it has ended'] });
   units.behave(fails, 'fails').behave(hangs, 'hangs').behave(dies, 'dies-at-reload');
   return units.put(masked, { load: 'masked' });
-});
+}, [onlySystemd]);

@@ -13,11 +13,14 @@ export const unitNames = {
   missing: 'hk-missing.service',
 } as const;
 
-const { well, fails, hangs, dies, masked, missing } = unitNames;
+const { well, fails, hangs, dies, missing } = unitNames;
 const within = (deadlineMs: number): CallContext => ({ deadlineMs, signal: new AbortController().signal });
-const ctx = within(20_000);
+export const ctx = within(20_000);
 
-export const unitsContract = (name: string, make: () => Promise<Units>): void => {
+/** Tests that only some adapters can pass. `subject` may be called once the tests run. */
+export type Part = (subject: () => Units) => void;
+
+export const unitsContract = (name: string, make: () => Promise<Units>, parts: readonly Part[]): void => {
   describe(`units: ${name}`, () => {
     let units: Units;
     const one = async (unit: string) => {
@@ -29,20 +32,18 @@ export const unitsContract = (name: string, make: () => Promise<Units>): void =>
       units = await make();
     }, 600_000);
 
-    it('inactive, masked and unknown units are told apart, in the order asked', async () => {
-      const states = await units.states([missing, well, masked], ctx);
+    it('inactive and unknown units are told apart, in the order asked', async () => {
+      const states = await units.states([missing, well], ctx);
       expect(states.map((state) => [state.name, state.load, state.active])).toEqual([
         [missing, 'not-found', 'inactive'],
         [well, 'loaded', 'inactive'],
-        [masked, 'masked', 'inactive'],
       ]);
     });
 
-    it('commands are told as drop-ins have made them, and none of what is masked or unknown', async () => {
-      expect(await units.commands([missing, hangs, masked], ctx)).toEqual([
+    it('the command of a unit is told, and none of what is unknown', async () => {
+      expect(await units.commands([missing, hangs], ctx)).toMatchObject([
         { load: 'not-found', start: [], stopPost: [] },
-        { load: 'loaded', start: ['/bin/sleep 1000'], stopPost: ['/bin/echo it has ended'] },
-        { load: 'masked', start: [], stopPost: [] },
+        { load: 'loaded', start: ['/bin/sleep 1000'] },
       ]);
     });
 
@@ -101,14 +102,10 @@ export const unitsContract = (name: string, make: () => Promise<Units>): void =>
       expect(await units.stop(well, ctx)).toMatchObject({ result: 'done', unit: { active: 'inactive' } });
     });
 
-    it('what is unknown or masked is refused in words', async () => {
+    it('what is unknown is refused in words', async () => {
       await expect(units.start(missing, ctx)).rejects.toMatchObject({
         name: 'OperatorError',
         message: expect.stringContaining('not found'),
-      });
-      await expect(units.start(masked, ctx)).rejects.toMatchObject({
-        name: 'OperatorError',
-        message: expect.stringContaining('masked'),
       });
     });
 
@@ -118,5 +115,7 @@ export const unitsContract = (name: string, make: () => Promise<Units>): void =>
       await units.disable(well, ctx);
       expect((await one(well)).enabled).toBe('disabled');
     });
+
+    for (const part of parts) part(() => units);
   });
 };

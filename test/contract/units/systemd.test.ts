@@ -1,9 +1,13 @@
 /** The real systemd of a host of the bed. */
 import { afterAll } from 'vitest';
 import { systemClock } from '../../../src/host/clock/system.ts';
+import { reveal } from '../../../src/host/reveal.ts';
 import { systemdUnits } from '../../../src/host/units/systemd.ts';
+import { systemdFiles } from '../../../src/services/common/desired-unit.ts';
 import { type Bed, baseImage, createBed } from '../../support/bed/index.ts';
 import { bedProcesses } from '../../support/engine/bed-processes.ts';
+import { onlySystemd } from './only-systemd.ts';
+import { programs, runsPrograms } from './programs.ts';
 import { unitNames, unitsContract } from './suite.ts';
 
 const { well, fails, hangs, dies, masked } = unitNames;
@@ -38,7 +42,11 @@ unitsContract('systemd on a host', async () => {
     `/etc/systemd/system/${hangs}.d/end.conf`,
     '[Service]\nExecStopPost=\nExecStopPost=-/bin/echo it has ended\n',
   );
+  const files = Object.entries(programs).flatMap(([service, program]) =>
+    systemdFiles(service, { ...program, environment: {} }),
+  );
+  for (const { path, content, mode } of files) await host.writeFile(path, reveal(content), { mode });
   await host.run(['systemctl', 'daemon-reload']);
   await host.run(['systemctl', 'mask', masked]);
   return systemdUnits(bedProcesses(host), systemClock());
-});
+}, [onlySystemd, runsPrograms]);
