@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { Facts } from '../../model/facts.ts';
 import type { Json } from '../../model/json.ts';
+import { unitNameOf } from '../../model/program.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { secretMatches, splitLogin } from '../../model/secret.ts';
 import type { StepKinds } from '../../model/step.ts';
@@ -28,7 +29,9 @@ mkdir -p "\${record%/*}" && exec 9>>"\${record%/*}/lock" && flock 9 || exit
 [ ! -e "$record" ] || exit 0
 command -v "$1" >/dev/null || { echo "$1 is not installed, or not in the PATH" >&2; exit 127; }
 env -- "$@" \${HOSTKEEL_DATABASE:+"--dbname=$HOSTKEEL_DATABASE"} || exit
-: >"$record" && sync "$record" "\${record%/*}"
+: >"$record" || exit
+for old in "\${record%.*}".????????????????; do [ "$old" = "$record" ] || rm -f "$old"; done
+sync "$record" "\${record%/*}"
 `;
 
 export const runnerFile = (input: Input): FileWant => ({
@@ -100,8 +103,11 @@ const wantsOf = (
         'add the database to depends_on, or set DATABASE_URL in environment',
       ),
     ];
+  // A server that has started again may have been restored to an earlier moment. Only SQL tasks can ask it what it has.
+  const starts = identitiesOf(input, facts).map(([name]) => facts.state.loaded[unitNameOf(name)]?.invocation);
+  const database =
+    task.sql === undefined ? [] : [splitLogin(environment['DATABASE_URL'] ?? []).tag, ...starts];
   // Secrets count by their names, so a new password runs nothing again.
-  const database = task.sql === undefined ? [] : [splitLogin(environment['DATABASE_URL'] ?? []).tag];
   const content = [
     task.command ?? [],
     Object.entries(task.environment ?? {}).sort(),

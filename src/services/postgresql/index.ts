@@ -29,7 +29,10 @@ export const postgresqlProfile: Profile<PostgresqlOptions, Observed> = {
   ],
   observe,
   desired,
-  publish: (_, { disk }) => ({ version: lastKnown(disk)?.value.major ?? null }),
+  publish: (_, { disk, login }) => ({
+    version: lastKnown(disk)?.value.major ?? null,
+    dataId: login?.dataId ?? null,
+  }),
   check: (input, base, ports, ctx) =>
     timed(input.service, async () => verdicts(input, base, await observe(input, base, ports, ctx))),
   offer: (input) => (secrets) => {

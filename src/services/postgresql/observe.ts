@@ -94,6 +94,10 @@ const kindOf = (said: string): LoginAnswer['kind'] => {
   return isSilent ? 'silent' : 'refused';
 };
 
+/** The answer differs after a new initdb, and for a database that was dropped and created again. */
+const dataIdQuery =
+  "SELECT system_identifier || '/' || oid FROM pg_control_system(), pg_database WHERE datname = current_database()";
+
 /** Logs in as the application does. The names are in variables, because psql reads an argument as a connection string. */
 const logIn = async (
   { bin }: Binaries,
@@ -102,7 +106,7 @@ const logIn = async (
   { processes }: ServicePorts,
   ctx: CallContext,
 ): Promise<LoginAnswer> => {
-  const argv = [`${bin}/psql`, '-XwAt', '--host=127.0.0.1', `--port=${port}`, '--command=SELECT 1'];
+  const argv = [`${bin}/psql`, '-XwAt', '--host=127.0.0.1', `--port=${port}`, `--command=${dataIdQuery}`];
   const env = { PGUSER: user, PGDATABASE: database, PGAPPNAME: 'hostkeel', PGSSLMODE: 'allow', LC_ALL: 'C' };
   try {
     const result = await processes.run(
@@ -111,7 +115,7 @@ const logIn = async (
       within(ctx, loginMs),
     );
     if (result.timedOut) return { kind: 'silent', said: 'no answer within 5 s' };
-    if (result.code === 0) return { kind: 'ok', said: '' };
+    if (result.code === 0) return { kind: 'ok', said: '', dataId: result.stdout.trim() };
     const said = result.stderr.split(/connection to server at .*? failed: /)[1] ?? result.stderr;
     const line = said.trim().replaceAll(/\s+/g, ' ').slice(0, 300);
     return { kind: kindOf(line), said: line };

@@ -38,6 +38,8 @@ export interface LoginAnswer {
   /** `silent`: the server takes no connections. `password`: also for a user that does not exist. */
   readonly kind: 'ok' | 'silent' | 'password' | 'database' | 'refused';
   readonly said: string;
+  /** After a login: which database it is. The tasks of dependents run again when it changes. */
+  readonly dataId?: string;
 }
 
 export interface Observed {

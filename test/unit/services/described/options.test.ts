@@ -1,4 +1,6 @@
 /** The options of a described service as people type them, and their mistakes. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadConfig } from '../../../../src/config/load.ts';
 import { ConfigProblems, showProblem } from '../../../../src/config/problem.ts';
@@ -136,4 +138,10 @@ it('a secret needs a provider', async () => {
 it('SQL files are in the order of their numbers', () => {
   const names = ['2_b.sql', '10_a.sql', 'V1__a.sql', 'V1.1__a.sql', 'V2__a.sql', 'V10__a.sql'];
   expect(inOrder(names.toReversed())).toEqual(names);
+});
+
+it('the example in docs/services.md is valid', async () => {
+  const page = readFileSync(join(import.meta.dirname, '../../../../docs/services.md'), 'utf8');
+  const loaded = await loadConfig(main, profiles, sourceOf({ [main]: /```yaml\n(.*?)```/s.exec(page)?.[1] ?? '' }));
+  expect([Object.keys(loaded.config.services), loaded.warnings]).toEqual([['db', 'cache', 'web'], []]);
 });
