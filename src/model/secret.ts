@@ -134,11 +134,9 @@ const percentDecoded = (text: string): string =>
 
 /**
  * Takes the password out of a database URL, so that the rest may stand in argv. It is before the `@`, or the parameter
- * `password`. `tag` tells whether the rest changed.
+ * `password`.
  */
-export const splitLogin = (
-  text: Text,
-): { readonly url: Secret; readonly password?: Secret; readonly tag: string } => {
+export const splitLogin = (text: Text): { readonly url: string; readonly password?: Secret } => {
   let password: string | undefined;
   const take = (_all: string, before: string, found: string): string => {
     password = percentDecoded(found);
@@ -150,9 +148,9 @@ export const splitLogin = (
     .replace(/^(\w+:\/\/[^:/@]*):((?:[^@/]*@)*[^@/]*|[^@=]*)(?=@)/, take)
     .replaceAll(/([?&])password=([^&]*)&?/g, take)
     .replace(/[?&]$/, '');
-  const url = new Secret('DATABASE_URL', 'without its password', rest);
-  const found = password === undefined ? {} : { password: new Secret('DATABASE_URL', 'password', password) };
-  return { url, ...found, tag: secretTag(url) };
+  return password === undefined
+    ? { url: rest }
+    : { url: rest, password: new Secret('DATABASE_URL', '', password) };
 };
 
 /** How a text is shown to people: secrets by their names. */

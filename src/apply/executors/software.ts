@@ -9,6 +9,7 @@ import { Slots } from '../../lib/slots.ts';
 import { isVersion } from '../../lib/version.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { archiveMarker, type ExactPackage } from '../../model/image.ts';
+import { Secret, withoutSecrets } from '../../model/secret.ts';
 import { type Executor, type Executors, type StepContext, within } from '../executor.ts';
 
 /** ms. Downloads and maintainer scripts of a database server over a slow mirror. */
@@ -129,8 +130,9 @@ const oneAtATime = (install: Executor<'package.install'>): Executor<'package.ins
     });
 };
 
-const said = ({ stdout, stderr }: RunResult): string => {
-  const text = (stderr.trim() === '' ? stdout : stderr).trim().replaceAll(/\s*\n\s*/g, '; ');
+const said = ({ stdout, stderr }: RunResult, secrets: readonly Secret[] = []): string => {
+  const end = (stderr.trim() === '' ? stdout : stderr).trim().slice(-20 * MAX_SAID);
+  const text = withoutSecrets(end, secrets).replaceAll(/\s*\n\s*/g, '; ');
   return text.length > MAX_SAID ? `…${text.slice(-MAX_SAID)}` : text;
 };
 
@@ -147,13 +149,16 @@ const running =
       ...(directory === undefined ? {} : { directory }),
     };
     const result = await processes.runTransient(argv, options, within(context, timeoutMs));
-    if (result.code === 0 && !result.timedOut) return { changed: true, said: said(result) };
+    const secrets = Object.values(environment ?? {}).flatMap((text) =>
+      text.filter((part) => part instanceof Secret),
+    );
+    if (result.code === 0 && !result.timedOut) return { changed: true, said: said(result, secrets) };
     const end = result.timedOut
       ? `no end within ${timeoutMs} ms`
       : `exit code ${result.code ?? result.signal}`;
     throw new OperatorError(
       result.timedOut ? 'tempfail' : 'failed',
-      `${shown ?? argv.join(' ')}: ${end}: ${said(result)}`,
+      `${shown ?? argv.join(' ')}: ${end}: ${said(result, secrets)}`,
       'run it by hand to see more',
     );
   };

@@ -29,6 +29,13 @@ const dressInPlace = async (real: string, look: Look, extra: number): Promise<vo
   }
 };
 
+/** Parents get 0755 whatever the agent's umask is, so that the owner of a path below them can reach it. */
+const makeParents = async (real: string): Promise<void> => {
+  const first = await mkdir(dirname(real), { recursive: true });
+  if (first === undefined) return;
+  for (let made = dirname(real); made.length >= first.length; made = dirname(made)) await chmod(made, 0o755);
+};
+
 const writer =
   (locate: Locate, owners: Owners): Files['write'] =>
   async ({ path, mode, owner, group, content }) =>
@@ -39,17 +46,12 @@ const writer =
       const equal = now.type === 'file' && now.sha256 === sha256(text);
       if (equal && sameLook(now, { mode, owner, group })) return { wrote: false };
       const look = { mode, ...(await owners.ids(owner, group, path)) };
+      // A file that is meant for others is of no use in a folder that only root can enter.
+      if (now.type === 'absent' && (owner !== 'root' || (mode & 0o044) !== 0)) await makeParents(real);
       if (equal) await dressInPlace(real, look, 0);
       else await replaceFile(real, text, look);
       return { wrote: true };
     });
-
-/** Parents get 0755 whatever the agent's umask is, so that the owner of a path below them can reach it. */
-const makeParents = async (real: string): Promise<void> => {
-  const first = await mkdir(dirname(real), { recursive: true });
-  if (first === undefined) return;
-  for (let made = dirname(real); made.length >= first.length; made = dirname(made)) await chmod(made, 0o755);
-};
 
 const directoryMaker =
   (locate: Locate, owners: Owners): Files['ensureDirectory'] =>

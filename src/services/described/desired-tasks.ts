@@ -4,7 +4,7 @@ import type { Facts } from '../../model/facts.ts';
 import type { Json } from '../../model/json.ts';
 import { unitNameOf } from '../../model/program.ts';
 import { lastKnown } from '../../model/reading.ts';
-import { secretMatches, splitLogin } from '../../model/secret.ts';
+import { splitLogin } from '../../model/secret.ts';
 import type { StepKinds } from '../../model/step.ts';
 import type { FileWant, Want } from '../../model/want.ts';
 import { textFile } from '../common/desired-files.ts';
@@ -63,7 +63,7 @@ const psql = (
 ): Run | undefined => {
   if (environment['DATABASE_URL'] === undefined) return undefined;
   const { url, password } = splitLogin(environment['DATABASE_URL']);
-  if (secretMatches(url, /^$/)) return undefined;
+  if (url === '') return undefined;
   return {
     argv: ['psql', '--no-psqlrc', '--quiet', '--no-password', '--output=/dev/null', '--file=-'],
     input: [sqlScript({ service, task: task.name, files, repeatable: task.repeatable === true })],
@@ -106,7 +106,7 @@ const wantsOf = (
   // A server that has started again may have been restored to an earlier moment. Only SQL tasks can ask it what it has.
   const starts = identitiesOf(input, facts).map(([name]) => facts.state.loaded[unitNameOf(name)]?.invocation);
   const database =
-    task.sql === undefined ? [] : [splitLogin(environment['DATABASE_URL'] ?? []).tag, ...starts];
+    task.sql === undefined ? [] : [splitLogin(environment['DATABASE_URL'] ?? []).url, ...starts];
   // Secrets count by their names, so a new password runs nothing again.
   const content = [
     task.command ?? [],

@@ -1,10 +1,11 @@
 /** The stage of a described service: software, then what it waits for, files, tasks, its unit, and its checks. Pure. */
 import type { Facts } from '../../model/facts.ts';
+import { unitNameOf } from '../../model/program.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { withDoubts } from '../../model/secret.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { DesiredStage, Want } from '../../model/want.ts';
-import { ownStage } from '../common/desired-stage.ts';
+import { ownStage, runningUnit } from '../common/desired-stage.ts';
 import { waitFor } from '../common/wants.ts';
 import { readinessChecks } from './checks/index.ts';
 import { filesOf, groundOf } from './desired-files.ts';
@@ -50,6 +51,13 @@ const staysUp = (
         (state.loaded[want.name]?.cold === want.cold || state.rejected?.[service] !== undefined)),
   );
 
+/** The unit of a command that the service no longer has. */
+const formerProgram = ({ service }: Input, { formerRuns }: Observed): readonly Want[] => {
+  const rule = { restart: 'free', restartBecause: '' } as const;
+  const unit = runningUnit(unitNameOf(service), [], rule, `${service} has no command any more`);
+  return formerRuns ? [{ ...unit, running: false }] : [];
+};
+
 const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[] => {
   const { service, options } = input;
   const ground = groundOf(input, observed.groups);
@@ -58,7 +66,9 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   const secrets = lastKnown(facts.secrets)?.value;
   const files = filesOf(input, secrets, observed.groups);
   const tasks = taskWants(input, facts, observed.tasks);
-  const { unit, hasPrevious } = observed;
+  const { unit } = observed;
+  // A roll back would start the service although its task has failed.
+  const hasPrevious = observed.hasPrevious && tasks.length === 0;
   const running = runningWants(input, { secrets, reads: files, unit, hasPrevious, state: facts.state });
   const isSettled = tasks.length === 0 && staysUp(input, facts, observed, running);
   const onlyWaits = running.length === 0 && options.tasks.length === 0;
@@ -70,6 +80,7 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
       : [waitFor('local', 'its checks pass', [whom], 'they have not run since it started')];
   return [
     ...ground,
+    ...formerProgram(input, observed),
     ...(isSettled && !onlyWaits ? [] : untilPassed('all of wait_for answers', service, observed.waitedFor)),
     ...files,
     ...(options.tasks.length === 0 ? [] : [runnerFile(input)]),

@@ -1,5 +1,6 @@
 /** Looks at a described service: its unit, its checks, what it waits for, and its tasks. */
 import type { CallContext } from '../../model/call.ts';
+import { unitNameOf } from '../../model/program.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { judge, judgeUnit, timed } from '../common/judgement.ts';
@@ -49,6 +50,18 @@ const hasPreviousFiles = async (
   return (await files.kept(environmentPath).catch(() => undefined)) !== undefined;
 };
 
+const runsFormerProgram = async (
+  { service, options }: Input,
+  { at, state }: BaseFacts,
+  { units }: ServicePorts,
+  ctx: CallContext,
+): Promise<boolean> => {
+  const name = unitNameOf(service);
+  if (options.command !== undefined || state.loaded[name] === undefined) return false;
+  const active = lastKnown(await attempt(at, () => unitOf(units, name, ctx)))?.value.active;
+  return active === 'active' || active === 'activating';
+};
+
 export const observe = async (
   input: Input,
   base: BaseFacts,
@@ -66,15 +79,16 @@ export const observe = async (
     const asked = name === undefined || unit?.active === 'active' ? readinessChecks(checks) : [];
     return { unit, readiness: await runChecks({ ...common, unit: name, checks: asked }, base, ports, ctx) };
   };
-  const [{ unit, readiness }, waitedFor, groups, tasks, hasPrevious] = await Promise.all([
+  const [{ unit, readiness }, waitedFor, groups, tasks, hasPrevious, formerRuns] = await Promise.all([
     own(),
     // The service's own user and folders may not exist yet.
     runChecks({ ...common, user: undefined, directory: undefined, checks: wait_for }, base, ports, ctx),
     groupsOf(input, ports),
     observeTasks(input, base, ports.files),
     hasPreviousFiles(input, base, ports),
+    runsFormerProgram(input, base, ports, ctx),
   ]);
-  return { unit, readiness, waitedFor, groups, tasks, hasPrevious };
+  return { unit, readiness, waitedFor, groups, tasks, hasPrevious, formerRuns };
 };
 
 const running = judge('process', 'process', 'active', 'that it answers');

@@ -25,6 +25,8 @@ export interface Observed {
   readonly groups: { readonly [user: string]: string };
   /** It has been ready with files that a roll back would bring back. */
   readonly hasPrevious: boolean;
+  /** It has no command, but the unit of an earlier one still runs. */
+  readonly formerRuns: boolean;
   readonly readiness: readonly Verdict[];
   readonly waitedFor: readonly Verdict[];
   readonly tasks: TasksSeen;

@@ -18,9 +18,7 @@ const jobs = { db, job: described({ user: 'shop', tasks }, { depends_on: ['db'] 
 const migration = (name: string, text: string) => host().writeFile(`/etc/hostkeel/sql/${name}`, text);
 const rows = () => sql(host(), 'SELECT string_agg(a, $$,$$ ORDER BY a) FROM t', 'shop');
 
-/** A failed stage rests before its next attempt. */
 const again = async (code: number): Promise<string> => {
-  await host().exec(['agent', 'resume', '--retry', 'job']);
   const { said, code: found } = await once(host());
   expect([found, said]).toEqual([code, expect.not.stringContaining('Pa55')]);
   return said;
@@ -41,6 +39,7 @@ it('applies SQL files in order, each whole or not at all, and refuses a changed 
   expect(await again(1)).toMatch(/10\.sql:2: ERROR: +division by zero/);
   expect(await rows()).toBe('ü');
   await migration('10.sql', "INSERT INTO t VALUES ('b');\n");
+  await migration('3.sql', 'COMMIT;\nCREATE INDEX CONCURRENTLY ON t (a);\n');
   await again(0);
   expect(await rows()).toBe('b,ü');
   expect(await cat('/var/lib/hostkeel-job/notes')).toBe('shop ${DATABASE_URL} $$ %n\n');
@@ -52,7 +51,7 @@ it('applies SQL files in order, each whole or not at all, and refuses a changed 
 });
 
 it('runs all tasks again for a database that was made anew', async () => {
-  await sql(host(), 'DROP DATABASE shop');
+  await sql(host(), 'DROP DATABASE shop; CREATE DATABASE shop OWNER shop');
   await again(0);
   expect(await rows()).toBe('c,d,ü');
   expect((await cat('/var/lib/hostkeel-job/notes')).match(/shop/g)).toHaveLength(2);
@@ -60,10 +59,7 @@ it('runs all tasks again for a database that was made anew', async () => {
 
 it('does not run a task again that outlives a killed agent', async () => {
   const script = 'echo begun >>/run/slow; until [ -e /run/go ]; do sleep 0.1; done; echo ended >>/run/slow';
-  await configure(host(), {
-    db,
-    slow: described({ tasks: [{ name: 'slow', command: ['sh', '-c', script] }] }),
-  });
+  await configure(host(), { slow: described({ tasks: [{ name: 'slow', command: ['sh', '-c', script] }] }) });
   const patiently = { timeout: 60_000, interval: 200 };
   await host().run(['systemd-run', '--unit=first', 'agent', 'once']);
   await vi.waitFor(() => cat('/run/slow'), patiently);
@@ -76,7 +72,7 @@ it('does not run a task again that outlives a killed agent', async () => {
 });
 
 it("gives a package's unit its file and its environment, and restarts it for a new secret", async () => {
-  const unit = `[Service]\nUser=nobody\nExecStart=sh -c '. /etc/sample.conf; echo "$$A $$B" >/tmp/sample; exec sleep 1000'\n`;
+  const unit = `[Service]\nUser=nobody\nExecStart=sh -c '. /etc/sample/main.conf; echo "$$A $$B" >/tmp/sample; exec sleep 1000'\n`;
   await host().writeFile(
     '/usr/lib/systemd/system/sample.service',
     `${unit}[Install]\nWantedBy=multi-user.target\n`,
@@ -85,15 +81,18 @@ it("gives a package's unit its file and its environment, and restarts it for a n
   const options = {
     unit: 'sample',
     user: 'nobody',
-    files: { '/etc/sample.conf': { source: 'sample.in' } },
+    files: { '/etc/sample/main.conf': { source: 'sample.in' } },
     environment: { B: '${secret.sample | url}' },
     checks: [{ command: ['sh', '-c', 'grep -qF "$B" /tmp/sample'] }],
   };
-  await configure(host(), { db, sample: described(options) });
+  await configure(host(), { sample: described(options) });
   for (const sample of [password, 'another']) {
-    await writeSecret(host(), { db: password, sample });
-    expect(await once(host())).toMatchObject({ code: 0 });
+    await writeSecret(host(), { sample });
+    // The daemon has this umask.
+    expect(await host().exec(['sh', '-c', 'umask 077; agent once'], { timeoutMs: 120_000 })).toMatchObject({
+      code: 0,
+    });
     expect(await cat('/tmp/sample')).toBe(`${sample} ${encodeURIComponent(sample)}\n`);
   }
-  expect(await host().run(['stat', '-c', '%a %U %G', '/etc/sample.conf'])).toBe('600 nobody nogroup\n');
+  expect(await host().run(['stat', '-c', '%a %U %G', '/etc/sample/main.conf'])).toBe('600 nobody nogroup\n');
 });

@@ -106,7 +106,7 @@ it('takes any password out of a database URL', () => {
         ['postgres://h:1/d?user=a@b&password=', '', 'postgres://h:1/d?user=a@b'],
       ] as const) {
         const { url, password = 'none' } = splitLogin([before, encoded, after]);
-        expect([reveal([url]), reveal([password])]).toEqual([rest, text]);
+        expect([url, reveal([password])]).toEqual([rest, text]);
       }
     }),
   );

@@ -59,7 +59,8 @@ export class DescribedHost extends EngineHost {
     const secrets = this.keys
       ? known({ name: 'the file', version: '1', credentials }, at)
       : unknown('no such file');
-    return { at, secrets, state: this.state, published: { db: this.published } } as unknown as Facts;
+    const [identity, published] = [unknown('not needed'), { db: this.published }];
+    return { at, identity, secrets, state: this.state, published } as unknown as Facts;
   }
 
   async cycle(): Promise<Outcome> {

@@ -142,6 +142,10 @@ it('SQL files are in the order of their numbers', () => {
 
 it('the example in docs/services.md is valid', async () => {
   const page = readFileSync(join(import.meta.dirname, '../../../../docs/services.md'), 'utf8');
-  const loaded = await loadConfig(main, profiles, sourceOf({ [main]: /```yaml\n(.*?)```/s.exec(page)?.[1] ?? '' }));
+  const loaded = await loadConfig(
+    main,
+    profiles,
+    sourceOf({ [main]: /```yaml\n(.*?)```/s.exec(page)?.[1] ?? '' }),
+  );
   expect([Object.keys(loaded.config.services), loaded.warnings]).toEqual([['db', 'cache', 'web'], []]);
 });

@@ -67,6 +67,13 @@ describe('a service', () => {
     }
   });
 
+  it('stops its program when it has no command any more', async () => {
+    const host = new DescribedHost(service('web', 'command: a'));
+    await host.settle();
+    host.services = service('web', '');
+    expect(await host.settle()).toEqual({ web: completed, done: 'stop web' });
+  });
+
   it('waits for a secret without end, and a changed key restarts its users once and nobody else', async () => {
     const host = new DescribedHost(
       service('db', '') +
@@ -211,6 +218,22 @@ describe('tasks', () => {
       'start api, start web',
       ['a', 'b c', 'b c', 'd'],
     ]);
+  });
+
+  it('that fail show no secret, and start no previous version of the service', async () => {
+    const text = (more: string) => service('web', `command: x, environment: { P: '\${secret.k}' }, ${more}`);
+    const host = new DescribedHost(text(''));
+    host.keys = { k: 'luck' };
+    await host.settle();
+    host.units.put('hostkeel-web.service', { active: 'inactive' });
+    host.services = text('files: { a: new }, tasks: [{ name: a, command: a }]');
+    host.succeeds = () => false;
+    await host.settle();
+    expect(await host.settle()).toEqual({
+      web: expect.stringContaining('exit code 1: no [secret]'),
+      done: '',
+    });
+    expect(host.textOf('/etc/hostkeel-web/a')).toBe('new');
   });
 
   const withSql = () => {
