@@ -54,7 +54,14 @@ describe('a host without a cluster', { timeout: 180_000 }, () => {
     expect(await sh('ss -Hltn')).not.toContain(':8701');
     for (const command of ['plan', 'check', 'explain', 'doctor', 'iam-policy', 'peers', 'status --verbose'])
       expect(await agent(command)).toMatch(/^0\n(?!.*(writer|role store))/s);
-    for (const command of ['switchover', 'promote', 'rebuild', 'drill', 'drain', 'pause --cluster --for 1m'])
+    for (const command of [
+      'switchover',
+      'promote --writer-gone',
+      'rebuild',
+      'drill',
+      'drain',
+      'pause --cluster --for 1m',
+    ])
       expect(await agent(command)).toMatch(/^4\n.*is for a cluster, and this host's configuration has none/);
   });
 
