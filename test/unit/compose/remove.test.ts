@@ -14,6 +14,7 @@ import type { RemovalWish } from '../../../src/model/footprint.ts';
 import { leftBehind } from '../../../src/report/overview/left.ts';
 import { removalText } from '../../../src/report/removal.ts';
 import { bindServices } from '../../../src/services/bind.ts';
+import { markerName } from '../../../src/services/common/marker.ts';
 import { profiles } from '../../../src/services/index.ts';
 import * as by from '../../support/builders/mysql.ts';
 import { EngineHost, Killed } from '../../support/engine/host.ts';
@@ -36,7 +37,7 @@ const hostOf = () => {
     writeFileSync(join(root, path), 'x');
   };
   const configure = async (services: string) => {
-    writeFileSync(paths.config, `services:\n${services}`);
+    writeFileSync(paths.config, `secrets: { provider: file, credentials: /s.json }\nservices:\n${services}`);
     return (await loadConfig(paths.config, profiles)).config;
   };
   /** Records the services as a cycle does, then puts in place what its steps would. */
@@ -131,6 +132,18 @@ it('keeps data that it did not make, a link in its place, and a file that anothe
   const kept = ['/var/lib/hostkeel-db/older', '/var/lib/hostkeel-cache/rows', '/etc/motd'];
   expect([...kept, '/var/lib/hostkeel-web'].filter(has)).toEqual(kept);
 });
+
+it.each([true, false])(
+  "removes PostgreSQL with its owner, and its data only if the agent's marker is in it: %s",
+  async (isMarked) => {
+    const { put, install, remove, has, stopped } = hostOf();
+    await install(`  db: { profile: postgresql, options: { database: shop } }\n${service('web', 'db')}`);
+    if (isMarked) put(`/var/lib/hostkeel-db/data/${markerName}`);
+    await remove('', { dependencies: true, data: true, confirmed: ['web', 'db'] });
+    expect(stopped()).toEqual(['stop hostkeel-web.service', 'stop hostkeel-db.service']);
+    expect([has('/etc/hostkeel-db'), has('/var/lib/hostkeel-db')]).toEqual([false, !isMarked]);
+  },
+);
 
 it('killed before any of its actions, leaves the data whole or out of its place, says so, and is finished by the same command', async () => {
   const wish = { data: true, confirmed: ['web'] };
