@@ -125,7 +125,8 @@ const carryOut = async (
 ): Promise<void> => {
   const { files, units, processes } = adapters;
   const { condemn, erase, removeIfEmpty } = eraser(paths.root, processes);
-  for (const unit of removal.units) await stopUnit(unit, adapters, ctx);
+  // The first unit is the service itself. Others, such as the timers of its backups, need it.
+  for (const unit of removal.units.toReversed()) await stopUnit(unit, adapters, ctx);
   for (const path of removal.files) {
     await files.remove(path);
     // This replaces the copy that was kept for a rollback. It may hold a secret.
