@@ -28,7 +28,7 @@ export const softwareWants = (
   if (options.bin !== undefined || config.foreground?.account !== undefined) {
     const where = options.bin ?? 'PATH or the folders of packages';
     const instead = others.length === 0 ? '' : `; there is ${listed(others)}`;
-    const because = `postgres, initdb and psql of ${name} are not in ${where}${instead}`;
+    const because = `postgres, initdb, pg_ctl and psql of ${name} are not in ${where}${instead}`;
     return [
       { ...refuse(because, `install ${name}, or name its folder in the option bin`), exit: 'unavailable' },
     ];

@@ -10,7 +10,7 @@ import { ownerOf } from '../common/places.ts';
 import { refuse, waitFor } from '../common/wants.ts';
 import { createWants, dataTurn, folderWant, versionRefusal, witnessFile } from './desired-data.ts';
 import { checkWants, filesOf, hashOf } from './desired-files.ts';
-import { loginWants, secretTrouble, sqlWant } from './desired-login.ts';
+import { loginWants, secretTrouble } from './desired-login.ts';
 import { noClusterPath, softwareWants } from './desired-software.ts';
 import { changedSettings, parseWritten } from './edits.ts';
 import { loginOf } from './login.ts';
@@ -76,8 +76,15 @@ const reloadWants = ({ input, facts, disk, binaries }: Own): readonly Want[] => 
   const key = `${input.service}.reloaded`;
   const hash = hashOf(disk.files.record.text ?? '');
   if (facts.state.notes[key]?.hash === hash) return [];
+  const { data, as } = placesOf(input);
+  const id = `${input.service}/command.run/reload`;
+  const argv = [`${binaries.bin}/pg_ctl`, 'reload', '--silent', `--pgdata=${data}`];
+  const because = 'the server reloads its settings';
   return [
-    sqlWant(input, binaries, 'reload', ['SELECT pg_reload_conf();\n'], 'the server reloads its settings'),
+    {
+      kind: 'do',
+      step: { id, kind: 'command.run', argv, ...as, directory: '/', timeoutMs: 30_000, because },
+    },
     { kind: 'do', step: note(input.service, { [key]: { hash } }, 'the server has these settings') },
   ];
 };

@@ -56,7 +56,8 @@ const binariesIn = async (
   ctx: CallContext,
 ): Promise<Binaries[]> => {
   const postgres = `${bin}/postgres`;
-  if ((await missingOf(files, [postgres, `${bin}/initdb`, `${bin}/psql`])).length > 0) return [];
+  if ((await missingOf(files, [postgres, `${bin}/initdb`, `${bin}/psql`, `${bin}/pg_ctl`])).length > 0)
+    return [];
   const key = `${postgres} ${await files.changedAt(postgres)}`;
   const ask = async (): Promise<number> => {
     const { stdout, stderr } = await processes.run([postgres, '--version'], {}, within(ctx, loginMs));

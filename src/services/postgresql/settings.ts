@@ -78,7 +78,7 @@ const atStart = new Set(
   recovery_target_xid reserved_connections serializable_buffers shared_buffers shared_memory_type
   shared_preload_libraries subtransaction_buffers superuser_reserved_connections track_activity_query_size
   track_commit_timestamp transaction_buffers unix_socket_group unix_socket_permissions wal_buffers
-  wal_decode_buffer_size wal_level wal_log_hints`.split(/\s+/),
+  wal_decode_buffer_size wal_level wal_log_hints trace_connection_negotiation`.split(/\s+/),
 );
 
 /** Nothing is known of an extension's settings, so they count as needing one. */

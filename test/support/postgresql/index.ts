@@ -10,10 +10,15 @@ import {
   withRepository,
 } from '../bed/index.ts';
 
-/** The agent, and Debian's PostgreSQL 15 installed without its cluster `main`. `more`: further packages. */
-export const postgresqlImage = async (more: readonly string[] = []): Promise<Image> =>
+/** The agent, and Debian's PostgreSQL 15 without its cluster `main`. It has pgBackRest, so that all tests share one layer. */
+export const postgresqlImage = async (): Promise<Image> =>
   withAgent(
-    await withPackages(await baseImage(), 'postgresql', ['postgresql-15', ...more], 'pg_dropcluster 15 main'),
+    await withPackages(
+      await baseImage(),
+      'pgbackrest',
+      ['postgresql-15', 'pgbackrest'],
+      'pg_dropcluster 15 main',
+    ),
   );
 
 /** The agent, and a repository from which it can install PostgreSQL 15 and `more`. Installing takes some seconds. */

@@ -1,0 +1,167 @@
+/** PostgreSQL beside an application on a Debian host. Each test builds on the one before. */
+import { describe, expect, it, vi } from 'vitest';
+import { useBed } from '../../support/bed/fixture.ts';
+import {
+  blankImage,
+  configure,
+  once,
+  postgresqlImage,
+  secretPath,
+  sql,
+  writeSecret,
+} from '../../support/postgresql/index.ts';
+import { withVariations } from '../../support/runner/suites.ts';
+
+// Installing takes long. By default the test of a whole application does it, and would find the port taken by Debian's cluster.
+const image = withVariations ? blankImage : postgresqlImage;
+const fixture = useBed('postgresql', image, [{ name: 'pg1' }]);
+const host = () => fixture.bed.host('pg1');
+const sh = async (script: string): Promise<string> => (await host().run(['sh', '-c', script])).trim();
+const patiently = { timeout: 60_000, interval: 200 };
+
+const data = '/var/lib/hostkeel-db/data';
+/** Each has `Pa55w0rd` in it, which no encoding changes. */
+const [first, second] = ['1 Pa55w0rd \'"\\$%@:/ü', '2 Pa55w0rd\n#?'];
+
+/** Logs in again and again, and notes each start and each answer. */
+const application = String.raw`$| = 1;
+@ENV{qw(PGUSER PGPASSWORD PGHOST PGPORT PGDATABASE)} =
+  map { s/%(..)/chr hex $1/ger } $ENV{DATABASE_URL} =~ m{^postgresql://(.*):(.*)@(.*):(.*)/(.*)$};
+sub note { open my $f, '>>', '/tmp/tries'; print $f "@_\n" }
+note 'start';
+while (1) {
+  note system('/usr/lib/postgresql/15/bin/psql -Xwqc ""') ? 'refused' : 'ok';
+  select undef, undef, undef, 0.2;
+}`;
+
+const services = (options: object = {}) => ({
+  db: { profile: 'postgresql', options: { database: 'shop', ...options } },
+  web: { profile: 'service', depends_on: ['db'], options: { command: 'perl', args: ['/opt/app.pl'] } },
+});
+
+/** What the application has met, without repetitions. */
+const story = async (): Promise<string> => (await sh('uniq /tmp/tries')).replaceAll('\n', ' ');
+const startedAt = (): Promise<string> => sql(host(), 'SELECT pg_postmaster_start_time()');
+
+const converge = async (): Promise<string> => {
+  const { code, said } = await once(host());
+  expect(code, said).toBe(0);
+  return said;
+};
+
+describe('PostgreSQL on a host', { timeout: 300_000 }, () => {
+  it('is made, and its application waits for a secret that does not exist yet', async () => {
+    await host().writeFile('/opt/app.pl', application);
+    await configure(host(), services());
+    await host().run(['systemctl', 'start', '--no-block', 'hostkeel']);
+    const waits = /waits until the secret can be read/;
+    await vi.waitFor(async () => expect(await host().journal('hostkeel')).toMatch(waits), {
+      ...patiently,
+      timeout: 240_000,
+      interval: 1_000,
+    });
+    expect(
+      await sh('pg_lsclusters -h; find /etc/postgresql-common /tmp -name "hostkeel*.conf" -o -name tries'),
+    ).toBe('');
+    await writeSecret(host(), { db: first });
+    await vi.waitFor(async () => expect(await story()).toBe('start ok'), patiently);
+    await host().run(['systemctl', 'stop', 'hostkeel']);
+    expect(
+      await sql(host(), "SELECT left(rolpassword, 13), rolsuper FROM pg_authid WHERE rolname = 'shop'"),
+    ).toBe('SCRAM-SHA-256|f');
+    expect(await sh("ss -Hltn 'sport = 5432' | awk '{print $4}'")).toBe('127.0.0.1:5432');
+  });
+
+  it('has nothing to do in a second run', async () => {
+    expect(await converge()).toContain('converged: nothing to do');
+  });
+
+  it('keeps edits, and applies a changed option by a reload', async () => {
+    const before = await startedAt();
+    await sh(
+      `echo "lock_timeout = 7s" >>${data}/postgresql.conf; echo "host all eve all reject" >>${data}/pg_hba.conf`,
+    );
+    await sql(host(), "ALTER SYSTEM SET work_mem = '9MB'");
+    await configure(host(), services({ settings: { log_statement: 'all' } }));
+    await converge();
+    const shown =
+      "SHOW lock_timeout; SHOW work_mem; SHOW log_statement; SELECT user_name FROM pg_hba_file_rules WHERE auth_method = 'reject'";
+    expect(await sql(host(), shown)).toBe('7s\n9MB\nall\n{eve}');
+    expect(await startedAt()).toBe(before);
+    expect(await story()).toBe('start ok');
+  });
+
+  it('takes a new password, and the application restarts once and is refused only until then', async () => {
+    const before = await startedAt();
+    await writeSecret(host(), { db: second });
+    await converge();
+    await vi.waitFor(async () => expect(await story()).toMatch(/^start ok (refused )?start ok$/), patiently);
+    expect(await startedAt()).toBe(before);
+    // Both happen in one run of `agent once`, with one pass between them.
+    const refusals = Number(await sh('grep -c refused /tmp/tries || :'));
+    expect(refusals * 200).toBeLessThan(10_000);
+  });
+
+  it('says what is wrong with a secret, and leaves the application alone', async () => {
+    const before = await story();
+    await writeSecret(host(), { db: 1234 });
+    const { code, said } = await once(host());
+    expect(said).toMatch(/key "db" .*it is a number/);
+    expect(code).toBe(78);
+    expect(await story()).toBe(before);
+    await writeSecret(host(), { db: second });
+  });
+
+  it('shows the password in no argument, journal, plan or readable file', async () => {
+    await writeSecret(host(), { db: first });
+    const plan = await sh(
+      'agent plan 2>&1; agent plan --format json; agent config show; agent check; ps -eo args; :',
+    );
+    expect(plan).toContain('gets the password of the secret');
+    const journal = await host().journal();
+    expect(journal).toContain('statement: ');
+    expect(plan + journal).not.toMatch(/Pa55w0rd|SCRAM-SHA-256\$/);
+    const holding = 'grep -rlsD skip Pa55w0rd /etc /run /tmp /var/tmp /var/lib/hostkeel* /var/log || :';
+    expect(await sh(holding)).toContain(secretPath);
+    for (const user of ['nobody', 'postgres'])
+      expect(await sh(`runuser -u ${user} -- sh -c '${holding}'`)).toBe('');
+    await writeSecret(host(), { db: second });
+  });
+
+  it('keeps its settings while PostgreSQL refuses new ones, and restarts for one that needs it', async () => {
+    await configure(host(), services({ settings: { wrok_mem: '1MB' } }));
+    const { code, said } = await once(host());
+    expect(said).toContain('unrecognized configuration parameter "wrok_mem"');
+    expect(code).not.toBe(0);
+    expect(await sh(`cat ${data}/postgresql.conf`)).not.toContain('wrok_mem');
+    await sql(host(), "ALTER ROLE shop PASSWORD 'by hand'");
+    await configure(host(), services({ drift: 'correct', settings: { max_connections: 33 } }));
+    await converge();
+    expect(await sql(host(), 'SHOW max_connections; SHOW lock_timeout; SHOW work_mem')).toBe('33\n0\n4MB');
+    await vi.waitFor(async () => expect(await story()).toMatch(/ok$/), patiently);
+  });
+
+  it('refuses data that it did not make, and does not touch it', async () => {
+    await sh('mkdir -p /srv/old/data && echo 15 >/srv/old/data/PG_VERSION');
+    const look = () => sh('find /srv/old -printf "%p %u %m %C@\\n"');
+    const before = await look();
+    await configure(host(), services({ directory: '/srv/old' }));
+    const { code, said } = await once(host());
+    expect(said).toContain('/srv/old holds data that this agent did not make: data/PG_VERSION');
+    expect(code).not.toBe(0);
+    expect(await look()).toBe(before);
+  });
+
+  it('replaces vanished data only when told to, also after a kill in the middle of initdb', async () => {
+    await sh('systemctl stop hostkeel-db; mkdir -p /srv/new/lost+found');
+    await configure(host(), services({ directory: '/srv/new' }));
+    expect((await once(host())).said).toContain(`db had its data in ${data}, and now there is none`);
+    const left = await sh(`rm /etc/hostkeel-db/has-data; agent once >/dev/null 2>&1 &
+      until [ -e /srv/new/.hostkeel-new/global/pg_control ]; do sleep 0.02; done
+      kill -9 $!; systemctl kill --signal=KILL 'hostkeel-run-*'; wait; ls -A /srv/new`);
+    expect(left).toBe('.hostkeel-new\nlost+found');
+    await converge();
+    expect(await sh('ls -A /srv/new')).toBe('data\nlost+found');
+    expect(await sql(host(), 'SHOW data_directory', 'shop')).toBe('/srv/new/data');
+  });
+});
