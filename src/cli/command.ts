@@ -24,6 +24,8 @@ export interface Options {
 /** Where results and messages go. Writing after the reader has closed the pipe is no error. */
 export interface Sink {
   write(text: string): unknown;
+  /** A promise while the reader is behind, which resolves when it has caught up. */
+  room?(): Promise<void> | undefined;
 }
 
 export interface CommandContext {

@@ -12,7 +12,7 @@ interface Ending {
  * A reader that leaves early (`agent plan | head`) is no error: later output is dropped, and the command's exit code stays.
  * Failing to write the result for another reason, such as a full disk, is an error.
  */
-const quietSink = (target: NodeJS.Process, name: 'stdout' | 'stderr'): { write(text: string): void } => {
+const quietSink = (target: NodeJS.Process, name: 'stdout' | 'stderr'): World['stdout'] => {
   const stream = target[name];
   let gone = false;
   stream.on('error', (error: NodeJS.ErrnoException) => {
@@ -21,9 +21,17 @@ const quietSink = (target: NodeJS.Process, name: 'stdout' | 'stderr'): { write(t
     target.exitCode = exitCodes.unavailable.code;
     target.stderr.write(`agent: the output cannot be written: ${error.message}\n`);
   });
+  let room: Promise<void> | undefined;
   return {
     write: (text) => {
       if (!gone) stream.write(text);
+    },
+    room: () => {
+      if (gone || !stream.writableNeedDrain) return undefined;
+      room ??= drained(stream).then(() => {
+        room = undefined;
+      });
+      return room;
     },
   };
 };
@@ -41,8 +49,12 @@ const drained = (stream: NodeJS.WriteStream): Promise<void> =>
   new Promise((resolve) => {
     if (stream.destroyed || stream.writableLength === 0) resolve();
     else {
-      stream.once('error', () => resolve());
-      stream.write('', () => resolve());
+      const done = (): void => {
+        stream.off('error', done);
+        resolve();
+      };
+      stream.once('error', done);
+      stream.write('', done);
     }
   });
 

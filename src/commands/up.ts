@@ -9,6 +9,7 @@ import { claimHome } from '../compose/foreground-home.ts';
 import { type Chosen, choose, type Wish } from '../compose/foreground-rig.ts';
 import { Voice } from '../compose/foreground-voice.ts';
 import { upFile, upHome } from '../config/up/places.ts';
+import { dismissWarden } from '../host/processes/warden.ts';
 import { passSignalsOn } from '../host/units/children.ts';
 import type { Exit } from '../model/errors.ts';
 
@@ -123,6 +124,7 @@ export const command: Command = {
     try {
       return await supervise(ctx, wish, chosen);
     } finally {
+      await dismissWarden();
       lock.release();
     }
   },

@@ -24,10 +24,12 @@ export class Voice {
     this.#units.set(unit, { name, prefix: prefixOf(name, this.#units.size, this.#ctx.colour) });
   }
 
-  output(unit: string, stream: 'stdout' | 'stderr', line: string): void {
+  /** Returns a promise while the reader is behind. The program then waits, so that its output does not pile up here. */
+  output(unit: string, stream: 'stdout' | 'stderr', line: string): Promise<void> | undefined {
     const { name = unit, prefix = `[${unit}] ` } = this.#units.get(unit) ?? {};
     const isPlain = stream === 'stderr' && this.#ctx.live !== true;
     this.#ctx[stream].write(`${isPlain ? `[${name}] ` : prefix}${line}\n`);
+    return this.#ctx[stream].room?.();
   }
 
   /** A line of the agent's own. */

@@ -23,7 +23,7 @@ const load = () => {
 let loaded: ReturnType<typeof load> | undefined;
 
 /** Loaded at the first use: not every command needs it. */
-const library = () => {
+export const library = () => {
   loaded ??= load();
   return loaded;
 };

@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
 import { accountOf } from './account.ts';
 import { baseEnvironment, killGroup } from './child.ts';
+import type { Outlets } from './outlets.ts';
 import { announcing, guard, mark, release, wardenPipe } from './warden.ts';
 
 export interface GroupOptions {
@@ -65,7 +66,11 @@ const checkCommand = (command: string, path: string, directory: string): void =>
 };
 
 /** Throws an OperatorError if the command cannot be run. Call `endGroup` when the child has exited. */
-export const startGroup = (argv: readonly string[], options: GroupOptions): ChildProcess => {
+export const startGroup = (
+  argv: readonly string[],
+  options: GroupOptions,
+  outlets: Outlets = ['pipe', 'pipe'],
+): ChildProcess => {
   const account = accountOf(options.user);
   const env = {
     ...inherited('USER' in account.environment),
@@ -89,7 +94,7 @@ export const startGroup = (argv: readonly string[], options: GroupOptions): Chil
     ...account.ids,
     env,
     cwd,
-    stdio: [options.hasInput === true ? 'pipe' : 'ignore', 'pipe', 'pipe', wardenPipe()],
+    stdio: [options.hasInput === true ? 'pipe' : 'ignore', ...outlets, wardenPipe()],
     // A Ctrl-C at the terminal reaches only the supervisor, which stops its children in order.
     detached: true,
   });

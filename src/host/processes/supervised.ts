@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { killGroup, notStarted } from './child.ts';
 import { endGroup, type GroupOptions, isGroupAlive, startGroup } from './group.ts';
 import { readLines } from './lines.ts';
+import { withOutlets } from './outlets.ts';
 
 export type Stream = 'stdout' | 'stderr';
 
@@ -16,6 +17,8 @@ export interface Run {
   readonly pid: number;
   /** Resolves when the main process has exited and nothing of its group is left. */
   readonly ended: Promise<Exit>;
+  /** Resolves when all output has been passed on. A process outside the group can put that off for ever. */
+  readonly read: Promise<unknown>;
   /** Signals the main process only. */
   signal(signal: NodeJS.Signals): void;
   /** Signals the whole group. All of it may then take its time, until `kill`. */
@@ -32,10 +35,14 @@ const DYING_MS = 1_000;
 /** How long the end waits for the last output, ms. The reader may be slow, or a process outside the group may hold the pipe. */
 const DRAIN_MS = 100;
 
-const drained = (read: Promise<unknown>): Promise<void> =>
+/** Waits a moment for the last output. False if it has not all been read by then. */
+export const drained = (read: Promise<unknown>): Promise<boolean> =>
   new Promise((resolve) => {
-    const timer = setTimeout(resolve, DRAIN_MS);
-    void read.then(() => resolve(clearTimeout(timer)));
+    const timer = setTimeout(resolve, DRAIN_MS, false);
+    void read.then(() => {
+      clearTimeout(timer);
+      resolve(true);
+    });
   });
 
 /** Rejects with an OperatorError if the command cannot be run. */
@@ -44,10 +51,11 @@ export const startRun = async (
   options: GroupOptions,
   output: (stream: Stream, line: string) => unknown,
 ): Promise<Run> => {
-  const child = startGroup(argv, options);
-  const { pid, stdout, stderr } = child;
+  const { child, streams } = withOutlets((outlets) => startGroup(argv, options, outlets));
+  const [{ pid }, stdout, stderr] = [child, ...streams];
   const failure = new Promise((resolve) => child.on('error', resolve));
-  if (pid === undefined || stdout === null || stderr === null) throw notStarted(argv[0] ?? '', await failure);
+  if (pid === undefined || stdout === undefined || stderr === undefined)
+    throw notStarted(argv[0] ?? '', await failure);
   const read = Promise.all([
     readLines(stdout, (line) => output('stdout', line)),
     readLines(stderr, (line) => output('stderr', line)),
@@ -69,6 +77,7 @@ export const startRun = async (
   return {
     pid,
     ended,
+    read,
     signal: (signal) => void child.kill(signal),
     stop(signal) {
       hasGrace = true;

@@ -37,9 +37,10 @@ const groups = new Set<number>();
 let warden: ChildProcess | undefined;
 
 const startWarden = (): ChildProcess => {
-  const argv = ['-c', script, 'hostkeel-warden', `HOSTKEEL_SUPERVISOR=${mark.HOSTKEEL_SUPERVISOR}`];
+  const argv = ['-c', 'eval "$SCRIPT"', 'hostkeel-warden', `HOSTKEEL_SUPERVISOR=${mark.HOSTKEEL_SUPERVISOR}`];
   const child = spawn('/bin/sh', argv, {
-    env: baseEnvironment,
+    // In an argument, the script would fill the list of processes.
+    env: { ...baseEnvironment, SCRIPT: script },
     cwd: '/',
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,

@@ -108,6 +108,11 @@ export class ChildUnit {
     return true;
   }
 
+  /** Resolves when all output so far has been passed on. */
+  read(): Promise<unknown> {
+    return Promise.all(this.#open.map((run) => run.read));
+  }
+
   note(text: string): void {
     this.#remember(`${this.#name}: ${text}`);
   }

@@ -6,7 +6,7 @@ import { programPath, type StoredProgram, unitNameOf } from '../../model/program
 import type { UnitState } from '../../model/units.ts';
 import type { Clock } from '../clock/port.ts';
 import { reapOrphans } from '../processes/orphans.ts';
-import type { Stream } from '../processes/supervised.ts';
+import { drained, type Stream } from '../processes/supervised.ts';
 import { ChildUnit, neverRan } from './children-unit.ts';
 import type { JobResult, Units } from './port.ts';
 
@@ -57,6 +57,8 @@ class Children implements ChildUnits {
   readonly #units = new Map<string, ChildUnit>();
   readonly #disabled = new Set<string>();
   #isEnding = false;
+  /** What a slow reader has made us wait for last. */
+  #behind: Promise<unknown> | undefined;
 
   constructor(options: ChildrenOptions) {
     this.#options = options;
@@ -71,10 +73,26 @@ class Children implements ChildUnits {
     return { name, load, enabled: isKnown ? enabled : '', needsDaemonReload: false, ...state };
   }
 
+  #output(name: string, stream: Stream, line: string): unknown {
+    const taken = this.#options.output(name, stream, line);
+    if (taken instanceof Promise) this.#behind = taken.catch(() => undefined);
+    return taken;
+  }
+
+  /** Waits for the last output for as long as it is the reader that holds it up. */
+  async #flush(): Promise<void> {
+    const read = Promise.all([...this.#units.values()].map((unit) => unit.read()));
+    while (!(await drained(read)) && this.#behind !== undefined) {
+      const behind = this.#behind;
+      this.#behind = undefined;
+      await behind;
+    }
+  }
+
   #unit(name: string): ChildUnit {
     const known = this.#units.get(name);
     if (known !== undefined && this.#stateOf(name).load === 'loaded') return known;
-    const { home, clock, output, changed } = this.#options;
+    const { home, clock, changed } = this.#options;
     const path = programPath(home, name);
     const program = readProgram(path);
     if (program === undefined)
@@ -92,7 +110,7 @@ class Children implements ChildUnits {
     const unit = new ChildUnit(name, program, {
       clock,
       read: () => readProgram(path),
-      output: (stream, line) => output(name, stream, line),
+      output: (stream, line) => this.#output(name, stream, line),
       changed: (note) => changed(name, note, this.#stateOf(name)),
     });
     this.#units.set(name, unit);
@@ -170,6 +188,7 @@ class Children implements ChildUnits {
       return stop;
     };
     await Promise.all([...this.#units].map((entry) => stopped(...entry)));
+    await this.#flush();
   };
 
   killAll = async (): Promise<void> => {

@@ -19,6 +19,7 @@ const programOf = (input: Input, command: readonly string[], secrets: Secrets): 
   return {
     description: service,
     argv: [...command, ...(options.args ?? [])],
+    ...(options.before_start === undefined ? {} : { before: options.before_start }),
     environment: environmentOf(input, secrets),
     ...runsAs(input),
     restart: options.restart ?? defaultRestart,

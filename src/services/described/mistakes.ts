@@ -14,7 +14,7 @@ interface File {
 
 type Task = Keys<'name' | 'command' | 'sql' | 'repeatable' | 'inputs'>;
 
-interface Given extends Keys<'command' | 'unit' | 'args' | 'stop'> {
+interface Given extends Keys<'command' | 'unit' | 'args' | 'before_start' | 'stop'> {
   readonly restart?: Restart | undefined;
   readonly files: { readonly [name: string]: File };
   readonly tasks: readonly Task[];
@@ -28,7 +28,7 @@ const ofProgram = (given: Given): readonly Mistake[] => [
     ['unit'],
     'a service has a command or a unit, not both: delete one',
   ),
-  ...(['args', 'restart', 'stop'] as const).flatMap((key) =>
+  ...(['args', 'before_start', 'restart', 'stop'] as const).flatMap((key) =>
     when(
       given[key] !== undefined && given.command === undefined,
       [key],

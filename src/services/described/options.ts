@@ -98,6 +98,10 @@ const shape = z.strictObject({
     .describe('templates; a relative name is in ${service.settings}'),
   command: command.optional().describe('the program that keeps running; no shell reads it'),
   args: z.array(word).optional(),
+  before_start: z
+    .array(command)
+    .optional()
+    .describe('commands that run before each start of command, also after a crash'),
   unit: unit.optional().describe("a package's unit, in place of command"),
   environment: environment.default({}),
   directory: path.optional().describe('the working directory'),

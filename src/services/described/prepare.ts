@@ -29,8 +29,8 @@ const placeOf = (path: Path): string =>
     .join('.');
 
 const textual =
-  /^(args|vars|(tasks\.\*\.)?(environment|command)|(checks|wait_for)\.\*\.command)\.|^files\.\*(\.content)?$|\.mode$/;
-const commands = /^((tasks|checks|wait_for)\.\*\.)?command$/;
+  /^(args|before_start|vars|(tasks\.\*\.)?(environment|command)|(checks|wait_for)\.\*\.command)\.|^files\.\*(\.content)?$|\.mode$/;
+const commands = /^((tasks|checks|wait_for)\.\*\.)?command$|^before_start\.\*$/;
 const paths = /^(directory|tasks\.\*\.(sql|inputs\.\*))$/;
 const secretive =
   /^(vars|files)\.[^.]+$|^files\.\*\.content$|^(tasks\.\*\.)?environment\.|^(checks|wait_for)\.\*\.(send$|headers\.|login\.)/;
@@ -64,7 +64,10 @@ const prepare: Templating['prepare'] = (options, written) => {
   }, options) as JsonObject;
   const tasks = Array.isArray(done['tasks']) ? (done['tasks'] as readonly Json[]) : [];
   const at = tasks.findIndex((task) => isObject(task) && isRelative(task['command']));
-  const relative = isRelative(done['command']) ? ['command'] : at >= 0 && ['tasks', at, 'command'];
+  const isOwn = [done['command'], ...(Array.isArray(done['before_start']) ? done['before_start'] : [])].some(
+    isRelative,
+  );
+  const relative = isOwn ? ['command'] : at >= 0 && ['tasks', at, 'command'];
   return 'directory' in done || !relative ? done : { ...done, directory: folderOf(relative, written) };
 };
 
@@ -73,7 +76,7 @@ export const templating: Templating = {
   templates: ({ files }) => Object.keys(isObject(files) ? files : {}).map((name) => ['files', name]),
   refusesSecret: (path) => {
     if (secretive.test(placeOf(path))) return undefined;
-    return path.includes('args') || path.includes('command')
+    return ['args', 'command', 'before_start'].some((key) => path.includes(key))
       ? 'every user can read the arguments of a process; pass the secret in environment or in a file'
       : 'a secret may stand in files, environment, vars, and in send, headers and login of a check';
   },

@@ -1,4 +1,5 @@
 /** Real children that are killed at random. The clock stands still unless the test moves it, but delays are real. */
+import { readdirSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { systemClock } from '../../../src/host/clock/system.ts';
@@ -55,6 +56,7 @@ it(`keeps the backoff, its reset and the peace of the others through 1,000 kills
     await start(service, shell('sleep 1000 & echo $!; wait', { restart, ...(i < 2 ? {} : plain) }));
   }
   const states = () => units.states(services.map(unitNameOf), ctx);
+  const descriptors = readdirSync('/proc/self/fd').length;
   const pids: number[] = [];
   const counts = { resets: 0, atMost: 0 };
   for (const { victims, signal, passes } of rounds) {
@@ -88,6 +90,7 @@ it(`keeps the backoff, its reset and the peace of the others through 1,000 kills
   expect(pids.length).toBeGreaterThanOrEqual(1_000);
   expect(Math.min(counts.resets, counts.atMost)).toBeGreaterThan(50);
   await units.stopAll();
+  expect(readdirSync('/proc/self/fd').length).toBeLessThanOrEqual(descriptors);
   const grandchildren = [...said('a'), ...said('b')].map(Number);
   expect(grandchildren.length).toBeGreaterThan(20);
   expect(grandchildren.filter((pid) => seen(pid)?.command === 'sleep 1000')).toEqual([]);

@@ -1,6 +1,7 @@
 /** What a real child is given, and what becomes of its output. */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { MAX_LINE } from '../../../src/host/processes/lines.ts';
@@ -84,6 +85,27 @@ describe('output', () => {
       patiently,
     );
     expect(said('a', 'stderr')).toEqual(['oops']);
+  });
+
+  it('may be written to /dev/stdout and /dev/stderr, also by another user', async () => {
+    const { said } = await ran(
+      shell('id -un >/dev/stdout && echo two >/dev/stderr', { user: 'nobody', directory: '/' }),
+    );
+    await vi.waitFor(
+      () => expect([said('a'), said('a', 'stderr')]).toEqual([['nobody'], ['two']]),
+      patiently,
+    );
+  });
+
+  it('reaches a slow reader to its last line before the shutdown is over', async () => {
+    const lines: string[] = [];
+    const { units, start, state } = rig({
+      output: (_unit, _stream, line) => delay(300).then(() => lines.push(line)),
+    });
+    await start('a', shell('seq 3'));
+    await vi.waitFor(async () => expect((await state('a'))?.sub).toBe('exited'), patiently);
+    await units.stopAll();
+    expect(lines).toEqual(['1', '2', '3']);
   });
 
   it('waits in the child for a slow reader, which loses nothing and holds up no other program', async () => {

@@ -46,6 +46,16 @@ describe('what people type', () => {
     ['command: bin/run\ndirectory: ./app/', { directory: '/etc/hostkeel/app' }],
     ['command: a\nargs: [8080, true, 1.10, 007, 1e3]', { args: ['8080', 'true', '1.10', '007', '1e3'] }],
     ['environment: { A: 3.10, B: False, C: 0022 }', { environment: { A: '3.10', B: 'False', C: '0022' } }],
+    [
+      'command: a\nbefore_start: [./check -t, [b, 1.10]]',
+      {
+        before_start: [
+          ['./check', '-t'],
+          ['b', '1.10'],
+        ],
+        directory: '/etc/hostkeel',
+      },
+    ],
     ['unit: redis-server', { unit: 'redis-server.service' }],
     ['command: a\nrestart: never', { restart: { policy: 'never', backoffMs: 500, maxBackoffMs: 10_000 } }],
     ['command: a\nrestart: { backoff: 1m }', { restart: { backoffMs: 60_000, maxBackoffMs: 60_000 } }],
@@ -120,6 +130,8 @@ it.each([
   ['command: a\nrestart: on-failure', /expected "always", "on_failure", "never"/],
   ['command: a\nrestart: { backoff: 500 }', /expected a duration/],
   ['command: a\nrestart: { backoff: 5s, max_backoff: 1s }', /must not be shorter/],
+  ['unit: b\nbefore_start: [a]', /before_start.*the package's unit decides/],
+  ['command: a\nbefore_start: ["b ${secret.db}"]', /every user can read the arguments/],
   ['packages: [a b]', /the name of one package/],
   ['directories: [data]', /an absolute path, or one below/],
   ['tasks: [{ name: a }]', /needs command or sql/],
