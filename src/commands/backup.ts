@@ -12,6 +12,10 @@ import { styled } from '../report/style.ts';
 const engine = () => import('../compose/backup.ts');
 const restoring = () => import('../compose/restore.ts');
 
+/** Runs the action if the service in question is PostgreSQL. */
+const didPostgresql = async (ctx: CommandContext): Promise<boolean> =>
+  (await import('./repository.ts')).backupWithRepository(ctx);
+
 /** Interval between updates of the progress line, ms. */
 const showEveryMs = 1_000;
 
@@ -41,11 +45,13 @@ const whenDue = async (ctx: CommandContext): Promise<Exit> => {
 
 const now = async (ctx: CommandContext): Promise<Exit> => {
   const [here, unencrypted] = [optionFlag(ctx.options, 'here'), optionFlag(ctx.options, 'unencrypted')];
-  if (optionFlag(ctx.options, 'due')) {
-    if (here || unencrypted)
-      throw new UsageError('--due decides by itself: leave out --here and --unencrypted');
-    return whenDue(ctx);
-  }
+  const [isDue, isIncremental] = [optionFlag(ctx.options, 'due'), optionFlag(ctx.options, 'incremental')];
+  if (isDue && (here || unencrypted))
+    throw new UsageError('--due decides by itself: leave out --here and --unencrypted');
+  if (isDue && isIncremental) throw new UsageError('--due decides by itself: leave out --incremental');
+  if (await didPostgresql(ctx)) return 'ok';
+  if (isIncremental) throw new UsageError("MySQL's backups are always full: leave out --incremental");
+  if (isDue) return whenDue(ctx);
   const { bytes, end } = progress(ctx);
   const { backUpNow } = await engine();
   const report = await backUpNow({ ...ctx, here, unencrypted, onBytes: bytes }).finally(end);
@@ -54,6 +60,7 @@ const now = async (ctx: CommandContext): Promise<Exit> => {
 };
 
 const logs = async (ctx: CommandContext): Promise<Exit> => {
+  if (await didPostgresql(ctx)) return 'ok';
   const run = optionFlag(ctx.options, 'due')
     ? (await import('../compose/logs-due.ts')).storeLogsWhenDue
     : (await import('../compose/backup-logs.ts')).storeLogs;
@@ -63,6 +70,7 @@ const logs = async (ctx: CommandContext): Promise<Exit> => {
 };
 
 const list = async (ctx: CommandContext): Promise<Exit> => {
+  if (await didPostgresql(ctx)) return 'ok';
   const report = await (await engine()).listBackups(ctx);
   emit(ctx, report, () => backupsText(report, Date.now(), styled(ctx.colour)));
   return 'ok';
@@ -71,20 +79,22 @@ const list = async (ctx: CommandContext): Promise<Exit> => {
 const verify = async (ctx: CommandContext): Promise<Exit> => {
   const [id, scratch] = [ctx.args[1], optionText(ctx.options, 'scratch')];
   const doing = (words: string) => void ctx.stderr.write(`${words}\n`);
-  if (optionFlag(ctx.options, 'due')) {
-    if (id !== undefined || scratch !== undefined)
-      throw new UsageError('--due decides by itself: leave out the ID and --scratch');
-    const { proveWhenDue } = await import('../compose/proof-due.ts');
-    const proved = await proveWhenDue({ ...ctx, doing });
-    if (proved !== undefined) emit(ctx, proved, () => provedText(proved, styled(ctx.colour)));
-    return 'ok';
-  }
+  const isDue = optionFlag(ctx.options, 'due');
+  if (isDue && (id !== undefined || scratch !== undefined))
+    throw new UsageError('--due decides by itself: leave out the ID and --scratch');
   if (scratch !== undefined && !isDirectory(scratch))
     throw new OperatorError(
       'unavailable',
       `--scratch ${scratch}: there is no such directory`,
       'name a directory with room for all data',
     );
+  if (await didPostgresql(ctx)) return 'ok';
+  if (isDue) {
+    const { proveWhenDue } = await import('../compose/proof-due.ts');
+    const proved = await proveWhenDue({ ...ctx, doing });
+    if (proved !== undefined) emit(ctx, proved, () => provedText(proved, styled(ctx.colour)));
+    return 'ok';
+  }
   const remedy = 'name a directory with more room: --scratch DIR';
   const to = optionFlag(ctx.options, 'logs') ? 'latest' : undefined;
   const how = { id, to, scratch: scratch ?? '/var/tmp', remedy, by: 'person', doing } as const;
@@ -103,6 +113,7 @@ const actions: { readonly [action: string]: (ctx: CommandContext) => Promise<Exi
 export const command: Command = {
   usage: [
     'now [--here] [--unencrypted]',
+    'now [--incremental] [--service NAME]',
     'now --due',
     'logs [--due]',
     'list',
@@ -114,7 +125,8 @@ export const command: Command = {
     'now reads the server of this host, best a replica, and removes old backups as backup.keep says. logs stores the\n' +
     'binary logs since the last ones, so that agent restore --to can go back to any second. verify restores one, the\n' +
     'newest unless an ID or its beginning is given, starts a closed server without network on it, and reads every table; it\n' +
-    'exits 1 when the backup is no good. Interrupted, both leave nothing behind that the next run does not remove.',
+    'exits 1 when the backup is no good. Interrupted, both leave nothing behind that the next run does not remove.\n' +
+    'For PostgreSQL, pgBackRest does the same with the options of that service, and its logs are the WAL.',
   actions: {
     now: 'store all data of the server of this host',
     logs: 'store the binary logs of the server of this host that are new',
@@ -135,6 +147,8 @@ export const command: Command = {
       summary:
         "with now, logs and verify: only when backup.every, .logs or .verify says so and it is this host's turn; timers do this",
     },
+    { name: 'incremental', type: 'boolean', summary: 'with now, for PostgreSQL: only what changed' },
+    { name: 'service', type: 'string', value: 'NAME', summary: 'which one, if several have backups' },
     { name: 'logs', type: 'boolean', summary: 'with verify: replay the stored binary logs behind it, too' },
     {
       name: 'scratch',

@@ -35,6 +35,15 @@ const backupProbe = (ctx: Parameters<Command['run']>[0]): Probe => ({
   },
 });
 
+const repositoryProbe = (ctx: Parameters<Command['run']>[0], service: string): Probe => ({
+  subject: `backups of ${service}`,
+  needs: [],
+  ask: async (signal) => {
+    const { tryRepository } = await import('../compose/repository-backup.ts');
+    return { outcome: 'ok', found: await tryRepository({ ...ctx, signal }, service) };
+  },
+});
+
 /** The cloud's probes need an assembly, which needs the host's identity. If that fails, it is reported as the problem. */
 const probesOf = async (
   opened: Awaited<ReturnType<typeof openAgent>>,
@@ -49,6 +58,7 @@ const probesOf = async (
       ...probesFor({ ...adapters, ...ports, tags }, agent.config, ctx.paths),
       ...(hasSecret ? [keysProbe(collector, services, state.now())] : []),
       ...packageProbes(adapters.packages, services),
+      ...services.flatMap(({ name, repository }) => (repository ? [repositoryProbe(ctx, name)] : [])),
     ];
     return services.some(({ backup }) => backup !== undefined) ? [...probes, backupProbe(ctx)] : probes;
   } catch (error) {

@@ -26,7 +26,8 @@ export const command: Command = {
     'a table back. --to replays the binary logs that are stored (agent backup logs): all of them (latest), up to a moment, or up to\n' +
     'and with a transaction (0-1-4711, of MySQL SERVER_UUID:4711). It says first what it will do, and with --dry-run only that. The\n' +
     'server of this host and its data are not touched. Interrupted, it leaves DIR.hostkeel-restoring, which goes when it is run\n' +
-    'again. With --begin the agent itself fetches what a new cluster begins with (backup.begin), with --join what a new member does.',
+    'again. With --begin the agent itself fetches what a new cluster begins with (backup.begin), with --join what a new member does.\n' +
+    'For PostgreSQL, --to replays the archived WAL: all of it, or up to a moment.',
   options: [
     { name: 'begin', type: 'string', value: 'ID', summary: 'for the agent of a cluster without data' },
     { name: 'dry-run', type: 'boolean', summary: 'only say what would happen; exits 0' },
@@ -38,6 +39,7 @@ export const command: Command = {
     },
     { name: 'into', type: 'string', value: 'DIR', summary: 'where to, on a disk with room for all data' },
     { name: 'join', type: 'boolean', summary: 'for the agent of a new member' },
+    { name: 'service', type: 'string', value: 'NAME', summary: 'which one, if several have backups' },
     {
       name: 'to',
       type: 'string',
@@ -51,13 +53,18 @@ export const command: Command = {
     const isDry = optionFlag(ctx.options, 'dry-run');
     const which = optionText(ctx.options, 'begin');
     const isJoining = optionFlag(ctx.options, 'join');
-    if (which !== undefined || isJoining) {
-      if (isDry) throw new UsageError('--begin and --join fetch at once: leave out --dry-run');
+    const isAgents = which !== undefined || isJoining;
+    if (isAgents && isDry) throw new UsageError('--begin and --join fetch at once: leave out --dry-run');
+    const to = endOf(optionText(ctx.options, 'to'));
+    // Without --service, --begin and --join come from MySQL's agent.
+    const isMysqls = isJoining || (isAgents && optionText(ctx.options, 'service') === undefined);
+    if (!isMysqls && (await (await import('./repository.ts')).restoreWithRepository(ctx, into, to)))
+      return 'ok';
+    if (isAgents) {
       const { beginHere, joinHere } = await import('../compose/begin.ts');
       await (which === undefined ? joinHere({ ...ctx, into }) : beginHere({ ...ctx, which, into }));
       return 'ok';
     }
-    const to = endOf(optionText(ctx.options, 'to'));
     const { restoreBackup } = await import('../compose/restore.ts');
     const doing = (words: string): void => void ctx.stderr.write(`${words}\n`);
     const report = await restoreBackup({

@@ -99,7 +99,7 @@ export const openTarget = async (options: BackupOptions): Promise<Target> => {
   throw new OperatorError(
     'config',
     'the configuration names no place for backups',
-    'set backup: { target: s3://bucket/prefix } in the options of mysql',
+    'set backup: { target: s3://bucket/prefix } in the options of the database service',
   );
 };
 

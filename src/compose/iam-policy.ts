@@ -6,6 +6,7 @@ import { didYouMean } from '../lib/suggest.ts';
 import { folderOf, logFolderOf, splitBucket } from '../model/backup.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Json } from '../model/json.ts';
+import { repositoryFolderOf } from '../model/repository.ts';
 import {
   type Bucket,
   compactionPolicyFor,
@@ -32,15 +33,24 @@ const servicesOf = ({ config }: LoadedConfig, profile: string | undefined): read
 };
 
 /** Reads the bucket's name from the options' text, because it may contain references. */
-const bucketOf = ({ name, backup }: BoundService, config: Json, cluster: string): readonly Bucket[] => {
+const bucketOf = (
+  { name, backup, repository }: BoundService,
+  config: Json,
+  cluster: string,
+): readonly Bucket[] => {
+  const { target } = backup ?? repository ?? {};
+  const option = (key: string) => valueAt(config, ['services', name, 'options', 'backup', key]);
   // A custom S3 endpoint has its own policies.
-  if (backup?.target.kind !== 's3' || backup.target.endpoint !== undefined) return [];
-  const found = splitBucket(String(valueAt(config, ['services', name, 'options', 'backup', 'target'])));
+  if (target?.kind !== 's3' || target.endpoint !== undefined) return [];
+  const found = splitBucket(String(option('target')));
   if (found === undefined) return [];
-  const folders = [folderOf(cluster), logFolderOf(cluster)].map((folder) =>
-    [found.prefix, folder].filter((part) => part !== '').join('/'),
-  );
-  return [{ name: found.bucket, folders, removes: backup.keep !== undefined }];
+  const own =
+    backup === undefined
+      ? [repositoryFolderOf(String(option('name') ?? name))]
+      : [folderOf(cluster), logFolderOf(cluster)];
+  const folders = own.map((folder) => [found.prefix, folder].filter((part) => part !== '').join('/'));
+  // pgBackRest removes files of its own even when it keeps every backup.
+  return [{ name: found.bucket, folders, removes: backup === undefined || backup.keep !== undefined }];
 };
 
 /** Only a host can resolve a reference, so in a policy it becomes `*`. */

@@ -3,9 +3,9 @@ import { parseMoment } from '../lib/moment.ts';
 import { type Begin, isBackupId } from '../model/backup.ts';
 
 /** `latest` or an id, then nothing, `alone`, or `to 2026-12-24 08:15:00`; undefined for any other text. */
-export const parseBegin = (text: string): Begin | undefined => {
+export const parseBegin = (text: string, isId = isBackupId): Begin | undefined => {
   const [, which = '', end, to] = /^(\S+)(?: +(alone|to +(.+)))?$/.exec(text.trim()) ?? [];
-  if (which !== 'latest' && !isBackupId(which)) return undefined;
+  if (which !== 'latest' && !isId(which)) return undefined;
   if (end === undefined) return { which };
   if (to === undefined) return { which, alone: true };
   const moment = parseMoment(to);

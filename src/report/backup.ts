@@ -15,8 +15,10 @@ export interface BackupLine {
   readonly cluster?: string;
   readonly incarnation?: string;
   readonly serverVersion?: string;
-  readonly dialect?: 'mariadb' | 'mysql';
-  /** GTIDs up to which the data goes. */
+  readonly dialect?: 'mariadb' | 'mysql' | 'postgresql';
+  /** Only for PostgreSQL. */
+  readonly type?: 'full' | 'incremental';
+  /** GTIDs up to which the data goes, or PostgreSQL's WAL position. */
   readonly position?: string;
   readonly dataBytes?: number;
   readonly storedBytes?: number;
@@ -50,6 +52,8 @@ export interface BackupReport {
   readonly schema: 'hostkeel/backup/1';
   readonly target: string;
   readonly cluster: string;
+  /** Only for PostgreSQL, of which a host may have several. */
+  readonly service?: string;
   /** For `list`: the current incarnation. */
   readonly incarnation?: string;
   /** The newest comes last. For `now` and `verify`: only the backup in question. */
@@ -62,6 +66,8 @@ export interface BackupReport {
   readonly plan?: RestorePlan;
   /** For a finished restore: where the data is now. */
   readonly directory?: string;
+  /** For a finished restore of PostgreSQL: who starts a server on it, and with which `pg_ctl`. */
+  readonly start?: { readonly user: string; readonly program: string };
   /** For `list`: the latest restorable point. For a point-in-time restore, or `verify` with logs: how far the data goes. */
   readonly until?: Until;
   /** For `verify`: how many tables were read. */
@@ -156,7 +162,7 @@ const startOf = {
 
 /** Includes the next commands to type, because nobody remembers them on the day they are needed. */
 export const restoredText = ({ backups, directory = '', until }: BackupReport, style: Style): string => {
-  const { server, alone, dump } = startOf[backups[0]?.dialect ?? 'mariadb'];
+  const { server, alone, dump } = startOf[backups[0]?.dialect === 'mysql' ? 'mysql' : 'mariadb'];
   return [
     ...backups.map(({ id, position }) =>
       style.good(`backup ${id} is in ${directory}, up to ${until?.position ?? position}`),

@@ -16,6 +16,7 @@ import type { Guarded, GuardedView } from '../model/lease.ts';
 import type { PromotionDecision, PromotionWish } from '../model/promotion.ts';
 import type { Reading } from '../model/reading.ts';
 import type { RebuildView } from '../model/rebuild.ts';
+import type { Repository } from '../model/repository.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../model/switchover.ts';
 import type { Serving, Verdict } from '../model/verdict.ts';
 import type { DesiredStage, PackageWant, WaitWant } from '../model/want.ts';
@@ -71,6 +72,8 @@ export interface BoundService {
   readonly footprint?: Footprint | undefined;
   /** Undefined when its data is not backed up. */
   readonly backup?: BackupSettings | undefined;
+  /** Undefined unless pgBackRest backs it up. */
+  readonly repository?: Repository | undefined;
   /** Empty when the service takes no part in a failover. */
   drill(facts: Facts): DrillSettings;
   /** Undefined when the service has no notion of a primary. */
@@ -152,6 +155,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
       package: profile.needs?.package?.(whole.input),
       footprint: profile.leaves?.(whole.input),
       backup: profile.data?.backup?.(whole.input),
+      repository: profile.data?.repository?.(whole.input),
       observe: async (base, ports, ctx) => {
         const seen = await profile.observe(await settle(base, ports, ctx), base, ports, ctx);
         if (profile.writer !== undefined) settledBy.set(seen as object, latest ?? whole);

@@ -14,6 +14,7 @@ import type { Guarded, GuardedView } from '../model/lease.ts';
 import type { PromotionDecision, PromotionWish } from '../model/promotion.ts';
 import type { Reading } from '../model/reading.ts';
 import type { RebuildView } from '../model/rebuild.ts';
+import type { Repository } from '../model/repository.ts';
 import type { SecretBundle, Text } from '../model/secret.ts';
 import type { Specimen } from '../model/specimen.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../model/switchover.ts';
@@ -163,6 +164,8 @@ export interface Data<Options, Observed> {
   readonly copies?: Says<Options, Observed, readonly string[] | undefined>;
   /** Where the data is backed up to; undefined when the options do not say. Pure. */
   readonly backup?: (input: ProfileInput<Options>) => BackupSettings | undefined;
+  /** The same for a service that pgBackRest backs up. Pure. */
+  readonly repository?: (input: ProfileInput<Options>) => Repository | undefined;
   /**
    * Whether the service now recovers from lost hosts by itself. A pause of the cluster suspends that (the pause rule in
    * docs/roles.md).

@@ -9,11 +9,11 @@ import { decodeProofLook, proofLookFile } from '../../model/proof-look.ts';
 import type { Instant } from '../../model/time.ts';
 import type { Outcome } from '../../model/verdict.ts';
 import type { Judgement } from '../common/judgement.ts';
+import { judgeBackup, judgeUnseen } from '../common/verdict-backup.ts';
+import { judgeProof } from '../common/verdict-proof.ts';
 import { logTimerPath, proofTimerPath, timerPath } from './desired/backup-timer.ts';
 import type { MysqlOptions } from './options.ts';
-import { judgeBackup, judgeUnseen } from './verdict-backup.ts';
 import { judgeLogs } from './verdict-logs.ts';
-import { judgeProof } from './verdict-proof.ts';
 
 const noted = (files: Files, name: string): Promise<string | undefined> =>
   files.read(`${stateDirectory}/${name}`).catch(() => undefined);

@@ -2,65 +2,27 @@
 import * as z from 'zod';
 import { parseBegin } from '../../config/begin.ts';
 import { parsed } from '../../config/values.ts';
-import { pausesOf } from '../../lib/cron.ts';
-import { parseDuration, showDuration } from '../../lib/quantity.ts';
-import { type BackupSettings, parseTarget, type Retention, type Schedule } from '../../model/backup.ts';
+import { showDuration } from '../../lib/quantity.ts';
+import { type BackupSettings, parseTarget } from '../../model/backup.ts';
+import {
+  archiveInterval,
+  day,
+  described,
+  frequency,
+  hour,
+  isBelow,
+  keepOption,
+  plainPath,
+  text,
+  verifyOption,
+} from '../common/backup-options.ts';
 import { variableName } from './reserved.ts';
 import { bytesOf } from './sizes.ts';
-
-const retention = (value: string | number): Retention | undefined => {
-  if (typeof value === 'number') return Number.isInteger(value) && value > 0 ? { count: value } : undefined;
-  const ms = parseDuration(value);
-  return ms === undefined || ms < hour ? undefined : { ms };
-};
-
-const described = {
-  target: {
-    wanted: 's3://bucket/prefix, or the absolute path of a directory',
-    example: '/placeholder',
-  },
-  endpoint: {
-    wanted: 'the address of an S3 server that is not AWS, such as https://minio.example:9000',
-    example: 'https://placeholder',
-  },
-  keep: { wanted: 'how many backups (14), or for how long (30d, at least 1h)', example: 14 },
-  every: {
-    wanted:
-      'a duration of at least 1h, such as 24h, or five words of cron for times so far apart, such as "30 2 * * *"',
-    example: '24h',
-  },
-  logs: { wanted: 'a duration from 1m to 1h', example: '1m' },
-  verify: { wanted: 'a duration of at least 1d, such as 7d', example: '7d' },
-  scratch: { wanted: 'the absolute path of a directory', example: '/placeholder' },
-  at: { wanted: 'a time of the day in UTC, such as "02:30"', example: '02:30' },
-  begin: {
-    wanted: 'latest or the id of a backup, if wanted followed by "alone" or "to 2026-12-24 08:15:00"',
-    example: 'latest',
-  },
-};
-
-const hour = 3_600_000;
-const day = 24 * hour;
 
 const timeOfDay = (value: string): number | undefined => {
   const [, hours, minutes] = /^([01]\d|2[0-3]):([0-5]\d)$/.exec(value) ?? [];
   return hours === undefined ? undefined : Number(hours) * hour + Number(minutes) * 60_000;
 };
-
-/** Parses an interval or a cron expression. */
-const frequency = (value: string): Pick<Schedule, 'every' | 'cron'> | undefined => {
-  const every = parseDuration(value);
-  if (every !== undefined) return every < hour ? undefined : { every };
-  const pauses = pausesOf(value);
-  return pauses === undefined || pauses.shortest < hour
-    ? undefined
-    : { every: pauses.longest, cron: value.trim() };
-};
-
-const text =
-  <T>(parse: (value: string) => T | undefined) =>
-  (value: string | number) =>
-    typeof value === 'string' ? parse(value) : undefined;
 
 export const backupSchema = z
   .strictObject({
@@ -70,11 +32,7 @@ export const backupSchema = z
       described.endpoint,
       text((value) => (/^https?:\/\/[\w.[\]:-]+\/?$/.test(value) ? value : undefined)),
     ).optional(),
-    keep: parsed(
-      'text or number',
-      { ...described.keep, description: `${described.keep.wanted}; absent: none is removed` },
-      retention,
-    ).optional(),
+    keep: keepOption,
     every: parsed(
       'text',
       {
@@ -95,22 +53,9 @@ export const backupSchema = z
         ...described.logs,
         description: 'how often the binary logs are stored, such as 1m; absent: only by hand',
       },
-      text((value) => {
-        const ms = parseDuration(value) ?? 0;
-        return ms < 60_000 || ms > hour ? undefined : ms;
-      }),
+      text(archiveInterval),
     ).optional(),
-    verify: parsed(
-      'text',
-      {
-        ...described.verify,
-        description: 'how often the newest one is restored and checked, such as 7d; absent: only by hand',
-      },
-      text((value) => {
-        const ms = parseDuration(value) ?? 0;
-        return ms < day ? undefined : ms;
-      }),
-    ).optional(),
+    verify: verifyOption,
     scratch: parsed(
       'text',
       {
@@ -118,7 +63,7 @@ export const backupSchema = z
         description:
           'a directory on a disk of this host with room for all data: verify restores it there, and MySQL copies it there before it is stored; absent: /var/tmp',
       },
-      text((value) => (/^\/[\w.@/-]*[\w.@-]$/.test(value) ? value : undefined)),
+      text(plainPath),
     ).optional(),
     begin: parsed(
       'text',
@@ -170,8 +115,6 @@ const closedToServers = [
   '/sys',
   '/usr',
 ];
-
-const isBelow = (path: string, top: string): boolean => `${path}/`.startsWith(`${top}/`);
 
 const scratchProblems = (scratch: string | undefined, datadir: string): readonly string[] => {
   if (scratch === undefined) return [];

@@ -42,7 +42,7 @@ const withoutMarker = (input: Input, disk: Disk): DataTurn => {
   if (disk.witness === undefined) return { kind: 'blank' };
   const refusal = refuse(
     `${input.service} had its data in ${disk.witness}, and now there is none in ${data}`,
-    `mount its volume, move the data there, or restore a backup; to begin with an empty database: rm ${witness}`,
+    `mount its volume, move the data there, or restore a backup; to begin ${input.options.backup?.begin === undefined ? 'with an empty database' : 'as backup.begin says'}: rm ${witness}`,
   );
   return { kind: 'lost', refusal };
 };

@@ -8,6 +8,7 @@ import { ownStage, sideStage } from '../common/desired-stage.ts';
 import { note } from '../common/desired-steps.ts';
 import { ownerOf } from '../common/places.ts';
 import { refuse, waitFor } from '../common/wants.ts';
+import { beforeCreating } from './backup/desired.ts';
 import { createWants, dataTurn, folderWant, versionRefusal, witnessFile } from './desired-data.ts';
 import { checkWants, filesOf, hashOf } from './desired-files.ts';
 import { loginWants, secretTrouble } from './desired-login.ts';
@@ -173,6 +174,6 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
     ...groundWants(input, disk),
     ...checkWants(input, input.service, facts, binaries, linesOf(input, facts.host)),
     folderWant(input),
-    ...createWants(input, facts, binaries),
+    ...beforeCreating(input, facts, observed.backups, createWants(input, facts, binaries)),
   );
 };

@@ -3,6 +3,7 @@ import { lastKnown } from '../../model/reading.ts';
 import { programFiles } from '../common/desired-program.ts';
 import { timed } from '../common/judgement.ts';
 import type { Profile } from '../profile.ts';
+import { withBackups } from './backup/index.ts';
 import { desired, programOf } from './desired.ts';
 import { initFile } from './desired-data.ts';
 import { candidateFile } from './desired-files.ts';
@@ -15,7 +16,7 @@ import { binFolders, placesOf } from './places.ts';
 import { linesOf } from './settings.ts';
 import { verdicts } from './verdicts.ts';
 
-export const postgresqlProfile: Profile<PostgresqlOptions, Observed> = {
+const server: Profile<PostgresqlOptions, Observed> = {
   name: 'postgresql',
   summary: 'a PostgreSQL server with a database and a user for an application',
   options: optionsSchema,
@@ -51,3 +52,5 @@ export const postgresqlProfile: Profile<PostgresqlOptions, Observed> = {
   },
   needs: { secretKeys: (input) => [secretKeyOf(input)] },
 };
+
+export const postgresqlProfile = withBackups(server);

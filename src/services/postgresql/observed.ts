@@ -3,6 +3,7 @@ import type { FileState } from '../../model/files.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import { markerReader, type Parsed } from '../common/marker-file.ts';
+import type { BackupsSeen } from './backup/observe.ts';
 import type { FileKey, Texts } from './edits.ts';
 import type { Binaries } from './places.ts';
 
@@ -53,6 +54,7 @@ export interface Observed {
   readonly isPortTaken: boolean;
   /** Absent if no login was tried: the server is not up, or the secret has no usable login. */
   readonly login: LoginAnswer | undefined;
+  readonly backups?: BackupsSeen;
 }
 
 export const textsOf = ({ files }: Disk): Texts =>

@@ -3,6 +3,7 @@ import { isAbsolute } from 'node:path';
 import * as z from 'zod';
 import { memory, port } from '../common/options.ts';
 import type { ProfileInput } from '../profile.ts';
+import { backupSchema } from './backup/options.ts';
 
 const path = z.string().regex(/^[^\0\n\r]+$/, 'a path');
 
@@ -55,6 +56,7 @@ export const optionsSchema = z.strictObject({
     )
     .default({})
     .describe('lines for postgresql.conf'),
+  backup: backupSchema.optional().describe('backups with pgBackRest; absent: none'),
 });
 
 export type PostgresqlOptions = z.output<typeof optionsSchema>;

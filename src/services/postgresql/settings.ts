@@ -2,6 +2,8 @@
 import type { HostFacts } from '../../model/host.ts';
 import { shareOf } from '../common/desired-files.ts';
 import { mib } from '../common/options.ts';
+import { backedOf } from './backup/backed.ts';
+import { archiveSettings } from './backup/desired-settings.ts';
 import { type Input, type PostgresqlOptions, superuser } from './options.ts';
 import { placesOf } from './places.ts';
 
@@ -40,6 +42,7 @@ const addresses = (listen: readonly string[]): string =>
 /** What the options ask for. A change of one of these replaces a person's edit of the same setting. */
 export const asked = (input: Input): Values => ({
   listen_addresses: addresses(input.options.listen),
+  ...archiveSettings(backedOf(input)),
   ...Object.fromEntries(
     Object.entries(input.options.settings).map(([name, value]) => [name.toLowerCase(), value]),
   ),

@@ -20,7 +20,7 @@ import { portOf } from '../contract/serve.ts';
 const version = '2025.01.20.14.49.07';
 
 /** Answers the program, fetched from conda-forge when it is not there (117 MB, once). */
-const prepare = (): string => {
+export const minioProgram = (): string => {
   const directory = join(cacheRoot(), `minio-${version}`);
   const program = join(directory, 'bin', 'minio');
   if (existsSync(program)) return program;
@@ -64,7 +64,7 @@ export interface Minio {
 
 /** A bucket is a directory of its data. */
 export const startMinio = async (bucket: string): Promise<Minio> => {
-  const program = prepare();
+  const program = minioProgram();
   const top = mkdtempSync(join(tmpdir(), 'hostkeel-s3-'));
   const [data, log] = [join(top, 'data'), join(top, 'log')];
   mkdirSync(join(data, bucket), { recursive: true });

@@ -4,10 +4,10 @@ import { type BackupLook, lookFile } from '../../../../src/model/backup-look.ts'
 import { stateDirectory } from '../../../../src/model/places.ts';
 import { type ProofLook, proofLookFile } from '../../../../src/model/proof-look.ts';
 import { measureSamples } from '../../../../src/report/metrics.ts';
+import { judgeBackup } from '../../../../src/services/common/verdict-backup.ts';
 import { checkBackups } from '../../../../src/services/mysql/backup-seen.ts';
 import { timerPath } from '../../../../src/services/mysql/desired/backup-timer.ts';
 import { optionsSchema } from '../../../../src/services/mysql/options.ts';
-import { judgeBackup } from '../../../../src/services/mysql/verdict-backup.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';
 import { FakeFiles } from '../../../support/fakes/files.ts';
 

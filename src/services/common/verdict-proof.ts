@@ -1,24 +1,27 @@
 /** Checks when a backup was last verified by a restore, from what this host's timer run noted. Pure; times in ms. */
 import { showDuration } from '../../lib/quantity.ts';
 import type { ProofLook } from '../../model/proof-look.ts';
-import { type Judgement, judge } from '../common/judgement.ts';
+import { type Judgement, judge } from './judgement.ts';
 
 /** Thresholds, as multiples of the interval between verifications. */
 const late = { degraded: 1.5, fail: 3 };
 /** Three runs of the timer. */
 const silentMs = 3 * 3_600_000;
 
-const more = 'journalctl -u hostkeel-proof';
+/** The unit of a cluster's runs. A server that has no peers names its own. */
+const shared = 'hostkeel-proof';
 
 /** Why the next verification has not succeeded yet, as far as this host knows. */
-const reasonOf = ({ at, proving, failed, unseen, idle }: ProofLook, now: number): string => {
+const reasonOf = ({ at, proving, failed, unseen, idle }: ProofLook, now: number, unit: string): string => {
+  const more = `journalctl -u ${unit}`;
   const ago = (then: number): string => `${showDuration(Math.max(0, now - then))} ago`;
   if (proving !== undefined) return `${proving.id} is being restored here, begun ${ago(proving.at)}: ${more}`;
   if (unseen !== undefined) return `the last look here failed ${ago(unseen.at)}: ${unseen.because}: ${more}`;
   if (failed !== undefined)
     return `${failed.id} could not be proved here ${ago(failed.at)}: ${failed.because}: ${more}`;
   if (now - at > silentMs)
-    return `this host looked ${ago(at)} for the last time: systemctl status hostkeel-proof.timer`;
+    return `this host looked ${ago(at)} for the last time: systemctl status ${unit}.timer`;
+  if (unit !== shared) return `no run failed: ${more}`;
   return `${idle === undefined ? 'none failed here' : `not proved here: ${idle}`}; see agent check on the other hosts`;
 };
 
@@ -32,13 +35,13 @@ export interface ProofInput {
   readonly now: number;
 }
 
-export const judgeProof = ({ look, verify, began, now }: ProofInput): Judgement => {
+export const judgeProof = ({ look, verify, began, now }: ProofInput, unit = shared): Judgement => {
   const expected = `one proved at most ${showDuration(verify * late.degraded)} ago`;
   const say = judge('backup-proof', 'member', expected, 'that those made since restore, too');
   if (look === undefined)
     return now - began < silentMs
       ? say('pass', 'not seen yet', 'this host looks within the hour for the first time')
-      : say('unknown', 'not seen', 'no run has looked yet: systemctl start --no-block hostkeel-proof');
+      : say('unknown', 'not seen', `no run has looked yet: systemctl start --no-block ${unit}`);
   const { proved, failed, since } = look;
   const age = Math.max(0, now - (proved?.at ?? since));
   const isLate = age >= verify * late.degraded;
@@ -50,7 +53,7 @@ export const judgeProof = ({ look, verify, began, now }: ProofInput): Judgement 
       ? `asked for ${showDuration(age)} ago`
       : `${proved.id} was restored, and every table read`;
   return {
-    ...say(outcome, found, outcome === 'pass' ? good : reasonOf(look, now)),
+    ...say(outcome, found, outcome === 'pass' ? good : reasonOf(look, now, unit)),
     measure: {
       name: 'backup_proved_age_seconds',
       help: 'Time since a backup was last restored and checked; -1 when none was.',

@@ -1,7 +1,7 @@
 /** Checks the age of the newest backup, from what this host's timer run noted. Pure. */
 import { showDuration } from '../../lib/quantity.ts';
 import type { BackupLook } from '../../model/backup-look.ts';
-import { type Judgement, judge } from '../common/judgement.ts';
+import { type Judgement, judge } from './judgement.ts';
 
 /** Thresholds, as multiples of the backup interval. */
 const late = { degraded: 1.5, fail: 3 };
@@ -10,17 +10,20 @@ const silentMs = 3_600_000;
 /** Grace period in ms. The first run comes at a minute that differs by host, and may have to make the first backup. */
 const newMs = 1_800_000;
 
-const more = 'journalctl -u hostkeel-backup';
+/** The unit of a cluster's runs. A server that has no peers names its own. */
+const shared = 'hostkeel-backup';
 
 /** Why the next backup is not there yet, as far as this host knows. */
-const reasonOf = ({ at, making, failed, unseen, idle }: BackupLook, now: number): string => {
+const reasonOf = ({ at, making, failed, unseen, idle }: BackupLook, now: number, unit: string): string => {
+  const more = `journalctl -u ${unit}`;
   const ago = (then: number): string => `${showDuration(now - then)} ago`;
   if (making !== undefined) return `one is being made here, begun ${ago(making)}: ${more}`;
   const trouble = unseen ?? failed;
   if (trouble !== undefined)
     return `the last run here failed ${ago(trouble.at)}: ${trouble.because}: ${more}`;
   if (now - at > silentMs)
-    return `this host looked ${ago(at)} for the last time: systemctl status hostkeel-backup.timer`;
+    return `this host looked ${ago(at)} for the last time: systemctl status ${unit}.timer`;
+  if (unit !== shared) return `no run failed: ${more}`;
   return `${idle === undefined ? 'no run failed here' : `not made here: ${idle}`}; see agent check on the other hosts`;
 };
 
@@ -35,17 +38,13 @@ const asked = (every: number) =>
 const isNew = (since: number, now: number): boolean => now >= since && now - since < newMs;
 
 /** The verdict before any run. `since`: the earliest time at which the timer could have run. The rest is as below. */
-export const judgeUnseen = (since: number, every: number, now: number): Judgement =>
+export const judgeUnseen = (since: number, every: number, now: number, unit = shared): Judgement =>
   isNew(since, now)
     ? asked(every)('pass', 'not seen yet', 'this host looks within 15 minutes for the first time')
-    : asked(every)(
-        'unknown',
-        'not seen',
-        'no run has looked yet: systemctl start --no-block hostkeel-backup',
-      );
+    : asked(every)('unknown', 'not seen', `no run has looked yet: systemctl start --no-block ${unit}`);
 
 /** `every`: from one backup to the next, ms. `now`: by the clock of the host. */
-export const judgeBackup = (look: BackupLook, every: number, now: number): Judgement => {
+export const judgeBackup = (look: BackupLook, every: number, now: number, unit = shared): Judgement => {
   const say = asked(every);
   const { newest, since, failed, unseen } = look;
   if ((newest ?? failed ?? unseen) === undefined && isNew(since, now))
@@ -54,7 +53,7 @@ export const judgeBackup = (look: BackupLook, every: number, now: number): Judge
   const isLate = age >= every * late.degraded;
   const outcome = age >= every * late.fail ? 'fail' : isLate || newest === undefined ? 'degraded' : 'pass';
   const found = newest === undefined ? 'none' : `${showDuration(age)} old`;
-  const because = outcome === 'pass' ? `${newest?.id} is whole` : reasonOf(look, now);
+  const because = outcome === 'pass' ? `${newest?.id} is whole` : reasonOf(look, now, unit);
   return {
     ...say(outcome, found, because),
     measure: {

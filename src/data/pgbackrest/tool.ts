@@ -1,0 +1,122 @@
+/** Runs pgBackRest and PostgreSQL's programs as the server's account, and turns their failures into words. */
+import { access } from 'node:fs/promises';
+import { type ChildOptions, runChild } from '../../host/processes/child.ts';
+import { complaint, succeeded } from '../../host/processes/failed.ts';
+import type { RunResult } from '../../host/processes/port.ts';
+import { describeTarget } from '../../model/backup.ts';
+import { OperatorError } from '../../model/errors.ts';
+import type { Repository } from '../../model/repository.ts';
+
+export interface Work {
+  readonly repository: Repository;
+  readonly signal: AbortSignal;
+}
+
+export const whereOf = ({ target, folder }: Repository): string => `${describeTarget(target)}/${folder}`;
+
+export const isThere = (path: string): Promise<boolean> =>
+  access(path).then(
+    () => true,
+    () => false,
+  );
+
+/** The program gets `death` when this process ends. An orphan would keep working in the next attempt's directory. */
+export const runAsServer = (
+  { repository, signal }: Work,
+  argv: readonly string[],
+  { death = 'KILL', ...more }: Pick<ChildOptions, 'env' | 'input'> & { readonly death?: string } = {},
+): Promise<RunResult> => {
+  const { user } = repository.server;
+  const account = [`--reuid=${user}`, `--regid=${user}`, '--init-groups', `--pdeathsig=${death}`];
+  // The account may not be allowed into the caller's working directory.
+  const whole = ['env', '--chdir=/', 'setpriv', ...account, '--', ...argv];
+  return runChild(whole, { ...more, signal, deadlineMs: Number.POSITIVE_INFINITY });
+};
+
+/** The standard output of a program that has to succeed. */
+export const outputOf = async (...args: Parameters<typeof runAsServer>): Promise<string> => {
+  const result = await runAsServer(...args);
+  if (succeeded(result)) return result.stdout;
+  throw new OperatorError('failed', `${args[1][0]}: ${complaint(result)}`, 'mend that, and run this again');
+};
+
+/** In a directory of the server's account, root must not write: a link there could lead anywhere. */
+export const writeAsServer = async (work: Work, path: string, input: string): Promise<void> => {
+  await outputOf(work, ['dd', `of=${path}`, 'conv=fsync', 'status=none'], { input });
+};
+
+const remedies: readonly (readonly [RegExp, string])[] = [
+  [
+    /CryptoError|FormatError|cipher/,
+    'the key "backup-encryption" in the secret must be the one that the repository was made with, or absent if there was none; a new key needs a new backup.name',
+  ],
+  [
+    /do(es)? not match the database|system-id/,
+    'the repository belongs to another database: give this one another backup.name or backup.target',
+  ],
+  [/certificate/, "check backup.endpoint, and name the server's authority in backup.ca_file"],
+  [/ 403 /, 'check the key for S3 in the secret, or the instance profile (agent iam-policy)'],
+  [/ (301|400|404) /, 'check backup.target and backup.region'],
+  [
+    /unable to (connect|get address)|timeout/,
+    'see that the server runs (agent status) and that the target answers',
+  ],
+  [/Permission denied/, "let the server's account enter the target and the directories above it"],
+];
+
+/** pgBackRest names the cause first. Hints, retries and the headers of a request follow. */
+export const troubleOf = (repository: Repository, said: string): OperatorError => {
+  const from = said.slice(Math.max(0, said.indexOf('ERROR: ')));
+  const lines = from.split(/\*\*\* |HINT: /)[0] ?? '';
+  const cause = lines
+    .replace(/^ERROR: \[\d+\]: /, '')
+    .replaceAll(/[\s\p{Cc}\ufffd]+/gu, ' ')
+    .trim()
+    .slice(0, 400);
+  const remedy = remedies.find(([sign]) => sign.test(from))?.[1] ?? 'mend that, and run this again';
+  const exit = from.includes('unable to acquire lock') ? 'tempfail' : 'failed';
+  return new OperatorError(exit, `pgBackRest on ${whereOf(repository)}: ${cause}`, remedy);
+};
+
+export const pgbackrestOf = ({ configPath, stanza }: Repository): readonly string[] => [
+  'pgbackrest',
+  `--config=${configPath}`,
+  `--stanza=${stanza}`,
+];
+
+export const pgbackrest = async (work: Work, ...args: readonly string[]): Promise<string> => {
+  const result = await runAsServer(work, [...pgbackrestOf(work.repository), ...args]);
+  if (succeeded(result)) return result.stdout;
+  throw troubleOf(work.repository, result.stderr.trim() === '' ? complaint(result) : result.stderr);
+};
+
+/** One of the programs of a major version, where Debian's, PGDG's or Amazon's packages put it. */
+export const programOf = async ({ repository }: Work, version: string, name: string): Promise<string> => {
+  const { bin } = repository.server;
+  const packaged = [`/usr/lib/postgresql/${version}/bin`, `/usr/pgsql-${version}/bin`, '/usr/bin'];
+  for (const directory of bin === undefined ? packaged : [bin])
+    if (await isThere(`${directory}/postgres`)) return `${directory}/${name}`;
+  throw new OperatorError(
+    'unavailable',
+    `the backup is of PostgreSQL ${version}, which is not installed`,
+    `set version: ${version} in the service's options`,
+  );
+};
+
+export interface Socket {
+  readonly socketDirectory: string;
+  readonly port: number;
+  readonly version: string;
+}
+
+/** Runs a client program as the superuser. A database's name in an argument could be taken for connection settings. */
+export const client = async (work: Work, at: Socket, argv: readonly string[], database = 'postgres') => {
+  const [name = '', ...args] = argv;
+  const env = { PGHOST: at.socketDirectory, PGPORT: `${at.port}`, PGDATABASE: database };
+  return (
+    await outputOf(work, [await programOf(work, at.version, name), '--no-password', ...args], { env })
+  ).trim();
+};
+
+export const ask = (work: Work, at: Socket, sql: string, database?: string): Promise<string> =>
+  client(work, at, ['psql', '--no-psqlrc', '--no-align', '--tuples-only', `--command=${sql}`], database);

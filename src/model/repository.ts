@@ -1,0 +1,69 @@
+/** A pgBackRest repository as the backup commands see it, and the notes that they leave for the agent. */
+import type { BackupTarget, Schedule } from './backup.ts';
+import type { Exit } from './errors.ts';
+
+export interface Repository {
+  readonly target: BackupTarget;
+  /** Below the target, without slashes at its ends. */
+  readonly folder: string;
+  /** pgBackRest's configuration, which the agent writes. It holds the keys. */
+  readonly configPath: string;
+  readonly stanza: string;
+  readonly full: Schedule;
+  /** Absent: only full backups. */
+  readonly incremental?: Schedule;
+  /** How often the newest backup is restored and read, ms; absent: only when a person does it. */
+  readonly verify?: number;
+  readonly scratch: string;
+  readonly server: {
+    /** The account that runs the server, which is also its superuser. */
+    readonly user: string;
+    readonly datadir: string;
+    readonly socketDirectory: string;
+    readonly port: number;
+    /** The file in the data that says whose it is. */
+    readonly marker: string;
+    /** The folder of the server's programs, if it is not a package's. */
+    readonly bin?: string | undefined;
+  };
+}
+
+export const repositoryFolderOf = (name: string): string => `pgbackrest/${name}/repo1`;
+
+/** `20261224-020000F`, or `20261224-020000F_20261224-030000I` for an incremental backup. */
+export const isLabel = (text: string): boolean => /^\d{8}-\d{6}F(_\d{8}-\d{6}[DI])?$/.test(text);
+
+/** The names of a service's notes. The first two are in the state directory, the others in the runtime directory. */
+export const notesOf = (service: string) => ({
+  backups: `backups-${service}.json`,
+  proofs: `backup-proofs-${service}.json`,
+  question: `begin-${service}.asked`,
+  answer: `begin-${service}.json`,
+});
+
+/** The value of `agent restore --begin` that restores nothing, and only asks whether the repository is empty. */
+export const beginEmpty = 'empty';
+
+/** Why `agent restore --begin` left the data directory empty. */
+export interface BeginAnswer {
+  /** The content of the question's file when the run began. */
+  readonly asked: string;
+  /** ms since 1970. */
+  readonly began: number;
+  readonly ended: number;
+  /** Absent: the repository has no backup, and a new database may be made. */
+  readonly refusal?: { readonly exit: Exit; readonly because: string; readonly remedy: string };
+}
+
+export const decodeAnswer = (text: string | undefined): BeginAnswer | undefined => {
+  try {
+    const value = JSON.parse(text ?? '') as BeginAnswer | null;
+    return typeof value?.ended === 'number' ? value : undefined;
+  } catch {
+    return undefined;
+  }
+};
+
+/** The name of one of a service's backup units, without its ending. The dot keeps it apart from a service `db-backup`. */
+export const backupUnitOf = (service: string, work: 'backup' | 'proof' | 'begin'): string =>
+  `hostkeel-${service}.${work}`;

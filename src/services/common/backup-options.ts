@@ -1,0 +1,82 @@
+/** The `backup` options that mean the same for every database. */
+import { parsed } from '../../config/values.ts';
+import { pausesOf } from '../../lib/cron.ts';
+import { parseDuration } from '../../lib/quantity.ts';
+import type { Retention, Schedule } from '../../model/backup.ts';
+
+export const hour = 3_600_000;
+export const day = 24 * hour;
+
+const retention = (value: string | number): Retention | undefined => {
+  if (typeof value === 'number') return Number.isInteger(value) && value > 0 ? { count: value } : undefined;
+  const ms = parseDuration(value);
+  return ms === undefined || ms < hour ? undefined : { ms };
+};
+
+export const described = {
+  target: {
+    wanted: 's3://bucket/prefix, or the absolute path of a directory',
+    example: '/placeholder',
+  },
+  endpoint: {
+    wanted: 'the address of an S3 server that is not AWS, such as https://minio.example:9000',
+    example: 'https://placeholder',
+  },
+  keep: { wanted: 'how many backups (14), or for how long (30d, at least 1h)', example: 14 },
+  every: {
+    wanted:
+      'a duration of at least 1h, such as 24h, or five words of cron for times so far apart, such as "30 2 * * *"',
+    example: '24h',
+  },
+  logs: { wanted: 'a duration from 1m to 1h', example: '1m' },
+  verify: { wanted: 'a duration of at least 1d, such as 7d', example: '7d' },
+  scratch: { wanted: 'the absolute path of a directory', example: '/placeholder' },
+  at: { wanted: 'a time of the day in UTC, such as "02:30"', example: '02:30' },
+  begin: {
+    wanted: 'latest or the id of a backup, if wanted followed by "alone" or "to 2026-12-24 08:15:00"',
+    example: 'latest',
+  },
+};
+
+/** Parses an interval or a cron expression. */
+export const frequency = (value: string): Pick<Schedule, 'every' | 'cron'> | undefined => {
+  const every = parseDuration(value);
+  if (every !== undefined) return every < hour ? undefined : { every };
+  const pauses = pausesOf(value);
+  return pauses === undefined || pauses.shortest < hour
+    ? undefined
+    : { every: pauses.longest, cron: value.trim() };
+};
+
+export const text =
+  <T>(parse: (value: string) => T | undefined) =>
+  (value: string | number) =>
+    typeof value === 'string' ? parse(value) : undefined;
+
+export const archiveInterval = (value: string): number | undefined => {
+  const ms = parseDuration(value) ?? 0;
+  return ms < 60_000 || ms > hour ? undefined : ms;
+};
+
+export const plainPath = (value: string): string | undefined =>
+  /^\/[\w.@/-]*[\w.@-]$/.test(value) ? value : undefined;
+
+export const isBelow = (path: string, top: string): boolean => `${path}/`.startsWith(`${top}/`);
+
+export const keepOption = parsed(
+  'text or number',
+  { ...described.keep, description: `${described.keep.wanted}; absent: none is removed` },
+  retention,
+).optional();
+
+export const verifyOption = parsed(
+  'text',
+  {
+    ...described.verify,
+    description: 'how often the newest one is restored and checked, such as 7d; absent: only by hand',
+  },
+  text((value) => {
+    const ms = parseDuration(value) ?? 0;
+    return ms < day ? undefined : ms;
+  }),
+).optional();

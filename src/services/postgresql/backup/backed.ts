@@ -1,0 +1,20 @@
+/** A PostgreSQL service as its backups see it. Pure. */
+import { markerName } from '../../common/marker.ts';
+import type { Input } from '../options.ts';
+import { account, placesOf } from '../places.ts';
+import type { Backed } from './options.ts';
+
+/** Undefined without the option `backup`. */
+export const backedOf = (input: Input): Backed | undefined => {
+  const { service, config, options } = input;
+  const { backup, bin } = options;
+  const { data: datadir, socket: socketDirectory, port } = placesOf(input);
+  return (
+    backup && {
+      service,
+      config,
+      backup,
+      server: { user: account, datadir, socketDirectory, port, marker: markerName, bin },
+    }
+  );
+};

@@ -1,0 +1,69 @@
+/** The checks of backups. They read the notes of the timers' runs and the server's own queue, never the repository. */
+import type { Files } from '../../../host/files/port.ts';
+import { messageOf } from '../../../lib/message.ts';
+import { showDuration } from '../../../lib/quantity.ts';
+import { decodeLook } from '../../../model/backup-look.ts';
+import { stateDirectory } from '../../../model/places.ts';
+import { unitNameOf } from '../../../model/program.ts';
+import { decodeProofLook } from '../../../model/proof-look.ts';
+import { backupUnitOf, notesOf } from '../../../model/repository.ts';
+import type { Instant } from '../../../model/time.ts';
+import { type Judgement, judge } from '../../common/judgement.ts';
+import { listIf } from '../../common/look.ts';
+import { judgeBackup, judgeUnseen } from '../../common/verdict-backup.ts';
+import { judgeProof } from '../../common/verdict-proof.ts';
+import { type Timer, timerPathOf } from './desired-timers.ts';
+import { type Backed, repositoryOf } from './options.ts';
+
+/** How long a full WAL file may wait, ms. After a failure the server tries again each minute. */
+const waitsMs = { degraded: 180_000, fail: 900_000 };
+
+/** The server marks each WAL file that is to be archived, and renames the mark when that is done. */
+const checkArchive = async ({ service, server }: Backed, files: Files, now: number): Promise<Judgement> => {
+  const expected = `no WAL waits for more than ${showDuration(waitsMs.degraded)}`;
+  const say = judge('backup-archive', 'self', expected, 'that it replays: agent backup verify --logs');
+  const marks = `${server.datadir}/pg_wal/archive_status`;
+  try {
+    const waiting = (await listIf(files, marks)).filter((name) => name.endsWith('.ready'));
+    const since = waiting.length === 0 ? undefined : await files.changedAt(`${marks}/${waiting[0]}`);
+    const age = Math.max(0, now - (since ?? now));
+    const help = 'How long the oldest WAL file has waited to be archived; 0 when none waits.';
+    const measure = { name: 'backup_archive_wait_seconds', help, value: Math.round(age / 1_000) };
+    const found =
+      since === undefined ? 'none waits' : `${waiting.length} waiting, the oldest for ${showDuration(age)}`;
+    if (age < waitsMs.degraded) return { ...say('pass', found, 'the archive keeps up'), measure };
+    const because = `archiving fails or is too slow, and the WAL fills the disk: agent backup logs --service ${service}; journalctl -u ${unitNameOf(service)}`;
+    return { ...say(age < waitsMs.fail ? 'degraded' : 'fail', found, because), measure };
+  } catch (error) {
+    return say('unknown', 'not seen', messageOf(error));
+  }
+};
+
+export const checkBackups = async (
+  backed: Backed,
+  files: Files,
+  { wall, mono }: Instant,
+): Promise<readonly Judgement[]> => {
+  const { service } = backed;
+  const { full, incremental = full, verify } = repositoryOf(backed);
+  const every = Math.min(full.every, incremental.every);
+  const noted = (name: 'backups' | 'proofs') =>
+    files.read(`${stateDirectory}/${notesOf(service)[name]}`).catch(() => undefined);
+  // The earliest time at which the timer could have run. One that is not installed yet cannot have.
+  const began = async (timer: Timer): Promise<number> =>
+    Math.max(wall - mono, (await files.changedAt(timerPathOf(service, timer)).catch(() => 0)) ?? wall);
+  const [look, unit] = [decodeLook(await noted('backups')), backupUnitOf(service, 'backup')];
+  const made =
+    look === undefined
+      ? judgeUnseen(await began('backup'), every, wall, unit)
+      : judgeBackup(look, every, wall, unit);
+  const found = [made, await checkArchive(backed, files, wall)];
+  if (verify === undefined) return found;
+  const proofs = {
+    look: decodeProofLook(await noted('proofs')),
+    verify,
+    began: await began('proof'),
+    now: wall,
+  };
+  return [...found, judgeProof(proofs, backupUnitOf(service, 'proof'))];
+};

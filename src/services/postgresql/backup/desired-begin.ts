@@ -1,0 +1,80 @@
+/**
+ * Decides what fills an empty data directory. A unit of its own reads the repository, and restores if `backup.begin` says
+ * so. A new database is made only after it has answered that there is no backup. Pure.
+ */
+import { runtimeDirectory } from '../../../model/places.ts';
+import { type BeginAnswer, backupUnitOf, beginEmpty, notesOf } from '../../../model/repository.ts';
+import type { FileWant, Want } from '../../../model/want.ts';
+import { textFile } from '../../common/desired-files.ts';
+import { fingerprintOf } from '../../common/fingerprint.ts';
+import { waitFor } from '../../common/wants.ts';
+import { commandUnit, stoppedTimer, unitPathOf } from './desired-timers.ts';
+import type { BackupsSeen } from './observe.ts';
+import type { Backed } from './options.ts';
+
+const unitOf = (service: string): string => `${backupUnitOf(service, 'begin')}.service`;
+const notePath = (service: string, note: 'question' | 'answer'): string =>
+  `${runtimeDirectory}/${notesOf(service)[note]}`;
+
+/** An answer counts for as long as its run took, within these bounds in ms. Then the repository is asked again. */
+const countsMs = { least: 30_000, most: 600_000 };
+
+const isFresh = ({ began, ended }: BeginAnswer, now: number): boolean =>
+  Math.abs(now - ended) < Math.min(Math.max(ended - began, countsMs.least), countsMs.most);
+
+const unitFile = ({ service, backup, server }: Backed): FileWant => {
+  const command = `restore --service ${service} --begin "${backup.begin ?? beginEmpty}" --into ${server.datadir}`;
+  const text = commandUnit(
+    `fill the empty data directory of ${service} from its backups`,
+    command,
+    'Type=exec\n',
+  );
+  return { ...textFile(unitPathOf(unitOf(service)), text, 'the data directory is empty'), lasting: true };
+};
+
+/** The wants that hold back a new database. Empty when it may be made. `settings`: pgBackRest's file. */
+export const beginWants = (
+  backed: Backed,
+  settings: FileWant,
+  seen: BackupsSeen,
+  now: number,
+): readonly Want[] => {
+  const { service, backup } = backed;
+  const [unit, file] = [unitOf(service), unitFile(backed)];
+  const asked = fingerprintOf([settings, file]);
+  const { unit: state, answer: last } = seen.begin ?? {};
+  const answer = last?.asked === asked ? last : undefined;
+  const until =
+    backup.begin === undefined ? 'the repository is read' : `${service} is restored (${backup.begin})`;
+  const failed = answer?.refusal === undefined ? '' : `the last try: ${answer.refusal.because}; `;
+  const wait = waitFor('local', until, [unit], `${failed}see journalctl -u ${unit}`);
+  if (state?.kind !== 'known' || !['inactive', 'failed'].includes(state.value.active)) return [wait];
+  // Started again with the new data, a timer makes the first backup at once.
+  const stopped = seen.timers.map((timer) => stoppedTimer(service, timer, 'there is no data'));
+  if (answer !== undefined && isFresh(answer, now))
+    return answer.refusal === undefined ? stopped : [{ kind: 'refuse', ...answer.refusal }];
+  const because = 'the data directory is empty, and the repository may have backups';
+  const question: FileWant = { ...file, path: notePath(service, 'question'), mode: 0o600, content: [asked] };
+  return [
+    ...stopped,
+    question,
+    file,
+    { kind: 'do', step: { id: `${service}/systemd.reload/${unit}`, kind: 'systemd.reload', because } },
+    { kind: 'do', step: { id: `${service}/unit.start/${unit}`, kind: 'unit.start', unit, because } },
+    wait,
+  ];
+};
+
+export const beginFiles = (service: string): readonly string[] => [
+  notePath(service, 'answer'),
+  notePath(service, 'question'),
+  unitPathOf(unitOf(service)),
+];
+
+/** With data in place, an old answer must not count for the next time that the directory is empty. */
+export const begunWants = (service: string): readonly Want[] =>
+  beginFiles(service).map((path) => ({
+    kind: 'absent',
+    path,
+    because: 'the data directory is filled',
+  }));

@@ -1,0 +1,132 @@
+/** pgBackRest's configuration file, and the server's settings that send the WAL to it. Pure. */
+import { posix } from 'node:path';
+import type { Retention } from '../../../model/backup.ts';
+import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import { type SecretBundle, secretMatches, type Text } from '../../../model/secret.ts';
+import type { FileWant, Want } from '../../../model/want.ts';
+
+import { day } from '../../common/backup-options.ts';
+import { heading } from '../../common/desired-files.ts';
+import { refuse, waitFor } from '../../common/wants.ts';
+import { type Backed, encryptionKey, repositoryOf, s3KeyOf } from './options.ts';
+
+type Options = { readonly [name: string]: Text[number] | undefined };
+type Credentials = SecretBundle['credentials'];
+
+/** The settings of the server. `archive_mode` takes effect only with a restart. */
+export const archiveSettings = (backed: Backed | undefined): { readonly [name: string]: string } => {
+  if (backed === undefined) return {};
+  const { configPath, stanza } = repositoryOf(backed);
+  return {
+    archive_mode: 'on',
+    archive_command: `pgbackrest --config=${configPath} --stanza=${stanza} archive-push "%p"`,
+    archive_timeout: `${Math.round(backed.backup.logs / 1_000)}s`,
+  };
+};
+
+/** pgBackRest counts full backups, or whole days. */
+const retention = (keep: Retention | undefined): Options => {
+  if (keep === undefined) return {};
+  const [type, value] = 'count' in keep ? ['count', keep.count] : ['time', Math.ceil(keep.ms / day)];
+  return { 'repo1-retention-full-type': type, 'repo1-retention-full': `${Math.min(value, 9_999_999)}` };
+};
+
+const placeOf = (backed: Backed, credentials: Credentials, home: string | undefined): Options => {
+  const { backup } = backed;
+  const { target, endpoint, region = home ?? 'eu-west-1' } = backup;
+  const { folder } = repositoryOf(backed);
+  if (target.kind === 'directory') return { 'repo1-path': posix.join(target.path, folder) };
+  const login = credentials[s3KeyOf(backup)];
+  return {
+    'repo1-type': 's3',
+    'repo1-path': posix.join('/', target.prefix, folder),
+    'repo1-s3-bucket': target.bucket,
+    'repo1-s3-region': region,
+    'repo1-s3-endpoint':
+      endpoint?.host ?? `s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`,
+    'repo1-storage-port': endpoint && `${endpoint.port}`,
+    'repo1-s3-uri-style': backup.uri_style ?? 'path',
+    'repo1-storage-verify-tls': backup.verify_tls === false ? 'n' : 'y',
+    'repo1-storage-ca-file': backup.ca_file,
+    'repo1-s3-key-type': login === undefined ? 'auto' : 'shared',
+    'repo1-s3-key': login?.username,
+    'repo1-s3-key-secret': login?.password,
+  };
+};
+
+const section = (name: string, options: Options): Text => [
+  `[${name}]\n`,
+  ...Object.entries(options).flatMap(([key, value]) => (value === undefined ? [] : [`${key}=`, value, '\n'])),
+];
+
+/** `home`: the host's region. */
+export const configFile = (backed: Backed, credentials: Credentials, home?: string): FileWant => {
+  const { service, backup, server } = backed;
+  const { configPath, stanza } = repositoryOf(backed);
+  const pass = credentials[encryptionKey]?.password;
+  const global = {
+    ...placeOf(backed, credentials, home),
+    ...(pass && { 'repo1-cipher-type': 'aes-256-cbc', 'repo1-cipher-pass': pass }),
+    ...retention(backup.keep),
+    // Small files are stored together: a database has a thousand of them, and each would be a request.
+    'repo1-bundle': 'y',
+    'compress-type': 'zst',
+    'start-fast': 'y',
+    // After a failure the server's archiver rests for a minute, which is as long as a backup would wait for it.
+    'archive-timeout': '180',
+    'lock-path': `${server.socketDirectory}/pgbackrest-${service}`,
+    'log-level-file': 'off',
+    'log-level-console': 'off',
+    'log-level-stderr': 'error',
+  };
+  const own = {
+    'pg1-path': server.datadir,
+    'pg1-port': `${server.port}`,
+    'pg1-socket-path': server.socketDirectory,
+  };
+  return {
+    kind: 'file',
+    path: configPath,
+    mode: 0o600,
+    owner: server.user,
+    group: server.user,
+    content: [heading, ...section('global', global), '\n', ...section(stanza, own)],
+    // Commands read it, also while the service is refused.
+    lasting: true,
+    because: 'options.backup asks for it',
+  };
+};
+
+/** pgBackRest's file has no quoting: a line ends a value, and spaces at its ends are dropped. */
+const unwritable = /\p{Cc}|^\s|\s$/u;
+
+const obstacleOf = ({ backup }: Backed, { name, credentials }: SecretBundle): Want | undefined => {
+  const key = backup.target.kind === 's3' ? s3KeyOf(backup) : undefined;
+  const login = key === undefined ? undefined : credentials[key];
+  const form = `{"username": "ACCESS KEY ID", "password": "SECRET ACCESS KEY"}`;
+  if (login === undefined && (backup.endpoint ?? backup.secret_key) !== undefined)
+    return waitFor('local', `the secret has the key "${key}"`, [name], `S3 needs a login: ${form}`);
+  if (login !== undefined && (login.username === key || unwritable.test(login.username)))
+    return refuse(`the key "${key}" in secret ${name} has no usable access key id`, `make it ${form}`);
+  const odd = [encryptionKey, key ?? encryptionKey].find((one) => {
+    const password = credentials[one]?.password;
+    return password !== undefined && secretMatches(password, unwritable);
+  });
+  if (odd === undefined) return undefined;
+  return refuse(
+    `the key "${odd}" in secret ${name} has a control character or a space at one end, which pgBackRest cannot read`,
+    'remove it',
+  );
+};
+
+/** The file, or why it cannot be written. It waits for the secret: nobody would notice that backups are not encrypted. */
+export const settingsWant = (backed: Backed, facts: Pick<Facts, 'secrets' | 'identity'>): Want => {
+  const bundle = lastKnown(facts.secrets)?.value;
+  if (bundle === undefined)
+    return waitFor('local', 'the secret is read', ['the secret'], 'it may have the keys for backups');
+  return (
+    obstacleOf(backed, bundle) ??
+    configFile(backed, bundle.credentials, lastKnown(facts.identity)?.value.region)
+  );
+};

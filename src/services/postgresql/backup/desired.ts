@@ -1,0 +1,82 @@
+/** What backups add to a PostgreSQL service: their stages, and what comes before a new database. Pure. */
+import type { Facts } from '../../../model/facts.ts';
+import { backupUnitOf } from '../../../model/repository.ts';
+import type { DesiredStage, PackageWant, Want } from '../../../model/want.ts';
+import { sideStage } from '../../common/desired-stage.ts';
+import type { Input } from '../options.ts';
+import { backedOf } from './backed.ts';
+import { beginFiles, beginWants, begunWants } from './desired-begin.ts';
+import { settingsWant } from './desired-settings.ts';
+import { removal, timers, timerWants, unitPathOf } from './desired-timers.ts';
+import type { BackupsSeen } from './observe.ts';
+import { configPathOf } from './options.ts';
+
+const pgbackrest: PackageWant = {
+  kind: 'package',
+  anyOf: ['pgbackrest'],
+  source: "Debian's, Ubuntu's and the PostgreSQL project's repositories have it",
+  because: 'options.backup asks for it',
+};
+
+/** For an empty data directory. `create` makes a new database, and is reached only if there is no backup. */
+export const beforeCreating = (
+  input: Input,
+  facts: Facts,
+  seen: BackupsSeen | undefined,
+  create: readonly Want[],
+): readonly Want[] => {
+  const backed = backedOf(input);
+  if (backed === undefined) return create;
+  const settings = settingsWant(backed, facts);
+  if (settings.kind !== 'file') return [settings];
+  const first = beginWants(backed, settings, seen ?? { timers: [] }, facts.at.wall);
+  const isHeld = first.some(({ kind }) => kind === 'wait' || kind === 'refuse');
+  return [pgbackrest, settings, ...first, ...(isHeld ? [] : create)];
+};
+
+/** Stages of their own, so that no trouble with backups holds up the server or its dependents. */
+export const backupStages = (
+  input: Input,
+  facts: Facts,
+  seen: BackupsSeen = { timers: [] },
+): readonly DesiredStage[] => {
+  const { service, config } = input;
+  const backed = backedOf(input);
+  const stage = (part: string, after: readonly string[], wants: readonly Want[]): readonly DesiredStage[] =>
+    wants.length === 0
+      ? []
+      : [
+          {
+            ...sideStage({ service, name: `${service}/${part}`, timeoutMs: 300_000 }, wants),
+            dependsOn: after,
+          },
+        ];
+  const proofs =
+    backed?.backup.verify === undefined
+      ? stage('proofs', [], seen.timers.includes('proof') ? removal(service, 'proof') : [])
+      : stage('proofs', [`${service}/backups`], timerWants(service, 'proof'));
+  if (backed === undefined) {
+    const keys: Want = { kind: 'absent', path: configPathOf(service, config), because: 'it holds keys' };
+    const wants = seen.timers.includes('backup') ? [keys, ...removal(service, 'backup')] : [];
+    return [...stage('backups', [service], wants), ...proofs];
+  }
+  const wants = [
+    ...begunWants(service),
+    pgbackrest,
+    settingsWant(backed, facts),
+    ...timerWants(service, 'backup'),
+  ];
+  return [...stage('backups', [service], wants), ...proofs];
+};
+
+/** What `agent remove` takes away. The repository stays. */
+export const backupLeaves = ({ service, options, config }: Input) => {
+  if (options.backup === undefined) return { units: [], files: [] };
+  const units = timers.flatMap((timer) =>
+    ['timer', 'service'].map((end) => `${backupUnitOf(service, timer)}.${end}`),
+  );
+  return {
+    units: [...units, `${backupUnitOf(service, 'begin')}.service`],
+    files: [...units.map(unitPathOf), ...beginFiles(service), configPathOf(service, config)],
+  };
+};

@@ -1,0 +1,55 @@
+/** Adds backups to the profile: their validation, stages, checks and files. */
+import { timed } from '../../common/judgement.ts';
+import type { Profile } from '../../profile.ts';
+import type { Observed } from '../observed.ts';
+import type { PostgresqlOptions } from '../options.ts';
+import { backedOf } from './backed.ts';
+import { checkBackups } from './check.ts';
+import { backupLeaves, backupStages } from './desired.ts';
+import { observeBackups } from './observe.ts';
+import { backupKeys, backupProblems, repositoryOf } from './options.ts';
+
+type Postgresql = Profile<PostgresqlOptions, Observed>;
+
+export const withBackups = (server: Postgresql): Postgresql => ({
+  ...server,
+  validate: (input) => {
+    const backed = backedOf(input);
+    return [...server.validate(input), ...(backed ? backupProblems(backed, input.options.settings) : [])];
+  },
+  observe: async (input, base, ports, ctx) => {
+    const { service, options, config } = input;
+    // The timers on this host belong to the agent that systemd runs.
+    if (config.foreground !== undefined) return server.observe(input, base, ports, ctx);
+    // First, so that a restore that has ended is seen with its data.
+    const backups = await observeBackups(service, options.backup !== undefined, base.at, ports, ctx);
+    return { ...(await server.observe(input, base, ports, ctx)), backups };
+  },
+  desired: (input, facts, observed) => [
+    ...server.desired(input, facts, observed),
+    ...backupStages(input, facts, observed.backups),
+  ],
+  check: async (input, base, ports, ctx) => {
+    const [own, backed] = [await server.check(input, base, ports, ctx), backedOf(input)];
+    if (backed === undefined) return own;
+    return [...own, ...(await timed(input.service, () => checkBackups(backed, ports.files, base.at)))];
+  },
+  leaves: (input) => {
+    const [own = { units: [] }, { units, files }] = [server.leaves?.(input), backupLeaves(input)];
+    return { ...own, units: [...own.units, ...units], files: [...(own.files ?? []), ...files] };
+  },
+  needs: {
+    ...server.needs,
+    secretKeys: (input) => [
+      ...(server.needs?.secretKeys?.(input) ?? []),
+      ...backupKeys(input.options.backup),
+    ],
+  },
+  data: {
+    ...server.data,
+    repository: (input) => {
+      const backed = backedOf(input);
+      return backed && repositoryOf(backed);
+    },
+  },
+});

@@ -1,0 +1,217 @@
+/** PostgreSQL's backups on a host: made, proved, all lost, and restored row by row. Each test builds on the one before. */
+import { beforeAll, describe, expect, it, vi } from 'vitest';
+import type { BackupReport } from '../../../src/report/backup.ts';
+import { useBed } from '../../support/bed/fixture.ts';
+import { baseImage, withAgent, withPackages } from '../../support/bed/index.ts';
+import { rowsOf, variation } from '../../support/runner/variation.ts';
+import { startMinioBeside, tlsS3 } from '../../support/s3/beside-hosts.ts';
+import { login } from '../../support/s3/minio.ts';
+
+const image = async () =>
+  withAgent(
+    await withPackages(
+      await baseImage(),
+      'pgbackrest',
+      ['postgresql-15', 'pgbackrest'],
+      'pg_dropcluster 15 main',
+    ),
+  );
+
+const patiently = { timeout: 90_000, interval: 300 };
+const passphrase = 'a "long" #passphrase=1';
+const secret = {
+  db: 'a password',
+  'backup-encryption': passphrase,
+  'backup-s3': { username: login.AWS_ACCESS_KEY_ID, password: login.AWS_SECRET_ACCESS_KEY },
+};
+
+const targets = [
+  { kind: 'directory', place: { target: '/srv/backups' } },
+  // By default the same steps run on a directory.
+  { kind: 's3', place: { target: 's3://backups/shop', endpoint: tlsS3.endpoint, ca_file: tlsS3.caFile } },
+];
+
+describe.for(rowsOf(targets, ({ kind }) => kind === 's3'))('backups in $kind', ({ kind, place }) => {
+  const fixture = useBed(`pg-backups-${kind}`, image, [{ name: 'b1' }]);
+  const host = () => fixture.bed.host('b1');
+  const sh = (script: string) => host().run(['sh', '-ec', script], { timeoutMs: 180_000, cwd: '/' });
+  const agent = async (...args: string[]) => {
+    const { code, stdout, stderr } = await host().exec(['agent', ...args], { timeoutMs: 240_000 });
+    return { code, stdout, said: stdout + stderr };
+  };
+  const ok = async (...args: string[]): Promise<string> => {
+    const result = await agent(...args);
+    expect(result.code, result.said).toBe(0);
+    return result.stdout;
+  };
+  const report = async (...args: string[]) =>
+    JSON.parse(await ok(...args, '--format', 'json')) as BackupReport;
+  const sql = (text: string, socket = '/run/postgresql') =>
+    host().run(['runuser', '-u', 'postgres', '--', 'psql', '-XAtq', '-h', socket, 'shop', '-c', text], {
+      cwd: '/',
+    });
+  const rows = (socket?: string) => sql('SELECT * FROM orders ORDER BY id', socket);
+  const add = (from: number) =>
+    sql(`INSERT INTO orders SELECT n, gen_random_uuid() FROM generate_series(${from}, ${from + 199}) n`);
+  const configure = (more: object = {}) => {
+    const db = {
+      profile: 'postgresql',
+      options: { database: 'shop', backup: { ...place, keep: 2, ...more } },
+    };
+    const config = {
+      secrets: { provider: 'file', credentials: '/etc/hostkeel/secrets.json' },
+      services: { db },
+    };
+    return host().writeFile('/etc/hostkeel/agent.yaml', JSON.stringify(config));
+  };
+  const setSecret = (keys: object) =>
+    host().writeFile('/etc/hostkeel/secrets.json', JSON.stringify(keys), { mode: 0o600 });
+  const loseAll = () =>
+    sh(`systemctl stop hostkeel-db.backup.timer hostkeel-db.backup.service hostkeel-db.service
+      rm -rf /var/lib/hostkeel* /etc/hostkeel-db /run/hostkeel/* /etc/systemd/system/hostkeel-db*; systemctl daemon-reload`);
+  /** Waits until the timer's run has made a backup that is not `known`. */
+  const backedUp = (known = '') =>
+    vi.waitFor(async () => {
+      const note = JSON.parse(await host().readFile('/var/lib/hostkeel/backups-db.json'));
+      expect(note, JSON.stringify(note)).toMatchObject({ newest: { id: expect.stringMatching(/F$/) } });
+      expect(note.newest.id).not.toBe(known);
+      expect(note.making).toBeUndefined();
+      await sh(
+        '! systemctl -q is-active hostkeel-db.backup.service; [ -z "$(systemctl list-jobs --no-legend)" ]',
+      );
+    }, patiently);
+  const seen = { moment: '', before: '', all: '', newest: '' };
+
+  beforeAll(async () => {
+    if (kind === 's3') await startMinioBeside(fixture.bed, host(), 'backups');
+    else await sh('mkdir -m 755 /srv/backups');
+    await setSecret(secret);
+  }, 600_000);
+
+  it('makes a first backup by itself, encrypted, and an incremental one that restores', async () => {
+    await configure();
+    await ok('once');
+    await backedUp();
+    await sql('CREATE TABLE orders (id int PRIMARY KEY, item text)');
+    await add(1);
+    const { backups } = await report('backup', 'now', '--incremental');
+    expect(backups).toMatchObject([{ type: 'incremental', encrypted: true }]);
+    seen.newest = backups[0]?.id ?? '';
+    await add(201);
+    seen.before = await rows();
+    seen.moment = (await sh('sleep 1; date -u "+%F %T"')).trim();
+    await sql('DELETE FROM orders WHERE id % 3 = 0');
+    await add(401);
+    seen.all = await rows();
+    await ok('backup', 'logs');
+    expect(await report('backup', 'verify', '--logs')).toMatchObject({
+      tables: 1,
+      backups: [{ id: seen.newest }],
+    });
+    expect(await sh('ls /var/tmp')).not.toContain('hostkeel-proof');
+    const holders = await sh(
+      `grep -rlF '${passphrase.slice(-13)}' /etc /run/hostkeel /var/lib/hostkeel /var/log | xargs stat -c '%a %U %n' | sort`,
+    );
+    expect(holders).toBe(
+      '600 postgres /etc/hostkeel-db/pgbackrest.conf\n600 root /etc/hostkeel/secrets.json\n',
+    );
+  }, 300_000);
+
+  it('restores to a moment beside the server, and the commands that it prints work', async () => {
+    const printed = await ok('restore', '--to', seen.moment, '--into', '/srv/back');
+    const [start = '', dump = '', stop = ''] = printed.split('\n').filter((line) => line.startsWith('  '));
+    await sh(start);
+    expect(await rows('/srv/back')).toBe(seen.before);
+    expect(await sql('SHOW archive_mode', '/srv/back')).toBe('off\n');
+    expect(await sh(dump.replace('TABLE DATABASE > table.sql', 'orders shop'))).toContain(
+      'COPY public.orders',
+    );
+    await sh(stop);
+    expect(await rows()).toBe(seen.all);
+  }, 300_000);
+
+  it('tells when archiving fails, and why', async () => {
+    const archive = async () => {
+      const { stdout } = await agent('check', '--format', 'json');
+      return /"check":\s*"backup-archive".*?"outcome":\s*"(\w+)"/s.exec(stdout)?.[1] ?? stdout;
+    };
+    expect(await archive()).toBe('pass');
+    await sh('sed -i "s/^repo1-cipher-pass=/&x/" /etc/hostkeel-db/pgbackrest.conf');
+    await sql('SELECT txid_current(), pg_switch_wal()');
+    await sh('touch -d "-1 hour" /var/lib/hostkeel-db/data/pg_wal/archive_status/*.ready');
+    expect(await archive()).toBe('fail');
+    expect(await agent('backup', 'logs')).toMatchObject({
+      code: 1,
+      said: expect.stringContaining('"backup-encryption"'),
+    });
+  }, 300_000);
+
+  it('makes no empty database over backups, and restores every row with begin, also after a kill', async () => {
+    await loseAll();
+    const refused = await agent('once');
+    expect(refused).toMatchObject({
+      code: 4,
+      said: expect.stringMatching(/holds 2 backups.*backup\.begin: latest/s),
+    });
+    await configure({ begin: 'latest' });
+    const once = ok('once');
+    await sh(`until [ -e /var/lib/hostkeel-db/.hostkeel-restoring/postmaster.pid ]; do sleep 0.02; done
+      systemctl kill --signal=KILL hostkeel-db.begin.service; [ ! -e /var/lib/hostkeel-db/data ]`);
+    await once;
+    expect(await rows()).toBe(seen.all);
+    await backedUp(seen.newest);
+  }, 300_000);
+
+  // By default `restore --to` holds the recovery to a moment, and the test above the beginning.
+  variation(
+    'begins at a moment, but not with a wrong key, and its new timeline survives the next loss',
+    async () => {
+      seen.newest = (await report('backup', 'list')).backups.at(-1)?.id ?? '';
+      await loseAll();
+      await setSecret({ ...secret, 'backup-encryption': 'another' });
+      await configure({ begin: `latest to ${seen.moment}` });
+      expect(await agent('once')).toMatchObject({
+        code: 1,
+        said: expect.stringContaining('"backup-encryption"'),
+      });
+      await setSecret(secret);
+      await ok('once');
+      expect(await rows()).toBe(seen.before);
+      await backedUp(seen.newest);
+      expect((await report('backup', 'list')).backups.map(({ type }) => type)).toEqual(['full', 'full']);
+      await add(1001);
+      const later = await rows();
+      seen.newest = (await report('backup', 'list')).backups.at(-1)?.id ?? '';
+      await ok('backup', 'logs');
+      await loseAll();
+      await configure({ begin: 'latest' });
+      await ok('once');
+      expect(await rows()).toBe(later);
+    },
+    600_000,
+  );
+
+  // By default the drill above replays a whole archive.
+  if (kind === 'directory')
+    variation(
+      'takes neither an unreadable nor a missing WAL file for the end of the archive',
+      async () => {
+        await backedUp(seen.newest);
+        const middle = (await sql('SELECT pg_walfile_name(pg_switch_wal()) FROM txid_current()')).trim();
+        await add(2001);
+        await ok('backup', 'logs');
+        const each = `find /srv/backups -name '${middle}-*'`;
+        await sh(`${each} -exec chmod 0 {} +`);
+        expect(await agent('backup', 'verify', '--logs')).toMatchObject({
+          code: 1,
+          said: expect.stringContaining(middle),
+        });
+        await sh(`${each} -delete`);
+        expect(await agent('backup', 'verify', '--logs')).toMatchObject({
+          code: 1,
+          said: expect.stringContaining('has a hole'),
+        });
+      },
+      600_000,
+    );
+});
