@@ -91,6 +91,7 @@ export const layOut = async (root: string, places: Places, contents: Contents): 
   copy(root, 'etc/hostkeel/agent.yaml.example', join(own, 'agent.yaml.example'));
   mkdirSync(join(root, 'etc/hostkeel/conf.d'), { recursive: true });
   copyAll(root, docsFolder, join(top, 'docs'));
+  copyAll(root, 'usr/share/hostkeel/examples', join(top, 'examples'));
   put(root, 'usr/share/doc/hostkeel/CHANGELOG.md.gz', packed(readFileSync(join(top, 'CHANGELOG.md'))));
   await generated(root, places, contents.bill);
 };

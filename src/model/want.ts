@@ -76,6 +76,8 @@ export interface UnitWant {
   readonly inUse?: true;
   /** It has no previous files that are worth going back to, so nothing is rolled back. */
   readonly noWayBack?: true;
+  /** For a unit that must be off: one that is missing or masked is off too. */
+  readonly ifPresent?: true;
   /** Before a governed restart: leadership is yielded first, for instance. */
   readonly beforeRestart?: readonly Step[];
   /** Restart a hung unit although it has loaded the wanted settings. Gives the reason, and how the restart is governed. */

@@ -32,7 +32,7 @@ export const digestOf = (root: string, paths: readonly string[]): string => {
 export const sourcesDigest = (root: string = top): string => digestOf(root, ingredients);
 
 /** Of all that a host has of the package. */
-export const packageDigest = (): string => digestOf(top, [...ingredients, 'systemd']);
+export const packageDigest = (): string => digestOf(top, [...ingredients, 'systemd', 'examples']);
 
 export interface EnsureBuildOptions {
   /** With the fault decorator: for the bed only. Default false. */

@@ -80,9 +80,20 @@ const enabling = (want: UnitWant, unit: UnitState, { stage }: PlanContext): read
   return [];
 };
 
+/** A package that is about to be installed may bring the unit and start it. The next pass sees that. */
+const notPresent = ({ name }: UnitWant, { steps, current }: PlanContext): Part => {
+  if (!current.online || !steps.some((step) => step.kind === 'package.install'))
+    return skipped(name, 'it is missing or masked, so it does not run');
+  const because = `they may start ${name}`;
+  return {
+    stop: { kind: 'wait', scope: 'local', until: 'its packages are installed', for: [name], because },
+  };
+};
+
 /** Under a root directory other than `/` nothing runs, so units are only enabled or disabled. */
 export const planUnit = (want: UnitWant, context: PlanContext): Part => {
   const unit = context.current.units.get(want.name) ?? missing(want.name);
+  if (want.ifPresent === true && unit.load !== 'loaded') return notPresent(want, context);
   const stop = obstacle(want, unit, context);
   if (stop !== undefined) return stop;
   const enable = enabling(want, unit, context);

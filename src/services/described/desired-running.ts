@@ -79,6 +79,19 @@ const packaged = (input: Input, name: string, { secrets, reads, unit }: Given): 
   ];
 };
 
+/** `agent up` leaves the host's units alone. */
+export const replacedUnits = ({ service, options, config }: Input): readonly Want[] =>
+  (config.foreground === undefined ? options.replaces : []).map((name) => ({
+    ...runningUnit(
+      name,
+      [],
+      { restart: 'free', restartBecause: 'it does not run' },
+      `${service} replaces it`,
+    ),
+    running: false,
+    ifPresent: true,
+  }));
+
 export const runningWants = (input: Input, given: Given): readonly Want[] => {
   const { command, unit } = input.options;
   const wants =

@@ -9,7 +9,7 @@ import { ownStage, runningUnit } from '../common/desired-stage.ts';
 import { waitFor } from '../common/wants.ts';
 import { readinessChecks } from './checks/index.ts';
 import { filesOf, groundOf } from './desired-files.ts';
-import { runningWants } from './desired-running.ts';
+import { replacedUnits, runningWants } from './desired-running.ts';
 import { runnerFile, taskWants } from './desired-tasks.ts';
 import type { Observed } from './observed.ts';
 import { type Input, secretKeysOf, unitIn } from './places.ts';
@@ -85,6 +85,7 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
     ...files,
     ...(options.tasks.length === 0 ? [] : [runnerFile(input)]),
     ...tasks,
+    ...replacedUnits(input),
     ...running,
     ...(isSettled ? untilPassed('its checks pass', whom, observed.readiness) : unchecked),
   ];

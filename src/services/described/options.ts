@@ -103,6 +103,7 @@ const shape = z.strictObject({
     .optional()
     .describe('commands that run before each start of command, also after a crash'),
   unit: unit.optional().describe("a package's unit, in place of command"),
+  replaces: z.array(unit).default([]).describe("units to stop and disable first, such as a package's own"),
   environment: environment.default({}),
   directory: path.optional().describe('the working directory'),
   restart: restart.optional().describe('always when absent'),

@@ -1,5 +1,6 @@
 /** Mistakes of a described service that show only beside the rest of the configuration. Pure. */
 import { secretKeysIn } from '../../config/secret-text.ts';
+import { unitNameOf } from '../../model/program.ts';
 import { unitFilesOf } from './desired-running.ts';
 import { type Input, pathOf, secretKeysOf } from './places.ts';
 
@@ -15,7 +16,16 @@ export const validate = (input: Input): readonly string[] => {
   const lost = options.tasks.filter(
     (task) => task.sql !== undefined && !hasDatabase && task.environment?.['DATABASE_URL'] === undefined,
   );
+  const units = Object.entries(config.services).flatMap(([name, other]) => [
+    unitNameOf(name),
+    String(other.options['unit']).replace(/(\.service)?$/, '.service'),
+  ]);
   return [
+    ...options.replaces
+      .filter((unit) => units.includes(unit))
+      .map(
+        (unit) => `replaces: ${unit} is the unit of a service in this configuration: delete one of the two`,
+      ),
     ...(key === undefined
       ? []
       : [

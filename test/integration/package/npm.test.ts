@@ -27,7 +27,18 @@ const inShell = (argv: readonly string[], cwd: string): Promise<string> =>
 beforeAll(async () => {
   mkdirSync(checkout);
   await must(
-    ['cp', '-a', 'src', 'packaging', 'docs', 'package.json', 'tsconfig.json', '.gitignore', checkout],
+    [
+      'cp',
+      '-a',
+      'src',
+      'packaging',
+      'docs',
+      'examples',
+      'package.json',
+      'tsconfig.json',
+      '.gitignore',
+      checkout,
+    ],
     { cwd: top },
   );
   symlinkSync(join(top, 'node_modules'), join(checkout, 'node_modules'));
@@ -51,5 +62,6 @@ it.each([
     /^valid: /,
   );
   expect(await inShell([join(prefix, agent), 'version'], room)).toContain(process.versions.node);
+  expect(readdirSync(join(prefix, folder, 'examples'))).toEqual(readdirSync(join(top, 'examples')));
   expect(readdirSync(join(prefix, folder))).not.toContain('src');
 });
