@@ -30,6 +30,13 @@ describe('the examples', () => {
     const { config } = await load({ [main]: shown, ...Object.fromEntries(fragments) });
     expect(Object.keys(config.services)).toHaveLength(7);
   });
+
+  it('refuse a service that needs the unit which one of them replaces', async () => {
+    const other = '  cache: { profile: service, options: { unit: redis-server.service } }\n';
+    await expect(load({ [main]: textOf('examples/redis.yaml') + other })).rejects.toThrow(
+      'redis-server.service is the unit of a service in this configuration',
+    );
+  });
 });
 
 describe('a mistake in a check', () => {
