@@ -21,7 +21,6 @@ import { heldByPause } from '../plan/pause.ts';
 import type { RoleStore } from '../providers/roles/port.ts';
 import { describeStep } from '../report/step.ts';
 import type { Adapters } from './adapters.ts';
-import { withStagesOf } from './graph.ts';
 
 declare const HOSTKEEL_FAULTS: boolean | undefined;
 
@@ -142,10 +141,7 @@ export const createEngine = (options: EngineOptions): Engine => {
       };
       const { onBug } = options;
       const deps = { state, clock, signal: ctx.signal, random: Math.random, limit, onStep, onBug, ...faults };
-      if (config.foreground === undefined) return applyPlan(plan, executors, deps);
-      // A failure to save shows in the stages' own records.
-      state.update((before) => withStagesOf(before, plan, config)).catch(() => undefined);
-      return applyPlan({ ...plan, partial: true }, executors, deps);
+      return applyPlan(plan, executors, deps);
     },
     state: () => state.now(),
     remember: (facts) => state.update((before) => withReadings(before, facts)),

@@ -55,7 +55,11 @@ export const foregroundAdapters = (options: Omit<ChildrenOptions, 'clock'>) => {
 export type ForegroundAdapters = ReturnType<typeof foregroundAdapters>;
 
 /** The programs end with `agent up`, and so do their trials and backoffs. What lasts is what has been done, such as tasks. */
-const lasting = ({ rejected: _, ...state }: AgentState): AgentState => ({ ...state, loaded: {}, stages: {} });
+const lasting = ({ rejected: _, graph: __, work: ___, ...state }: AgentState): AgentState => ({
+  ...state,
+  loaded: {},
+  stages: {},
+});
 
 export const foregroundState = async (home: string): Promise<StateHolder> => {
   const store = fileStateStore(join(home, 'state', 'state.json'));

@@ -110,6 +110,8 @@ const forgetting = (state: AgentState, { service, units, keptData }: Removal): A
     ...state,
     loaded: without(state.loaded, (unit) => units.includes(unit)),
     stages: without(state.stages, isStage),
+    ...(state.graph && { graph: state.graph.filter(({ name }) => !isStage(name)) }),
+    ...(state.work && { work: without(state.work, isStage) }),
     ...(state.rejected && { rejected: without(state.rejected, isStage) }),
     services: {
       ...without(state.services ?? {}, (name) => name === service),

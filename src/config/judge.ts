@@ -5,6 +5,7 @@ import type { Json, JsonObject } from '../model/json.ts';
 import { specimenOf } from '../model/specimen.ts';
 import { absentSections, aloneCluster, isAlone, withoutSecrets } from './alone.ts';
 import { type Claims, findClashes } from './clashes.ts';
+import { checkFormerly } from './formerly.ts';
 import { isObject } from './merge.ts';
 import { type Path, showPath, valueAt } from './path.ts';
 import type { ProfileSchema } from './profiles.ts';
@@ -178,7 +179,11 @@ export const judge = (
   const named = services.map(({ name }) => own(value, 'services', name, 'profile'));
   const used = profiles.filter((p) => named.includes(p.name));
   const votes = used.some((p) => p.votes === true);
-  j.findings.push(...checkRules(value, parts, votes), ...checkServices(value, names));
+  j.findings.push(
+    ...checkRules(value, parts, votes),
+    ...checkServices(value, names),
+    ...checkFormerly(value),
+  );
   const filed = complete(parts, services);
   const config = filed && foreground ? { ...filed, foreground } : filed;
   const claims = config === undefined ? [] : services.flatMap((s) => tryOut(j, config, s));

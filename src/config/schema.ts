@@ -134,10 +134,18 @@ const stage = z
   })
   .transform(({ timeout, required }) => ({ timeoutMs: timeout, required }));
 
+export const serviceName = z.string().regex(/^[a-z][a-z0-9-]{0,31}$/, {
+  error: 'a service name is lower case letters, digits and "-", a letter first, at most 32',
+});
+
 /** What every service has besides its options. */
 export const serviceShape = {
   profile: text('the kind of service'),
   depends_on: z.array(z.string()).default([]).describe('services that must be ready before'),
+  formerly: z
+    .array(serviceName)
+    .optional()
+    .describe('earlier names of this service, whose data and records it takes over'),
   stage: stage.prefault({}),
 };
 
@@ -146,11 +154,13 @@ const options: z.ZodType<{ readonly [key: string]: Json }> = z.record(z.string()
 /** The schema of any service. Its profile validates the options. */
 export const serviceSchema = z
   .strictObject({ ...serviceShape, options: options.default({}) })
-  .transform(({ depends_on, ...rest }): ServiceConfig => ({ ...rest, dependsOn: depends_on }));
-
-export const serviceName = z.string().regex(/^[a-z][a-z0-9-]{0,31}$/, {
-  error: 'a service name is lower case letters, digits and "-", a letter first, at most 32',
-});
+  .transform(
+    ({ depends_on, formerly, ...rest }): ServiceConfig => ({
+      ...rest,
+      dependsOn: depends_on,
+      ...(formerly && { formerly }),
+    }),
+  );
 
 /** All sections but services, whose schema depends on the profiles. */
 export const sections = {

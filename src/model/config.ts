@@ -54,6 +54,8 @@ export interface StageConfig {
 export interface ServiceConfig {
   readonly profile: string;
   readonly dependsOn: readonly string[];
+  /** Its earlier names. */
+  readonly formerly?: readonly string[];
   /** Validated by the profile's own schema. */
   readonly options: JsonObject;
   readonly stage: StageConfig;

@@ -54,6 +54,12 @@ export interface StageRecord {
   readonly trial?: Trial;
 }
 
+/** A service has a new name. */
+export interface Renamed {
+  readonly from: string;
+  readonly to: string;
+}
+
 /** The configuration that the last cycle ran with. */
 export interface OwnerRecord {
   /** The absolute path of its main file. */

@@ -3,7 +3,7 @@
 import type { NewFile } from './files.ts';
 import type { Archive, ExactPackage } from './image.ts';
 import type { Text } from './secret.ts';
-import type { AgentState, EffectRef, RejectedRecord } from './state.ts';
+import type { AgentState, EffectRef, RejectedRecord, Renamed } from './state.ts';
 
 /** Where a SQL step connects. Changes are made only as root, over the local socket. */
 export interface SqlTarget {
@@ -136,6 +136,7 @@ export interface StepKinds {
   'state.note': {
     readonly patch: Partial<Pick<AgentState, 'acknowledged' | 'recordRead' | 'closed'>>;
     readonly notes?: AgentState['notes'];
+    readonly renamed?: Renamed;
   };
 }
 

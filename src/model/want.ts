@@ -115,6 +115,8 @@ export interface JudgeWant {
 export interface DoWant {
   readonly kind: 'do';
   readonly step: Step;
+  /** The step knows nothing of `--root`, so it is refused below another root. */
+  readonly onHost?: true;
 }
 
 /** No later want is acted on until this wait is over. Nothing polls: the next pass reads again. */

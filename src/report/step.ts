@@ -25,7 +25,7 @@ const describers: { readonly [K in StepKind]: (step: StepOf<K>) => string } = {
   'unit.loaded': (s) => `note what ${s.unit} has loaded`,
   'files.reject': (s) => `note that ${s.record.changed.join(', ')} did not work`,
   'settings.judge': (s) => `ask ${s.argv[0]} about ${s.lines.join(', ')}`,
-  'command.run': (s) => `run ${s.argv.join(' ')}${s.user === undefined ? '' : ` as ${s.user}`}`,
+  'command.run': (s) => `run ${s.shown ?? s.argv.join(' ')}${s.user === undefined ? '' : ` as ${s.user}`}`,
   'cloud.tag': (s) => `tag ${s.instance} with ${s.key}=${s.value}`,
   'cloud.prolong': (s) => `prolong the hook ${s.hook} for ${s.instance}`,
   'cloud.release': (s) => `complete the hook ${s.hook}: the group need not wait for ${s.instance}`,

@@ -8,6 +8,7 @@ import type { StepOf } from '../../model/step.ts';
 import type { Cloud } from '../../providers/cloud/port.ts';
 import type { RoleStore } from '../../providers/roles/port.ts';
 import { type Executor, type Executors, type StepContext, within } from '../executor.ts';
+import { withRenamed } from '../rename.ts';
 
 /** ms for one `sql.run`, all its statements together. */
 const SQL_MS = 60_000;
@@ -115,8 +116,11 @@ export const callExecutors = ({
     return { changed: true };
   },
   'store.create': creating(store),
-  'state.note': async ({ patch, notes }) => ({
+  'state.note': async ({ patch, notes, renamed }) => ({
     changed: true,
-    record: (state) => ({ ...state, ...patch, notes: { ...state.notes, ...notes } }),
+    record: (state) => {
+      const noted = { ...state, ...patch, notes: { ...state.notes, ...notes } };
+      return renamed === undefined ? noted : withRenamed(noted, renamed);
+    },
   }),
 });

@@ -115,7 +115,12 @@ const wantsOf = (
     identitiesOf(input, facts).map(([, identity]) => identity),
     database,
   ];
-  const hash = createHash('sha256').update(JSON.stringify(content)).digest('hex').slice(0, 16);
+  // The service's folders count by their kind, so a new name for the service runs nothing again.
+  const { data, settings } = foldersOf(input);
+  const text = JSON.stringify(content)
+    .replaceAll(data, '${service.data}')
+    .replaceAll(settings, '${service.settings}');
+  const hash = createHash('sha256').update(text).digest('hex').slice(0, 16);
   const record = `${task.name}.${hash}`;
   if (done.includes(record)) return [];
   const step = {

@@ -9,6 +9,7 @@ import { ownStage, runningUnit } from '../common/desired-stage.ts';
 import { waitFor } from '../common/wants.ts';
 import { readinessChecks } from './checks/index.ts';
 import { filesOf, groundOf } from './desired-files.ts';
+import { renameWants } from './desired-rename.ts';
 import { replacedUnits, runningWants } from './desired-running.ts';
 import { runnerFile, taskWants } from './desired-tasks.ts';
 import type { Observed } from './observed.ts';
@@ -59,6 +60,7 @@ const formerProgram = ({ service }: Input, { formerRuns }: Observed): readonly W
 };
 
 const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[] => {
+  if (observed.oldName !== undefined) return renameWants(input, facts, observed.oldName);
   const { service, options } = input;
   const ground = groundOf(input, observed.groups);
   const missing = forSecret(input, facts);

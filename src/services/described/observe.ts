@@ -5,7 +5,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { judge, judgeUnit, timed } from '../common/judgement.ts';
 import { attempt, unitOf } from '../common/look.ts';
-import { unitPlaces } from '../common/places.ts';
+import { serviceFolders, unitPlaces } from '../common/places.ts';
 import type { BaseFacts, ServicePorts } from '../profile.ts';
 import { type Checked, readinessChecks, runChecks } from './checks/index.ts';
 import { observeTasks } from './observe-tasks.ts';
@@ -62,6 +62,22 @@ const runsFormerProgram = async (
   return active === 'active' || active === 'activating';
 };
 
+/** `agent up` keeps no record of its services, so there the folder of the data tells. */
+const oldNameOf = async (
+  { service, config }: Input,
+  { state }: BaseFacts,
+  { files }: ServicePorts,
+): Promise<string | undefined> => {
+  for (const name of config.services[service]?.formerly ?? []) {
+    const isThere =
+      config.foreground === undefined
+        ? Object.hasOwn(state.services ?? {}, name)
+        : await files.exists(serviceFolders(name, config).data).catch(() => true);
+    if (isThere) return name;
+  }
+  return undefined;
+};
+
 export const observe = async (
   input: Input,
   base: BaseFacts,
@@ -88,7 +104,16 @@ export const observe = async (
     hasPreviousFiles(input, base, ports),
     runsFormerProgram(input, base, ports, ctx),
   ]);
-  return { unit, readiness, waitedFor, groups, tasks, hasPrevious, formerRuns };
+  return {
+    unit,
+    readiness,
+    waitedFor,
+    groups,
+    tasks,
+    hasPrevious,
+    formerRuns,
+    oldName: await oldNameOf(input, base, ports),
+  };
 };
 
 const running = judge('process', 'process', 'active', 'that it answers');

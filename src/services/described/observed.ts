@@ -27,6 +27,8 @@ export interface Observed {
   readonly hasPrevious: boolean;
   /** It has no command, but the unit of an earlier one still runs. */
   readonly formerRuns: boolean;
+  /** An earlier name of the service, of which this host still has something. */
+  readonly oldName?: string | undefined;
   readonly readiness: readonly Verdict[];
   readonly waitedFor: readonly Verdict[];
   readonly tasks: TasksSeen;
