@@ -1,16 +1,15 @@
 /** The adapters of `agent up`: children in place of systemd, and everything of its own below one folder. */
+import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { systemClock } from '../host/clock/system.ts';
 import { diskFiles } from '../host/files/disk.ts';
 import { withScratch } from '../host/files/scratch.ts';
-import { createHttp } from '../host/http/node.ts';
 import { tcpLines } from '../host/line/tcp.ts';
 import { linuxMachine } from '../host/machine/linux.ts';
 import type { Machine } from '../host/machine/port.ts';
 import { systemPackages } from '../host/packages/index.ts';
 import { plainProcesses } from '../host/processes/plain.ts';
-import { mysql2Sql } from '../host/sql/mysql2.ts';
 import { fileStateStore } from '../host/state/file.ts';
 import { type StateHolder, stateHolder } from '../host/state/holder.ts';
 import { type ChildrenOptions, childUnits } from '../host/units/children.ts';
@@ -44,9 +43,14 @@ export const foregroundAdapters = (options: Omit<ChildrenOptions, 'clock'>) => {
     forgetUnits: () => undefined,
     packages: systemPackages('/', processes),
     users: localUsers('/', processes),
-    machine: readOnce(linuxMachine('/')),
-    sql: mysql2Sql(clock),
-    http: createHttp(),
+    machine: readOnce(linuxMachine('/', '/', async () => totalmem())),
+    // Most files need none of these three, and loading them delays the start.
+    sql: {
+      query: async (...asked) => (await import('../host/sql/mysql2.ts')).mysql2Sql(clock).query(...asked),
+    },
+    http: {
+      request: async (...asked) => (await import('../host/http/node.ts')).createHttp().request(...asked),
+    },
     download: async (wanted, ctx) => (await import('../host/http/download.ts')).downloads(wanted, ctx),
     lines: tcpLines(),
   } satisfies Omit<Adapters, 'aws' | 'machineId'>;

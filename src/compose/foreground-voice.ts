@@ -11,6 +11,8 @@ export const mentionAfterMs = 1_000;
 export class Voice {
   readonly #ctx: Pick<CommandContext, 'stdout' | 'stderr' | 'colour' | 'live' | 'logLevel'>;
   readonly #units = new Map<string, { readonly name: string; readonly prefix: string }>();
+  /** The last line about each service's process. */
+  readonly #notes = new Map<string, string>();
   readonly #last = new Map<string, { readonly gist: string; readonly since: number; isSaid: boolean }>();
 
   constructor(ctx: Pick<CommandContext, 'stdout' | 'stderr' | 'colour' | 'live' | 'logLevel'>) {
@@ -40,12 +42,16 @@ export class Voice {
     stderr.write(`${(level === 'error' ? style.bad : style.dim)(`agent: ${text}`)}\n`);
   }
 
-  process(unit: string, note: string): void {
-    this.say(`${this.#units.get(unit)?.name ?? unit}: ${note}`);
+  process(unit: string, note: string, isFailure: boolean): void {
+    const name = this.#units.get(unit)?.name ?? unit;
+    this.#notes.set(name, note);
+    if (this.#last.get(name)?.gist.startsWith('running')) this.#last.delete(name);
+    this.say(`${name}: ${note}`, isFailure ? 'error' : 'info');
   }
 
   /** Returns whether something is held back, to be said if it lasts. */
   standing(name: string, standing: Standing): boolean {
+    if (standing.because === this.#notes.get(name)) return false;
     // Counts and durations in a reason are no news.
     const gist = `${standing.state} ${standing.because.replace(/; attempt .*$/, '').replaceAll(/[\d.]+ ?m?s\b/g, '')}`;
     const known = this.#last.get(name);

@@ -25,7 +25,7 @@ export class Up {
   readonly #wish: Wish;
   readonly #deps: UpDeps;
   readonly #lanes: Lanes;
-  readonly #units = new Map<string, UnitState>();
+  readonly #units = new Map<string, UnitState & { readonly note: string }>();
   readonly #over = Promise.withResolvers<Exit>();
   #chosen: Chosen;
   #state: RigDeps['state'] | undefined;
@@ -104,6 +104,8 @@ export class Up {
       state: this.#state,
     });
     for (const warning of chosen.warnings) voice.say(`warning: ${showProblem(warning)}`);
+    if (this.#wish.only.length === 0)
+      for (const [name, why] of chosen.left) voice.say(`${chosen.label(name)} is ${why}`);
     const gone = await this.#lanes.keep(services.map(({ name }) => name));
     await this.#retire(gone);
     if (this.#isEnding) return;
@@ -139,8 +141,8 @@ export class Up {
   }
 
   #changed(unit: string, note: string, state: UnitState): void {
-    this.#units.set(unit, state);
-    this.#deps.voice.process(unit, note);
+    this.#units.set(unit, { ...state, note });
+    this.#deps.voice.process(unit, note, state.result !== 'success');
     this.#lanes.get(this.#serviceOf(unit))?.wake();
     this.#told();
   }
@@ -159,7 +161,7 @@ export class Up {
     const holder = this.#lanes.holder(service);
     const held = holder === undefined ? undefined : { name: label(holder), standing: this.#standing(holder) };
     const { stages, verdicts, doing } = lane;
-    return inForeground(standingOf({ stages, verdicts, doing, unit, held }), label);
+    return inForeground(standingOf({ stages, verdicts, doing, unit, note: unit?.note ?? '', held }), label);
   }
 
   #row(service: string, { over: _, ...standing }: Standing): UpService {
@@ -190,12 +192,14 @@ export class Up {
 
   #show(): void {
     this.#soon = undefined;
-    const { loaded, label } = this.#chosen;
+    const { loaded, label, left } = this.#chosen;
     const all = Object.keys(loaded.config.services).map((name) => [name, this.#standing(name)] as const);
     this.#publish(all.map(([name, standing]) => this.#row(name, standing)));
     if (this.#isEnding) return;
     const isStale = (name: string): boolean => this.#lanes.get(name)?.isStale === true;
-    const current = all.filter(([name, { state }]) => state === 'starting' || !isStale(name));
+    const current = all.filter(
+      ([name, { state }]) => !left.has(name) && (state === 'starting' || !isStale(name)),
+    );
     const heldBack = current.filter(([name, standing]) => this.#deps.voice.standing(label(name), standing));
     clearTimeout(this.#later);
     if (heldBack.length > 0) this.#later = setTimeout(() => this.#told(), mentionAfterMs);

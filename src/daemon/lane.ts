@@ -164,7 +164,7 @@ export class Lane {
       plan,
       { signal, deadlineMs: Number.POSITIVE_INFINITY },
       (words) => {
-        this.doing = words;
+        this.doing = words.replace(`${service.name}: `, '');
         this.#deps.told();
       },
     );

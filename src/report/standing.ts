@@ -9,6 +9,8 @@ export interface Seen {
   readonly stages: readonly StageResult[];
   /** Undefined if it has no program, or none was started yet. */
   readonly unit: UnitState | undefined;
+  /** The last thing that happened to its process. */
+  readonly note: string;
   readonly verdicts: readonly Verdict[];
   /** What a pass is doing now; undefined between passes. */
   readonly doing: string | undefined;
@@ -36,20 +38,16 @@ const ofReady = (verdicts: readonly Verdict[]): Standing => {
   return { state: failing === undefined ? 'running' : 'failed', because };
 };
 
-export const standingOf = ({ stages, unit, verdicts, doing, held }: Seen): Standing => {
+export const standingOf = ({ stages, unit, note, verdicts, doing, held }: Seen): Standing => {
   const isRunning = unit?.mainPid !== undefined;
   const willRestart = unit?.sub.startsWith('auto-restart') === true;
-  const isAlive = isRunning || willRestart || doing !== undefined;
+  const isAlive = isRunning || doing !== undefined;
   // The first stage is the service's own. An optional one beside it, such as a backup, does not decide.
   const deciding = stages.filter(({ required }, at) => required || at === 0);
   const failed = deciding.find(({ result }) => result === 'failed');
   const waiting = deciding.find(({ result }) => result === 'waiting');
+  if (willRestart) return { state: unit.result === 'success' ? 'starting' : 'failed', because: note };
   if (failed !== undefined) return ofFailure(failed, isAlive);
-  if (willRestart)
-    return {
-      state: unit.result === 'success' ? 'starting' : 'failed',
-      because: 'it ended, and starts again',
-    };
   if (held !== undefined && !isRunning) return ofHeld(held);
   if (waiting !== undefined || stages.length === 0 || (!isRunning && isAlive))
     return { state: 'starting', because: doing ?? waiting?.reason ?? '' };
@@ -61,10 +59,11 @@ export const standingOf = ({ stages, unit, verdicts, doing, held }: Seen): Stand
     : { ...ready, because: `${aside.name}: ${aside.reason}` };
 };
 
-/** The engine speaks of units and of the journal. Under `agent up` these are programs and their output. */
+/** The engine speaks of step ids, units and the journal. Under `agent up` there are programs and their output. */
 export const inForeground = (standing: Standing, label: (service: string) => string): Standing => {
   const reworded = (text: string): string =>
     text
+      .replace(/^[a-z0-9-]+\/[a-z]+\.[a-z]+\/\S*: /, '')
       .replaceAll(/hostkeel-([a-z0-9-]+)\.service/g, (_, service: string) => label(service))
       .replaceAll(/journalctl -u [^\s;]+/g, 'read its output')
       .replaceAll(/\b(its|the) journal\b/g, '$1 output');

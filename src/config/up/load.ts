@@ -1,5 +1,6 @@
 /** Loads the configuration of `agent up`: a file of the agent or of the predecessor, with `--set` on top. */
 import { resolve } from 'node:path';
+import * as z from 'zod';
 import type { Foreground } from '../../model/config.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { JsonObject } from '../../model/json.ts';
@@ -96,6 +97,8 @@ export const loadUp = async <P extends ProfileSchema>(
   profilesFor: (names: readonly unknown[]) => Promise<readonly P[]>,
   source: ConfigSource = diskSource,
 ): Promise<UpConfig<P>> => {
+  // Each schema is used a few times, so compiling it would cost more than it saves.
+  z.config({ jitless: true });
   const { file, foreground } = wish;
   const main = await readOne(source, file);
   const old = await predecessorOf(main, wish);

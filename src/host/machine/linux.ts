@@ -41,12 +41,14 @@ const distribution = (text: string): HostFacts['distribution'] => {
   return { id: value('ID'), version: value('VERSION_ID') };
 };
 
+const installedBytes = async (): Promise<number> =>
+  (await (await import('systeminformation/lib/memory.js')).default.mem()).total;
+
 /** `root` holds the distribution's files. `kernel` holds /proc and /sys, which `--root` does not move. */
-export const linuxMachine = (root: string, kernel = '/'): Machine => ({
+export const linuxMachine = (root: string, kernel = '/', totalBytes = installedBytes): Machine => ({
   async facts(configured) {
-    const { default: si } = await import('systeminformation/lib/memory.js');
-    const [memory, limit, machineId, bootId, release] = await Promise.all([
-      si.mem(),
+    const [total, limit, machineId, bootId, release] = await Promise.all([
+      totalBytes(),
       cgroupLimit(kernel),
       textOf(join(root, '/etc/machine-id')),
       textOf(join(kernel, 'proc/sys/kernel/random/boot_id')),
@@ -56,7 +58,7 @@ export const linuxMachine = (root: string, kernel = '/'): Machine => ({
       machineId,
       bootId,
       hostname: hostname(),
-      memoryBytes: Math.min(memory.total, limit, configured ?? Number.POSITIVE_INFINITY),
+      memoryBytes: Math.min(total, limit, configured ?? Number.POSITIVE_INFINITY),
       cpus: availableParallelism(),
       distribution: distribution(release),
     };
