@@ -126,6 +126,8 @@ export const command: Command = {
     } finally {
       await dismissWarden();
       lock.release();
+      // The exit waits for the reader of the output. If that is stuck, a signal must still end this process.
+      process.removeAllListeners('SIGINT').removeAllListeners('SIGTERM');
     }
   },
 };

@@ -10,7 +10,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileTrouble } from '../host/files/trouble.ts';
 import { acquireLock, type Lock } from '../host/lock/agent.ts';
@@ -48,13 +48,22 @@ export const readReport = (home: string): UpReport | undefined => {
 
 const elsewhere = 'give this one another folder with --home DIR';
 
+/** Node's own recursive mkdir never returns below /proc. Returns whether the folder is new. */
+const makeFolder = (path: string): boolean => {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return false;
+  makeFolder(dirname(path));
+  mkdirSync(path);
+  // Programs of other users must reach their folders, whatever the umask is.
+  chmodSync(path, 0o755);
+  return true;
+};
+
 const makeHome = (home: string): void => {
   try {
-    if (mkdirSync(home, { recursive: true }) === undefined) return;
-    // Programs of other users must reach their folders, whatever the umask is.
-    chmodSync(home, 0o755);
-    writeFileSync(join(home, '.gitignore'), '*\n');
+    if (makeFolder(home)) writeFileSync(join(home, '.gitignore'), '*\n');
   } catch (error) {
+    // Another agent up was quicker. The lock decides.
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST' && existsSync(`${home}/.`)) return;
     const { exit, message } = fileTrouble('make the directory', home, error) as OperatorError;
     throw new OperatorError(exit, message, 'name a folder that this user may write with --home DIR');
   }

@@ -60,7 +60,7 @@ describe('agent up', { timeout: 90_000 }, () => {
       broken: 'failed',
       second: 'running',
     });
-    expect(up.said.stderr).toMatch(/broken has failed: .*no-such-program/);
+    expect(up.said.stderr).toMatch(/broken: cannot run no-such-program: it is not in PATH/);
     expect(here.events()).not.toContain('start web');
     here.write('open', '');
     await up.says('web is ready');
@@ -130,10 +130,11 @@ describe('agent up', { timeout: 90_000 }, () => {
   it('ends when all have ended for good, and remembers its tasks', async () => {
     const tasks = [{ name: 'once', command: ['sh', '-c', 'echo task >>events'] }];
     const here = withServices({
-      good: service('good', [], { ...shell('sleep 0.2', 'on_failure'), tasks }),
+      good: service('good', [], { ...shell('seq 30000', 'on_failure'), tasks }),
       bad: service('bad', [], shell('exit 3', 'never')),
     });
-    expect(await here.agent('up', '--disable', 'bad').ended).toMatchObject({ code: 0 });
+    const { code, stdout } = await here.agent('up', '--disable', 'bad').ended;
+    expect([code, stdout.slice(-13)]).toEqual([0, '[good] 30000\n']);
     expect(await here.agent('up').ended).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('bad: exited with code 3'),
