@@ -11,7 +11,7 @@ import { refuse, waitFor } from '../common/wants.ts';
 import { beforeCreating } from './backup/desired.ts';
 import { createWants, dataTurn, folderWant, versionRefusal, witnessFile } from './desired-data.ts';
 import { checkWants, filesOf, hashOf } from './desired-files.ts';
-import { loginWants, secretTrouble } from './desired-login.ts';
+import { hasServed, loginWants, secretTrouble } from './desired-login.ts';
 import { noClusterPath, softwareWants } from './desired-software.ts';
 import { changedSettings, parseWritten } from './edits.ts';
 import { loginOf } from './login.ts';
@@ -118,7 +118,11 @@ const serverWants = (own: Own, lines: Lines): readonly Want[] => {
     state.rejected?.[input.service] === undefined &&
     running.some((want) => want.kind === 'unit' && want.cold !== state.loaded[want.name]?.cold);
   const again = waitFor('local', 'PostgreSQL takes connections', [placesOf(input).unit], 'it is started');
-  return [...files, ...running, ...(restarts ? [again] : readyWants(own))];
+  // Only files that have served are worth going back to. Under `agent up` a person watches, and corrects the file.
+  const hasPrevious = input.config.foreground === undefined && hasServed(input, facts, own.marker);
+  const back = hasPrevious ? ({ inUse: true } as const) : ({ noWayBack: true } as const);
+  const guarded = running.map((want) => (want.kind === 'unit' ? { ...want, ...back } : want));
+  return [...files, ...guarded, ...(restarts ? [again] : readyWants(own))];
 };
 
 const portWants = (input: Input, { isPortTaken }: Observed): readonly Want[] => {

@@ -8,7 +8,7 @@ import {
   parseWritten,
 } from '../../../../src/services/postgresql/edits.ts';
 import { verdicts } from '../../../../src/services/postgresql/verdicts.ts';
-import { inputOf, running, type Sample } from './sample.ts';
+import { inputOf, running, Sample } from './sample.ts';
 
 const edited = (options: object = {}): Sample => {
   const sample = running(options);
@@ -55,6 +55,12 @@ describe('a changed option', () => {
     expect(own?.wants.at(-1)).toMatchObject({ kind: 'unit', running: true });
     expect(side).toMatchObject({ name: 'db/options', required: true });
   });
+});
+
+it('goes back, once, only to settings that have served', () => {
+  const unitIn = (sample: Sample) => sample.stages()[0]?.wants.find(({ kind }) => kind === 'unit');
+  expect(unitIn(new Sample())).toMatchObject({ noWayBack: true });
+  expect(unitIn(running())).toMatchObject({ inUse: true });
 });
 
 it('derives sizes from the memory, but not over an edit', () => {
