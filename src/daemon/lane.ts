@@ -8,6 +8,7 @@ import { messageOf } from '../lib/message.ts';
 import type { AgentConfig } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Facts } from '../model/facts.ts';
+import type { JsonObject } from '../model/json.ts';
 import type { StageResult } from '../model/plan.ts';
 import type { Verdict } from '../model/verdict.ts';
 import type { BoundService } from '../services/bind.ts';
@@ -28,6 +29,8 @@ export interface LaneDeps {
   readonly clock: Clock;
   /** Whether all dependencies of the service are ready. */
   readonly isFree: () => boolean;
+  /** What each service published in its last pass. The lanes share it. */
+  readonly published: Map<string, JsonObject>;
   /** Called when a step begins and when a pass has ended. */
   readonly told: () => void;
   readonly onBug: (error: unknown) => void;
@@ -155,7 +158,9 @@ export class Lane {
     const secretsMs = config.secrets.provider === 'file' ? pausesMs.most : config.timing.formingCycleMs;
     const base = await collector.base(engine.state(), { ...fresh, secretsMs }, false, ctx);
     const facts: Facts = await collector.observe(base, [service], ctx);
-    const wanted = service.desired(facts);
+    const { published } = this.#deps;
+    published.set(service.name, facts.published?.[service.name] ?? {});
+    const wanted = service.desired({ ...facts, published: Object.fromEntries(published) });
     // The stages of other services are ready, or this pass would not run.
     const isOwn = (name: string): boolean => wanted.some((stage) => stage.name === name);
     const desired = wanted.map((stage) => ({ ...stage, dependsOn: stage.dependsOn.filter(isOwn) }));

@@ -3,13 +3,14 @@ import type { BoundService } from '../services/bind.ts';
 import { Lane, type LaneDeps, type Rig } from './lane.ts';
 
 export class Lanes {
-  readonly #deps: Omit<LaneDeps, 'isFree'>;
+  readonly #deps: Omit<LaneDeps, 'isFree' | 'published'>;
   readonly #lanes = new Map<string, Lane>();
+  readonly #published: LaneDeps['published'] = new Map();
   /** The services that found a dependency not ready. */
   readonly #held = new Set<string>();
   #services: Rig['config']['services'] = {};
 
-  constructor(deps: Omit<LaneDeps, 'isFree'>) {
+  constructor(deps: Omit<LaneDeps, 'isFree' | 'published'>) {
     this.#deps = deps;
   }
 
@@ -39,7 +40,12 @@ export class Lanes {
       const known = this.#lanes.get(name);
       if (known !== undefined) known.replace(service, rig);
       else {
-        const deps = { ...this.#deps, isFree: () => this.#isFree(name), told: () => this.#told() };
+        const deps = {
+          ...this.#deps,
+          published: this.#published,
+          isFree: () => this.#isFree(name),
+          told: () => this.#told(),
+        };
         this.#lanes.set(name, new Lane(service, rig, deps));
       }
     }

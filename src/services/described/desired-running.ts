@@ -58,7 +58,7 @@ interface Given {
   readonly hasPrevious: boolean;
 }
 
-const packaged = (input: Input, name: string, { secrets, reads, unit }: Given): readonly Want[] => {
+const packaged = (input: Input, name: string, { secrets, reads }: Given): readonly Want[] => {
   const { service, options, config } = input;
   const files = dropIn(input, name, secrets);
   const rule = { restart: 'free', restartBecause: 'no other host depends on it' } as const;
@@ -68,15 +68,7 @@ const packaged = (input: Input, name: string, { secrets, reads, unit }: Given): 
     ...runningUnit(name, [...reads, ...files], rule, service),
     enabled: gates.flat().length === 0,
   };
-  if (unit?.load !== 'not-found' || options.packages.length === 0) return [...files, running];
-  const because = 'its package may have started it with other settings';
-  const { cold, hot } = running;
-  const id = `${service}/unit.restart/${name}`;
-  return [
-    ...files,
-    running,
-    { kind: 'do', step: { id, kind: 'unit.restart', unit: name, cold, hot, because } },
-  ];
+  return [...files, running];
 };
 
 /** `agent up` leaves the host's units alone. */
