@@ -1,6 +1,7 @@
 /** The settings files of a PostgreSQL service: changed options applied, and people's edits kept or undone. Pure. */
 import { createHash } from 'node:crypto';
 import type { Facts } from '../../model/facts.ts';
+import type { Step } from '../../model/step.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { FileWant, Want } from '../../model/want.ts';
 import { note } from '../common/desired-steps.ts';
@@ -133,12 +134,14 @@ export const checkWants = (
   const { path, because } = file;
   const argv = [`${bin}/postgres`, '-D', folder, `--config-file=${path}`, '-C', 'port'];
   const id = `${stage}/command.run/settings`;
-  return [
-    file,
-    {
-      kind: 'do',
-      step: { id, kind: 'command.run', argv, ...as, directory: '/', timeoutMs: 30_000, because },
-    },
-    { kind: 'do', step: note(stage, { [key]: { hash } }, 'PostgreSQL accepts these settings') },
+  const steps: readonly Step[] = [
+    note(stage, { [key]: { tried: hash } }, 'these settings are tried'),
+    { ...file, id: `${stage}/file.write/${path}`, kind: 'file.write' },
+    { id, kind: 'command.run', argv, ...as, directory: '/', timeoutMs: 30_000, because },
+    note(stage, { [key]: { hash } }, 'PostgreSQL accepts these settings'),
   ];
+  // A correction does not wait out the backoff of the mistake. These steps change nothing that the server reads.
+  const tried = state.notes[key]?.tried;
+  const isCorrection = tried !== undefined && tried !== hash;
+  return steps.map((step) => ({ kind: 'do', step: isCorrection ? { ...step, evenPaused: true } : step }));
 };

@@ -49,6 +49,19 @@ describe('a changed option', () => {
     expect(`${sample.texts.settings}${sample.texts.hba}`).not.toMatch(/lock_timeout|10\.0\.0\.0|\*/);
   });
 
+  it('is checked at once when it corrects one that was refused', () => {
+    const sample = running();
+    const steps = (name: string) =>
+      (sample.stages({ settings: { [name]: 1 } })[1]?.wants ?? []).flatMap((want) =>
+        want.kind === 'do' ? [want.step] : [],
+      );
+    const [first] = steps('wrok_mem');
+    const notes = first?.kind === 'state.note' ? first.notes : {};
+    Object.assign(sample.facts.state.notes, notes);
+    expect(steps('wrok_mem').filter(({ evenPaused }) => evenPaused)).toEqual([]);
+    expect(steps('work_mem').map(({ evenPaused }) => evenPaused)).toEqual([true, true, true, true]);
+  });
+
   it('stays out of the files until PostgreSQL has accepted it', () => {
     const [own, side] = running().stages({ settings: { wrok_mem: 1 } });
     expect(JSON.stringify(own)).not.toContain('wrok_mem');
