@@ -67,7 +67,8 @@ describe('a host without a cluster', { timeout: 180_000 }, () => {
 
   it('is not healthy at the first look after a unit has stopped, nor in a crash loop', async () => {
     await sh('agent pause; systemctl stop hostkeel-web');
-    expect(await agent('status')).toMatch(/^1\n.*web +stopped/s);
+    // A cycle that has seen it meanwhile says that its start waits for the end of the pause.
+    expect(await agent('status')).toMatch(/^1\n.*\nweb +(stopped|wait)/s);
     await sh('systemctl start hostkeel-web; agent resume');
     await untilStatus(/^0\n/);
     await sh('touch /run/broken; systemctl kill hostkeel-web');
