@@ -150,3 +150,14 @@ export const withoutBackoff = (state: AgentState, stage?: string): AgentState =>
     }),
   ),
 });
+
+/** Ends the backoff of these services' stages now (ms since the epoch). Their failures still count, and rejected files stay so. */
+export const dueAt = (state: AgentState, services: readonly string[], now: number): AgentState => ({
+  ...state,
+  stages: Object.fromEntries(
+    Object.entries(state.stages).map(([name, record]) => {
+      const rests = services.includes(name.split('/')[0] ?? name) && (record.retryAt ?? 0) > now;
+      return [name, rests ? { ...record, retryAt: now } : record];
+    }),
+  ),
+});

@@ -1,8 +1,9 @@
 /** `agent once [--only STAGE] [--from STAGE] [--wait] [--timeout DURATION]`: one convergence, then a report. */
+import { dueAt } from '../apply/record.ts';
 import { type Command, type CommandContext, optionFlag } from '../cli/command.ts';
 import { bugTeller } from '../cli/failure.ts';
 import { openAgent, peerKeyOf } from '../compose/open.ts';
-import { areTwoFiles } from '../compose/owner.ts';
+import { areTwoFiles, needsNoCluster } from '../compose/owner.ts';
 import { openPeerListener } from '../daemon/listeners.ts';
 import { Board } from '../daemon/snapshot.ts';
 import { viewOf } from '../daemon/view.ts';
@@ -49,6 +50,11 @@ const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
   const listener = isAlone ? undefined : await openPeerListener(agent.config.api, view, () => undefined);
   try {
     await files.sweep();
+    // Whoever runs this again has probably removed the cause. A cluster's stages keep their backoff, which protects other hosts.
+    const own = Object.entries(agent.config.services).flatMap(([name, { profile }]) =>
+      needsNoCluster(profile) ? [name] : [],
+    );
+    if (own.length > 0) await state.update((before) => dueAt(before, own, clock.now().wall));
     for (const { because, remedy } of leftBehind(state.now().services, agent.config.services).problems)
       ctx.stderr.write(`${because}: ${remedy}\n`);
     for (let said = ''; ; ) {

@@ -34,7 +34,7 @@ const refuseWrong = ({ wish: { service }, records, configured }: RemovalInput): 
     throw new OperatorError(
       'usage',
       `nothing of a service "${service}" is known on this host${didYouMean(service, left)}`,
-      `${left.length === 0 ? 'there is nothing to remove' : `name one of ${left.join(', ')}`}; MySQL and Pulsar are never removed`,
+      `${left.length === 0 ? 'there is nothing to remove' : `name one of ${left.join(', ')}`}; the services of a cluster are never removed`,
     );
   const [dependent, ...more] = dependentsOf(service, records);
   if (dependent !== undefined)

@@ -19,9 +19,7 @@ const migration = (name: string, text: string) => host().writeFile(`/etc/hostkee
 const rows = () => sql(host(), 'SELECT string_agg(a, $$,$$ ORDER BY a) FROM t', 'shop');
 
 const again = async (code: number): Promise<string> => {
-  let { said, code: found } = await once(host());
-  // A stage that has failed rests for some seconds before its next attempt.
-  while (code === 0 && /; attempt \d+ in /.test(said)) ({ said, code: found } = await once(host()));
+  const { said, code: found } = await once(host());
   expect([found, said]).toEqual([code, expect.not.stringContaining('Pa55')]);
   return said;
 };
