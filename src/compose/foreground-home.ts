@@ -15,6 +15,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileTrouble } from '../host/files/trouble.ts';
 import { acquireLock, type Lock } from '../host/lock/agent.ts';
 import { tryLock } from '../host/native/flock.ts';
+import { messageOf } from '../lib/message.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { UpReport } from '../model/foreground.ts';
 
@@ -64,7 +65,11 @@ const makeHome = (home: string): void => {
   } catch (error) {
     // Another agent up was quicker. The lock decides.
     if ((error as NodeJS.ErrnoException).code === 'EEXIST' && existsSync(`${home}/.`)) return;
-    const { exit, message } = fileTrouble('make the directory', home, error) as OperatorError;
+    const known = fileTrouble('make the directory', home, error);
+    const { exit, message } =
+      known instanceof OperatorError
+        ? known
+        : ({ exit: 'failed', message: `cannot make the directory ${home}: ${messageOf(error)}` } as const);
     throw new OperatorError(exit, message, 'name a folder that this user may write with --home DIR');
   }
 };

@@ -34,6 +34,8 @@ export interface ChildUnits extends Units {
 
 /** Lines of the journal that go with a failure. */
 const JOURNAL_LINES = 15;
+/** A process that has left its group may write for ever. A round is a tenth of a second. */
+const FLUSH_ROUNDS = 50;
 
 const readProgram = (path: string): StoredProgram | undefined => {
   try {
@@ -57,6 +59,8 @@ class Children implements ChildUnits {
   readonly #units = new Map<string, ChildUnit>();
   readonly #disabled = new Set<string>();
   #isEnding = false;
+  /** Lines of output so far. */
+  #lines = 0;
   /** What a slow reader has made us wait for last. */
   #behind: Promise<unknown> | undefined;
 
@@ -76,14 +80,17 @@ class Children implements ChildUnits {
   #output(name: string, stream: Stream, line: string): unknown {
     const taken = this.#options.output(name, stream, line);
     if (taken instanceof Promise) this.#behind = taken.catch(() => undefined);
+    this.#lines += 1;
     return taken;
   }
 
-  /** Waits for the last output for as long as it is the reader that holds it up. */
+  /** Waits for the last output for as long as the reader holds it up, and for a while if lines still come. */
   async #flush(): Promise<void> {
     const read = Promise.all([...this.#units.values()].map((unit) => unit.read()));
-    while (!(await drained(read)) && this.#behind !== undefined) {
+    for (let rounds = 0, before = this.#lines; !(await drained(read)); before = this.#lines) {
       const behind = this.#behind;
+      if (behind === undefined) rounds += 1;
+      if (behind === undefined && (this.#lines === before || rounds > FLUSH_ROUNDS)) return;
       this.#behind = undefined;
       await behind;
     }
