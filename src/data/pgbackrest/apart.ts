@@ -85,7 +85,11 @@ export const withServerApart = async <T>(apart: Apart, use: (at: Socket) => Prom
   const stop = new AbortController();
   const until = { ...apart, signal: AbortSignal.any([signal, stop.signal]) };
   const running = runAsServer(until, argv, { death: 'QUIT' });
-  const ended = running.then(complaint, () => 'it was stopped');
+  // The server's hints are for another situation, and would push the cause out of the message.
+  const ended = running.then(
+    (result) => complaint({ ...result, stderr: result.stderr.replaceAll(/^HINT:.*(\n\t.*)*/gm, '') }),
+    () => 'it was stopped',
+  );
   try {
     while (!(await isReady(directory))) {
       const said = await Promise.race([ended, sleep(100)]);

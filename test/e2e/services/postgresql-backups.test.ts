@@ -185,8 +185,11 @@ describe.for(rowsOf(targets, ({ kind }) => kind === 's3'))('backups in $kind', (
       await ok('backup', 'logs');
       await loseAll();
       await configure({ begin: 'latest' });
+      // This time the daemon does it, from within its sandbox.
+      await sh('systemctl start hostkeel');
       await ok('once');
       expect(await rows()).toBe(later);
+      await backedUp(seen.newest);
     },
     600_000,
   );
@@ -196,8 +199,8 @@ describe.for(rowsOf(targets, ({ kind }) => kind === 's3'))('backups in $kind', (
     variation(
       'takes neither an unreadable nor a missing WAL file for the end of the archive',
       async () => {
-        await backedUp(seen.newest);
-        const middle = (await sql('SELECT pg_walfile_name(pg_switch_wal()) FROM txid_current()')).trim();
+        await add(3001);
+        const middle = (await sql('SELECT pg_walfile_name(pg_switch_wal())')).trim();
         await add(2001);
         await ok('backup', 'logs');
         const each = `find /srv/backups -name '${middle}-*'`;
