@@ -126,5 +126,4 @@ for (let round = -1; round < Number(rounds); round += 1) {
     if (round >= 0) results[at]?.samples.push(one);
   }
 }
-rmSync(folder, { recursive: true });
 process.stdout.write(JSON.stringify(results), () => process.exit());
