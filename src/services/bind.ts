@@ -105,6 +105,14 @@ const heldStage = (service: string, wait: WaitWant): DesiredStage => ({
   wants: [wait],
 });
 
+/** The commands of a service without a cluster, such as tasks and initdb, would not stay below `--root`. */
+const onlyOnHost = (stage: DesiredStage): DesiredStage => ({
+  ...stage,
+  wants: stage.wants.map((want) =>
+    want.kind === 'do' && want.step.kind !== 'state.note' ? { ...want, onHost: true } : want,
+  ),
+});
+
 /** Closes over a profile's own types, so that the registry needs no `any`. */
 export const binder = <Options, Observed>(profile: Profile<Options, Observed>): AnyProfile => ({
   name: profile.name,
@@ -163,7 +171,8 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
       },
       desired: (facts) => {
         const { input, held } = by(facts);
-        const stages = profile.desired(input, facts, own(facts));
+        const wanted = profile.desired(input, facts, own(facts));
+        const stages = profile.alone === true ? wanted.map(onlyOnHost) : wanted;
         return held === undefined ? stages : [...stages, heldStage(service, held)];
       },
       publish: (facts) => profile.publish(at(facts), own(facts), facts),

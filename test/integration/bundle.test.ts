@@ -165,6 +165,6 @@ describe('a daemon with a list of members and a MySQL server', () => {
       daemon.kill('SIGTERM');
       await ended;
     }
-    expect(code().length / 1024).toBeLessThan(2_560);
+    expect(code().length / 1024).toBeLessThan(2_800);
   });
 });

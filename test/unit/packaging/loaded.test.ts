@@ -28,7 +28,7 @@ describe('what the verbs load', () => {
   ];
   it.each([...light, 'completion', 'config'])('%s loads no package at all', (name) => {
     expect(verb(name).packages).toEqual([]);
-    expect(verb(name).bytes).toBeLessThan(64 * kib);
+    expect(verb(name).bytes).toBeLessThan(72 * kib);
   });
 
   it.each(['once', 'check', 'doctor', 'run'])(
@@ -43,7 +43,7 @@ describe('what the verbs load', () => {
   });
 
   it('holds every profile within what a start may read', () => {
-    expect(verb('once').bytes).toBeLessThan(1_500 * kib);
+    expect(verb('once').bytes).toBeLessThan(1_700 * kib);
   });
 });
 

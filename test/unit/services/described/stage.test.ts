@@ -36,6 +36,12 @@ describe('a service', () => {
     expect(JSON.stringify([host.state, host.events])).not.toContain('Pa55');
   });
 
+  it('runs no task below another root, where it would act on the real host', async () => {
+    const host = new DescribedHost(service('seed', 'tasks: [{ name: fill, command: fill }]'));
+    host.online = false;
+    expect(await host.settle()).toEqual({ seed: expect.stringContaining('outside --root'), done: '' });
+  });
+
   it('needs no package and no user under agent up without root, and refuses a unit there', async () => {
     const host = new DescribedHost(cache + service('other', 'unit: cron'));
     host.keys = { cache: 'Pa55' };
