@@ -152,15 +152,13 @@ export const serviceShape = {
 const options: z.ZodType<{ readonly [key: string]: Json }> = z.record(z.string(), z.json());
 
 /** The schema of any service. Its profile validates the options. */
-export const serviceSchema = z
-  .strictObject({ ...serviceShape, options: options.default({}) })
-  .transform(
-    ({ depends_on, formerly, ...rest }): ServiceConfig => ({
-      ...rest,
-      dependsOn: depends_on,
-      ...(formerly && { formerly }),
-    }),
-  );
+export const serviceSchema = z.strictObject({ ...serviceShape, options: options.default({}) }).transform(
+  ({ depends_on, formerly, ...rest }): ServiceConfig => ({
+    ...rest,
+    dependsOn: depends_on,
+    ...(formerly && { formerly }),
+  }),
+);
 
 /** All sections but services, whose schema depends on the profiles. */
 export const sections = {
