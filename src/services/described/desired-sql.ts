@@ -34,12 +34,25 @@ const refuseChanged = (given: Migrations, file: TaskFile): string => {
   return `\\set VERBOSITY terse\nDO ${literal(body)};\n\\set VERBOSITY default\n`;
 };
 
+/** Earlier files may have taken long. A file that was edited meanwhile would be recorded under a hash that never ran. */
+const refuseEdited = ({ path, sha256 }: TaskFile): string => {
+  const message = `${path} was edited while the task ran, or cannot be read; the next attempt reads it again`;
+  return `\\set hostkeel_path ${quoted(path)}
+\\set hostkeel_sum \`LC_ALL=C sed -z 's/\\r\\n/\\n/g' :'hostkeel_path' | sha256sum\`
+SELECT :'hostkeel_sum' NOT LIKE '${sha256} %' AS hostkeel_edited \\gset
+\\if :hostkeel_edited
+\\set VERBOSITY terse
+DO ${literal(`BEGIN RAISE EXCEPTION USING MESSAGE = ${literal(message)}; END`)};
+\\endif`;
+};
+
 /** The record is part of the file's transaction. RESET undoes what the file has set for the session. */
 const apply = (given: Migrations, file: TaskFile): string => {
   const row = [given.service, given.task, file.name, file.sha256].map(literal).join(', ');
   const other = `EXISTS (SELECT FROM ${table} WHERE ${ownRow(given, file)} AND sha256 <> '${file.sha256}')`;
   return `SELECT NOT ${isApplied(file)}${given.repeatable ? ` OR ${other}` : ''} AS hostkeel_due \\gset
 \\if :hostkeel_due
+${refuseEdited(file)}
 BEGIN;
 \\include ${quoted(file.path)}
 RESET ROLE;

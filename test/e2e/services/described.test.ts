@@ -57,6 +57,14 @@ it('runs all tasks again for a database that was made anew', async () => {
   expect((await cat('/var/lib/hostkeel-job/notes')).match(/shop/g)).toHaveLength(2);
 });
 
+it('records no file under the hash of what it held when the task began', async () => {
+  await migration('20.sql', `\\! printf "INSERT INTO t VALUES ('new');\\r\\n" >/etc/hostkeel/sql/21.sql\n`);
+  await host().writeFile('/etc/hostkeel/sql/21.sql', "INSERT INTO t VALUES ('old');\n", { mode: 0o666 });
+  expect(await again(1)).toContain('21.sql was edited while the task ran');
+  await again(0);
+  expect(await rows()).toBe('c,d,new,ü');
+});
+
 it('does not run a task again that outlives a killed agent', async () => {
   const script = 'echo begun >>/run/slow; until [ -e /run/go ]; do sleep 0.1; done; echo ended >>/run/slow';
   await configure(host(), { slow: described({ tasks: [{ name: 'slow', command: ['sh', '-c', script] }] }) });
