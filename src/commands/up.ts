@@ -1,13 +1,21 @@
 /** `agent up`: runs the services of a file as children of this process, without systemd. */
 import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
-import { type Command, type CommandContext, optionList, optionText } from '../cli/command.ts';
+import {
+  type Command,
+  type CommandContext,
+  emit,
+  optionFlag,
+  optionList,
+  optionText,
+} from '../cli/command.ts';
 import { bugTeller } from '../cli/failure.ts';
 import { UsageError } from '../cli/usage-error.ts';
 import { Up } from '../compose/foreground.ts';
 import { claimHome } from '../compose/foreground-home.ts';
 import { type Chosen, choose, type Wish } from '../compose/foreground-rig.ts';
 import { Voice } from '../compose/foreground-voice.ts';
+import { showProblem } from '../config/problem.ts';
 import { upFile, upHome } from '../config/up/places.ts';
 import { dismissWarden } from '../host/processes/warden.ts';
 import { passSignalsOn } from '../host/units/children.ts';
@@ -75,6 +83,25 @@ const supervise = async (ctx: CommandContext, wish: Wish, chosen: Chosen): Promi
   return isKilled ? 'failed' : exit;
 };
 
+const sayValid = async (ctx: CommandContext, { loaded, warnings, label }: Chosen): Promise<Exit> => {
+  const { configValid, configValidText } = await import('../report/config.ts');
+  const { files, references, rendered } = loaded;
+  const report = configValid({
+    files,
+    references,
+    rendered,
+    services: Object.keys(loaded.config.services).map(label),
+    warnings: warnings.map((p) => ({
+      ...p.at,
+      subject: p.subject,
+      message: p.message,
+      text: showProblem(p),
+    })),
+  });
+  emit(ctx, report, () => configValidText(report));
+  return 'ok';
+};
+
 export const command: Command = {
   usage: ['[-c FILE] [--disable NAME]… [--only NAME]… [--set KEY=VALUE]…'],
   about:
@@ -110,6 +137,7 @@ export const command: Command = {
       value: 'DIR',
       summary: 'for state and data (default HOSTKEEL_HOME, else .hostkeel beside the file)',
     },
+    { name: 'validate', type: 'boolean', summary: 'only check the file, as agent up reads it' },
     {
       name: 'mqtt-broker',
       type: 'string',
@@ -120,6 +148,7 @@ export const command: Command = {
   run: async (ctx) => {
     const wish = wishOf(ctx);
     const chosen = await choose(wish);
+    if (optionFlag(ctx.options, 'validate')) return sayValid(ctx, chosen);
     const lock = await claimHome(wish.home, resolve(wish.file));
     try {
       return await supervise(ctx, wish, chosen);

@@ -160,8 +160,11 @@ export class Up {
     if (lane === undefined) return { state: 'stopped', because: left.get(service) ?? '', over: 'ok' };
     const holder = this.#lanes.holder(service);
     const held = holder === undefined ? undefined : { name: label(holder), standing: this.#standing(holder) };
-    const { stages, verdicts, doing } = lane;
-    return inForeground(standingOf({ stages, verdicts, doing, unit, note: unit?.note ?? '', held }), label);
+    const { stages, verdicts, wasReady, doing } = lane;
+    return inForeground(
+      standingOf({ stages, verdicts, wasReady, doing, unit, note: unit?.note ?? '', held }),
+      label,
+    );
   }
 
   #row(service: string, { over: _, ...standing }: Standing): UpService {

@@ -112,7 +112,10 @@ const providerCombinations: Rule = (value) => {
   const credentials = valueAt(value, ['secrets', 'credentials']);
   if (file && typeof credentials === 'string' && !credentials.startsWith('/')) {
     findings.push(
-      finding(['secrets', 'credentials'], 'with provider file this is the absolute path of the file'),
+      finding(
+        ['secrets', 'credentials'],
+        'with provider file this is the absolute path of the file (only agent up takes a relative one: agent up --validate)',
+      ),
     );
   }
   return findings;

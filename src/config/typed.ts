@@ -96,6 +96,15 @@ export const validateTyped = <T>(
   };
 };
 
+const besideOptions = ['profile', 'depends_on', 'stage', 'formerly'];
+
+/** For a key of a service that is indented one level too far, or not far enough. */
+const levelHint = ([section, , ...below]: Path, key: string): string => {
+  if (section !== 'services') return '';
+  if (below.length === 0) return "; the profile's own keys go under options";
+  return showPath(below) === 'options' && besideOptions.includes(key) ? '; it goes beside options' : '';
+};
+
 const expand = (
   issue: Issue,
   base: Path,
@@ -114,7 +123,8 @@ const expand = (
   const known = keys.get(showPath(path)) ?? [];
   return issue.keys.map((key) => {
     const meant = didYouMean(key, known);
-    const message = `unknown key${meant || (known.length === 0 ? '' : `: known here are ${known.join(', ')}`)}`;
+    const listed = known.length === 0 ? '' : `: known here are ${known.join(', ')}`;
+    const message = `unknown key${meant || listed + levelHint([...base, ...path], key)}`;
     return { path: [...base, ...path, key], part: 'key' as const, message };
   });
 };

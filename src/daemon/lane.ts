@@ -65,6 +65,8 @@ export class Lane {
   doing: string | undefined;
   /** Dependents may start. */
   isReady = false;
+  /** It has been ready, and nothing was changed or started since. */
+  wasReady = false;
   /** Something happened that no finished pass has seen. */
   isStale = true;
   readonly ended: Promise<void>;
@@ -72,6 +74,8 @@ export class Lane {
   readonly #stop = new AbortController();
   #work: { readonly service: BoundService; readonly rig: Rig };
   #isWoken = false;
+  /** Whether the last pass ran all checks, not only those that decide readiness. */
+  #isChecked = false;
   #ring: (() => void) | undefined;
   /** Passes in a row that changed something. */
   #changes = 0;
@@ -95,6 +99,7 @@ export class Lane {
   wake(): void {
     this.#isWoken = true;
     this.isStale = true;
+    this.wasReady = false;
     this.#since = this.#deps.clock.now().mono;
     this.#ring?.();
   }
@@ -143,6 +148,7 @@ export class Lane {
     if (changed) return this.#changes < maxPasses ? 0 : pausesMs.most;
     const open = this.stages.filter(({ result }) => result === 'waiting' || result === 'failed');
     const { cycleMs, formingCycleMs } = rig.config.timing;
+    if (this.isReady && !this.#isChecked) return pausesMs.most;
     if (open.length === 0 && this.verdicts.every(({ outcome }) => outcome !== 'fail')) return cycleMs;
     if (this.stages[0]?.result === 'completed') return formingCycleMs;
     return Math.min(Math.max((mono - this.#since) / 10, pausesMs.least), pausesMs.most);
@@ -178,9 +184,11 @@ export class Lane {
       own?.result === 'completed' || plan.stages.some((s) => s.name === own?.name && s.skip !== undefined);
     // A stage that has just become ready has passed its checks.
     const isDue = isMet && !changed && this.isReady && !this.isStale;
+    this.#isChecked = isDue || !isMet;
     this.verdicts = isDue ? await rig.check(service, base, ctx) : [];
     this.stages = own === undefined ? stages : [own, ...stages.filter((stage) => stage !== own)];
     this.isReady = work === this.#work && !changed && (isMet || (own?.result === 'failed' && !own.required));
+    this.wasReady = !changed && !this.#isWoken && (isMet || this.wasReady);
     return changed;
   }
 }

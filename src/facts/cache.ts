@@ -38,7 +38,10 @@ export class Cached<T> {
       return this.#good;
     } catch (error) {
       const isInvalid = error instanceof ProviderError && error.fault === 'invalid';
-      return { ...unknown(messageOf(error), this.#good), ...(isInvalid && { invalid: true }) };
+      return {
+        ...unknown(messageOf(error), this.#good),
+        ...(isInvalid && { invalid: true, remedy: error.remedy }),
+      };
     }
   }
 }

@@ -15,6 +15,8 @@ export interface Unknown<T> {
   readonly denied?: true;
   /** The source answered with something that cannot be used, so waiting does not help. */
   readonly invalid?: true;
+  /** With `invalid`: what makes it usable. */
+  readonly remedy?: string;
   readonly lastGood?: Known<T>;
 }
 

@@ -12,6 +12,8 @@ export interface Seen {
   /** The last thing that happened to its process. */
   readonly note: string;
   readonly verdicts: readonly Verdict[];
+  /** Its process has been ready. */
+  readonly wasReady: boolean;
   /** What a pass is doing now; undefined between passes. */
   readonly doing: string | undefined;
   /** The dependency that is not ready. */
@@ -38,7 +40,7 @@ const ofReady = (verdicts: readonly Verdict[]): Standing => {
   return { state: failing === undefined ? 'running' : 'failed', because };
 };
 
-export const standingOf = ({ stages, unit, note, verdicts, doing, held }: Seen): Standing => {
+export const standingOf = ({ stages, unit, note, verdicts, wasReady, doing, held }: Seen): Standing => {
   const isRunning = unit?.mainPid !== undefined;
   const willRestart = unit?.sub.startsWith('auto-restart') === true;
   const isAlive = isRunning || doing !== undefined;
@@ -49,6 +51,7 @@ export const standingOf = ({ stages, unit, note, verdicts, doing, held }: Seen):
   if (willRestart) return { state: unit.result === 'success' ? 'starting' : 'failed', because: note };
   if (failed !== undefined) return ofFailure(failed, isAlive);
   if (held !== undefined && !isRunning) return ofHeld(held);
+  if (waiting !== undefined && wasReady && isRunning) return { state: 'failed', because: waiting.reason };
   if (waiting !== undefined || stages.length === 0 || (!isRunning && isAlive))
     return { state: 'starting', because: doing ?? waiting?.reason ?? '' };
   if (!isRunning) return { state: 'stopped', because: 'it is done', over: 'ok' };

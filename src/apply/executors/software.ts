@@ -156,9 +156,12 @@ const running =
     const end = result.timedOut
       ? `no end within ${timeoutMs} ms`
       : `exit code ${result.code ?? result.signal}`;
+    // People's own programs may report their error on stdout, and only a warning on stderr.
+    const hasBoth = shown !== undefined && result.stdout.trim() !== '' && result.stderr.trim() !== '';
+    const stdout = hasBoth ? ` (stdout: ${said({ ...result, stderr: '' }, secrets)})` : '';
     throw new OperatorError(
       result.timedOut ? 'tempfail' : 'failed',
-      `${shown ?? argv.join(' ')}: ${end}: ${said(result, secrets)}`,
+      `${shown ?? argv.join(' ')}: ${end}: ${said(result, secrets)}${stdout}`,
       'run it by hand to see more',
     );
   };

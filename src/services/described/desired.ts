@@ -25,7 +25,15 @@ const forSecret = (input: Input, facts: Facts): Want | undefined => {
     ...offers.map(({ service }) => `the key of ${service}`),
   ];
   if (missing.length === 0) return undefined;
-  const unread = facts.secrets.kind === 'unknown' ? facts.secrets.because : 'it was not read';
+  const { secrets } = facts;
+  if (bundle === undefined && secrets.kind === 'unknown' && secrets.invalid === true)
+    return {
+      kind: 'refuse',
+      exit: 'config',
+      because: secrets.because,
+      remedy: secrets.remedy ?? 'correct the secret',
+    };
+  const unread = secrets.kind === 'unknown' ? secrets.because : 'it was not read';
   const because = bundle === undefined ? unread : withDoubts(`add it to ${bundle.name}`, bundle);
   return waitFor('barrier', `the secret has ${missing.join(' and ')}`, ['the secret'], because);
 };

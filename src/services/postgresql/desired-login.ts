@@ -81,7 +81,7 @@ export const secretTrouble = (
   const give = `give it the key "${key}" with the password of the database's user`;
   if (bundle === undefined && secrets.kind === 'unknown') {
     return secrets.invalid === true
-      ? wrong(secrets.because, `correct the secret, and ${give}`)
+      ? wrong(secrets.because, secrets.remedy ?? `correct the secret, and ${give}`)
       : waitFor('barrier', 'the secret can be read', ['the secret'], secrets.because);
   }
   const login = loginOf(input, bundle);

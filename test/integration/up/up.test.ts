@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -89,6 +89,49 @@ describe('agent up', { timeout: 90_000 }, () => {
     expect(await here.agent('status').ended).toMatchObject({
       code: 69,
       stderr: expect.stringContaining('no agent up runs'),
+    });
+  });
+
+  it('calls a service failed that has stopped passing its checks, and runs the other checks soon after the start', async () => {
+    const services = {
+      lapses: service('lapses', [], { checks: [{ command: ['test', '!', '-e', 'broken'] }] }),
+      stale: service('stale', [], { checks: [{ file_age: '/no/such/file', max_age: '1h' }] }),
+    };
+    const slow = withServices({ stale: services.stale });
+    const quick = project(installed, {
+      'hostkeel.yaml': JSON.stringify({ services, timing: { cycle: '1s', forming_cycle: '1s' } }),
+    });
+    const [first, second] = [slow.agent('up', '--set', 'timing.cycle=1h'), quick.agent('up')];
+    await first.says('stale has failed');
+    await second.says('lapses is ready');
+    quick.write('broken', '');
+    await second.says('lapses has failed');
+    expect((await quick.agent('status').ended).code).toBe(1);
+  });
+
+  it('validates a file without running it, and shows both streams of a task that fails', async () => {
+    const tasks = [{ name: 'seed', command: ['sh', '-c', 'echo the cause; echo a warning >&2; exit 1'] }];
+    const services = { web: service('web', [], { tasks }) };
+    const secrets = { provider: 'file', credentials: 'secrets.json' };
+    const here = project(installed, { 'hostkeel.yaml': JSON.stringify({ secrets, services }) });
+    expect(await here.agent('up', '--validate').ended).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('valid: 1 file, 1 service (web)'),
+    });
+    expect(existsSync(join(here.folder, '.hostkeel'))).toBe(false);
+    await here.agent('up').says('a warning (stdout: the cause)');
+  });
+
+  it('refuses a secret that others can read, and says how to mend that', async () => {
+    const services = { web: service('web', [], { environment: { KEY: '${secret.web}' } }) };
+    const secrets = { provider: 'file', credentials: 'secrets.json' };
+    const here = project(installed, {
+      'hostkeel.yaml': JSON.stringify({ secrets, services }),
+      'secrets.json': '{"web": "a password"}',
+    });
+    expect(await here.agent('up').ended).toMatchObject({
+      code: 78,
+      stderr: expect.stringContaining(`remedy: chmod 600 ${here.folder}/secrets.json`),
     });
   });
 

@@ -159,7 +159,7 @@ describe('providers', () => {
       'file, credentials: secrets.json',
     );
     expect(await problemsOf(text)).toEqual([
-      'agent.yaml:4:41: secrets.credentials: with provider file this is the absolute path of the file',
+      'agent.yaml:4:41: secrets.credentials: with provider file this is the absolute path of the file (only agent up takes a relative one: agent up --validate)',
     ]);
   });
 

@@ -161,3 +161,11 @@ it('the example in docs/services.md is valid', async () => {
   );
   expect([Object.keys(loaded.config.services), loaded.warnings]).toEqual([['db', 'cache', 'web'], []]);
 });
+
+it('says where a key goes that stands at the wrong level', async () => {
+  expect(await problemsOf('depends_on: [db]')).toMatch(/:5:7: depends_on: unknown key.*goes beside options/);
+  const text = 'services: { web: { profile: service, command: serve } }';
+  await expect(loadConfig(main, profiles, sourceOf({ [main]: text }))).rejects.toMatchObject({
+    problems: [{ subject: 'services.web.command', message: expect.stringContaining('go under options') }],
+  });
+});
