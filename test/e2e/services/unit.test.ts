@@ -23,7 +23,8 @@ const start = async (service: string, given: Partial<Program>): Promise<void> =>
   };
   for (const { path, content, mode } of systemdFiles(service, { ...program, ...given }))
     await host().writeFile(path, reveal(content), { mode });
-  await host().run(['systemctl', 'start', unitNameOf(service)]);
+  // The start of a program that fails at once may itself count as failed.
+  await host().run(['systemctl', 'start', '--no-block', unitNameOf(service)]);
 };
 
 const shown = (service: string, properties: string): Promise<string> =>
