@@ -49,8 +49,8 @@ export const withRunning = (state: AgentState, stage: PlannedStage, step: Step, 
   });
 
 /**
- * A piece of work begins with a step that changes something. It lasts through the passes that follow, until the stage is
- * found as wanted or fails. A pass that does nothing leaves the record as it is.
+ * A piece of work begins with a step that changes something. It lasts through the passes that follow, until the stage
+ * completes or fails. So the run after a completed stage has nothing to write.
  */
 export const withWork = (
   state: AgentState,
@@ -63,10 +63,9 @@ export const withWork = (
   if (!acted && before?.open !== true) return state;
   const waits = end.kind === 'waiting' && typeof end.trial === 'object' && end.trial.rests !== true;
   if (!acted && waits && before?.waitsSince !== undefined) return state;
-  const isOpen = end.kind === 'waiting' || (end.kind === 'completed' && changed);
   return withRecord(state, stage.name, {
     ms: Math.round(soFar(before, stage, now - ms) + (acted ? ms : 0)),
-    ...(isOpen ? { open: true } : {}),
+    ...(end.kind === 'waiting' ? { open: true } : {}),
     ...(waits ? { waitsSince: now } : {}),
   });
 };
