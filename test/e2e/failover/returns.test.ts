@@ -221,30 +221,28 @@ describe('a lost writer with rows of its own', () => {
   }, 900_000);
 });
 
-describe('a lost writer whose rows were all received', () => {
-  // By default: the test above for the downtime, mixed.test.ts on MariaDB, and "take the old writer back" in
-  // integration/mysql/mysql-failover.
-  variation(
-    'follows the new writer by itself, and its downtime ends',
-    async () => {
-      const load = await startLoad(cluster);
-      const { writer: lost } = load;
-      await load.stop();
-      await untilStreamed(cluster.hosts, 'before the power goes');
-      await lost.pullPlug();
-      await until(
-        'another is open',
-        async () => (await writerOf(rest(lost))) !== lost,
-        async () => 'nobody',
-      );
-      await lost.boot();
-      await untilConverged(cluster.hosts);
-      const writer = await writerOf(cluster.hosts);
-      expect(await streamsFrom(lost)).toBe(writer.address);
-      await untilTopologyIs(cluster, writer);
-      await untilNoDowntime(writer, lost);
-      expect((await agent(lost, 'check', 'mysql')).code).toBe(0);
-    },
-    180_000,
-  );
-});
+// By default: the test above for the downtime, mixed.test.ts on MariaDB, and "take the old writer back" in
+// integration/mysql/mysql-failover.
+variation(
+  'a lost writer whose rows were all received follows the new writer by itself, and its downtime ends',
+  async () => {
+    const load = await startLoad(cluster);
+    const { writer: lost } = load;
+    await load.stop();
+    await untilStreamed(cluster.hosts, 'before the power goes');
+    await lost.pullPlug();
+    await until(
+      'another is open',
+      async () => (await writerOf(rest(lost))) !== lost,
+      async () => 'nobody',
+    );
+    await lost.boot();
+    await untilConverged(cluster.hosts);
+    const writer = await writerOf(cluster.hosts);
+    expect(await streamsFrom(lost)).toBe(writer.address);
+    await untilTopologyIs(cluster, writer);
+    await untilNoDowntime(writer, lost);
+    expect((await agent(lost, 'check', 'mysql')).code).toBe(0);
+  },
+  180_000,
+);

@@ -131,25 +131,23 @@ describe("the successor's agent", () => {
   );
 });
 
-describe('the successor', () => {
-  // By default: unit/failover/model/histories, where any host loses its power at any moment, and unit/failover/claim/decide.
-  variation(
-    'loses its power before it opened, and the old writer is back: one of them writes',
-    async () => {
-      const loss = await losses.begin();
-      const { before, others, load, cluster } = loss;
-      const at = Date.now();
-      await cluster.bed.partition([before.name], [...others.map((h) => h.name), 'bridge']);
-      await untilEpoch(cluster.aws, loss.epoch + 1);
-      const successor = await holderOf(loss);
-      await successor.pullPlug();
-      expect((await topEpoch(cluster.aws)).opened).toBe(false);
-      await cluster.bed.heal();
-      await sleep(5_000);
-      await successor.boot();
-      await load.untilAcknowledged(at, cluster.hosts);
-      await losses.end('the successor lost its power', loss);
-    },
-    300_000,
-  );
-});
+// By default: unit/failover/model/histories, where any host loses its power at any moment, and unit/failover/claim/decide.
+variation(
+  'the successor loses its power before it opened, and the old writer is back: one of them writes',
+  async () => {
+    const loss = await losses.begin();
+    const { before, others, load, cluster } = loss;
+    const at = Date.now();
+    await cluster.bed.partition([before.name], [...others.map((h) => h.name), 'bridge']);
+    await untilEpoch(cluster.aws, loss.epoch + 1);
+    const successor = await holderOf(loss);
+    await successor.pullPlug();
+    expect((await topEpoch(cluster.aws)).opened).toBe(false);
+    await cluster.bed.heal();
+    await sleep(5_000);
+    await successor.boot();
+    await load.untilAcknowledged(at, cluster.hosts);
+    await losses.end('the successor lost its power', loss);
+  },
+  300_000,
+);
