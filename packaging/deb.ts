@@ -62,6 +62,7 @@ export const buildDeb = async (
   processor: Processor,
   contents: Parameters<typeof layOut>[2],
   out: string,
+  uncompressed = false,
 ): Promise<string> => {
   await layOut(root, places, contents);
   documents(root, contents.bill.epoch);
@@ -70,7 +71,8 @@ export const buildDeb = async (
   settle(root, epoch);
   const file = join(out, `hostkeel_${version}_${architectures[processor]}.deb`);
   // Of the formats that every Debian tool reads this is the quick one; the published Node hardly shrinks further.
-  execFileSync('dpkg-deb', ['--root-owner-group', '-Zgzip', '-z4', '--build', root, file], {
+  const compression = uncompressed ? ['-Znone'] : ['-Zgzip', '-z4'];
+  execFileSync('dpkg-deb', ['--root-owner-group', ...compression, '--build', root, file], {
     env: { ...process.env, SOURCE_DATE_EPOCH: String(epoch) },
     stdio: ['ignore', 'ignore', 'inherit'],
   });

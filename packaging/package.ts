@@ -1,7 +1,8 @@
 /**
  * `npm run package`: a .deb and a .rpm for each processor, in packages/, and beside each its bill of materials, from which
  * images get their tags. The same commit gives the same bytes.
- * `--arch x64 --format deb` makes one of them, `--out DIR` puts them elsewhere.
+ * `--arch x64 --format deb` makes one of them, `--out DIR` puts them elsewhere. `--uncompressed` is for tests, which
+ * install the .deb many times.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -21,6 +22,7 @@ const { values } = parseArgs({
     arch: { type: 'string', multiple: true, default: ['x64', 'arm64'] },
     format: { type: 'string', multiple: true, default: ['deb', 'rpm'] },
     out: { type: 'string', default: join(top, 'packages') },
+    uncompressed: { type: 'boolean', default: false },
   },
 });
 const formats = { deb: buildDeb, rpm: buildRpm };
@@ -49,7 +51,7 @@ try {
     const bill = { ...about, parts, node: partOf(node), nodeSha256 };
     for (const format of values.format.filter(isFormat)) {
       const root = join(draft, `${format}-${processor}`);
-      const file = await formats[format](root, processor, { programs, node, bill }, out);
+      const file = await formats[format](root, processor, { programs, node, bill }, out, values.uncompressed);
       writeFileSync(`${file}.cdx.json`, sbom(bill));
       console.log(file);
       rmSync(root, { recursive: true, force: true });

@@ -20,12 +20,17 @@ const parseMount = (line: string): readonly Tree[] => {
 
 const legacyWanted = ['memory', 'freezer', 'name=systemd'];
 
+/** Each command in a host asks a dozen times. */
+let mounted: readonly Tree[] | undefined;
+
 /** The trees that a host gets a group in. systemd inside of a host needs its own place in systemd's tree. */
-const trees = (): readonly Tree[] =>
-  readFileSync('/proc/self/mountinfo', 'utf8')
+const trees = (): readonly Tree[] => {
+  mounted ??= readFileSync('/proc/self/mountinfo', 'utf8')
     .split('\n')
     .flatMap(parseMount)
     .filter((tree) => tree.unified || tree.controls.some((c) => legacyWanted.includes(c)));
+  return mounted;
+};
 
 const groupIn = (tree: Tree, bed: string, host: string): string => join(tree.point, 'hostkeel', bed, host);
 

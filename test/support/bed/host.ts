@@ -9,11 +9,12 @@ import { setWire } from './netns.ts';
 import { must } from './run.ts';
 import type { BootUntil, ExecOptions, Host } from './types.ts';
 
+/** The cheap questions come first: each round of the loop takes processor time from the boot that it waits for. */
+const wired = 'test -S /run/dbus/system_bus_socket && ip -4 -o addr show host0 | grep -q "inet $1/"';
+
 const ready: Readonly<Record<Exclude<BootUntil, 'started'>, string>> = {
-  reachable:
-    'test -S /run/dbus/system_bus_socket && systemctl is-active -q dbus.socket 2>/dev/null && ip -4 -o addr show host0 | grep -q "inet $1/"',
-  running:
-    'systemctl is-system-running | grep -qE "running|degraded" && ip -4 -o addr show host0 | grep -q "inet $1/"',
+  reachable: `${wired} && systemctl is-active -q dbus.socket 2>/dev/null`,
+  running: `${wired} && systemctl is-system-running --wait | grep -qE "running|degraded"`,
 };
 
 /** One loop inside of the host, so that waiting costs no process after process out here. */

@@ -71,15 +71,37 @@ export const baseImage = async (): Promise<Image> => {
   return { name: 'base', layers: [layer] };
 };
 
-/** A mirror that is a copy may be older than a rolling release promises to be good for. */
+/** Where a layer that is being built finds apt's lists. No host has them. */
+const lists = '/apt-lists';
+const apt = `apt-get -q -o Dir::State::Lists=${lists}/lists -o Dir::Cache::srcpkgcache=${lists}/read.bin -o Dir::Cache::pkgcache=`;
+
+/** The lists with which the lowest layer was made, as apt has read them: fetching and reading take longer than most installations. */
+const listsOf = (image: Image): Promise<string> => {
+  const below = image.layers.slice(-1);
+  const script = `mkdir ${lists}; cp -a /var/lib/apt/lists ${lists}; ${apt} check`;
+  return cached({
+    name: 'apt-lists',
+    inputs: { below, script },
+    build: (directory) => layerByScript(below, directory, script),
+  });
+};
+
+/**
+ * The lists are fetched anew only when the mirror no longer has what they name. A mirror that is a copy may be older than a
+ * rolling release promises to be good for.
+ */
+const download = (packages: readonly string[]): string => `
+mkdir -p /var/cache/apt/archives/partial
+fetch() { ${apt} install -y --no-install-recommends --download-only ${packages.join(' ')}; }
+fetch || { ${apt} update -o Acquire::Check-Valid-Until=false -o Acquire::Languages=none; fetch; }`;
+
 const installScript = (packages: readonly string[], finish: string): string => `
 printf '#!/bin/sh\\nexit 101\\n' > /usr/sbin/policy-rc.d
 chmod 755 /usr/sbin/policy-rc.d
-mkdir -p /var/cache/apt/archives/partial
-apt-get update -q -o Acquire::Check-Valid-Until=false
-apt-get install -y -q --no-install-recommends -o Dpkg::Options::=--force-unsafe-io ${packages.join(' ')}
+${download(packages)}
+${apt} install -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io ${packages.join(' ')}
 ${finish}
-rm -rf /usr/sbin/policy-rc.d /etc/resolv.conf /var/lib/apt/lists/* /var/cache/apt/*.bin
+rm -rf /usr/sbin/policy-rc.d /etc/resolv.conf ${lists} /var/lib/apt/lists/* /var/cache/apt/*.bin
 find /var/cache/apt/archives -name '*.deb' -delete
 `;
 
@@ -87,19 +109,15 @@ find /var/cache/apt/archives -name '*.deb' -delete
 const layerOnline = async (image: Image, directory: string, script: string): Promise<void> => {
   await must(['mkdir', '-p', join(directory, 'etc')]);
   if (existsSync('/etc/resolv.conf')) copyFileSync('/etc/resolv.conf', join(directory, 'etc/resolv.conf'));
-  await layerByScript(image.layers, directory, script);
+  await layerByScript([await listsOf(image), ...image.layers], directory, script);
 };
 
 /** The package files that such a host would install: these and all that they need beyond the image. */
 export const packageFiles = async (image: Image, packages: readonly string[]): Promise<readonly string[]> => {
-  const script = `
-mkdir -p /var/cache/apt/archives/partial
-apt-get update -q
-apt-get install -y -q --no-install-recommends --download-only ${packages.join(' ')}`;
   const directory = await cached({
     name: 'packages',
     inputs: { below: image.layers, packages, version: 1 },
-    build: (to) => layerOnline(image, to, script),
+    build: (to) => layerOnline(image, to, download(packages)),
   });
   const archives = join(directory, 'var/cache/apt/archives');
   const names = readdirSync(archives).filter((name) => name.endsWith('.deb'));

@@ -28,8 +28,24 @@ SystemMaxFileSize=16M
 RateLimitIntervalSec=0
 `;
 
-/** They would take apt's lock at a random moment. */
-const masked = ['apt-daily.timer', 'apt-daily-upgrade.timer'];
+const masked = [
+  // They would take apt's lock at a random moment.
+  'apt-daily.timer',
+  'apt-daily-upgrade.timer',
+  // Nobody sits at a host, and hosts boot by the hundred.
+  'systemd-logind.service',
+  'getty-static.service',
+  'systemd-update-utmp.service',
+  'systemd-update-utmp-runlevel.service',
+  'dev-hugepages.mount',
+  'e2scrub_reap.service',
+];
+
+/** They find nothing to do on a host of the bed, at each boot and at each reload of systemd. That of fstab stays. */
+const idleGenerators = [
+  ...['cryptsetup', 'debug', 'factory-reset', 'getty', 'gpt-auto', 'hibernate-resume', 'integritysetup'],
+  ...['rc-local', 'run', 'ssh', 'system-update', 'sysv', 'veritysetup'],
+];
 
 const put = (root: string, path: string, content: string): void => {
   const file = join(root, path);
@@ -54,6 +70,8 @@ export const layOut = (root: string, host: HostRecord): void => {
   mkdirSync(join(root, 'var/log/journal'), { recursive: true });
   linkUnit(root, 'systemd-networkd.service');
   for (const unit of masked) link(root, `etc/systemd/system/${unit}`, '/dev/null');
+  for (const name of idleGenerators)
+    link(root, `etc/systemd/system-generators/systemd-${name}-generator`, '/dev/null');
 };
 
 const wanted = (unit: string): string => `etc/systemd/system/multi-user.target.wants/${unit}`;

@@ -30,7 +30,9 @@ const goEnvironment = (go: string): NodeJS.ProcessEnv => ({
   GOPATH: join(cacheRoot(), 'gopath'),
   GOCACHE: join(cacheRoot(), 'gobuild'),
   GOTOOLCHAIN: 'local',
-  GOFLAGS: '-buildvcs=false -trimpath -modcacherw',
+  // The linker drops the debug information anyway, and the compiler has memory to spare.
+  GOFLAGS: '-buildvcs=false -trimpath -modcacherw -gcflags=all=-dwarf=false',
+  GOGC: '400',
   CGO_ENABLED: '0',
 });
 
@@ -82,7 +84,13 @@ export const buildOrchestratorDeb = async (): Promise<string> => {
     build: async (draft) => {
       const tree = join(draft, 'tree');
       await layOut(tree, binary);
-      await runTool('dpkg-deb', ['--root-owner-group', '--build', tree, join(draft, 'orchestrator.deb')]);
+      await runTool('dpkg-deb', [
+        '--root-owner-group',
+        '-Znone',
+        '--build',
+        tree,
+        join(draft, 'orchestrator.deb'),
+      ]);
       await rm(tree, { recursive: true });
     },
   });

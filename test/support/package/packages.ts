@@ -8,6 +8,7 @@ import { cached } from '../bed/cache.ts';
 import { cacheRoot, top } from '../bed/paths.ts';
 import { must } from '../bed/run.ts';
 import { digestOf, ofSteadySources, packageDigest } from '../build.ts';
+import { withVariations } from '../runner/suites.ts';
 
 export interface Wanted {
   readonly format: 'deb' | 'rpm';
@@ -15,6 +16,9 @@ export interface Wanted {
 }
 
 export const rpmTools = ['rpm', '/usr/bin/rpmbuild'] as const;
+
+/** Compression takes half of the time of a build and of an installation. The run before a release has the published bytes. */
+const packing = withVariations ? [] : ['--uncompressed'];
 
 /** `npm run package` from a checkout anywhere, which answers a path for each format; `within` is a command that runs it. */
 export const makePackages = async (
@@ -27,7 +31,7 @@ export const makePackages = async (
 ): Promise<readonly string[]> => {
   if (formats.includes('rpm')) await ensurePackages([rpmTools]);
   const wanted = formats.flatMap((format) => ['--format', format]);
-  const argv = ['packaging/package.ts', '--arch', processor, ...wanted, '--out', out];
+  const argv = ['packaging/package.ts', '--arch', processor, ...wanted, ...packing, '--out', out];
   // The other processor's Node comes from the registry, which a machine may reach by a proxy with a certificate of its own.
   const { PATH = '', NODE_EXTRA_CA_CERTS: trusted } = process.env;
   const environment = {
@@ -49,7 +53,7 @@ export const packageOf = async (wanted: Wanted): Promise<string> => {
   const folder = await ofSteadySources(packageDigest, (sources, assertSame) =>
     cached({
       name: `package-${wanted.format}-${wanted.processor}`,
-      inputs: [sources, digestOf(top, ['CHANGELOG.md', 'docs']), commit()],
+      inputs: [sources, digestOf(top, ['CHANGELOG.md', 'docs']), commit(), packing],
       build: async (directory) => {
         await makePackages(top, [wanted.format], wanted.processor, directory);
         assertSame();
@@ -82,7 +86,7 @@ export const nextDeb = async (deb: string, folder: string): Promise<string> => {
   writeFileSync(control, readFileSync(control, 'utf8').replace(/^Version: .*$/m, '$&+next'));
   renewPrograms(join(tree, 'usr/lib/hostkeel'));
   const next = join(folder, 'hostkeel-next.deb');
-  await must(['dpkg-deb', '--root-owner-group', '-Zgzip', '-z1', '--build', tree, next], slow);
+  await must(['dpkg-deb', '--root-owner-group', '-Znone', '--build', tree, next], slow);
   return next;
 };
 
@@ -102,7 +106,7 @@ export const firstDeb = async (deb: string, folder: string): Promise<string> => 
   for (const script of ['preinst', 'prerm', 'postrm']) rmSync(join(tree, 'DEBIAN', script));
   writeFileSync(join(tree, 'DEBIAN/postinst'), restart);
   const first = join(folder, 'hostkeel-first.deb');
-  await must(['dpkg-deb', '--root-owner-group', '-Zgzip', '-z1', '--build', tree, first], slow);
+  await must(['dpkg-deb', '--root-owner-group', '-Znone', '--build', tree, first], slow);
   return first;
 };
 
