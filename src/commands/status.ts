@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Command, type CommandContext, emit, optionFlag } from '../cli/command.ts';
 import { type Exit, OperatorError } from '../model/errors.ts';
 import { overviewExit } from '../report/overview/health.ts';
+import { besideHealth } from '../report/sentence.ts';
 import type { StatusReport } from '../report/status.ts';
 import { glanceText, statusText } from '../report/status-text.ts';
 import { styled } from '../report/style.ts';
@@ -32,7 +33,7 @@ const show = async (ctx: CommandContext): Promise<Exit> => {
   }
   const { schema: _, ...cluster } = overview;
   const details = optionFlag(ctx.options, 'verbose')
-    ? `\n${statusText(host, style, Date.now(), overview.alone)}`
+    ? `\n${statusText({ ...host, sentence: besideHealth(host.sentence, overview) }, style, Date.now(), overview.alone)}`
     : '';
   const report = { ...host, cluster };
   emit(ctx, report, () => glanceText(overview, host, style) + details);

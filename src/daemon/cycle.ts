@@ -19,6 +19,7 @@ import type { BoundService } from '../services/bind.ts';
 import type { BaseFacts } from '../services/profile.ts';
 import { freshnessOf } from './freshness.ts';
 import type { Governor } from './governor.ts';
+import { PauseNews, wasResumed } from './pause-news.ts';
 import { isConverged, type Snapshot } from './snapshot.ts';
 import { calm, isNews, trackUrgency, type Urgency } from './urgency.ts';
 
@@ -90,6 +91,7 @@ export class Cycle {
   /** This host's status has changed, so the next request to the peers wakes them. */
   #wakePeers = false;
   #urgency: Urgency = calm;
+  readonly #pauses = new PauseNews();
   /** ms since boot: when the last failover hook came. */
   #hookedMono: number | undefined;
 
@@ -112,10 +114,10 @@ export class Cycle {
   async #pass(wake: boolean, signal: AbortSignal): Promise<{ readonly facts: Facts; readonly plan: Plan }> {
     const { collector, services, engine, config, governor } = this.#deps;
     const ctx = { signal, deadlineMs: readDeadlineMs };
-    const members = engine.state().members?.value.members ?? [];
+    const [members, { pause }] = [engine.state().members?.value.members ?? [], engine.state()];
     const { urgent } = this.#urgency;
     this.#deps.anew?.();
-    const fresh = freshnessOf(config, { converged: this.#converged, urgent, members });
+    const fresh = freshnessOf(config, { converged: this.#converged, urgent, members, pause });
     const base = await collector.base(engine.state(), fresh, wake, ctx);
     const read = await collector.observe({ ...base, ...this.#deps.own?.() }, services, ctx);
     const { grants, stages } = governor.read(read);
@@ -154,7 +156,7 @@ export class Cycle {
       this.#wakePeers = false;
       const { facts, plan: whole } = await this.#pass(wake, signal);
       await this.#remember(facts, whole, signal);
-      this.#wakePeers = [this.#tell(facts), this.#hasten(facts)].includes(true);
+      this.#wakePeers = [this.#tell(facts), this.#hasten(facts), this.#pauses.isNews(facts)].includes(true);
       const plan = selection === undefined ? whole : selected(whole, selection, facts.state);
       const outcome = await engine.apply(
         plan,
@@ -164,7 +166,10 @@ export class Cycle {
       governor.ended(plan, outcome);
       changed ||= outcome.changed;
       const waitedMs = clock.now().mono - actedAt;
-      const again = outcome.changed || (waitsLocally(plan) && waitedMs < localWaitMs);
+      const again =
+        outcome.changed ||
+        wasResumed(facts.state, engine.state()) ||
+        (waitsLocally(plan) && waitedMs < localWaitMs);
       const givesWay = selection !== undefined && this.#urgency.urgent;
       if (!again || givesWay || signal.aborted || pass >= maxPasses) {
         this.#converged = isConverged(outcome);

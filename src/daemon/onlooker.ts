@@ -30,6 +30,7 @@ export interface OnlookerDeps {
   readonly peers: (config: AgentConfig) => Peers;
   readonly ownStatus: () => PeerStatus | undefined;
   readonly serving: () => Promise<Serving>;
+  readonly glance?: () => Promise<void>;
   readonly wake: (because: string) => void;
   readonly state?: Pick<StateHolder, 'now'>;
   readonly service?: Pick<ServicePorts, 'units'>;
@@ -69,7 +70,7 @@ export class Onlooker {
       wake('somebody looks at the cluster');
     }
     const asked = this.#newest(facts).map((peer) => this.#hear(peer, facts, wakes));
-    const [own] = await Promise.all([serving(), this.units.read(), ...asked]);
+    const [own] = await Promise.all([serving(), this.units.read(), this.#deps.glance?.(), ...asked]);
     return this.recall(own);
   }
 

@@ -10,6 +10,7 @@ import type { Paths } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Outcome } from '../model/plan.ts';
 import { epochsReport } from '../report/epochs.ts';
+import { besideHealth } from '../report/sentence.ts';
 import type { ServicePorts } from '../services/profile.ts';
 import type { PresentAgent } from './agent.ts';
 import { ClusterPauses, type ClusterPausesDeps } from './cluster-pause.ts';
@@ -215,7 +216,8 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
       supervision,
       inbox,
       random: Math.random,
-      sentence: (outcome) => withNames(deps.sentence(outcome), onlooker.names()),
+      sentence: (outcome) =>
+        withNames(besideHealth(deps.sentence(outcome), onlooker.recall()), onlooker.names()),
       journal: deps.journal,
       ended: (snapshot) => {
         launched.tell();

@@ -8,6 +8,7 @@ import type { Serving } from '../model/verdict.ts';
 import type { BaseFacts, ServicePorts } from '../services/profile.ts';
 import { aboutOf } from './about.ts';
 import type { PresentAgent } from './agent.ts';
+import { ArbiterLook } from './arbiter-look.ts';
 import type { Guard } from './guard.ts';
 import type { OwnView, PeerKey } from './http/view-port.ts';
 import { daemonSamples, imageSamples } from './samples.ts';
@@ -74,17 +75,23 @@ const keyFor = (deps: ViewDeps): PeerKey | undefined => {
   return bundle === undefined ? undefined : deps.keyOf(bundle);
 };
 
-const aboutOwn = ({ agent, board, clock, guard, switchesTo }: ViewDeps): Pick<PeerStatus, 'about'> => {
+const aboutOwn = (
+  { agent, board, clock, guard, switchesTo }: ViewDeps,
+  arbiter: ArbiterLook,
+): Pick<PeerStatus, 'about'> => {
   const { facts, latest } = agent;
   const hostname = facts?.host.hostname ?? (latest && lastKnown(latest.identity)?.value.hostname);
   if (hostname === undefined) return {};
   return {
-    about: aboutOf({ hostname, board, now: clock.now(), lease: guard?.view, switchesTo: switchesTo?.() }),
+    about: arbiter.amend(
+      aboutOf({ hostname, board, now: clock.now(), lease: guard?.view, switchesTo: switchesTo?.() }),
+    ),
   };
 };
 
 export const viewOf = (deps: ViewDeps): OwnView => {
   const serving = new ServingCache(deps.clock, (signal) => askServing(deps, signal));
+  const arbiter = new ArbiterLook(deps);
   return {
     snapshot: () => {
       const [{ latest }, lease] = [deps.board, deps.guard?.view];
@@ -95,12 +102,20 @@ export const viewOf = (deps: ViewDeps): OwnView => {
     image: () => deps.image?.(),
     ownStatus: () => {
       const { told } = deps.agent;
-      return told && { ...told, ageMs: ageOf(deps), lastProofMs: lastProofOf(deps, told), ...aboutOwn(deps) };
+      return (
+        told && {
+          ...told,
+          ageMs: ageOf(deps),
+          lastProofMs: lastProofOf(deps, told),
+          ...aboutOwn(deps, arbiter),
+        }
+      );
     },
     serving: async () => {
       const seen = await serving.get();
       return deps.guard === undefined ? seen : deps.guard.serving(seen);
     },
+    glance: () => arbiter.read(),
     peerKey: () => keyFor(deps),
     wake: (because) => deps.wakeups.wake(because),
     proved: (epoch) => deps.proofs.gave(epoch, deps.clock.now().mono),

@@ -3,8 +3,12 @@
 /** Where the package installs docs/. Not below /usr/share/doc, which small images leave out. */
 export const docsFolder = '/usr/share/hostkeel/docs';
 
+/** npm installs the programs in dist/, with docs/ beside it. */
+export const docsBeside = (programs: string): string =>
+  programs.endsWith('/dist') ? `${programs.slice(0, -'dist'.length)}docs` : docsFolder;
+
 /** The path of a page on a host: `docPage('images')`. */
-export const docPage = (name: string): string => `${docsFolder}/${name}.md`;
+export const docPage = (name: string): string => `${docsBeside(import.meta.dirname)}/${name}.md`;
 
 /**
  * Without a configuration systemd starts nothing and says nothing, so `validate` goes first. Without `--no-block` the command

@@ -90,8 +90,23 @@ export const groupFailovers = (
   ].toSorted((a, b) => (a.timeline[0]?.at ?? 0) - (b.timeline[0]?.at ?? 0));
 };
 
-const head = (f: Failover): string => {
-  const moved = [f.failed, f.successor].filter((part) => part !== '').join(' → ');
+/**
+ * The server as "instance (address)", which the command turns into the host's name. An address may be used again by a later
+ * instance, so the last one that held it as the primary up to `upTo` is meant.
+ */
+const serverOf = (endpoint: string, epochs: readonly EpochReport[], upTo: number): string => {
+  const address = endpoint.replace(/:\d+$/, '');
+  const held = epochs.findLast((one) => one.address === address && one.epoch <= upTo);
+  return held === undefined ? endpoint : `${held.holder} (${address})`;
+};
+
+const head = (f: Failover, epochs: readonly EpochReport[]): string => {
+  const at = f.timeline[0]?.at ?? 0;
+  const before =
+    f.epoch === undefined ? (epochs.findLast((e) => Date.parse(e.claimedAt) <= at)?.epoch ?? 0) : f.epoch - 1;
+  const moved = [serverOf(f.failed, epochs, before), serverOf(f.successor, epochs, f.epoch ?? before)]
+    .filter((part) => part !== '')
+    .join(' → ');
   const epoch = f.epoch === undefined ? '' : `epoch ${f.epoch}`;
   return [f.uid || '(no UID)', f.type || 'unknown', f.cluster, moved, epoch]
     .filter((part) => part !== '')
@@ -100,7 +115,7 @@ const head = (f: Failover): string => {
 
 const block = (failover: Failover, known: EpochsReport | undefined): string => {
   const epoch = known?.epochs.find((e) => e.epoch === failover.epoch);
-  return [head(failover), ...timelineText(failover, epoch, known)].join('\n');
+  return [head(failover, known?.epochs ?? []), ...timelineText(failover, epoch, known)].join('\n');
 };
 
 const troubleLines = ({ trouble }: EpochsReport): readonly string[] => [

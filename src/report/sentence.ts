@@ -1,4 +1,5 @@
 /** Summarizes one cycle in one sentence, with the most important part first. */
+import type { Overview } from '../model/overview.ts';
 import type { Outcome, StageResult } from '../model/plan.ts';
 import { counted, sinceText } from './style.ts';
 
@@ -41,4 +42,18 @@ export const cycleSentence = (outcome: Outcome): string => {
   if (leftOut > 0) return [`as chosen: ${counts.join(', ')}`, ...held].join('; ');
   const rest = counts.length === 0 ? 'nothing to do' : counts.join(', ');
   return [`converged: ${outcome.changed ? rest : 'nothing to do'}`, ...held].join('; ');
+};
+
+/**
+ * "converged" only says that the agent has no work left here, but it reads as "all is well". So the word is not used while
+ * something fails, or a failover would not work.
+ */
+export const besideHealth = (
+  sentence: string,
+  { outcome, survives, problems, alone }: Pick<Overview, 'outcome' | 'survives' | 'problems' | 'alone'>,
+): string => {
+  const isGrave = survives === false || problems.some(({ severity }) => severity === 'fail');
+  if (outcome === 'pass' || (outcome !== 'fail' && !isGrave)) return sentence;
+  const state = `${alone ? 'this host' : 'the cluster'} is ${outcome === 'fail' ? 'down' : 'degraded'}`;
+  return sentence.replace(/^converged/, `as configured, but ${state} (see agent status)`);
 };

@@ -58,6 +58,8 @@ export interface BoundService {
   guarded(facts: Facts, opened?: number): GuardedView;
   /** Undefined when the service has no server here that takes writes. */
   isOpen(ports: ServicePorts, ctx: CallContext): Promise<boolean | undefined>;
+  /** Undefined unless the service is an arbiter. */
+  readonly isDown?: (ports: ServicePorts, ctx: CallContext) => Promise<boolean> | undefined;
   /** The service holds data that other hosts need, and drains it before this host leaves. */
   readonly drains: boolean;
   /** Whether no other host needs this host's data any more. */
@@ -191,6 +193,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
       ...(profile.writer === undefined ? {} : { guards: true as const }),
       guarded: (facts, opened) => profile.writer?.guarded.view(at(facts), facts, own(facts), opened),
       isOpen: async (ports, ctx) => profile.writer?.isOpen((latest ?? whole).input, ports, ctx),
+      isDown: (ports, ctx) => profile.arbiter?.isDown?.(whole.input, ports, ctx),
       drill: (facts) => ({
         ...profile.writer?.drill(at(facts), facts, own(facts)),
         ...profile.arbiter?.drill(at(facts), facts, own(facts)),

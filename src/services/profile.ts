@@ -144,6 +144,8 @@ export interface Leader<Options, Observed> {
 export interface Arbiter<Options, Observed> {
   /** The arbiter's view of the cluster, as evidence for who may write. The query began after `facts.roles` was read. */
   readonly view: Says<Options, Observed, Reading<ArbiterView>>;
+  /** Whether nothing listens on the arbiter's port of this host. Called at each `agent status`, so it must be cheap. */
+  readonly isDown?: (input: ProfileInput<Options>, ports: ServicePorts, ctx: CallContext) => Promise<boolean>;
   /**
    * Performs a switchover that an operator ordered; nothing else may call it. It is the only I/O in a profile that changes
    * anything, and lasts as long as the switchover. Never throws.

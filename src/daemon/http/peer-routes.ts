@@ -39,7 +39,8 @@ const peer = async (view: OwnView, ask: Ask): Promise<Answer> => {
   const wake = ask.header(key.wakeHeader);
   if (wake !== undefined && key.isWake(nonce, wake)) view.wake('a peer has news');
   // Await this before the status is read: a proof for a lease must be current when it is sent.
-  const serving = ask.query.get('look') === 'yes' ? await view.serving() : undefined;
+  const [serving] =
+    ask.query.get('look') === 'yes' ? await Promise.all([view.serving(), view.glance?.()]) : [];
   const status = view.ownStatus();
   if (status === undefined)
     return { status: 503, body: 'this agent has not read yet who it is and who may write\n' };

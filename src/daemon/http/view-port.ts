@@ -26,6 +26,8 @@ export interface OwnView {
   ownStatus(): PeerStatus | undefined;
   /** Never older than 0.5 s. */
   serving(): Promise<Serving>;
+  /** Reads what else can change between two cycles, for the next `ownStatus`. */
+  glance?(): Promise<void>;
   /** Signs answers to peers and verifies their wake requests; undefined until the key has been read. */
   peerKey(): PeerKey | undefined;
   wake(because: string): void;

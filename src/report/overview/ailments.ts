@@ -116,7 +116,8 @@ export const nameOfCheck = ({ service, check }: Pick<AilingCheck, 'service' | 'c
 
 const detailOf = (check: AilingCheck, own: OwnDetails | undefined): string | undefined => {
   const verdict = own?.verdicts.find((v) => nameOfCheck(v) === nameOfCheck(check));
-  return verdict && `${verdict.found} (${verdict.because})`;
+  // A look may have found what the last cycle did not.
+  return verdict?.outcome === check.outcome ? `${verdict.found} (${verdict.because})` : undefined;
 };
 
 /** Checks whose name alone would not tell a reader what is wrong. */

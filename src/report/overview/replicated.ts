@@ -40,14 +40,12 @@ const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: num
     );
   if (!replicas.some(({ serves }) => serves)) return no('no replica has what the primary writes');
   const outlook = outlookOf({ ...input.failover, facts: input.facts, own: input.own });
-  if (outlook.kind === 'unknown') {
-    const left = replicas.filter(({ host }) => !lacksOrchestrator(input, host)).length;
-    return left < quorumOf(voters)
-      ? no(`${left} of ${voters} Orchestrators would be left, and a quorum is ${quorumOf(voters)}`)
-      : { survives: undefined, reason: outlook.reasons[0] ?? unexplained };
-  }
-  const [block] = outlook.blocks;
+  const [block] = outlook.kind === 'seen' ? outlook.blocks : [];
   if (block !== undefined) return { survives: false, reason: block };
+  const left = replicas.filter(({ host }) => !lacksOrchestrator(input, host)).length;
+  if (left < quorumOf(voters))
+    return no(`${left} of ${voters} Orchestrators would be left, and a quorum is ${quorumOf(voters)}`);
+  if (outlook.kind === 'unknown') return { survives: undefined, reason: outlook.reasons[0] ?? unexplained };
   const named = replicas.filter(({ host }) =>
     outlook.successors.some(({ instance }) => instance === host.member.id),
   );

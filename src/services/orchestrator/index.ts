@@ -9,7 +9,7 @@ import { desired, packageWant } from './desired.ts';
 import { render } from './desired-rendered.ts';
 import { settingsProblems } from './desired-settings.ts';
 import { drill } from './drill.ts';
-import { type Observed, observe } from './observe.ts';
+import { isDown, type Observed, observe } from './observe.ts';
 import { type OrchestratorOptions, optionsSchema } from './options.ts';
 import { ownOrphans } from './orphans.ts';
 import { patternProblems } from './patterns.ts';
@@ -61,5 +61,5 @@ export const orchestratorProfile: Profile<OrchestratorOptions, Observed> = {
     package: ({ options }) => packageWant(options),
   },
   leader: { coordination },
-  arbiter: { view: arbiter, takeover, drill },
+  arbiter: { view: arbiter, isDown, takeover, drill },
 };

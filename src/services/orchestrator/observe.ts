@@ -147,3 +147,11 @@ export const observe = async (
   const trouble = await tryLogin(ports, server, secrets.topology, ctx);
   return { ...local, ...answers, login: trouble === undefined ? known(true, base.at) : unknown(trouble) };
 };
+
+export const isDown = async (
+  { options }: ProfileInput<OrchestratorOptions>,
+  { lines }: ServicePorts,
+  ctx: CallContext,
+): Promise<boolean> =>
+  (await lines.ask({ host: '127.0.0.1', port: options.http_port, line: '', until: '' }, ctx)).kind ===
+  'refused';

@@ -67,7 +67,7 @@ export const notThere = (host: Pick<HostView, 'name' | 'address'>, power: 'off' 
 });
 
 export const isConverged = (view: HostView): boolean =>
-  view.agent === 'active' && view.sentence.startsWith('converged');
+  view.agent === 'active' && /^(converged|as configured)/.test(view.sentence);
 
 /** What is wrong with the cluster as a whole; empty when it is as it should be. */
 export const faultsOf = (views: readonly HostView[]): readonly string[] => {

@@ -6,8 +6,12 @@ import type { Collector, Freshness } from '../../../src/facts/collect.ts';
 import type { Current } from '../../../src/model/current.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import type { Outcome, Plan } from '../../../src/model/plan.ts';
+import { known } from '../../../src/model/reading.ts';
+import type { ClusterPause } from '../../../src/model/roles.ts';
+import type { AgentState } from '../../../src/model/state.ts';
 import type { Step } from '../../../src/model/step.ts';
 import { agentConfig, boundService, plannedStage, planOf } from '../../support/builders/daemon.ts';
+import { record } from '../../support/builders/mysql.ts';
 import { arbiter, recovery } from '../../support/builders/role.ts';
 import { FakeClock } from '../../support/fakes/clock.ts';
 import { facts, failed, outcomeOf, result, verdict, waiting } from '../report/sample.ts';
@@ -234,5 +238,41 @@ describe('news of this host', () => {
     const { cycle } = setUp([{ outcome: nothing }], { governor, see });
     await cycle.run(signal);
     expect(told).toEqual([undefined, true]);
+  });
+});
+
+describe('a pause of the cluster that another host has ended', () => {
+  it('is read anew on the host that paused, which goes on in the same cycle', async () => {
+    const { pause: _, ...free } = facts().state;
+    let state: AgentState = { ...free, pause: { by: 'ann', reason: 'disks', since: 0, word: 1 } };
+    const engine: CycleDeps['engine'] = {
+      inspect: async () => ({}) as Current,
+      plan: () => planOf(plannedStage('mysql')),
+      apply: async () => nothing,
+      state: () => state,
+      remember: async () => {
+        state = free;
+      },
+    };
+    const observe: Collector['observe'] = async (base) => ({ ...base, state, observed: {} });
+    const { cycle, freshness } = setUp([], { engine }, { observe });
+    expect((await cycle.run(signal)).facts.state.pause).toBeUndefined();
+    expect(freshness.map(({ rolesMs }) => rolesMs)).toEqual([0, 1_000]);
+  });
+
+  it('wakes the peers once', async () => {
+    const pauses: ClusterPause[] = [];
+    const observe: Collector['observe'] = async (base) => ({
+      ...base,
+      roles: known({ ...record(), pauses }, base.at),
+      observed: {},
+    });
+    const { cycle, calls } = setUp([], {}, { observe });
+    await cycle.run(signal);
+    expect(calls).not.toContain('wake');
+    pauses.push({ number: 2, by: 'ann', reason: 'agent resume', instance: 'i-2', at: '', until: '' });
+    await cycle.run(signal);
+    await cycle.run(signal);
+    expect(calls.filter((call) => call.includes('wake'))).toEqual(['wake']);
   });
 });

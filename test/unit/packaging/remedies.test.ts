@@ -6,7 +6,7 @@ import type { Completed } from '../../../src/cli/completion.ts';
 import { globalOptions } from '../../../src/cli/parse.ts';
 import { allCommands } from '../../../src/commands/completion.ts';
 import { table } from '../../../src/commands/table.ts';
-import { docsFolder } from '../../../src/model/remedies.ts';
+import { docsBeside, docsFolder } from '../../../src/model/remedies.ts';
 import { sources, textOf, top } from '../../support/architecture/graph.ts';
 import { readTexts, type Text } from '../../support/architecture/texts.ts';
 
@@ -71,6 +71,11 @@ describe('commands in messages', () => {
 describe('pages in messages', () => {
   it(`are named by docPage(), because a host has them in ${docsFolder} only`, () => {
     expect(complaints((text) => text.match(/[\w/-]+\.md\b/g) ?? [])).toEqual([]);
+  });
+
+  it('are beside the programs where npm has installed them', () => {
+    expect(docsBeside('/opt/node_modules/hostkeel/dist')).toBe('/opt/node_modules/hostkeel/docs');
+    expect(docsBeside('/usr/lib/hostkeel')).toBe(docsFolder);
   });
 
   it('are in docs/, all of which the package installs', () => {
