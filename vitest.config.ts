@@ -1,5 +1,5 @@
 import { defineConfig } from 'vitest/config';
-import { LongFirst } from './test/support/runner/long-first.ts';
+import { LongFirst } from './test/support/runner/queue.ts';
 import { withVariations } from './test/support/runner/suites.ts';
 
 const exclude = withVariations ? [] : ['**/*.variation.test.ts'];
@@ -19,6 +19,9 @@ const onHosts = (name: string, extra: object) =>
 
 /** Real hosts and servers wait half of the time: more than two files at once take each other's. */
 const pairs = { fileParallelism: true, maxWorkers: 2, testTimeout: 300_000, hookTimeout: 600_000 };
+
+/** Clusters on hosts wait for leases and elections: with two files at once, a processor would often be idle. */
+const queued = { ...pairs, maxWorkers: 3 };
 
 /** Each worker has one emulator of AWS for all of its files: half of the time one waits for the other. */
 const contract = { ...pairs, isolate: false, globalSetup: ['test/support/contract/ahead.ts'] };
@@ -42,7 +45,7 @@ export default defineConfig({
         },
       },
       suite('contract', contract),
-      suite('integration', pairs),
+      suite('integration', queued),
       // Each test has three databases and up to four Orchestrators of its own, which keep the recordings' times: half of it is waiting.
       suite('conformance', {
         ...pairs,
@@ -50,13 +53,13 @@ export default defineConfig({
         maxConcurrency: 2,
         globalSetup: ['test/support/orchestrator/lab/ahead.ts'],
       }),
-      onHosts('image', pairs),
-      onHosts('services', pairs),
-      onHosts('pulsar', pairs),
+      onHosts('image', queued),
+      onHosts('services', queued),
+      onHosts('pulsar', queued),
       onHosts('pulsar-life', pairs),
-      onHosts('forming', pairs),
-      onHosts('failover', pairs),
-      onHosts('trouble', pairs),
+      onHosts('forming', queued),
+      onHosts('failover', queued),
+      onHosts('trouble', queued),
     ],
   },
 });

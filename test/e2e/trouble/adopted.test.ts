@@ -1,7 +1,7 @@
 /** A server that ran for years without an agent becomes the first writer of a group, by the steps of docs/adopting.md. */
 import { afterEach, expect, it } from 'vitest';
 import type { Host } from '../../support/bed/index.ts';
-import { agentYaml, type Cluster, layCluster } from '../../support/cluster/cluster.ts';
+import { agentYaml, type Cluster, hurried, layCluster } from '../../support/cluster/cluster.ts';
 import { installingImage, type ServerName } from '../../support/cluster/images.ts';
 import { agent, sentenceOf, sql, until, untilConverged } from '../../support/cluster/look.ts';
 import { wordsOf } from '../../support/cluster/server.ts';
@@ -9,7 +9,7 @@ import { untilStreamed, untilTopologyIs, writerOf } from '../../support/cluster/
 import { forClusters } from '../../support/image/baked.ts';
 import { rowsOf } from '../../support/runner/variation.ts';
 
-const yaml = agentYaml.replace('expected: 3\n', 'expected: 3\n  settle: 2s\n');
+const yaml = hurried(agentYaml);
 
 let cluster: Cluster | undefined;
 
@@ -48,7 +48,7 @@ const untilSays = (host: Host, words: string): Promise<void> =>
     180_000,
   );
 
-// The steps are the same for both. By default MariaDB's own part is held by copied.test.ts and unit/services/mysql.
+// The steps are the same for both. By default MariaDB's own part is held by lost-zone.test.ts and unit/services/mysql.
 it.each(rowsOf(['mariadb', 'mysql'] as const, (server) => server === 'mariadb'))(
   'takes over a running %s, and gives the others what no binary log holds',
   async (server) => {

@@ -159,7 +159,7 @@ it('brings back every row up to the last stored binary log, on all hosts of the 
   await cluster.aws.assertNoUnknownActions();
 }, 900_000);
 
-// It waits 90 s for a clock. By default: unit/services/mysql/joining, integration/mysql/backup, and copied.test.ts.
+// It waits 90 s for a clock. By default: unit/services/mysql/joining, integration/mysql/backup, and lost-zone.test.ts.
 variation(
   'replaces a host by one that begins with the newest backup, and asks no other server for a copy',
   async () => {

@@ -4,8 +4,8 @@ import type { Bed, Host } from '../../support/bed/index.ts';
 import { ensureBuild } from '../../support/build.ts';
 import { addAlone, layAlone } from '../../support/cluster/alone.ts';
 import {
+  boundaries as allBoundaries,
   armCrashes,
-  boundaries,
   type Crossing,
   crossings,
   disarmCrashes,
@@ -17,7 +17,11 @@ import {
 } from '../../support/cluster/crashes.ts';
 import { agent, statusOf, until, untilConverged } from '../../support/cluster/look.ts';
 import { remainsOf } from '../../support/cluster/remains.ts';
-import { variation } from '../../support/runner/variation.ts';
+import { rowsOf, variation } from '../../support/runner/variation.ts';
+
+// A death after a step leaves what the next pass reads anyway. By default: the deaths between a step and its record, and those
+// at every boundary in unit/apply/stages-property.
+const boundaries = rowsOf(allBoundaries, (boundary) => boundary === 'after');
 
 /** One host dies nowhere; each other one at every boundary of one kind, once at each. */
 const lives = ['plain', ...boundaries] as const;

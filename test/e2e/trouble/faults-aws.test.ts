@@ -60,8 +60,10 @@ afterAll(async () => {
   await cluster?.down();
 }, 120_000);
 
-// Silence takes a minute of deadlines. By default: contract/roles, and the store that is down.
-const tried = rowsOf(awsTroubles, ({ faults }) => faults.some(({ kind }) => kind === 'silence'));
+// By default: the group that is denied and the store that is down; each of the others in contract and unit/providers/aws/errors.
+const tried = rowsOf(awsTroubles, ({ faults }) =>
+  faults.every(({ service, kind }) => service !== 'autoscaling' && kind !== 'error'),
+);
 
 describe('a formed cluster with', () => {
   it.each(tried)(

@@ -48,8 +48,9 @@ const sufferAndHeal = async (trouble: Trouble): Promise<void> => {
   await bed.removeHost(host.name);
 };
 
-// By default: the two full disks and the data without a marker, unit/services/mysql/datadir, and EROFS in unit/host/files.
-const tried = rowsOf(troubles, ({ name }) => ['nearly-full', 'foreign', 'read-only'].includes(name));
+// Each takes a formation. By default: the two full disks and the data without a marker; for the others, in unit: host/files
+// (EROFS), apply/software, daemon/listeners, and datadir, service-wants and service-unit of services/mysql.
+const tried = rowsOf(troubles, ({ name }) => !['full', 'state-full', 'no-marker'].includes(name));
 
 // Some at once, so that many waits cost little time.
 vi.setConfig({ maxConcurrency: 3 });

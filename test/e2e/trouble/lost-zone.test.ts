@@ -1,13 +1,18 @@
-/** The writer's zone is lost: its host is gone, and EC2 fails whatever asks for it. The other zones fail over, and replace the host. */
+/**
+ * The writer's zone is lost: its host is gone, and EC2 fails whatever asks for it. The other zones fail over, and replace the host,
+ * which gets a copy of a replica because the binary logs no longer reach back to the beginning.
+ */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Aws } from '../../support/aws/index.ts';
 import type { Host } from '../../support/bed/index.ts';
 import { startLoad } from '../../support/client/load.ts';
 import { agentYaml, type Cluster, hurried, idOf, prepareHost } from '../../support/cluster/cluster.ts';
-import { sentenceOf, until } from '../../support/cluster/look.ts';
-import { settledCluster, streamsFrom } from '../../support/cluster/standing.ts';
+import { forgetLogs } from '../../support/cluster/logs.ts';
+import { agent, sentenceOf, sql, until, untilConverged } from '../../support/cluster/look.ts';
+import { settledCluster, streamsFrom, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
 
-const options = 'profile: mysql\n    options: { tags: true, durability: semi-sync }\n';
+/** Copies are slow enough to be met in the middle. */
+const options = 'profile: mysql\n    options: { tags: true, durability: semi-sync, copy: { rate: 8MiB } }\n';
 const yaml = hurried(agentYaml.replace('profile: mysql\n', options), 'discovery: 5s');
 const zone = 'eu-west-1c';
 
@@ -47,10 +52,44 @@ const voters = async (): Promise<readonly string[]> => {
   return (newest?.members ?? []).map(({ instance }) => instance).toSorted();
 };
 
-it('opens and tags another writer, and gives the lost vote to a new host, while EC2 says nothing of that zone', async () => {
-  const { aws, bed, group, hosts } = cluster;
+const fill = `CREATE DATABASE shop; USE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY, what VARCHAR(200));
+INSERT INTO shop.orders SELECT seq, REPEAT(MD5(seq), 6) FROM seq_1_to_50000`;
+const checksum = 'CHECKSUM TABLE shop.orders';
+
+/** In its middle; and in the middle of the second one the agent. */
+const killFirstCopy = async (joiner: Host): Promise<void> => {
+  const taking = 'hostkeel-take-mysql.service';
+  const progress = '/var/lib/mysql/.hostkeel-init/copy.json';
+  /** A unit that is gone has none. */
+  const invocation = async () =>
+    (await joiner.run(['systemctl', 'show', '--property=InvocationID', taking])).trim().split('=')[1];
+  const untilReceiving = (what: string, before = ''): Promise<void> =>
+    until(
+      what,
+      async () => {
+        const now = await invocation();
+        return (
+          !['', before].includes(now ?? '') && (await joiner.run(['cat', progress])).includes('"receiving"')
+        );
+      },
+      () => sentenceOf(joiner),
+    );
+  await untilReceiving('the copy is in its middle');
+  const first = await invocation();
+  await joiner.run(['systemctl', 'kill', '--signal=KILL', taking]);
+  await untilReceiving('it begins anew', first);
+  // It does not notice.
+  await joiner.run(['systemctl', 'kill', '--signal=KILL', 'hostkeel.service']);
+};
+
+let lost: Host;
+
+it('opens and tags another writer while EC2 says nothing of that zone', async () => {
+  const { aws, hosts } = cluster;
+  await sql(await writerOf(hosts), fill);
+  await untilStreamed(hosts, 'before the zone goes');
   const load = await startLoad(cluster);
-  const { writer: lost } = load;
+  lost = load.writer;
   const rest = hosts.filter((host) => host !== lost);
   await aws.world.setZone(idOf(lost), zone);
   await aws.world.setAccount({ disrupted: { zone } });
@@ -69,7 +108,13 @@ it('opens and tags another writer, and gives the lost vote to a new host, while 
     async () => (await aws.world.tags(idOf(writer)))['hostkeel:role'] === 'writer',
     () => sentenceOf(writer),
   );
+}, 600_000);
 
+it('gives a new host all rows from a replica, also when the first copy and the agent die, and then the lost vote', async () => {
+  const { aws, bed, group, hosts } = cluster;
+  const rest = hosts.filter((host) => host !== lost);
+  const writer = await writerOf(rest);
+  for (const host of rest) await forgetLogs(host);
   // The group lists it no more, and EC2 does not say what became of it.
   await aws.world.terminate(idOf(lost));
   const address = '10.77.0.14';
@@ -78,6 +123,7 @@ it('opens and tags another writer, and gives the lost vote to a new host, while 
   const joiner = await bed.addHost({ name: 'orders-4', address, instanceId: id });
   await prepareHost(joiner, aws, yaml);
   await joiner.boot('started');
+  await killFirstCopy(joiner);
   const now = [...rest, joiner];
   await until(
     'the new host follows and votes',
@@ -87,5 +133,12 @@ it('opens and tags another writer, and gives the lost vote to a new host, while 
     async () => (await Promise.all(now.map(sentenceOf))).join('; '),
     300_000,
   );
+  expect(await sql(joiner, checksum)).toBe(await sql(writer, checksum));
+  await untilStreamed(now, 'after the copy');
+  expect(await rest.find((host) => host !== writer)?.journal('hostkeel.service')).toContain(
+    `a copy of this host's data is given to ${address}`,
+  );
+  await untilConverged(now, 300_000);
+  expect((await agent(joiner, 'check')).code).toBe(0);
   await aws.assertNoUnknownActions();
 }, 600_000);

@@ -1,6 +1,6 @@
 /**
  * The next writer is lost within seconds, open or not yet: somebody else opens within a bound, and never two.
- * By default: failover/semi-sync.test.ts, and unit/failover/model/histories, where a successor may be lost at any moment.
+ * By default: failover/scenarios/semi-sync.ts, and unit/failover/model/histories, where a successor may be lost at any moment.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../support/bed/index.ts';

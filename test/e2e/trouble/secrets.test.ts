@@ -3,10 +3,11 @@ import { createHmac } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../support/bed/index.ts';
 import { serviceDropIn } from '../../support/cluster/alone.ts';
-import { type Cluster, layCluster, secretName } from '../../support/cluster/cluster.ts';
+import { agentYaml, type Cluster, hurried, layCluster, secretName } from '../../support/cluster/cluster.ts';
 import { installingImage } from '../../support/cluster/images.ts';
 import { sentenceOf, sql, until, untilConverged } from '../../support/cluster/look.ts';
-import { findLeaks } from '../../support/leaks/search.ts';
+import { writerOf } from '../../support/cluster/standing.ts';
+import { findLeaks, findStored } from '../../support/leaks/search.ts';
 
 /** With characters that each encoding treats in its own way. */
 const logins = {
@@ -75,7 +76,11 @@ const traceOf = (host: Host): Promise<string> =>
   host.run(['sh', '-c', `cat ${traces}/t.*`], { timeoutMs: 60_000 });
 
 beforeAll(async () => {
-  cluster = await layCluster({ name: 'secrets', image: await installingImage(undefined, ['strace']) });
+  cluster = await layCluster({
+    name: 'secrets',
+    yaml: hurried(agentYaml),
+    image: await installingImage(undefined, ['strace']),
+  });
   const [first] = cluster.hosts;
   if (first === undefined) throw new Error('no host');
   await traced(first);
@@ -101,8 +106,11 @@ describe('secrets', () => {
   });
 
   it('stand in no file, process, journal or output but where they must', async () => {
+    // Commands print the same on each replica: they are asked on the writer, and on the host with the refused login or one more.
+    const writer = await writerOf(cluster.hosts);
+    const asked = [writer, cluster.hosts.find((host) => host !== writer)];
     for (const host of cluster.hosts) {
-      const leaks = await findLeaks(host, values, since);
+      const leaks = await (asked.includes(host) ? findLeaks : findStored)(host, values, since);
       expect({ host: host.name, leaks: leaks.filter((l) => !isAllowed(l)) }).toEqual({
         host: host.name,
         leaks: [],
@@ -128,7 +136,7 @@ describe('secrets', () => {
     await until(
       'all six are found',
       async () => {
-        const leaks = (await findLeaks(host, values, since)).filter((l) => !isAllowed(l));
+        const leaks = (await findStored(host, values, since)).filter((l) => !isAllowed(l));
         expect(leaks).toEqual(
           expect.arrayContaining([
             'file /usr/share/doc/planted 644',
@@ -141,7 +149,7 @@ describe('secrets', () => {
         );
         return true;
       },
-      async () => (await findLeaks(host, values, since)).join('; '),
+      async () => (await findStored(host, values, since)).join('; '),
       30_000,
     ).finally(() => {
       sleeper.kill();

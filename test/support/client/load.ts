@@ -37,7 +37,7 @@ const acknowledgedBy = (rows: readonly Row[]): string | undefined =>
 /** Resolves once a row is acknowledged. Two writers are always watched for; `raft` also watches for a leader that is alone. */
 export const startLoad = async (cluster: Cluster, { raft = false } = {}): Promise<Load> => {
   const client = await startClient(cluster);
-  const watch = await startWatch(cluster, { intervalMs: 30, primary: true, raft });
+  const watch = await startWatch(cluster, { primary: true, raft });
   const untilAcknowledged: Load['untilAcknowledged'] = (after, by, timeoutMs = 60_000) =>
     until(
       `a row is acknowledged by ${by.map((h) => h.name).join(' or ')}`,

@@ -22,9 +22,16 @@ const isPrimary = (host: string): Promise<boolean> =>
 
 let session: { readonly host: string; readonly to: Connection } | undefined;
 
+/** For so long a balancer believes its last look, ms. A real one looks far less often. */
+const believedMs = 200;
+let lookedAt = 0;
+
 /** Whom it writes to is asked first: the others only when that is the primary no longer. */
 const primary = async (): Promise<string | undefined> => {
-  if (session !== undefined && (await isPrimary(session.host))) return session.host;
+  const host = session?.host;
+  if (host !== undefined && performance.now() - lookedAt < believedMs) return host;
+  lookedAt = performance.now();
+  if (host !== undefined && (await isPrimary(host))) return host;
   const answers = await Promise.all(hosts.map(async (h) => ({ h, is: await isPrimary(h) })));
   return answers.find((a) => a.is)?.h;
 };

@@ -47,9 +47,20 @@ const outputs = async (host: Host): Promise<readonly (readonly [string, string])
 };
 
 /**
- * Every place on the host in which one of the values stands, in any form. Files are those written since `since` (a
- * path): what the image brought cannot know them. Rejects when an output that is to be searched is empty.
+ * Every file, process and journal on the host in which one of the values stands, in any form. Files are those written since
+ * `since` (a path): what the image brought cannot know them.
  */
+export const findStored = async (
+  host: Host,
+  values: readonly string[],
+  since: string,
+): Promise<readonly Leak[]> => {
+  const options = { input: `${values.flatMap(formsOf).join('\n')}\n`, timeoutMs: 120_000 };
+  const lines = await host.run(['bash', '-c', script, 'search', since], options);
+  return lines.split('\n').filter((line) => line !== '');
+};
+
+/** The same, and every output of a command. Rejects when an output that is to be searched is empty. */
 export const findLeaks = async (
   host: Host,
   values: readonly string[],
@@ -60,8 +71,5 @@ export const findLeaks = async (
   const empty = texts.filter(([, text]) => text.trim() === '').map(([name]) => name);
   if (empty.length > 0) throw new Error(`nothing to search in the output of ${empty.join(', ')}`);
   const printed = texts.filter(([, text]) => forms.some((f) => text.includes(f)));
-  const input = `${forms.join('\n')}\n`;
-  const options = { input, timeoutMs: 120_000 };
-  const lines = await host.run(['bash', '-c', script, 'search', since], options);
-  return [...lines.split('\n').filter((l) => l !== ''), ...printed.map(([name]) => `output of ${name}`)];
+  return [...(await findStored(host, values, since)), ...printed.map(([name]) => `output of ${name}`)];
 };

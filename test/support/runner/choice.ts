@@ -28,7 +28,7 @@ export const choiceOf = (args: readonly string[]): Choice | string => {
   const variations = args.includes(flag) || names.includes('all');
   const named = suites
     .filter(({ onlyNamed }) => onlyNamed && names.length === 0)
-    .map(({ name, minutes }) => `${name.padEnd(12)} not run, ${minutes} min: npm test -- ${name}`);
+    .map(({ name }) => `${name.padEnd(12)} not run: npm test -- ${name}`);
   const varied = !variations && chosen.some((suite) => suite.varies);
   const command = ['npm test --', ...names, flag].join(' ');
   return {
@@ -37,3 +37,10 @@ export const choiceOf = (args: readonly string[]): Choice | string => {
     left: [...named, ...(varied ? [`variations   not run: ${command}`] : [])],
   };
 };
+
+/** What runs at one time: each suite by itself, and last all that share the queue. */
+export const stepsOf = (chosen: readonly Suite[]): readonly (readonly Suite[])[] =>
+  [
+    ...chosen.filter(({ queued }) => !queued).map((suite) => [suite]),
+    chosen.filter(({ queued }) => queued),
+  ].filter((step) => step.length > 0);

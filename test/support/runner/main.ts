@@ -1,30 +1,40 @@
-/** `npm test [-- quick | all | SUITE… [--variations]]`: runs the suites one after another, with their times, and one closing sum. */
-import { spawn, spawnSync } from 'node:child_process';
+/** `npm test [-- quick | all | SUITE… [--variations]]`: runs the suites, with their times, and one closing sum. */
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Choice, choiceOf } from './choice.ts';
+import { type Choice, choiceOf, stepsOf } from './choice.ts';
 import { type Count, countReport, type Report, slowestFiles } from './report.ts';
-import type { Need, Suite } from './suites.ts';
+import { budgetMinutes, type Need, type Suite } from './suites.ts';
 
 const strict = process.env['CI'] === 'true';
 
-const runTool = (argvs: readonly (readonly string[])[]): Count => {
-  const failures = argvs.flatMap(([command = '', ...args]) =>
-    spawnSync(command, args, { stdio: 'inherit' }).status === 0 ? [] : [[command, ...args].join(' ')],
+/** Not spawnSync: the set-up goes on meanwhile, and its output passes through this process. */
+const succeeds = async ([command = '', ...args]: readonly string[]): Promise<boolean> =>
+  once(spawn(command, args, { stdio: 'inherit' }), 'close').then(
+    ([code]) => code === 0,
+    () => false,
   );
+
+const runTool = async (argvs: readonly (readonly string[])[]): Promise<Count> => {
+  const failures: string[] = [];
+  for (const argv of argvs) if (!(await succeeds(argv))) failures.push(argv.join(' '));
   return { passed: argvs.length - failures.length, failed: failures.length, failures };
 };
 
-const runVitest = (suite: Suite): Count => {
+const runVitest = async (suites: readonly Suite[]): Promise<Count> => {
   const folder = mkdtempSync(join(tmpdir(), 'hostkeel-report-'));
   const file = join(folder, 'report.json');
-  spawnSync(
+  const projects = suites.map(({ name }) => `--project=${name}`);
+  await succeeds([
     'vitest',
-    ['run', '--project', suite.name, '--reporter=default', '--reporter=json', `--outputFile.json=${file}`],
-    { stdio: 'inherit' },
-  );
+    'run',
+    ...projects,
+    '--reporter=default',
+    '--reporter=json',
+    `--outputFile.json=${file}`,
+  ]);
   try {
     const report = JSON.parse(readFileSync(file, 'utf8')) as Report;
     console.log(`longest: ${slowestFiles(report, 12).join(', ')}`);
@@ -37,23 +47,20 @@ const runVitest = (suite: Suite): Count => {
 };
 
 /**
- * All at once: they wait for the network and the disk in turn, and no test stands still for them. One that fails here is
- * tried again by the test that needs it, which then says why.
+ * Fetches or builds one thing beside the suites that do not need it, with the processor time that they leave. One that fails
+ * here is tried again by the test that needs it, which then says why.
  */
-const prepare = async (needs: readonly Need[]): Promise<string> => {
-  console.log(`\n── set-up: ${needs.join(', ')}, where the cache lacks them`);
-  const started = Date.now();
-  const program = join(import.meta.dirname, 'prepare.ts');
-  const argv = ['--disable-warning=ExperimentalWarning', program];
-  await Promise.all(
-    needs.map((need) => {
-      // Through a pipe each says whole lines; on a terminal all would rewrite the same one.
-      const child = spawn(process.execPath, [...argv, need], { stdio: ['ignore', 'inherit', 'pipe'] });
-      child.stderr.pipe(process.stderr, { end: false });
-      return once(child, 'close');
-    }),
-  );
-  return `${'set-up'.padEnd(37)} ${((Date.now() - started) / 1000).toFixed(1).padStart(8)} s`;
+const prepare = (need: Need): Promise<unknown> => {
+  const argv = [
+    process.execPath,
+    '--disable-warning=ExperimentalWarning',
+    join(import.meta.dirname, 'prepare.ts'),
+    need,
+  ];
+  // Through a pipe each says whole lines; on a terminal all would rewrite the same one.
+  const child = spawn('nice', ['-n', '5', ...argv], { stdio: ['ignore', 'inherit', 'pipe'] });
+  child.stderr.pipe(process.stderr, { end: false });
+  return once(child, 'close');
 };
 
 /** Of all processors since they started, ms: where suites leave time over, more files could run side by side. */
@@ -70,32 +77,47 @@ const processors = () => {
   return { busy: all - idle, all };
 };
 
+const needsOf = (suites: readonly Suite[]): readonly Need[] => [
+  ...new Set(suites.flatMap(({ needs }) => needs ?? [])),
+];
+
+const secondsSince = (started: number): string => ((Date.now() - started) / 1000).toFixed(1).padStart(8);
+
+/** Answers its count, and its line for the end. Its time includes the wait for its set-up. */
+const runStep = async (step: readonly Suite[], ready: Promise<unknown>) => {
+  const [started, before] = [Date.now(), processors()];
+  console.log(`\n${step.map(({ name, about }) => `── ${name}: ${about}`).join('\n')}`);
+  await ready;
+  const tool = step[0]?.tool;
+  const count = await (tool ? runTool(tool) : runVitest(step));
+  const after = processors();
+  const busy = Math.round((100 * (after.busy - before.busy)) / Math.max(1, after.all - before.all));
+  const counts = `${String(count.passed).padStart(5)} passed ${String(count.failed).padStart(4)} failed`;
+  const names = step.map(({ name }) => name).join(', ');
+  return {
+    ...count,
+    line: `${counts} ${secondsSince(started)} s, processors ${String(busy).padStart(3)} % busy: ${names}`,
+  };
+};
+
 const main = async (choice: Choice): Promise<void> => {
-  const lines: string[] = [];
-  const failures: string[] = [];
-  let passed = 0;
-  let failed = 0;
+  const started = Date.now();
   process.env['HOSTKEEL_VARIATIONS'] = choice.variations ? '1' : '0';
-  const needs = [...new Set(choice.suites.flatMap((suite) => suite.needs ?? []))];
-  const firstInNeed = choice.suites.find((suite) => suite.needs !== undefined);
-  for (const suite of choice.suites) {
-    if (suite === firstInNeed) lines.push(await prepare(needs));
-    console.log(`\n── ${suite.name}: ${suite.about} (budget ${suite.minutes} min)`);
-    const started = Date.now();
-    const before = processors();
-    const count = suite.tool ? runTool(suite.tool) : runVitest(suite);
-    const seconds = (Date.now() - started) / 1000;
-    const after = processors();
-    const busy = Math.round((100 * (after.busy - before.busy)) / Math.max(1, after.all - before.all));
-    passed += count.passed;
-    failed += count.failed;
-    failures.push(...count.failures.map((failure) => `${suite.name}: ${failure}`));
-    const over = !choice.variations && seconds > suite.minutes * 60 ? '  over its budget' : '';
-    lines.push(
-      `${suite.name.padEnd(12)} ${String(count.passed).padStart(5)} passed ${String(count.failed).padStart(4)} failed ${seconds.toFixed(1).padStart(8)} s, processors ${String(busy).padStart(3)} % busy${over}`,
-    );
-  }
-  lines.push(...choice.left);
+  const prepared = new Map(needsOf(choice.suites).map((need) => [need, prepare(need)]));
+  if (prepared.size > 0)
+    console.log(`set-up, where the cache lacks them: ${[...prepared.keys()].join(', ')}`);
+  const results = [];
+  for (const step of stepsOf(choice.suites))
+    results.push(await runStep(step, Promise.all(needsOf(step).map((need) => prepared.get(need)))));
+  const failures = results.flatMap((result) => result.failures);
+  const passed = results.reduce((sum, result) => sum + result.passed, 0);
+  const failed = results.reduce((sum, result) => sum + result.failed, 0);
+  const minutes = ((Date.now() - started) / 60_000).toFixed(1);
+  const lines = [
+    ...results.map(({ line }) => line),
+    `${minutes} min in all; the default run has a budget of ${budgetMinutes}`,
+    ...choice.left,
+  ];
   if (failures.length > 0) console.log(`\n${failures.join('\n')}`);
   console.log(`\n${lines.join('\n')}\n\n${passed} passed, ${failed} failed`);
   process.exitCode = failed === 0 && passed > 0 ? 0 : 1;

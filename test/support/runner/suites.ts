@@ -1,19 +1,23 @@
-/** The suites in the order in which they run, each with the minutes it may take on two cores. */
+/** The suites in the order in which they run. */
 
 /** Whether the tests of this process include the variations (variation.ts). */
 export const withVariations: boolean = process.env['HOSTKEEL_VARIATIONS'] === '1';
 
+/** What the default run may take on two cores, from cold caches. */
+export const budgetMinutes = 35;
+
 /** What is fetched or built once for a machine (prepare.ts). */
-export type Need = 'aws' | 'mariadb' | 'mysql' | 'orchestrator' | 'pulsar';
+export type Need = 'aws' | 'baked' | 'mariadb' | 'mysql' | 'orchestrator' | 'pulsar';
 
 export interface Suite {
   readonly name: string;
-  readonly minutes: number;
   readonly about: string;
   /** It takes too long for each change: it runs when it is named. */
   readonly onlyNamed?: true;
   /** Part of `npm test -- quick`. */
   readonly quick?: true;
+  /** Its files join those of the other such suites in one queue (queue.ts), so that no processor waits for a suite's last file. */
+  readonly queued?: true;
   /** It has variations. */
   readonly varies?: true;
   readonly needs?: readonly Need[];
@@ -21,12 +25,11 @@ export interface Suite {
   readonly tool?: readonly (readonly string[])[];
 }
 
-const clusters = ['aws', 'mariadb', 'mysql', 'orchestrator'] as const;
+const clusters = ['aws', 'baked', 'mariadb', 'mysql', 'orchestrator'] as const;
 
 export const suites: readonly Suite[] = [
   {
     name: 'check',
-    minutes: 1,
     quick: true,
     about: 'types, lint, format',
     tool: [
@@ -35,56 +38,53 @@ export const suites: readonly Suite[] = [
       ['biome', 'check', '.'],
     ],
   },
-  { name: 'unit', minutes: 3, quick: true, about: 'pure code, architecture, golden files' },
+  { name: 'unit', quick: true, about: 'pure code, architecture, golden files' },
   {
     name: 'contract',
-    minutes: 2,
     needs: ['aws'],
     about: 'one suite per port, on the fake and on the real adapter',
   },
   {
     name: 'conformance',
-    minutes: 3,
     needs: ['orchestrator'],
     about: 'the Orchestrator in use against recordings of the real one',
   },
   {
     name: 'integration',
-    minutes: 13,
+    queued: true,
     varies: true,
     needs: [...clusters, 'pulsar'],
     about: 'real MariaDB, AWS emulator, bed of systemd hosts',
   },
-  { name: 'image', minutes: 2, about: 'images baked by the real Packer, and hosts that boot from them' },
+  { name: 'image', queued: true, about: 'images baked by the real Packer, and hosts that boot from them' },
   {
     name: 'services',
-    minutes: 4,
+    queued: true,
     varies: true,
     about: 'described services and PostgreSQL on hosts without a cluster',
   },
   {
     name: 'pulsar',
-    minutes: 3,
+    queued: true,
     varies: true,
     about: 'Pulsar clusters on hosts: they form, and come back from a power cut',
   },
   {
     name: 'pulsar-life',
-    minutes: 13,
     about: 'a Pulsar cluster that loses a host under traffic, is changed, and lets one go',
     onlyNamed: true,
   },
   {
     name: 'forming',
-    minutes: 3,
+    queued: true,
     varies: true,
     needs: clusters,
     about: 'clusters that form from blank hosts, and are left alone then',
   },
-  { name: 'failover', minutes: 7, varies: true, needs: clusters, about: 'clusters that lose their writer' },
+  { name: 'failover', queued: true, varies: true, needs: clusters, about: 'clusters that lose their writer' },
   {
     name: 'trouble',
-    minutes: 11,
+    queued: true,
     varies: true,
     needs: clusters,
     about: 'what goes wrong around a host or a cluster, and crashes',

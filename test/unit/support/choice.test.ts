@@ -1,6 +1,6 @@
 /** The arguments of `npm test` choose suites, and the run says what it left out. */
 import { expect, it } from 'vitest';
-import { choiceOf } from '../../support/runner/choice.ts';
+import { choiceOf, stepsOf } from '../../support/runner/choice.ts';
 import { suites } from '../../support/runner/suites.ts';
 
 const chosen = (...args: readonly string[]) => {
@@ -27,6 +27,13 @@ it('runs types and unit tests for quick, and everything for all', () => {
 it('adds the variations to a suite, or says how', () => {
   expect(chosen('trouble', '--variations')).toEqual({ suites: ['trouble'], variations: true, left: [] });
   expect(chosen('trouble').left).toEqual([expect.stringContaining('npm test -- trouble --variations')]);
+});
+
+it('runs the suites on hosts from one queue, after the others', () => {
+  const some = suites.filter(({ name }) => ['unit', 'integration', 'pulsar-life', 'trouble'].includes(name));
+  const names = (list: typeof some) => stepsOf(list).map((step) => step.map(({ name }) => name));
+  expect(names(some)).toEqual([['unit'], ['pulsar-life'], ['integration', 'trouble']]);
+  expect(names(some.slice(0, 1))).toEqual([['unit']]);
 });
 
 it('refuses a name that it does not know, and lists those that it does', () => {

@@ -1,32 +1,23 @@
 /** The writer is lost while its hosts run two versions of the agent: one writes afterwards, never two. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { DrillReport } from '../../../src/report/drill.ts';
-import type { Host } from '../../support/bed/index.ts';
-import { type Load, startLoad } from '../../support/client/load.ts';
-import { type Cluster, formedCluster } from '../../support/cluster/cluster.ts';
-import { holdTable } from '../../support/cluster/held.ts';
-import { agent, sentenceOf, sql, until, untilConverged } from '../../support/cluster/look.ts';
-import { type NextVersion, nextBuild, upgradeHost } from '../../support/cluster/next.ts';
-import { topEpoch } from '../../support/cluster/record.ts';
-import { untilStreamed, untilTopologyIs, writerOf } from '../../support/cluster/standing.ts';
-import { withVariations } from '../../support/runner/suites.ts';
-import { variation } from '../../support/runner/variation.ts';
-import { describeGaps } from '../../support/watch/watch.ts';
+import { beforeAll, describe, expect, it } from 'vitest';
+import type { DrillReport } from '../../../../src/report/drill.ts';
+import type { Host } from '../../../support/bed/index.ts';
+import { type Load, startLoad } from '../../../support/client/load.ts';
+import { holdTable } from '../../../support/cluster/held.ts';
+import { agent, sentenceOf, sql, until, untilConverged } from '../../../support/cluster/look.ts';
+import { type NextVersion, nextBuild, upgradeHost } from '../../../support/cluster/next.ts';
+import { topEpoch } from '../../../support/cluster/record.ts';
+import { cluster } from '../../../support/cluster/shared.ts';
+import { untilStreamed, writerOf } from '../../../support/cluster/standing.ts';
+import { withVariations } from '../../../support/runner/suites.ts';
+import { variation } from '../../../support/runner/variation.ts';
+import { describeGaps } from '../../../support/watch/watch.ts';
 
-let cluster: Cluster;
-
+// Built before any load runs.
 beforeAll(async () => {
-  // Built before any load runs.
   await nextBuild('adds a field');
   if (withVariations) await nextBuild('raises the formats');
-  cluster = await formedCluster({ name: 'mixed' });
-  await untilConverged(cluster.hosts);
-  await untilTopologyIs(cluster, await writerOf(cluster.hosts));
 }, 600_000);
-
-afterAll(async () => {
-  await cluster?.down();
-}, 120_000);
 
 const rest = (lost: Host): readonly Host[] => cluster.hosts.filter((h) => h !== lost);
 

@@ -1,24 +1,20 @@
 /** A setting that only a restart takes up reaches every host of a living cluster, one host at a time. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { agentYaml, type Cluster } from '../../support/cluster/cluster.ts';
-import { agent, sentenceOf, statusOf, until, writersOf } from '../../support/cluster/look.ts';
-import { settledCluster } from '../../support/cluster/standing.ts';
+import type { Cluster } from '../../../support/cluster/cluster.ts';
+import {
+  agent,
+  sentenceOf,
+  statusOf,
+  until,
+  untilConverged,
+  writersOf,
+} from '../../../support/cluster/look.ts';
+import { cluster } from '../../../support/cluster/shared.ts';
 
 const intervalMs = 5_000;
 const unit = 'orchestrator.service';
 const setting =
   'services:\n  orchestrator:\n    options:\n      settings:\n        MySQLConnectTimeoutSeconds: 3\n';
-
-let cluster: Cluster;
-
-beforeAll(async () => {
-  const yamlAtBoot = `${agentYaml}timing:\n  cycle: 2s\n  forming_cycle: 1s\n  restart_interval: 5s\n`;
-  cluster = await settledCluster({ name: 'governor', yamlAtBoot });
-}, 600_000);
-
-afterAll(async () => {
-  await cluster?.down();
-}, 120_000);
 
 const property = async (host: Cluster['hosts'][number], name: string): Promise<string> =>
   (await host.run(['systemctl', 'show', '-P', name, unit])).trim();
@@ -27,7 +23,18 @@ const property = async (host: Cluster['hosts'][number], name: string): Promise<s
 const startedAt = async (host: Cluster['hosts'][number]): Promise<number> =>
   Number(await property(host, 'ExecMainStartTimestampMonotonic'));
 
+const setTiming = async (keys: string): Promise<void> => {
+  for (const host of cluster.hosts) {
+    await host.writeFile('/etc/hostkeel/conf.d/often.yaml', `timing: { ${keys} }\n`);
+    await host.run(['systemctl', 'reload', 'hostkeel']);
+  }
+  await untilConverged(cluster.hosts);
+};
+
 describe('a governed restart', () => {
+  beforeAll(() => setTiming('cycle: 2s, forming_cycle: 1s, restart_interval: 5s'), 120_000);
+  afterAll(() => setTiming(''), 120_000);
+
   it('takes a cold setting to all hosts one after another, with the interval between them', async () => {
     const { hosts } = cluster;
     const before = await Promise.all(hosts.map((h) => property(h, 'InvocationID')));

@@ -2,38 +2,27 @@
  * MySQL: the writes are moved on purpose and back, and a lost writer comes back with rows that nobody else has: they are told,
  * never mixed in, and never served.
  */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { countSet, parseGtidSet } from '../../../src/lib/gtid-set.ts';
-import { withNames } from '../../../src/membership/names.ts';
-import type { Host } from '../../support/bed/index.ts';
-import { numbersOn } from '../../support/client/client.ts';
-import { type Load, startLoad } from '../../support/client/load.ts';
-import { castOf, endMoved, switchover } from '../../support/client/moved.ts';
-import { type Cluster, formedCluster, idOf } from '../../support/cluster/cluster.ts';
-import { agent, isRefused, sql, statusOf, until, untilConverged } from '../../support/cluster/look.ts';
-import { dropIn, isClosedAtStart, openEverywhere } from '../../support/cluster/opening.ts';
-import { topEpoch } from '../../support/cluster/record.ts';
+import { describe, expect, it } from 'vitest';
+import { countSet, parseGtidSet } from '../../../../src/lib/gtid-set.ts';
+import { withNames } from '../../../../src/membership/names.ts';
+import type { Host } from '../../../support/bed/index.ts';
+import { numbersOn } from '../../../support/client/client.ts';
+import { type Load, startLoad } from '../../../support/client/load.ts';
+import { castOf, endMoved, switchover } from '../../../support/client/moved.ts';
+import { idOf } from '../../../support/cluster/cluster.ts';
+import { agent, isRefused, sql, statusOf, until, untilConverged } from '../../../support/cluster/look.ts';
+import { dropIn, isClosedAtStart, openEverywhere } from '../../../support/cluster/opening.ts';
+import { topEpoch } from '../../../support/cluster/record.ts';
+import { cluster } from '../../../support/cluster/shared.ts';
 import {
   orchestratorApi,
   streamsFrom,
   untilStreamed,
   untilTopologyIs,
   writerOf,
-} from '../../support/cluster/standing.ts';
-import { variation } from '../../support/runner/variation.ts';
-import { describeGaps } from '../../support/watch/watch.ts';
-
-let cluster: Cluster;
-
-beforeAll(async () => {
-  cluster = await formedCluster({ name: 'mysql-returns', server: 'mysql' });
-  await untilConverged(cluster.hosts);
-  await untilTopologyIs(cluster, await writerOf(cluster.hosts));
-}, 600_000);
-
-afterAll(async () => {
-  await cluster?.down();
-}, 120_000);
+} from '../../../support/cluster/standing.ts';
+import { variation } from '../../../support/runner/variation.ts';
+import { describeGaps } from '../../../support/watch/watch.ts';
 
 const rest = (lost: Host): readonly Host[] => cluster.hosts.filter((h) => h !== lost);
 
@@ -221,7 +210,7 @@ describe('a lost writer with rows of its own', () => {
   }, 900_000);
 });
 
-// By default: the test above for the downtime, mixed.test.ts on MariaDB, and "take the old writer back" in
+// By default: the test above for the downtime, mixed.ts on MariaDB, and "take the old writer back" in
 // integration/mysql/mysql-failover.
 variation(
   'a lost writer whose rows were all received follows the new writer by itself, and its downtime ends',

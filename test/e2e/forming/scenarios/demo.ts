@@ -1,25 +1,14 @@
 /** What the demo shows on a formed cluster, held as a test: data flows, hooks are journaled, a stopped server returns. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Cluster, formedCluster } from '../../support/cluster/cluster.ts';
-import { untilConverged, writersOf } from '../../support/cluster/look.ts';
-import { Watcher } from '../../support/demo/look.ts';
-import { callHook, stopServer, writeThrough } from '../../support/demo/steps.ts';
-import { faultsOf } from '../../support/demo/view.ts';
+import { describe, expect, it } from 'vitest';
+import { writersOf } from '../../../support/cluster/look.ts';
+import { cluster } from '../../../support/cluster/shared.ts';
+import { Watcher } from '../../../support/demo/look.ts';
+import { callHook, stopServer, writeThrough } from '../../../support/demo/steps.ts';
+import { faultsOf } from '../../../support/demo/view.ts';
 
 const { signal } = new AbortController();
 
 describe("a formed cluster, as the demo's visitor finds it", () => {
-  let cluster: Cluster;
-
-  beforeAll(async () => {
-    cluster = await formedCluster({ name: 'demo-steps' });
-    await untilConverged(cluster.hosts);
-  }, 600_000);
-  afterAll(async () => {
-    await cluster?.aws.assertNoUnknownActions();
-    await cluster?.down();
-  });
-
   const roles = async () => {
     const [writer] = await writersOf(cluster.hosts);
     const replicas = cluster.hosts.filter((host) => host.name !== writer);

@@ -1,42 +1,21 @@
 /** The writes are moved on purpose: nobody loses a row, and what cannot be done changes nothing or is undone. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ExecResult, Host } from '../../support/bed/index.ts';
-import { type Load, type Seen, startLoad } from '../../support/client/load.ts';
-import { castOf, endMoved, switchover } from '../../support/client/moved.ts';
-import { agentYaml, type Cluster, idOf } from '../../support/cluster/cluster.ts';
-import { holdTable } from '../../support/cluster/held.ts';
-import { agent, sql, until } from '../../support/cluster/look.ts';
-import { topEpoch } from '../../support/cluster/record.ts';
-import {
-  orchestratorApi,
-  settledCluster,
-  untilLeads,
-  untilStreamed,
-  writerOf,
-} from '../../support/cluster/standing.ts';
-import { variation } from '../../support/runner/variation.ts';
-
-/** A planned takeover may be stopped by a pause of the cluster, which each agent comes to know of soon. */
-const yamlAtBoot = `${agentYaml}    options:
-      hooks: { veto: { graceful: true, failover: true } }
-timing: { cycle: 5s }
-`;
+import { describe, expect, it } from 'vitest';
+import type { ExecResult, Host } from '../../../support/bed/index.ts';
+import { type Load, type Seen, startLoad } from '../../../support/client/load.ts';
+import { castOf, endMoved, switchover } from '../../../support/client/moved.ts';
+import { idOf } from '../../../support/cluster/cluster.ts';
+import { holdTable } from '../../../support/cluster/held.ts';
+import { agent, sql, until } from '../../../support/cluster/look.ts';
+import { topEpoch } from '../../../support/cluster/record.ts';
+import { cluster } from '../../../support/cluster/shared.ts';
+import { orchestratorApi, untilLeads, untilStreamed, writerOf } from '../../../support/cluster/standing.ts';
+import { variation } from '../../../support/runner/variation.ts';
 
 /** A follower's host differs most, and each takes most of a minute: all of them only where a real Orchestrator is tried. */
 const askedOn =
   process.env['ORCHESTRATOR_BIN'] === undefined
     ? (['third'] as const)
     : (['third', 'target', 'writer'] as const);
-
-let cluster: Cluster;
-
-beforeAll(async () => {
-  cluster = await settledCluster({ name: 'switchover', yamlAtBoot });
-}, 600_000);
-
-afterAll(async () => {
-  await cluster?.down();
-}, 120_000);
 
 /** What it would do, as soon as that is this. */
 const untilPlanned = async (on: Host, args: readonly string[], code: number, what: RegExp): Promise<void> => {

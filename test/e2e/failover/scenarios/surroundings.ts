@@ -1,27 +1,14 @@
 /** What surrounds a writer is changed by somebody else, and then the writer is lost: never are two open, and its agent says why. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { PeerStatus } from '../../../src/model/peer.ts';
-import type { Host } from '../../support/bed/index.ts';
-import { agent, sql, until } from '../../support/cluster/look.ts';
-import { isClosedAtStart, openEverywhere } from '../../support/cluster/opening.ts';
-import { signalServer } from '../../support/cluster/server.ts';
-import { type Loss, Losses } from '../../support/failover/loss.ts';
-import { variation } from '../../support/runner/variation.ts';
-
-const losses = new Losses({ name: 'surroundings' });
-
-beforeAll(async () => {
-  await losses.whole();
-}, 600_000);
-
-afterAll(async () => {
-  await losses.down();
-}, 120_000);
+import { describe, expect, it } from 'vitest';
+import type { PeerStatus } from '../../../../src/model/peer.ts';
+import type { Host } from '../../../support/bed/index.ts';
+import { agent, sql, until } from '../../../support/cluster/look.ts';
+import { isClosedAtStart, openEverywhere } from '../../../support/cluster/opening.ts';
+import { signalServer } from '../../../support/cluster/server.ts';
+import { cutOff, losses } from '../../../support/failover/shared.ts';
+import { variation } from '../../../support/runner/variation.ts';
 
 const sh = (host: Host, script: string): Promise<string> => host.run(['sh', '-ec', script]);
-
-const cutOff = ({ cluster, before, others }: Loss): Promise<void> =>
-  cluster.bed.partition([before.name], [...others.map((h) => h.name), 'bridge']);
 
 const untilSaid = async (host: Host, what: RegExp, ...verb: readonly string[]): Promise<void> => {
   const said = async (): Promise<string> => (await agent(host, ...verb)).stdout;
@@ -68,7 +55,7 @@ describe('a writer', () => {
     expect((await losses.end('two agents started anew', loss)).epoch).toBe(loss.epoch);
   }, 300_000);
 
-  // By default: the lost writer of failover/returns.test.ts, and integration/mysql/boot.
+  // By default: the lost writer of returns.ts, and integration/mysql/boot.
   variation(
     'boots closed where all other files say that it is open',
     async () => {
@@ -85,17 +72,22 @@ describe('a writer', () => {
     300_000,
   );
 
-  it('that an upgrade of its package restarts writes on, and is closed when it is cut off then', async () => {
-    const loss = await losses.begin();
-    const { before, others, load, cluster } = loss;
-    await sh(before, 'deb-systemd-invoke restart mariadb.service');
-    const restarted = Date.now();
-    await load.untilAcknowledged(restarted, cluster.hosts);
-    await cutOff(loss);
-    await load.untilAcknowledged(Date.now(), others);
-    await cluster.bed.heal();
-    await losses.end('restarted by its package', loss);
-  }, 300_000);
+  // By default: "its package restarts the server" in unit/surroundings/host, and the SIGKILL in loss.ts.
+  variation(
+    'that an upgrade of its package restarts writes on, and is closed when it is cut off then',
+    async () => {
+      const loss = await losses.begin();
+      const { before, others, load, cluster } = loss;
+      await sh(before, 'deb-systemd-invoke restart mariadb.service');
+      const restarted = Date.now();
+      await load.untilAcknowledged(restarted, cluster.hosts);
+      await cutOff(loss);
+      await load.untilAcknowledged(Date.now(), others);
+      await cluster.bed.heal();
+      await losses.end('restarted by its package', loss);
+    },
+    300_000,
+  );
 
   it('has no lease where nothing would close it without its agent', async () => {
     const loss = await losses.begin();

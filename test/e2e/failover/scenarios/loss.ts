@@ -1,23 +1,12 @@
 /** The writer is lost in one way or another: at every instant at most one server takes writes, and in the end one does. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Host } from '../../support/bed/index.ts';
-import { agent, until, writersOf } from '../../support/cluster/look.ts';
-import { topEpoch } from '../../support/cluster/record.ts';
-import { signalServer } from '../../support/cluster/server.ts';
-import { orchestratorApi, orderOfLeader, streamsFrom, untilLeads } from '../../support/cluster/standing.ts';
-import { toldBy } from '../../support/cluster/timeline.ts';
-import { Losses, recovered, recoveredAfterFence } from '../../support/failover/loss.ts';
-import { watchPage } from '../../support/page/watch.ts';
-
-const losses = new Losses({ name: 'loss' });
-
-beforeAll(async () => {
-  await losses.whole();
-}, 600_000);
-
-afterAll(async () => {
-  await losses.down();
-}, 120_000);
+import { describe, expect, it } from 'vitest';
+import type { Host } from '../../../support/bed/index.ts';
+import { agent, until } from '../../../support/cluster/look.ts';
+import { topEpoch } from '../../../support/cluster/record.ts';
+import { signalServer } from '../../../support/cluster/server.ts';
+import { orchestratorApi, orderOfLeader, streamsFrom } from '../../../support/cluster/standing.ts';
+import { recovered } from '../../../support/failover/loss.ts';
+import { losses } from '../../../support/failover/shared.ts';
 
 const serverPid = async (host: Host): Promise<string> =>
   (await host.run(['systemctl', 'show', '-P', 'MainPID', 'mariadb'])).trim();
@@ -43,59 +32,9 @@ describe('the loss of the writer', () => {
     expect(others).toContain(writer);
     const acknowledged = rows.filter((r) => r.host === before.address && r.acknowledged === true);
     expect(acknowledged.filter((r) => r.at > at + 1_000)).toEqual([]);
-  }, 300_000);
-
-  it("by the power of its host, which led raft, too: another opens after the fence, and it rejoins when it's back", async () => {
-    const loss = await losses.begin();
-    const { before, others, load, cluster } = loss;
-    await untilLeads(cluster.hosts, before);
-    const page = await watchPage(cluster.hosts, before);
-    const at = Date.now();
-    await before.pullPlug();
-    await load.untilAcknowledged(at, others);
-    expect(await topEpoch(cluster.aws)).toMatchObject({ epoch: loss.epoch + 1, opened: true });
-    await page.untilFailedOver(loss.epoch + 1);
-    await before.boot();
-    const { writer } = await losses.end('power off, with the leader of raft', loss, recoveredAfterFence);
-    expect(others).toContain(writer);
-  }, 300_000);
-
-  it('while the store is down: nobody opens, it is told for what everybody waits, and it goes on when the store is back', async () => {
-    const loss = await losses.begin();
-    const { before, others, load, cluster } = loss;
-    const down = await cluster.aws.faults.add({
-      service: 'ssm',
-      kind: 'error',
-      status: 503,
-      count: 'always',
-    });
-    const at = Date.now();
-    await before.pullPlug();
-    const unread = async (): Promise<readonly (string | undefined)[]> =>
-      Promise.all(others.map(async (h) => (await toldBy(h)).record?.unread));
-    await until(
-      'Orchestrator has named a successor, and both tell that the record cannot be read',
-      async () => {
-        const told = await Promise.all(others.map(toldBy));
-        const hooks = told
-          .flatMap((t) => t.failovers)
-          .flatMap((f) => f.timeline.map((e) => `${e.at > at} ${e.what}`));
-        return hooks.includes('true hook post') && (await unread()).every((u) => /HTTP 503/.test(u ?? ''));
-      },
-      async () => JSON.stringify(await Promise.all(others.map(toldBy))),
-    );
     // The events came out of Orchestrator's sandbox.
     for (const host of others)
       expect(await host.run(['systemctl', 'show', '-P', 'ProtectSystem', 'orchestrator'])).toBe('full\n');
-    // Longer than a fence would take.
-    await new Promise((resolve) => setTimeout(resolve, 13_000));
-    expect(await writersOf(others)).toEqual([]);
-    expect((await topEpoch(cluster.aws)).epoch).toBe(loss.epoch);
-    expect(await unread()).toEqual(others.map(() => expect.stringMatching(/role|ssm/)));
-    await down.clear();
-    await load.untilAcknowledged(at, others);
-    await before.boot();
-    await losses.end('power off while the store is down', loss, recoveredAfterFence);
   }, 300_000);
 });
 

@@ -1,36 +1,32 @@
 /**
  * Three blank hosts that get power at the same time install MySQL and Orchestrator from packages like Percona's and become one
- * cluster, and do so again after a power cut.
+ * cluster, and do so again after a power cut. MySQL takes long to form, so its failovers follow on the same hosts.
  */
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { policyOf } from '../../../src/compose/iam-policy.ts';
 import { type Cluster, layCluster } from '../../support/cluster/cluster.ts';
 import { sql } from '../../support/cluster/look.ts';
 import { type Formed, sighted, watched } from '../../support/cluster/order.ts';
+import { cluster, shareCluster } from '../../support/cluster/shared.ts';
 import { raftStanding, streamsFrom, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
 import type { Verdict } from '../../support/watch/judge.ts';
 
-let cluster: Cluster;
 let formation: Verdict;
 
 /** Power for all at once. */
-const bootWatched = async (): Promise<Formed> => ({
+const bootWatched = async (cluster: Cluster): Promise<Formed> => ({
   cluster,
   verdict: await watched(cluster, () => cluster.bed.bootAll()),
 });
 
-beforeAll(async () => {
-  const form = async (): Promise<Formed> => {
-    cluster = await layCluster({ name: 'mysql-three', server: 'percona' });
-    return bootWatched();
-  };
-  formation = (await sighted(form)).verdict;
-}, 600_000);
-
-afterAll(async () => {
-  await cluster?.down();
-}, 120_000);
+shareCluster(async () => {
+  const formed = await sighted(async () =>
+    bootWatched(await layCluster({ name: 'mysql-three', server: 'percona' })),
+  );
+  formation = formed.verdict;
+  return formed.cluster;
+});
 
 const addresses = ['10.77.0.11', '10.77.0.12', '10.77.0.13'];
 const peers = addresses.map((a) => `${a}:10008`).join(' ');
@@ -105,7 +101,7 @@ describe('a power cut of all hosts at once', () => {
     const record = await aws.world.parameters('/hostkeel/orders');
     const cut = async (): Promise<Formed> => {
       await Promise.all(hosts.map((h) => h.pullPlug()));
-      return bootWatched();
+      return bootWatched(cluster);
     };
     const { verdict } = await sighted(cut, async () => undefined);
     expect(verdict.violations).toEqual([]);
@@ -118,3 +114,6 @@ describe('a power cut of all hosts at once', () => {
     await aws.assertNoUnknownActions();
   }, 400_000);
 });
+
+await import('../failover/scenarios/returns.ts');
+await import('../failover/scenarios/semi-sync.ts');

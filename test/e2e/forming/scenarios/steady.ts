@@ -1,8 +1,7 @@
 /** A converged cluster is left alone: by a second convergence, and by a group that answers badly. */
 import { isDeepStrictEqual } from 'node:util';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { Fault, FaultEffect } from '../../support/aws/types.ts';
-import { type Cluster, formedCluster } from '../../support/cluster/cluster.ts';
+import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import type { Fault, FaultEffect } from '../../../support/aws/types.ts';
 import {
   agent,
   sentenceOf,
@@ -11,21 +10,11 @@ import {
   until,
   untilAnswered,
   untilConverged,
-} from '../../support/cluster/look.ts';
-import { raftStanding, writerOf } from '../../support/cluster/standing.ts';
-import { tracesOf } from '../../support/cluster/traces.ts';
-import { rowsOf } from '../../support/runner/variation.ts';
-
-let cluster: Cluster;
-
-beforeAll(async () => {
-  cluster = await formedCluster({ name: 'steady' });
-  await untilConverged(cluster.hosts, 240_000);
-}, 600_000);
-
-afterAll(async () => {
-  await cluster?.down();
-}, 120_000);
+} from '../../../support/cluster/look.ts';
+import { cluster } from '../../../support/cluster/shared.ts';
+import { raftStanding, writerOf } from '../../../support/cluster/standing.ts';
+import { tracesOf } from '../../../support/cluster/traces.ts';
+import { rowsOf } from '../../../support/runner/variation.ts';
 
 // A test that failed does not leave its fault to the next.
 afterEach(() => cluster?.aws.faults.clear());
@@ -73,6 +62,28 @@ describe('a second convergence', () => {
   }, 180_000);
 });
 
+it('agent status shows the cluster on every host, and on the primary that replication has stopped', async () => {
+  const writer = await writerOf(cluster.hosts);
+  const replicas = cluster.hosts.filter((host) => host !== writer);
+  const healthy = `orders is healthy. ${writer.name} takes the writes, 2 of 2 replicas stream`;
+  for (const host of cluster.hosts) {
+    const said = await untilAnswered(host, ['status'], 0, healthy);
+    for (const { name, address } of replicas)
+      expect(said).toMatch(
+        new RegExp(`^${name}[ *]+${address} +replica, raft \\w+ +streaming +\\d+ s `, 'm'),
+      );
+  }
+  try {
+    for (const host of replicas) await sql(host, 'STOP REPLICA');
+    const doomed = `0 of 2 replicas stream, and the loss of ${writer.name} would NOT be survived`;
+    await untilAnswered(writer, ['status'], 1, doomed);
+    await untilAnswered(writer, ['check', 'mysql'], 1, 'fail mysql/failover: ');
+  } finally {
+    for (const host of replicas) await sql(host, 'START REPLICA');
+  }
+  await untilAnswered(writer, ['status'], 0, healthy);
+}, 300_000);
+
 /** How a group can answer badly, and what is said about it. */
 const bad: readonly (readonly [string, FaultEffect, RegExp])[] = [
   ['empty', { kind: 'empty' }, /./],
@@ -108,8 +119,8 @@ describe('a group that is read often and answers badly', () => {
     await until('all know their members', () => known(true), seen);
   }, 120_000);
 
-  // Silence takes half a minute of deadlines. By default: the other answers, and contract/cloud.
-  it.each(rowsOf(bad, ([, { kind }]) => kind === 'silence'))(
+  // By default: the partial answer, and each of the others in contract/cloud/aws.
+  it.each(rowsOf(bad, ([, { kind }]) => kind !== 'partial'))(
     '%s: nothing changes, and the age of the last good list is shown',
     (_, effect, why) =>
       expectUnchangedBy(async () => {
@@ -164,25 +175,3 @@ describe('a group that is read often and answers badly', () => {
     await cluster.aws.assertNoUnknownActions();
   }, 120_000);
 });
-
-it('agent status shows the cluster on every host, and on the primary that replication has stopped', async () => {
-  const writer = await writerOf(cluster.hosts);
-  const replicas = cluster.hosts.filter((host) => host !== writer);
-  const healthy = `orders is healthy. ${writer.name} takes the writes, 2 of 2 replicas stream`;
-  for (const host of cluster.hosts) {
-    const said = await untilAnswered(host, ['status'], 0, healthy);
-    for (const { name, address } of replicas)
-      expect(said).toMatch(
-        new RegExp(`^${name}[ *]+${address} +replica, raft \\w+ +streaming +\\d+ s `, 'm'),
-      );
-  }
-  try {
-    for (const host of replicas) await sql(host, 'STOP REPLICA');
-    const doomed = `0 of 2 replicas stream, and the loss of ${writer.name} would NOT be survived`;
-    await untilAnswered(writer, ['status'], 1, doomed);
-    await untilAnswered(writer, ['check', 'mysql'], 1, 'fail mysql/failover: ');
-  } finally {
-    for (const host of replicas) await sql(host, 'START REPLICA');
-  }
-  await untilAnswered(writer, ['status'], 0, healthy);
-}, 300_000);

@@ -1,47 +1,20 @@
 /** What makes the successor is lost in the middle: Orchestrator, the successor's agent, its host. One writer comes of it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Host } from '../../support/bed/index.ts';
-import { ensureBuild } from '../../support/build.ts';
-import { armLater, crossings, strikeAt } from '../../support/cluster/crashes.ts';
-import { topEpoch, untilEpoch } from '../../support/cluster/record.ts';
-import { signalServer } from '../../support/cluster/server.ts';
-import { type Loss, Losses } from '../../support/failover/loss.ts';
-import { rowsOf, variation } from '../../support/runner/variation.ts';
-
-let losses: Losses;
+import { describe, expect, it } from 'vitest';
+import type { Host } from '../../../support/bed/index.ts';
+import { crossings, strikeAt } from '../../../support/cluster/crashes.ts';
+import { topEpoch, untilEpoch } from '../../../support/cluster/record.ts';
+import { signalServer } from '../../../support/cluster/server.ts';
+import { dying } from '../../../support/failover/deadly.ts';
+import type { Loss } from '../../../support/failover/loss.ts';
+import { losses } from '../../../support/failover/shared.ts';
+import { rowsOf, variation } from '../../../support/runner/variation.ts';
 
 /**
  * ms. On a busy machine the next agent may come too late for the lease: its server is closed, and another one succeeds in turn,
  * where the same is to happen, or the old writer, which is back.
  */
 const twoFailoversMs = 120_000;
-
-/** Orchestrator's user may take it away again: who dies, dies once. */
-const dying = '/var/lib/orchestrator/dies';
-
-/** Orchestrator dies when it calls its first hook after the promotion: the event is never stored. */
-const deadlyHook = `#!/bin/sh
-case "$*" in
-  *failover-hook*post-master*) rm ${dying} 2>/dev/null && exec kill -9 "$(systemctl show -P MainPID orchestrator)" ;;
-esac
-exec /usr/lib/hostkeel/agent "$@"
-`;
-
-const prepare = async (host: Host): Promise<void> => {
-  await host.run(['rm', '/usr/bin/agent']);
-  await host.writeFile('/usr/bin/agent', deadlyHook, { mode: 0o755 });
-  await armLater(host);
-};
-
-beforeAll(async () => {
-  losses = new Losses({ name: 'successor', dist: await ensureBuild({ faults: true }), prepare });
-  await losses.whole();
-}, 600_000);
-
-afterAll(async () => {
-  await losses?.down();
-}, 120_000);
 
 const hang = ({ before }: Loss): Promise<void> => signalServer(before, 'STOP');
 

@@ -1,27 +1,14 @@
 /** With `durability: semi-sync` a lost writer of MySQL takes no acknowledged row with it. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Host } from '../../support/bed/index.ts';
-import { type Load, startLoad } from '../../support/client/load.ts';
-import { agentYaml, type Cluster } from '../../support/cluster/cluster.ts';
-import { sql, until, untilSettled } from '../../support/cluster/look.ts';
-import { signalServer } from '../../support/cluster/server.ts';
-import { settledCluster, writerOf } from '../../support/cluster/standing.ts';
-import { describeGaps } from '../../support/watch/watch.ts';
+import { describe, expect, it } from 'vitest';
+import type { Host } from '../../../support/bed/index.ts';
+import { type Load, startLoad } from '../../../support/client/load.ts';
+import { sql, until, untilSettled } from '../../../support/cluster/look.ts';
+import { signalServer } from '../../../support/cluster/server.ts';
+import { cluster } from '../../../support/cluster/shared.ts';
+import { writerOf } from '../../../support/cluster/standing.ts';
+import { describeGaps } from '../../../support/watch/watch.ts';
 
-const yamlAtBoot = agentYaml.replace(
-  'profile: mysql\n',
-  'profile: mysql\n    options: { durability: semi-sync }\n',
-);
-
-let cluster: Cluster;
-
-beforeAll(async () => {
-  cluster = await settledCluster({ name: 'mysql-semi', server: 'mysql', yamlAtBoot });
-}, 600_000);
-
-afterAll(async () => {
-  await cluster?.down();
-}, 120_000);
+const fragment = 'services: { mysql: { options: { durability: semi-sync } } }\n';
 
 const numberOf = (host: Host, status: string): Promise<string> =>
   sql(
@@ -54,6 +41,10 @@ const end = async (what: string, load: Load): Promise<Host> => {
  */
 describe('a writer that waits for replicas', () => {
   it('loses no acknowledged row, neither by SIGKILL under load nor cut off from its replicas by the power of its host', async () => {
+    for (const host of cluster.hosts) {
+      await host.writeFile('/etc/hostkeel/conf.d/20-semi-sync.yaml', fragment);
+      await host.run(['systemctl', 'reload', 'hostkeel']);
+    }
     await untilWaits();
     const killed = await startLoad(cluster);
     const { writer: first } = killed;

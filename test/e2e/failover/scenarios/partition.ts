@@ -1,24 +1,10 @@
 /** The writer is cut off from some or from all: at every instant at most one server takes writes, and in the end one does. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { sentenceOf, until } from '../../support/cluster/look.ts';
-import { topEpoch, untilEpoch } from '../../support/cluster/record.ts';
-import { type Loss, Losses } from '../../support/failover/loss.ts';
-import { variation } from '../../support/runner/variation.ts';
-
-const losses = new Losses({ name: 'partition' });
-
-beforeAll(async () => {
-  await losses.whole();
-}, 600_000);
-
-afterAll(async () => {
-  await losses.down();
-}, 120_000);
-
-/** Its peers, and whatever lives beside the hosts: AWS, the client. */
-const cutOff = ({ cluster, before, others }: Loss): Promise<void> =>
-  cluster.bed.partition([before.name], [...others.map((h) => h.name), 'bridge']);
+import { describe, expect, it } from 'vitest';
+import { sentenceOf, until } from '../../../support/cluster/look.ts';
+import { topEpoch, untilEpoch } from '../../../support/cluster/record.ts';
+import { cutOff, losses } from '../../../support/failover/shared.ts';
+import { variation } from '../../../support/runner/variation.ts';
 
 describe('a writer that is cut off', () => {
   it('from the store alone writes on, and no other does', async () => {

@@ -1,0 +1,9 @@
+/** One cluster whose writer lives, and must close by itself: without its agent, its configuration or its peers. */
+import { shareLosses } from '../../support/failover/shared.ts';
+
+shareLosses({ name: 'guards' });
+
+await import('./scenarios/living.ts');
+await import('./scenarios/surroundings.ts');
+await import('./scenarios/unspoken.ts');
+await import('./scenarios/partition.ts');

@@ -1,0 +1,8 @@
+/** One cluster loses its writer again and again: the server, then the host. */
+import { shareLosses } from '../../support/failover/shared.ts';
+
+shareLosses({ name: 'losses' });
+
+await import('./scenarios/loss.ts');
+await import('./scenarios/pause.ts');
+await import('./scenarios/power.ts');

@@ -1,0 +1,41 @@
+/** The writer's server lives, but its agent is gone or Orchestrator takes it for dead: never are two open. */
+import { describe, expect, it } from 'vitest';
+import type { Host } from '../../../support/bed/index.ts';
+import { orchestratorApi, orderOfLeader, untilLeads } from '../../../support/cluster/standing.ts';
+import { losses, twoOf } from '../../../support/failover/shared.ts';
+
+const recoveriesOf = async (host: Host): Promise<readonly string[]> =>
+  ((await orchestratorApi(host, 'audit-recovery')) as readonly { readonly UID: string }[]).map((r) => r.UID);
+
+describe('a writer whose agent is gone for good', () => {
+  it('is closed in time although its server lives, and is taken over from once, also where it leads raft', async () => {
+    const loss = await losses.begin();
+    const { before, others, load, epoch } = loss;
+    const [leader] = twoOf(loss);
+    await untilLeads(loss.cluster.hosts, before);
+    const known = await recoveriesOf(leader);
+    const pidOf = () => before.run(['systemctl', 'show', '-P', 'MainPID', 'mariadb']);
+    const pid = await pidOf();
+    const at = Date.now();
+    await before.run(['systemctl', 'mask', '--runtime', '--now', 'hostkeel']);
+    await load.untilAcknowledged(at, others, 120_000);
+    expect(await pidOf(), await before.journal('hostkeel-close.service')).toBe(pid);
+    expect(await recoveriesOf(leader)).toHaveLength(known.length + 1);
+    await before.run(['systemctl', 'unmask', '--runtime', 'hostkeel']);
+    await before.run(['systemctl', 'start', '--no-block', 'hostkeel']);
+    const ended = await losses.end('agent gone for good', loss);
+    expect(ended.epoch).toBe(epoch + 1);
+  }, 300_000);
+});
+
+describe('a writer that is taken for dead, and lives', () => {
+  it('gets its replicas back, and no row is lost', async () => {
+    const loss = await losses.begin();
+    const { before, load, epoch } = loss;
+    const at = Date.now();
+    await orderOfLeader(loss.cluster.hosts, 'force-master-failover/orders');
+    await load.untilAcknowledged(at + 1_000, loss.cluster.hosts);
+    const ended = await losses.end('taken for dead', loss);
+    expect([ended.writer, ended.epoch]).toEqual([before, epoch + 1]);
+  }, 300_000);
+});

@@ -1,0 +1,63 @@
+/** While a cluster is paused nobody succeeds its writer. */
+import { describe, expect, it } from 'vitest';
+import type { Host } from '../../../support/bed/index.ts';
+import { until, writersOf } from '../../../support/cluster/look.ts';
+import { topEpoch } from '../../../support/cluster/record.ts';
+import { signalServer } from '../../../support/cluster/server.ts';
+import { orchestratorApi } from '../../../support/cluster/standing.ts';
+import { losses, twoOf } from '../../../support/failover/shared.ts';
+import { variation } from '../../../support/runner/variation.ts';
+
+describe('a cluster that is paused', () => {
+  const pause = async (on: Host, time: string): Promise<number> => {
+    const said = await on.run(['agent', 'pause', '--cluster', '--for', time, '--reason', 'new disks']);
+    return Date.parse(/until (\S+)/.exec(said)?.[1] ?? '');
+  };
+
+  /** It would be recovered now. */
+  const untilSeenDead = (by: Host): Promise<void> => {
+    const seen = async (): Promise<string> =>
+      JSON.stringify(await orchestratorApi(by, 'replication-analysis'));
+    return until('Orchestrator sees a dead master', async () => /"DeadMaster/.test(await seen()), seen);
+  };
+
+  it('keeps a writer whose server is killed, and one that hangs is replaced as soon as the pause is over', async () => {
+    const loss = await losses.begin();
+    const { before, others, load, cluster } = loss;
+    const [on, other] = twoOf(loss);
+    await pause(on, '10m');
+    const killed = Date.now();
+    await signalServer(before, 'KILL');
+    await load.untilAcknowledged(killed + 1_000, [before]);
+    await signalServer(before, 'STOP');
+    await untilSeenDead(other);
+    expect(await writersOf(others)).toEqual([]);
+    expect((await topEpoch(cluster.aws)).epoch).toBe(loss.epoch);
+    const resumed = Date.now();
+    await other.run(['agent', 'resume', '--cluster']);
+    await load.untilAcknowledged(resumed, others, 120_000);
+    const { writer } = await losses.end('paused, and resumed', loss);
+    expect(others).toContain(writer);
+  }, 300_000);
+
+  // It waits 80 s for the end. By default: the test above, and unit/failover/recovery/pause.
+  variation(
+    'is so until the time is over, also when the host that asked for it is off',
+    async () => {
+      const loss = await losses.begin();
+      const { before, load } = loss;
+      const [on, other] = twoOf(loss);
+      const end = await pause(on, '80s');
+      await on.pullPlug();
+      await signalServer(before, 'STOP');
+      await untilSeenDead(other);
+      expect(Date.now()).toBeLessThan(end);
+      await load.untilAcknowledged(0, [other], 120_000);
+      const first = load.rows().find((r) => r.acknowledged && r.host === other.address);
+      expect(first?.at).toBeGreaterThan(end);
+      await on.boot();
+      await losses.end('paused by a host that is off', loss);
+    },
+    300_000,
+  );
+});

@@ -1,0 +1,67 @@
+/** The writer's host loses its power. It may come back with rows that nobody received, and is refused then. */
+import { describe, expect, it } from 'vitest';
+import { until, writersOf } from '../../../support/cluster/look.ts';
+import { topEpoch } from '../../../support/cluster/record.ts';
+import { untilLeads } from '../../../support/cluster/standing.ts';
+import { toldBy } from '../../../support/cluster/timeline.ts';
+import { recoveredAfterFence } from '../../../support/failover/loss.ts';
+import { losses } from '../../../support/failover/shared.ts';
+import { watchPage } from '../../../support/page/watch.ts';
+import { variation } from '../../../support/runner/variation.ts';
+
+describe('the loss of the writer', () => {
+  it("by the power of its host, which led raft, too: another opens after the fence, and it rejoins when it's back", async () => {
+    const loss = await losses.begin();
+    const { before, others, load, cluster } = loss;
+    await untilLeads(cluster.hosts, before);
+    const page = await watchPage(cluster.hosts, before);
+    const at = Date.now();
+    await before.pullPlug();
+    await load.untilAcknowledged(at, others);
+    expect(await topEpoch(cluster.aws)).toMatchObject({ epoch: loss.epoch + 1, opened: true });
+    await page.untilFailedOver(loss.epoch + 1);
+    await before.boot();
+    const { writer } = await losses.end('power off, with the leader of raft', loss, recoveredAfterFence);
+    expect(others).toContain(writer);
+  }, 300_000);
+
+  // It waits for longer than a fence. By default: unit/failover/role/open, and the role store that is down in trouble/faults-aws.
+  variation(
+    'while the store is down: nobody opens, it is told for what everybody waits, and it goes on when the store is back',
+    async () => {
+      const loss = await losses.begin();
+      const { before, others, load, cluster } = loss;
+      const down = await cluster.aws.faults.add({
+        service: 'ssm',
+        kind: 'error',
+        status: 503,
+        count: 'always',
+      });
+      const at = Date.now();
+      await before.pullPlug();
+      const unread = async (): Promise<readonly (string | undefined)[]> =>
+        Promise.all(others.map(async (h) => (await toldBy(h)).record?.unread));
+      await until(
+        'Orchestrator has named a successor, and both tell that the record cannot be read',
+        async () => {
+          const told = await Promise.all(others.map(toldBy));
+          const hooks = told
+            .flatMap((t) => t.failovers)
+            .flatMap((f) => f.timeline.map((e) => `${e.at > at} ${e.what}`));
+          return hooks.includes('true hook post') && (await unread()).every((u) => /HTTP 503/.test(u ?? ''));
+        },
+        async () => JSON.stringify(await Promise.all(others.map(toldBy))),
+      );
+      // Longer than a fence would take.
+      await new Promise((resolve) => setTimeout(resolve, 13_000));
+      expect(await writersOf(others)).toEqual([]);
+      expect((await topEpoch(cluster.aws)).epoch).toBe(loss.epoch);
+      expect(await unread()).toEqual(others.map(() => expect.stringMatching(/role|ssm/)));
+      await down.clear();
+      await load.untilAcknowledged(at, others);
+      await before.boot();
+      await losses.end('power off while the store is down', loss, recoveredAfterFence);
+    },
+    300_000,
+  );
+});

@@ -1,0 +1,71 @@
+/** The writer is gone and Orchestrator recovers nothing: a person promotes a replica. The lost host stays off. */
+import { describe, expect, it } from 'vitest';
+import type { ExecResult, Host } from '../../../support/bed/index.ts';
+import { numbersOn } from '../../../support/client/client.ts';
+import { agent, sentenceOf, until } from '../../../support/cluster/look.ts';
+import { topEpoch } from '../../../support/cluster/record.ts';
+import { orderOfLeader, streamsFrom, untilTopologyIs } from '../../../support/cluster/standing.ts';
+import { timelineOf } from '../../../support/cluster/timeline.ts';
+import type { Loss } from '../../../support/failover/loss.ts';
+import { losses, twoOf } from '../../../support/failover/shared.ts';
+import { describeGaps } from '../../../support/watch/watch.ts';
+
+// Not after a pause: for two minutes after one every agent switches recoveries on again.
+describe('a writer that is terminated while nobody recovers', () => {
+  const promote = (on: Host, ...more: readonly string[]): Promise<ExecResult> =>
+    agent(on, 'promote', '--writer-gone', ...more);
+
+  /** One of them receives what the writer acknowledges last, the other does not. */
+  const loseWithRowsOn = async ({ cluster, before, load }: Loss, most: Host, less: Host): Promise<void> => {
+    await cluster.bed.partition([less.name], [before.name]);
+    await load.untilAcknowledged(Date.now() + 500, [before]);
+    await before.pullPlug();
+    await cluster.bed.heal();
+    expect((await numbersOn(most)).size).toBeGreaterThan((await numbersOn(less)).size);
+  };
+
+  it('is succeeded by whom a person promotes: only once it is gone, and only who has the most', async () => {
+    const loss = await losses.begin();
+    const { cluster, before, load, epoch } = loss;
+    const { aws } = cluster;
+    const [most, less] = twoOf(loss);
+    await orderOfLeader(cluster.hosts, 'disable-global-recoveries');
+    await loseWithRowsOn(loss, most, less);
+    const { instanceId: gone = '' } = before;
+
+    const missing = new RegExp(`EC2 does not say that ${before.name} .* is stopped or terminated`);
+    const planned = async (): Promise<string> => (await promote(most, '--dry-run')).stdout;
+    await until(
+      'only EC2 has not said yet that it is gone',
+      async () => missing.test(await planned()),
+      planned,
+    );
+    expect(await promote(most, '--yes')).toMatchObject({ code: 4, stdout: expect.stringMatching(missing) });
+    await aws.world.terminate(gone);
+    const lacks = new RegExp(`this server lacks \\d.*, which ${most.name} .* has`);
+    expect(await promote(less, '--yes')).toMatchObject({ code: 4, stdout: expect.stringMatching(lacks) });
+    expect((await topEpoch(aws)).epoch).toBe(epoch);
+
+    const at = Date.now();
+    const promoted = await promote(most, '--yes');
+    const done = `${most.name} is the writer of epoch ${epoch + 1}`;
+    expect(promoted).toMatchObject({ code: 0, stdout: expect.stringContaining(done) });
+    await load.untilAcknowledged(at, [most]);
+    await until(
+      `${less.name} follows ${most.name}`,
+      async () => (await streamsFrom(less)) === most.address,
+      () => sentenceOf(less),
+    );
+    await untilTopologyIs({ hosts: [most, less] }, most);
+
+    const seen = await load.stop();
+    console.log(`promoted by a person: ${seen.outageMs} ms without a row; ${describeGaps(seen.verdict)}`);
+    expect(seen.verdict.violations.filter((v) => v.includes('took writes'))).toEqual([]);
+    expect(seen.losses.ofNew).toEqual([]);
+    const record = { epoch: epoch + 1, holder: most.instanceId, reason: 'promote', opened: true };
+    expect(await topEpoch(aws)).toMatchObject({ ...record, previousClosed: 'gone' });
+    const claimed = (await timelineOf(most, epoch + 1)).find(({ what }) => what === 'claimed');
+    expect(claimed?.detail).toContain('promote');
+    await aws.assertNoUnknownActions();
+  }, 300_000);
+});

@@ -1,0 +1,9 @@
+/** One cluster whose failovers are broken off in the middle, and at last done by a person. */
+import { ensureBuild } from '../../support/build.ts';
+import { makeDeadly } from '../../support/failover/deadly.ts';
+import { shareLosses } from '../../support/failover/shared.ts';
+
+shareLosses({ name: 'successors', dist: await ensureBuild({ faults: true }), prepare: makeDeadly });
+
+await import('./scenarios/successor.ts');
+await import('./scenarios/promotion.ts');
