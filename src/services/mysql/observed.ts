@@ -94,6 +94,8 @@ export interface ServerState {
   readonly clones?: boolean;
   /** Semi-synchronous replication's source side is on. */
   readonly semiSyncSource: boolean;
+  /** MySQL: it was started without the plugin of semi-synchronous replication. */
+  readonly lacksSemiSync?: true;
   /** The expiry of binary logs in seconds; 0 for never. */
   readonly logExpiry?: number;
   /** The path prefix of the binary logs; absent when the server writes none. */

@@ -46,6 +46,10 @@ const isNoted = ({ present }: Turn, epoch: number): boolean => {
 const lastMoment = ({ facts: { lease } }: Turn, { notAfter }: OpenDecision): number =>
   lease?.kind === 'held' ? Math.min(lease.end, notAfter) : notAfter;
 
+/** MySQL loads the plugin at its start. Until its pending restart, a server must still open and count as healthy. */
+const isSemiSync = ({ input, present }: Turn): boolean =>
+  input.options.durability === 'semi-sync' && present.server.lacksSemiSync !== true;
+
 const openWants = (turn: Turn, decision: OpenDecision): readonly Want[] => {
   const { epoch, because } = decision;
   const { stage, input, dialect, present } = turn;
@@ -57,7 +61,7 @@ const openWants = (turn: Turn, decision: OpenDecision): readonly Want[] => {
   // Everything received is applied by now. A leftover replication setup would resume at the server's next start.
   const reset = replication === undefined ? [] : dialect.resetReplication;
   // Semi-sync must be on before the first write.
-  const before = input.options.durability === 'semi-sync' ? dialect.semiSync(true) : [];
+  const before = isSemiSync(turn) ? dialect.semiSync(true) : [];
   const { socket } = input.options;
   const first = [...reset, ...before];
   const open = sql(stage, 'open', socket, dialect.open, because);
@@ -70,8 +74,9 @@ const openWants = (turn: Turn, decision: OpenDecision): readonly Want[] => {
   ];
 };
 
-const semiSyncWants = ({ stage, input, dialect, present }: Turn, writer: boolean): readonly Want[] => {
-  const wanted = writer && input.options.durability === 'semi-sync';
+const semiSyncWants = (turn: Turn, writer: boolean): readonly Want[] => {
+  const { stage, input, dialect, present } = turn;
+  const wanted = writer && isSemiSync(turn);
   if (present.server.semiSyncSource === wanted) return [];
   const because = wanted ? 'durability: semi-sync, on the writer' : 'only the writer may wait for replicas';
   return [sql(stage, 'semi-sync', input.options.socket, dialect.semiSync(wanted), because)];

@@ -69,6 +69,7 @@ const readServer = (answers: readonly (readonly Row[])[]): ServerBase => {
     blank: executed === '',
     clones: flag(row, 'clones'),
     semiSyncSource: flag(answers[3]?.[0], 'value'),
+    ...(answers[3]?.[0] === undefined ? { lacksSemiSync: true as const } : {}),
     persisted: column(answers[2], 'name'),
     ...(row?.['log_expiry'] === undefined ? {} : { logExpiry: number(row, 'log_expiry') }),
     ...(text(row, 'log_base') === '' ? {} : { logBase: text(row, 'log_base') }),

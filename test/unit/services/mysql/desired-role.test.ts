@@ -70,6 +70,19 @@ describe('the stage of a role', () => {
     expect(runs).toEqual([['SET GLOBAL rpl_semi_sync_master_enabled = 1'], ['SET GLOBAL read_only = 0']]);
   });
 
+  it('opens and serves without semi-sync until a restart has loaded its plugin', () => {
+    const runsOf = (readOnly: boolean) => {
+      const notes = { 'mysql.opening': { epoch: 1, start: 'start-1', phase: readOnly ? 'opening' : 'open' } };
+      const observed = by.observed('i-1', { server: by.server('i-1', { readOnly, lacksSemiSync: true }) });
+      const [, stage] = stagesOf(living('i-1', { state: stateWith({ notes }) }), observed, {
+        durability: 'semi-sync',
+      });
+      return stage.wants.flatMap((w) => (w.kind === 'do' && w.step.kind === 'sql.run' ? [w.step.id] : []));
+    };
+    expect(runsOf(true)).toEqual(['mysql/role/sql.run/open']);
+    expect(runsOf(false)).toEqual(['mysql/role/sql.run/accounts']);
+  });
+
   it('does not open a server that replicates', () => {
     const replication = replicating({ host: '10.0.0.2' });
     const [want] = role(living('i-1'), by.observed('i-1', { server: by.server('i-1', { replication }) }));

@@ -106,6 +106,7 @@ describe('a MySQL', () => {
       blank: false,
       clones: true,
       semiSyncSource: false,
+      lacksSemiSync: true,
       persisted: [],
       bypass: [],
       uptimeSeconds: 12,
