@@ -5,12 +5,17 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { policyOf } from '../../../src/compose/iam-policy.ts';
-import { type Cluster, layCluster } from '../../support/cluster/cluster.ts';
+import { agentYaml, type Cluster, layCluster } from '../../support/cluster/cluster.ts';
 import { sql } from '../../support/cluster/look.ts';
 import { type Formed, sighted, watched } from '../../support/cluster/order.ts';
 import { cluster, shareCluster } from '../../support/cluster/shared.ts';
 import { raftStanding, streamsFrom, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
 import type { Verdict } from '../../support/watch/judge.ts';
+
+const yaml = agentYaml.replace(
+  'profile: mysql\n',
+  'profile: mysql\n    options: { durability: semi-sync }\n',
+);
 
 let formation: Verdict;
 
@@ -22,7 +27,7 @@ const bootWatched = async (cluster: Cluster): Promise<Formed> => ({
 
 shareCluster(async () => {
   const formed = await sighted(async () =>
-    bootWatched(await layCluster({ name: 'mysql-three', server: 'percona' })),
+    bootWatched(await layCluster({ name: 'mysql-three', server: 'percona', yaml })),
   );
   formation = formed.verdict;
   return formed.cluster;

@@ -5,6 +5,7 @@ import { get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { forksVariable } from '../../support/aws/forks.ts';
 import { attachAws, type Spawn, startAws } from '../../support/aws/index.ts';
 
 const children: ChildProcess[] = [];
@@ -83,6 +84,8 @@ describe('a test run that is killed', () => {
       process.stdout.write(aws.directory + '\\n');
       setInterval(() => {}, 1000);`;
     const run = spawn(process.execPath, ['--input-type=module', '-e', program], {
+      // A fork would be no child of the emulator.
+      env: { ...process.env, [forksVariable]: undefined },
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     const directory = await new Promise<string>((resolve) =>

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { compileCache } from '../bed/paths.ts';
 import { callsOf, faultsOf, unknownsOf } from './control-client/observe.ts';
 import { type Control, controlAt } from './control-client/send.ts';
+import { forksVariable } from './forks.ts';
 import { prepareMoto } from './moto.ts';
 import type { Settings } from './settings.ts';
 import { spawnHere } from './spawn.ts';
@@ -19,6 +20,8 @@ const program = join(dirname(fileURLToPath(import.meta.url)), 'main.ts');
 function settingsOf(options: AwsOptions, directory: string): Settings {
   const loopback = options.mode === 'loopback';
   const { host = '127.0.0.1', port = 0, moto = true, motoPort = 0 } = options;
+  // One that stays must not end with the run that forks.
+  const forks = options.detached ? undefined : process.env[forksVariable];
   const linkLocal = loopback ? { host: '127.0.0.1', port: 0 } : { host: '169.254.169.254', port: 80 };
   return {
     directory,
@@ -27,7 +30,7 @@ function settingsOf(options: AwsOptions, directory: string): Settings {
     port,
     metadata: options.metadata ?? linkLocal,
     metadataOpen: options.metadataOpen ?? true,
-    ...(moto && { moto: { python: prepareMoto((line) => console.error(line)), port: motoPort } }),
+    ...(moto && { moto: { python: prepareMoto((line) => console.error(line)), port: motoPort, forks } }),
     ...(!options.detached && { parent: process.pid }),
   };
 }

@@ -36,7 +36,7 @@ async function freePort(): Promise<number> {
 async function motoOf({ moto, directory }: Settings): Promise<Moto | undefined> {
   if (moto === undefined) return undefined;
   const port = moto.port || (await freePort());
-  return startMoto({ host: '127.0.0.1', port, python: moto.python, logFile: join(directory, 'moto.log') });
+  return startMoto({ ...moto, host: '127.0.0.1', port, logFile: join(directory, 'moto.log') });
 }
 
 /** A killed test run must leave nothing behind, whatever started this process in between. */

@@ -3,13 +3,13 @@ import type { ChildProcess } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { get } from 'node:http';
+import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { cacheRoot } from '../bed/paths.ts';
 import { installPython } from '../python.ts';
 import { spawnHere } from './spawn.ts';
-import type { Spawn } from './types.ts';
 
 /** Not `moto[server]`: its other services need packages of three times the size. */
 const requirements: readonly string[] = ['moto[dynamodb,ssm]==5.2.5', 'flask', 'flask-cors'];
@@ -52,7 +52,6 @@ export function prepareMoto(progress: (line: string) => void = () => {}): string
 export interface Moto {
   readonly host: string;
   readonly port: number;
-  readonly pid: number;
   reset(): Promise<void>;
   /** The last line of the newest traceback in its log; it answers 500 without saying why. */
   lastError(): string;
@@ -87,40 +86,62 @@ async function stopChild(child: ChildProcess): Promise<void> {
   await ended;
 }
 
-/** Ready when GET /moto-api/ is 200; rejects after 60 s, or when moto ends before. */
-export async function startMoto(options: {
+export const motoEnvironment = () => ({
+  PATH: process.env['PATH'] ?? '/usr/bin:/bin',
+  MOTO_AMIS_PATH: amisFile,
+  PYTHONUNBUFFERED: '1',
+});
+
+interface MotoOptions {
   readonly host: string;
   readonly port: number;
-  readonly python?: string;
-  readonly logFile?: string;
-  readonly spawn?: Spawn;
-}): Promise<Moto> {
-  const { host, port, python = prepareMoto(), spawn = spawnHere } = options;
-  const env = {
-    PATH: process.env['PATH'] ?? '/usr/bin:/bin',
-    MOTO_AMIS_PATH: amisFile,
-    PYTHONUNBUFFERED: '1',
-  };
-  const argv = [python, '-c', program, '-H', host, '-p', String(port)];
-  const child = spawn(argv, { env, ...(options.logFile && { logFile: options.logFile }) });
+  readonly python: string;
+  readonly logFile: string;
+  /** The socket of a loaded moto that forks (forks.ts). */
+  readonly forks?: string | undefined;
+}
+
+interface Running {
+  hasEnded(): boolean;
+  stop(): Promise<void>;
+}
+
+const started = ({ host, port, python, logFile }: MotoOptions): Running => {
+  const child = spawnHere([python, '-c', program, '-H', host, '-p', String(port)], {
+    env: motoEnvironment(),
+    logFile,
+  });
+  return { hasEnded: () => child.exitCode !== null, stop: () => stopChild(child) };
+};
+
+/** The fork ends when the connection does. */
+const forked = ({ host, port, logFile }: MotoOptions, socket: string): Running => {
+  const connection = connect(socket).on('error', console.error).resume();
+  connection.write(`${JSON.stringify({ pid: process.pid, host, port, logFile })}\n`);
+  return { hasEnded: () => connection.destroyed, stop: async () => void connection.destroy() };
+};
+
+/** Ready when GET /moto-api/ is 200; rejects after 60 s, or when moto ends before. */
+export async function startMoto(options: MotoOptions): Promise<Moto> {
+  const { host, port, logFile, forks } = options;
+  const { hasEnded, stop } = forks === undefined ? started(options) : forked(options, forks);
   const deadline = Date.now() + 60_000;
   while ((await ask(host, port, '/moto-api/')) !== 200) {
-    if (child.exitCode !== null) throw new Error(`moto ended with ${child.exitCode}; see ${options.logFile}`);
+    if (hasEnded()) throw new Error(`moto ended; see ${logFile}`);
     if (Date.now() > deadline) {
-      await stopChild(child);
-      throw new Error(`moto on ${host}:${port} was not ready after 60 s; see ${options.logFile}`);
+      await stop();
+      throw new Error(`moto on ${host}:${port} was not ready after 60 s; see ${logFile}`);
     }
     await sleep(50);
   }
   return {
     host,
     port,
-    pid: child.pid ?? 0,
     reset: async () => {
       const status = await ask(host, port, '/moto-api/reset', 'POST');
       if (status !== 200) throw new Error(`moto's reset answered ${status}`);
     },
-    lastError: () => lastErrorIn(options.logFile),
-    stop: () => stopChild(child),
+    lastError: () => lastErrorIn(logFile),
+    stop,
   };
 }

@@ -8,7 +8,7 @@ export interface Settings {
   readonly port: number;
   readonly metadata: { readonly host: string; readonly port: number };
   readonly metadataOpen: boolean;
-  readonly moto?: { readonly python: string; readonly port: number };
+  readonly moto?: { readonly python: string; readonly port: number; readonly forks?: string | undefined };
   /** Pid of whoever started it, with whom it ends; without one it stays until it is told to stop. */
   readonly parent?: number;
 }

@@ -62,7 +62,14 @@ const journalOf = async (machine: Machine, unit: string | undefined): Promise<st
     ...(unit === undefined ? [] : [`--unit=${unit}`]),
   ];
   if (leaderOf(machine) !== undefined) return runIn(machine, argv);
-  return must(['chroot', machine.root, ...argv, '--directory=/var/log/journal']);
+  return must([
+    'unshare',
+    `--mount-proc=${machine.root}/proc`,
+    'chroot',
+    machine.root,
+    ...argv,
+    '--directory=/var/log/journal',
+  ]);
 };
 
 export const createHost = (machine: Machine): Host => {

@@ -17,9 +17,13 @@ const matches = ['_SYSTEMD_UNIT=hostkeel.service', '+', 'UNIT=hostkeel.service',
 /** From its disk, which answers also while the host is off or frozen. */
 const ofHost = async ({ root }: Host): Promise<readonly string[]> => {
   const options = ['--directory=/var/log/journal', '--quiet', '--no-hostname', `--lines=${most}`];
-  const { stdout, stderr } = await run(['chroot', root, 'journalctl', ...options, ...matches], {
-    timeoutMs: 10_000,
-  });
+  // After a power cut there are several files, which journalctl opens through /proc.
+  const { stdout, stderr } = await run(
+    ['unshare', `--mount-proc=${root}/proc`, 'chroot', root, 'journalctl', ...options, ...matches],
+    {
+      timeoutMs: 10_000,
+    },
+  );
   const lines = (stdout || stderr || 'nothing').trim().split('\n');
   return lines.slice(-most).map((line) => line.replace(/"time":\d+,/, '').slice(0, longest));
 };

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { offerForks } from '../aws/forks.ts';
 import { type Choice, choiceOf, stepsOf } from './choice.ts';
 import { type Count, countReport, type Report, slowestFiles } from './report.ts';
 import { budgetMinutes, type Need, type Suite } from './suites.ts';
@@ -104,6 +105,8 @@ const main = async (choice: Choice): Promise<void> => {
   const started = Date.now();
   process.env['HOSTKEEL_VARIATIONS'] = choice.variations ? '1' : '0';
   const prepared = new Map(needsOf(choice.suites).map((need) => [need, prepare(need)]));
+  const aws = prepared.get('aws');
+  if (aws !== undefined) prepared.set('aws', aws.then(offerForks).catch(console.error));
   if (prepared.size > 0)
     console.log(`set-up, where the cache lacks them: ${[...prepared.keys()].join(', ')}`);
   const results = [];

@@ -30,6 +30,8 @@ const rest = (lost: Host): readonly Host[] => cluster.hosts.filter((h) => h !== 
 const loseWithRows = async (load: Load): Promise<{ readonly lost: Host; readonly since: number }> => {
   const { writer: lost } = load;
   const since = Date.now();
+  // As when it has waited for its replicas in vain.
+  await sql(lost, 'SET GLOBAL rpl_semi_sync_source_timeout = 1');
   await cluster.bed.partition([lost.name], [...rest(lost).map((h) => h.name)]);
   await load.untilAcknowledged(Date.now() + 500, [lost]);
   // Too late for its agent to undo any of it.

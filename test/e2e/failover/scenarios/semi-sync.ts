@@ -8,8 +8,6 @@ import { cluster } from '../../../support/cluster/shared.ts';
 import { writerOf } from '../../../support/cluster/standing.ts';
 import { describeGaps } from '../../../support/watch/watch.ts';
 
-const fragment = 'services: { mysql: { options: { durability: semi-sync } } }\n';
-
 const numberOf = (host: Host, status: string): Promise<string> =>
   sql(
     host,
@@ -41,10 +39,6 @@ const end = async (what: string, load: Load): Promise<Host> => {
  */
 describe('a writer that waits for replicas', () => {
   it('loses no acknowledged row, neither by SIGKILL under load nor cut off from its replicas by the power of its host', async () => {
-    for (const host of cluster.hosts) {
-      await host.writeFile('/etc/hostkeel/conf.d/20-semi-sync.yaml', fragment);
-      await host.run(['systemctl', 'reload', 'hostkeel']);
-    }
     await untilWaits();
     const killed = await startLoad(cluster);
     const { writer: first } = killed;

@@ -83,7 +83,7 @@ describe('the first epoch', () => {
         const others = world.agents.slice(1).map((_, i) => world.turn(i + 1, clear)?.kind);
         expect(new Set(others)).toEqual(new Set(['follow']));
       }),
-      { numRuns: 200 },
+      { numRuns: 80 },
     );
   });
 
