@@ -92,11 +92,13 @@ describe('architecture', () => {
     expect([...show(elsewhere), ...fetching]).toEqual([]);
   });
 
-  it('a TCP service is asked in host/line, so that no question lacks a deadline and a bound; copies have a wire of their own, and Node reads a pipe as a Socket', () => {
+  it('a TCP service is asked in host/line, so that no question lacks a deadline and a bound; copies and systemd have a wire of their own, and Node reads a pipe as a Socket', () => {
     const elsewhere = importsOf(/^node:(net|tls)$/).filter(
       (i) =>
         !i.typeOnly &&
-        !/^src\/(host\/line\/|host\/processes\/outlets\.ts|data\/wire\.ts|copy\.ts)/.test(i.from),
+        !/^src\/(host\/line\/|host\/(processes\/outlets|units\/bus)\.ts|data\/wire\.ts|copy\.ts)/.test(
+          i.from,
+        ),
     );
     expect(show(elsewhere)).toEqual([]);
   });

@@ -9,6 +9,7 @@ import { linuxMachine } from '../host/machine/linux.ts';
 import { systemPackages } from '../host/packages/index.ts';
 import { systemProcesses } from '../host/processes/system.ts';
 import { mysql2Sql } from '../host/sql/mysql2.ts';
+import { systemdBus } from '../host/units/bus.ts';
 import { shareLooks } from '../host/units/looks.ts';
 import { offlineUnits } from '../host/units/offline.ts';
 import { systemdUnits } from '../host/units/systemd.ts';
@@ -21,7 +22,7 @@ export const createAdapters = (paths: Paths, env: { readonly [name: string]: str
   const clock = systemClock();
   const processes = systemProcesses();
   const { units, seen, forget } = shareLooks(
-    paths.root === '/' ? systemdUnits(processes, clock) : offlineUnits(paths.root, processes),
+    paths.root === '/' ? systemdUnits(processes, clock, systemdBus()) : offlineUnits(paths.root, processes),
     clock,
   );
   return {

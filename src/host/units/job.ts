@@ -2,9 +2,10 @@
 import type { CallContext } from '../../model/call.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Clock } from '../clock/port.ts';
+import type { Read } from './bus-show.ts';
 import type { JobResult } from './port.ts';
 import type { Shown } from './show.ts';
-import { type Systemctl, show } from './systemctl.ts';
+import type { Systemctl } from './systemctl.ts';
 
 export type Verb = 'start' | 'stop' | 'restart' | 'reload';
 
@@ -36,12 +37,13 @@ const refinedBy = (result: string, { state }: Shown, journal: readonly string[])
 
 interface Tools {
   readonly systemctl: Systemctl;
+  readonly show: Read<Shown>;
   readonly clock: Clock;
   readonly journal: (unit: string, lines: number, ctx: CallContext) => Promise<readonly string[]>;
 }
 
 const one = async (tools: Tools, unit: string, ctx: CallContext): Promise<Shown> => {
-  const [shown] = await show(tools.systemctl, [unit], ctx);
+  const [shown] = await tools.show([unit], ctx);
   if (shown === undefined) throw new Error(`systemctl showed nothing for ${unit}`);
   return shown;
 };

@@ -66,7 +66,7 @@ const startOf = (block: Block, active: ActiveState): number | undefined =>
     : (parseTimestamp(block.get('ExecMainStartTimestamp') ?? '') ??
       parseTimestamp(block.get('ActiveEnterTimestamp') ?? ''));
 
-const shownOf = (name: string, block: Block): Shown => {
+export const shownOf = (name: string, block: Block): Shown => {
   const value = (key: (typeof properties)[number]): string => block.get(key) ?? '';
   const active = activeStates.find((state) => state === value('ActiveState')) ?? 'activating';
   const startedAt = startOf(block, active);

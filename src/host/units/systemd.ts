@@ -3,6 +3,8 @@ import type { CallContext } from '../../model/call.ts';
 import type { Clock } from '../clock/port.ts';
 import { succeeded } from '../processes/failed.ts';
 import type { Processes } from '../processes/port.ts';
+import type { Bus } from './bus.ts';
+import { commandsByBus, showByBus } from './bus-show.ts';
 import { showCommands } from './commands.ts';
 import { runJob, type Verb } from './job.ts';
 import type { Units } from './port.ts';
@@ -25,14 +27,16 @@ const journalBy =
     return result.stdout.split('\n').filter((line) => line.trim() !== '');
   };
 
-export const systemdUnits = (processes: Processes, clock: Clock): Units => {
+/** `bus`: asked before systemctl, and only to read. */
+export const systemdUnits = (processes: Processes, clock: Clock, bus?: Bus): Units => {
   const systemctl = systemctlBy(processes);
   const journal = journalBy(processes);
+  const shown = showByBus(bus, clock, (names, ctx) => show(systemctl, names, ctx));
   const job = (verb: Verb) => (unit: string, ctx: CallContext) =>
-    runJob({ systemctl, clock, journal }, verb, unit, ctx);
+    runJob({ systemctl, show: shown, clock, journal }, verb, unit, ctx);
   return {
-    states: async (names, ctx) => (await show(systemctl, names, ctx)).map((shown) => shown.state),
-    commands: (names, ctx) => showCommands(systemctl, names, ctx),
+    states: async (names, ctx) => (await shown(names, ctx)).map(({ state }) => state),
+    commands: commandsByBus(bus, clock, (names, ctx) => showCommands(systemctl, names, ctx)),
     start: job('start'),
     stop: job('stop'),
     restart: job('restart'),

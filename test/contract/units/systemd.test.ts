@@ -1,16 +1,19 @@
 /** The real systemd of a host of the bed. */
-import { afterAll } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { reveal } from '../../../src/host/reveal.ts';
+import { systemdBus } from '../../../src/host/units/bus.ts';
+import type { Units } from '../../../src/host/units/port.ts';
 import { systemdUnits } from '../../../src/host/units/systemd.ts';
 import { systemdFiles } from '../../../src/services/common/desired-unit.ts';
 import { type Bed, baseImage, createBed } from '../../support/bed/index.ts';
 import { bedProcesses } from '../../support/engine/bed-processes.ts';
+import { FakeProcesses } from '../../support/fakes/machine.ts';
 import { onlySystemd } from './only-systemd.ts';
 import { programs, runsPrograms } from './programs.ts';
-import { unitNames, unitsContract } from './suite.ts';
+import { ctx, type Part, unitNames, unitsContract } from './suite.ts';
 
-const { well, fails, hangs, dies, masked } = unitNames;
+const { well, fails, hangs, dies, masked, missing } = unitNames;
 
 const unitFile = (service: string): string =>
   `[Service]\n${service}\n[Install]\nWantedBy=multi-user.target\n`;
@@ -25,12 +28,27 @@ const unitFiles: { readonly [name: string]: string } = {
     'ExecStart=/bin/sleep 1000\nExecReload=/bin/kill -HUP $MAINPID\nRestart=always\nRestartSec=100ms',
   ),
   [masked]: unitFile('ExecStart=/bin/true'),
+  // systemd lets only processes of its own host in.
+  'relay.socket': '[Socket]\nListenStream=/run/relay\n',
+  'relay.service': unitFile('ExecStart=/lib/systemd/systemd-socket-proxyd /run/systemd/private'),
 };
 
 let bed: Bed | undefined;
 afterAll(async () => {
   await bed?.down();
 }, 120_000);
+
+let only: { readonly bus: Units; readonly systemctl: Units };
+
+const busAgrees: Part = () => {
+  it('the bus alone tells what systemctl tells, of units that run, failed, wait, are masked or missing', async () => {
+    await only.systemctl.start(fails, ctx);
+    const services = [well, fails, hangs, masked, missing, 'relay.service', 'systemd-journald.service'];
+    const all = [...services, 'systemd-tmpfiles-clean.timer', 'hk-missing.timer'];
+    expect(await only.bus.states(all, ctx)).toEqual(await only.systemctl.states(all, ctx));
+    expect(await only.bus.commands(services, ctx)).toEqual(await only.systemctl.commands(services, ctx));
+  });
+};
 
 unitsContract('systemd on a host', async () => {
   bed = await createBed({ name: 'units-contract', image: await baseImage() });
@@ -48,5 +66,11 @@ unitsContract('systemd on a host', async () => {
   for (const { path, content, mode } of files) await host.writeFile(path, reveal(content), { mode });
   await host.run(['systemctl', 'daemon-reload']);
   await host.run(['systemctl', 'mask', masked]);
-  return systemdUnits(bedProcesses(host), systemClock());
-}, [onlySystemd, runsPrograms]);
+  await host.run(['systemctl', 'start', 'relay.socket']);
+  const [clock, bus] = [systemClock(), systemdBus(`/proc/${host.leaderPid()}/root/run/relay`)];
+  only = {
+    bus: systemdUnits(new FakeProcesses().on('systemctl', { code: 1 }), clock, bus),
+    systemctl: systemdUnits(bedProcesses(host), clock),
+  };
+  return systemdUnits(bedProcesses(host), clock, bus);
+}, [onlySystemd, runsPrograms, busAgrees]);
