@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
 import { reveal } from '../reveal.ts';
 import { dress, type Look, removeIfThere, replaceFile, syncDirectory, temporaryName } from './atomic.ts';
-import { changedAt, isThere, lookAt, readFlags, sha256, textAt, typeOf } from './look.ts';
+import { bytesAt, changedAt, isThere, lookAt, readFlags, sha256, statOf, textAt, typeOf } from './look.ts';
 import { type Owners, ownersOf } from './owners.ts';
 import type { Files } from './port.ts';
 import { previousVersions } from './previous.ts';
@@ -73,17 +73,15 @@ const directoryMaker =
 
 /** Undefined when absent. */
 export const readWhole = async (path: string, real: string): Promise<string | undefined> => {
-  const handle = await open(real, readFlags).catch((error: unknown) => {
+  const size = (await statOf(real))?.size;
+  if (size === undefined) return undefined;
+  if (size > MAX_READ)
+    throw new OperatorError('failed', `${path} has ${size} bytes, more than ${MAX_READ}`, `look at ${path}`);
+  try {
+    return (await bytesAt(real)).toString('utf8');
+  } catch (error) {
     if (codeOf(error) === 'ENOENT' || codeOf(error) === 'ENOTDIR') return undefined;
     throw error;
-  });
-  if (handle === undefined) return undefined;
-  try {
-    const { size } = await handle.stat();
-    if (size <= MAX_READ) return await handle.readFile('utf8');
-    throw new OperatorError('failed', `${path} has ${size} bytes, more than ${MAX_READ}`, `look at ${path}`);
-  } finally {
-    await handle.close();
   }
 };
 

@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { constants, type Dirent, type Stats } from 'node:fs';
-import { type FileHandle, stat as followed, lstat, open } from 'node:fs/promises';
+import { stat as followed, lstat, open, readFile } from 'node:fs/promises';
 import type { FileState } from '../../model/files.ts';
 import type { Owners } from './owners.ts';
 import { codeOf } from './trouble.ts';
@@ -23,9 +23,10 @@ export const typeOf = (stat: Stats | Dirent): Exclude<FileState['type'], 'absent
   return stat.isSymbolicLink() ? 'link' : 'other';
 };
 
-const hashStream = async (handle: FileHandle): Promise<string> => {
+const hashStream = async (real: string): Promise<string> => {
   const hash = createHash('sha256');
-  for await (const chunk of handle.createReadStream({ autoClose: false, start: 0 })) hash.update(chunk);
+  const handle = await open(real, readFlags);
+  for await (const chunk of handle.createReadStream()) hash.update(chunk);
   return hash.digest('hex');
 };
 
@@ -55,20 +56,21 @@ export const textAt = async (real: string): Promise<string | undefined> => {
   }
 };
 
-const contentOf = async (real: string, text: boolean): Promise<{ sha256: string; text?: string }> => {
-  const handle = await open(real, readFlags);
-  try {
-    const { size } = await handle.stat();
-    if (size > MAX_WHOLE) return { sha256: await hashStream(handle) };
-    const whole = await handle.readFile();
-    const words = text ? shown(whole) : undefined;
-    return { sha256: sha256(whole), ...(words === undefined ? {} : { text: words }) };
-  } finally {
-    await handle.close();
-  }
+/** By its path, Node reads a small file in one trip to its threads. Through a handle it takes five. */
+export const bytesAt = (real: string): Promise<Buffer> => readFile(real, { flag: readFlags });
+
+const contentOf = async (
+  real: string,
+  size: number,
+  text: boolean,
+): Promise<{ sha256: string; text?: string }> => {
+  if (size > MAX_WHOLE) return { sha256: await hashStream(real) };
+  const whole = await bytesAt(real);
+  const words = text ? shown(whole) : undefined;
+  return { sha256: sha256(whole), ...(words === undefined ? {} : { text: words }) };
 };
 
-const statOf = async (real: string, follow = false): Promise<Stats | undefined> => {
+export const statOf = async (real: string, follow = false): Promise<Stats | undefined> => {
   try {
     return await (follow ? followed : lstat)(real);
   } catch (error) {
@@ -100,5 +102,5 @@ export const lookAt = async (
     size: stat.size,
     changedAt: stat.mtimeMs,
   };
-  return type === 'file' ? { ...base, ...(await contentOf(real, text)) } : base;
+  return type === 'file' ? { ...base, ...(await contentOf(real, stat.size, text)) } : base;
 };

@@ -59,13 +59,18 @@ export interface Owners {
 export const ownersOf = (root: string): Owners => {
   const users = cached(join(root, 'etc/passwd'));
   const groups = cached(join(root, 'etc/group'));
+  /** A pass looks at many files at once. They share one reading of the tables. */
+  let reading: Promise<readonly [NameTable, NameTable]> | undefined;
   return {
     async ids(owner, group, path) {
       const [user, of] = [await users(), await groups()];
       return { uid: numberOf(user, owner, 'user', path), gid: numberOf(of, group, 'group', path) };
     },
     async names(uid, gid) {
-      const [user, of] = [await users(), await groups()];
+      reading ??= Promise.all([users(), groups()]).finally(() => {
+        reading = undefined;
+      });
+      const [user, of] = await reading;
       return { owner: user.byId.get(uid) ?? String(uid), group: of.byId.get(gid) ?? String(gid) };
     },
   };
