@@ -160,8 +160,6 @@ main() {
   # have Node compile its own modules anew at each start.
   local memory=(--min-semi-space-size=16)
   [[ $1 != @(run|up|backup|restore) ]] || memory=(--max-semi-space-size=1)
-  # agent up mostly waits for its children. Without V8's compilers it needs a fifth less memory, and starts no slower.
-  [[ $1 != up ]] || memory+=(--no-opt --no-maglev --no-sparkplug)
   # The parts of an upload count as growth of its small heap: by V8's own measure each would cost a full collection.
   [[ "$1 $2" != 'backup now' ]] || memory+=(--heap-growing-percent=100)
 

@@ -1,7 +1,7 @@
 /** How the programs are bundled; the build and the test of the bundle's layout share it. */
 import { join } from 'node:path';
 import type { BuildOptions } from 'esbuild';
-import { lazyBuiltins, trim } from './trim.ts';
+import { bareBuiltins, lazyBuiltins, trim } from './trim.ts';
 
 const top = join(import.meta.dirname, '..');
 
@@ -22,15 +22,22 @@ const banner = {
   js: "import { createRequire as hostkeelRequire } from 'node:module'; const require = hostkeelRequire(import.meta.url);",
 };
 
-/** One entry, and a chunk for each `import()`: what a verb does not use is not read. */
+/** One entry, and a chunk for each `import()`: what a verb does not use is not read. `buildAgent` links them. */
 export const agentOptions = (outdir: string): BuildOptions => ({
   ...common,
   entryPoints: { agent: 'src/cli.ts' },
   outdir,
   format: 'esm',
   splitting: true,
-  banner,
-  plugins: [trim, lazyBuiltins],
+  plugins: [trim, bareBuiltins],
+  outExtension: { '.js': '.mjs' },
+});
+
+export const loaderOptions = (outdir: string): BuildOptions => ({
+  ...common,
+  entryPoints: { agent: 'packaging/loader/agent.ts', compile: 'packaging/loader/compile.ts' },
+  outdir,
+  format: 'esm',
   outExtension: { '.js': '.mjs' },
 });
 

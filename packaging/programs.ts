@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type BuildOptions, build, type Metafile } from 'esbuild';
+import { buildAgent } from './link.ts';
 import { agentOptions, closeOptions, copyOptions, hookOptions } from './options.ts';
 import { buildPage } from './page.ts';
 
@@ -47,7 +48,7 @@ export const buildPrograms = async (out: string, faults = false): Promise<readon
   writeFileSync(join(out, 'page.html'), page.html);
   const metafiles = [
     page.metafile,
-    await bundle(agentOptions(out)),
+    await buildAgent(out, { ...agentOptions(out), define }),
     await bundle(hookOptions(out)),
     await bundle(closeOptions(out)),
     await bundle(copyOptions(out)),

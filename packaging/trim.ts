@@ -69,3 +69,13 @@ export const lazyBuiltins: Plugin = {
     );
   },
 };
+
+/** For chunks that packaging/link.ts turns into functions. An import of which nothing is used falls away. */
+export const bareBuiltins: Plugin = {
+  name: 'bare-builtins',
+  setup(build) {
+    build.onResolve({ filter: /^[a-z]+(:|\/|$)/ }, ({ path }) =>
+      isBuiltin(path) ? { path, external: true, sideEffects: false } : undefined,
+    );
+  },
+};

@@ -48,10 +48,13 @@ if [ "$1" = 0 ]; then
     done
   fi
 fi
+@uncompile@
 
 %posttrans
 # Of an upgrade the old files are gone by now.
 @writer@
+
+@compile@
 
 if [ -d /run/systemd/system ]; then
   # Of an older package that was not let in: see %%preun.

@@ -16,7 +16,6 @@ import { tmpfsLease } from '../host/lease/tmpfs.ts';
 import { lockAgent } from '../host/lock/agent.ts';
 import { notifier } from '../host/native/notify.ts';
 import { measure } from '../host/processes/size.ts';
-import { holdProgram } from '../host/program/hold.ts';
 import { createPeers } from '../providers/peers/index.ts';
 import { cycleSentence } from '../report/sentence.ts';
 import { programVersion } from './version.ts';
@@ -99,7 +98,6 @@ export const command: Command = {
     'SIGHUP reads the configuration again; one that is wrong is refused and the old one stays in force.',
   options: [],
   run: async (ctx) => {
-    holdProgram(import.meta.dirname);
     const { default: pino } = await import('pino');
     const log = pino({ level: ctx.logLevel, base: null }, process.stderr);
     try {

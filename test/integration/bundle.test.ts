@@ -144,16 +144,11 @@ describe('a daemon with a list of members and a MySQL server', () => {
   // What is bundled need not be installed with the agent, so all libraries stand here.
   const dependencies: object = JSON.parse(readFileSync('package.json', 'utf8')).devDependencies;
 
-  it('loads what it needs while it idles, and nothing of AWS', async () => {
+  it('loads what it needs while it idles, compiled, and nothing of AWS', async () => {
     const list = agent.write('loaded', '');
     const recording = fileURLToPath(import.meta.resolve('../support/bundle/recording.ts'));
     const { daemon, ended } = await startDaemon({ NODE_OPTIONS: `--import ${recording}`, LOADED: list });
-    const code = (): string =>
-      readFileSync(list, 'utf8')
-        .split('\n')
-        .filter((url) => url.endsWith('.mjs'))
-        .map((url) => readFileSync(fileURLToPath(url), 'utf8'))
-        .join('\n');
+    const code = (): string => readFileSync(list, 'utf8');
     const packages = (): readonly string[] => {
       const all = code();
       return Object.keys(dependencies).filter((name) => all.includes(`\n// node_modules/${name}/`));
@@ -166,5 +161,6 @@ describe('a daemon with a list of members and a MySQL server', () => {
       await ended;
     }
     expect(code().length / 1024).toBeLessThan(2_800);
+    expect(code().includes('// parsed anew')).toBe(false);
   });
 });

@@ -25,14 +25,14 @@ beforeAll(async () => {
 }, 900_000);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** The names of chunks change with each edit, so they are the one last line. The docs have a test of their own. */
+/** The name of the program changes with each edit, and is the last line. The docs have a test of their own. */
 const steady = (lines: readonly string[]): string => {
   const shown = lines
     .filter((line) => !/^d.*\/hostkeel\/docs\/\w/.test(line))
-    .map((line) => line.trimEnd().replace(/[\w-]+-[A-Z0-9]{8}\.mjs$/, '*-*.mjs'))
+    .map((line) => line.trimEnd().replace(/program-\w+\.js$/, 'program-*.js'))
     .map((line) => line.replace(/(?<=\/hostkeel\/docs\/).+$/, '*'));
-  const isChunk = (line: string): number => Number(line.endsWith('*-*.mjs'));
-  return `${[...new Set(shown)].toSorted((a, b) => isChunk(a) - isChunk(b)).join('\n')}\n`;
+  const isProgram = (line: string): number => Number(line.endsWith('program-*.js'));
+  return `${[...new Set(shown)].toSorted((a, b) => isProgram(a) - isProgram(b)).join('\n')}\n`;
 };
 
 /** Mode, owner and path. */

@@ -36,10 +36,11 @@ const installed = async (): Promise<readonly string[]> => [
   await asRpm('--verify', '--nodeps', 'hostkeel'),
 ];
 
-const chunks = async (): Promise<readonly string[]> =>
-  (await inRoot('ls', '/usr/lib/hostkeel'))
-    .split('\n')
-    .filter((name) => /-[A-Z0-9]{8}(-next)?\.mjs$/.test(name));
+/** The program, and its compiled form. */
+const programs = async (): Promise<readonly string[]> =>
+  (await inRoot('ls', '/usr/lib/hostkeel')).split('\n').filter((name) => name.startsWith('program-'));
+
+const oneProgram = [expect.stringMatching(/\.cache$/), expect.stringMatching(/\.js$/)];
 
 /** 150 MB are unpacked, compared or packed in each of them. */
 const slow = { timeout: 900_000 };
@@ -71,9 +72,8 @@ describe('the package for Amazon Linux', slow, () => {
     await inRoot('systemctl', 'disable', 'hostkeel.service');
     await asRpm('--upgrade', next);
     expect(await installed()).toEqual([`${version}+next`, 'disabled', '']);
-    const found = await chunks();
-    expect(found.length).toBeGreaterThan(1);
-    expect(found.filter((name) => !name.includes('-next'))).toEqual([]);
+    expect(await programs()).toEqual(oneProgram);
+    expect(await inRoot('agent', 'version')).toContain(`${version}+next`);
   });
 
   it('does not go back while the server takes the writes and may have a successor', async () => {
@@ -92,7 +92,7 @@ describe('the package for Amazon Linux', slow, () => {
   it('goes back to the version before in one step', async () => {
     await asRpm('--upgrade', '--oldpackage', rpm);
     expect(await installed()).toEqual([version, 'disabled', '']);
-    expect((await chunks()).filter((name) => name.includes('-next'))).toEqual([]);
+    expect(await programs()).toEqual(oneProgram);
   });
 
   it('is repaired by installing it over itself', async () => {

@@ -1,12 +1,13 @@
-/** Preloaded into the built program: writes down each of its files that is loaded. */
+/** Preloaded into the built program: writes down the code of each chunk that is loaded. */
 import { appendFileSync } from 'node:fs';
-import { registerHooks } from 'node:module';
+import vm from 'node:vm';
 
 const list = process.env['LOADED'];
 if (list === undefined) throw new Error('LOADED names no file');
-registerHooks({
-  load: (url, context, next) => {
-    if (url.startsWith('file:')) appendFileSync(list, `${url}\n`);
-    return next(url, context);
+vm.Script = new Proxy(vm.Script, {
+  construct: (Script, [code, options]: [string, vm.ScriptOptions]) => {
+    const script = new Script(code, options);
+    appendFileSync(list, script.cachedDataRejected === false ? code : `${code}// parsed anew\n`);
+    return script;
   },
 });

@@ -4,7 +4,8 @@
  */
 import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build, type Plugin } from 'esbuild';
+import type { Plugin } from 'esbuild';
+import { buildAgent } from '../../../packaging/link.ts';
 import { agentOptions } from '../../../packaging/options.ts';
 import { cached } from '../bed/cache.ts';
 import type { Host } from '../bed/index.ts';
@@ -71,7 +72,11 @@ export const nextBuild = async (version: NextVersion): Promise<string> => {
         HOSTKEEL_COMMIT: '"next"',
         HOSTKEEL_FAULTS: 'false',
       };
-      await build({ ...options, define, plugins: [editing(all), ...(options.plugins ?? [])] });
+      await buildAgent(directory, {
+        ...options,
+        define,
+        plugins: [editing(all), ...(options.plugins ?? [])],
+      });
     },
   });
 };

@@ -69,7 +69,7 @@ export const installedHook = async (): Promise<Hook> => {
   const directory = mkdtempSync(join(tmpdir(), 'hostkeel-hook-'));
   const inbox = join(directory, 'inbox');
   for (const name of ['agent', 'hook.cjs']) copyFileSync(join(dist, name), join(directory, name));
-  for (const name of readdirSync(dist).filter((n) => n.endsWith('.mjs')))
+  for (const name of readdirSync(dist).filter((n) => /\.m?js$/.test(n)))
     symlinkSync(join(dist, name), join(directory, name));
   symlinkSync(process.execPath, join(directory, 'node'));
   const launcher = join(directory, 'agent');

@@ -1,13 +1,15 @@
 /** The packages of the sources as they are now, built once for each state of them. */
 
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeProgram } from '../../../packaging/link.ts';
 import { commit, version } from '../../../packaging/programs.ts';
 import { ensurePackages } from '../apt.ts';
 import { cached } from '../bed/cache.ts';
 import { cacheRoot, top } from '../bed/paths.ts';
 import { must } from '../bed/run.ts';
 import { digestOf, ofSteadySources, packageDigest } from '../build.ts';
+import { chunksOf, programIn } from '../bundle/program.ts';
 import { withVariations } from '../runner/suites.ts';
 
 export interface Wanted {
@@ -66,16 +68,14 @@ export const packageOf = async (wanted: Wanted): Promise<string> => {
 /** 150 MB are packed and unpacked. */
 const slow = { timeoutMs: 600_000 } as const;
 
-/** The program tells its version, and as with every change of the sources its chunks have names of their own. */
-const renewPrograms = (programs: string): void => {
-  const names = readdirSync(programs).filter((name) => /-[A-Z0-9]{8}\.mjs$/.test(name));
-  for (const name of readdirSync(programs).filter((file) => file.endsWith('.mjs'))) {
-    const text = readFileSync(join(programs, name), 'utf8');
-    const next = text.replaceAll(`"${version}"`, `"${version}+next"`);
-    writeFileSync(join(programs, name), next.replaceAll(/(?<=-[A-Z0-9]{8})(?=\.mjs")/g, '-next'));
-  }
-  for (const name of names)
-    renameSync(join(programs, name), join(programs, name.replace('.mjs', '-next.mjs')));
+/** The program tells its version, and as with every change of the sources it has a name of its own. */
+const renewPrograms = async (programs: string): Promise<void> => {
+  const path = programIn(programs);
+  const renewed = [...chunksOf(path)].map(
+    ([name, text]) => [name, text.replaceAll(`"${version}"`, `"${version}+next"`)] as const,
+  );
+  rmSync(path);
+  await writeProgram(programs, new Map(renewed));
 };
 
 /** A version that follows. */
@@ -84,7 +84,7 @@ export const nextDeb = async (deb: string, folder: string): Promise<string> => {
   await must(['dpkg-deb', '--raw-extract', deb, tree], slow);
   const control = join(tree, 'DEBIAN/control');
   writeFileSync(control, readFileSync(control, 'utf8').replace(/^Version: .*$/m, '$&+next'));
-  renewPrograms(join(tree, 'usr/lib/hostkeel'));
+  await renewPrograms(join(tree, 'usr/lib/hostkeel'));
   const next = join(folder, 'hostkeel-next.deb');
   await must(['dpkg-deb', '--root-owner-group', '-Znone', '--build', tree, next], slow);
   return next;
@@ -117,7 +117,7 @@ export const nextRpm = async (root: string, folder: string): Promise<string> => 
   const paths = await must(['rpm', '--root', root, '--query', '--list', 'hostkeel']);
   const copy = 'tar -C "$0" --no-recursion -cf - -T - | tar -C "$1" -xf -';
   await must(['sh', '-c', copy, root, tree], { ...slow, input: paths.replaceAll(/^\//gm, '') });
-  renewPrograms(join(tree, 'usr/lib/hostkeel'));
+  await renewPrograms(join(tree, 'usr/lib/hostkeel'));
   // With it comes every command: only here.
   const { packRpm } = await import('../../../packaging/rpm.ts');
   return packRpm(tree, 'x64', { version: `${version}+next`, licences: ['none'], epoch: 0 }, folder);

@@ -1,0 +1,67 @@
+/**
+ * Loads the chunks of the agent from its one file, each at its first use. Where V8's compiled form lies beside it, they are not
+ * parsed. Node's own loader of modules takes longer than most commands do.
+ */
+import type { Script } from 'node:vm';
+import { openShelf, type Shelf } from './shelf.ts';
+
+const vm = process.getBuiltinModule('node:vm');
+
+/** What a chunk is called with. It returns its exports. */
+interface Linker {
+  readonly dirname: string;
+  chunk(name: string): unknown;
+  later(name: string): Promise<unknown>;
+  require(name: string): unknown;
+}
+
+/** The chunk that runs a command. */
+export const mainChunk = 'agent';
+
+/** The program's name depends on its content. V8 itself compares only the length of a source. */
+export const compiledPath = (program: string): string => program.replace(/\.js$/, '.cache');
+
+export const compiledFor = `${process.version} ${process.arch}`;
+
+export const scriptOf = (path: string, sources: Shelf, name: string, cachedData?: Buffer): Script =>
+  new vm.Script(sources.read(name).toString(), {
+    filename: path,
+    lineOffset: sources.places[name]?.[2] ?? 0,
+    ...(cachedData && { cachedData }),
+  });
+
+/** All works without the compiled form, so no trouble with it is an error. */
+const perhaps = <T>(read: () => T): T | undefined => {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+};
+
+const builtin = (name: string): unknown => {
+  const found = process.getBuiltinModule(name);
+  if (found !== undefined) return found;
+  throw Object.assign(new Error(`Cannot find module '${name}'`), { code: 'MODULE_NOT_FOUND' });
+};
+
+export const openProgram = (dirname: string, file: string): Linker => {
+  const path = `${dirname}/${file}`;
+  const sources = openShelf(path);
+  const found = perhaps(() => openShelf(compiledPath(path)));
+  const compiled = found?.label === compiledFor ? found : undefined;
+  const loaded = new Map<string, unknown>();
+  const linker: Linker = {
+    dirname,
+    chunk(name) {
+      if (loaded.has(name)) return loaded.get(name);
+      const cachedData = perhaps(() => compiled?.read(name));
+      const run = scriptOf(path, sources, name, cachedData).runInThisContext() as (by: Linker) => unknown;
+      loaded.set(name, run(linker));
+      return loaded.get(name);
+    },
+    later: (name) => Promise.resolve(name).then(linker.chunk),
+    require: builtin,
+  };
+  return linker;
+};

@@ -1,0 +1,1 @@
+rm -f /usr/lib/hostkeel/*.cache /usr/lib/hostkeel/*.cache.new
