@@ -1,6 +1,6 @@
 /** Opens the agent: the starting point of every command that reads or changes the host. */
 import { loadConfig } from '../config/load.ts';
-import { Agent } from '../daemon/agent.ts';
+import { Agent, type AgentDeps } from '../daemon/agent.ts';
 import type { Engine } from '../daemon/cycle.ts';
 import type { PeerKey } from '../daemon/http/view-port.ts';
 import type { OwnBoard } from '../daemon/run.ts';
@@ -23,15 +23,17 @@ import {
 } from '../providers/peers/sign.ts';
 import { profiles } from '../services/index.ts';
 import { type Adapters, createAdapters } from './adapters.ts';
-import { type Assembly, assemble } from './assembly.ts';
+import { type AssembleOptions, type Assembly, assemble } from './assembly.ts';
 import { createEngine, type EngineOptions } from './engine.ts';
 import { objectionTo } from './objection.ts';
 import { needsNoCluster, ownerFrom, ownerObjection } from './owner.ts';
 
+type Loaded = Awaited<ReturnType<typeof loadConfig>>;
+
 export interface Opened {
   readonly adapters: Adapters;
   readonly state: StateHolder;
-  readonly agent: Agent<Awaited<ReturnType<typeof loadConfig>>, Assembly>;
+  readonly agent: Agent<Loaded, Assembly>;
   readonly journal: () => ReturnType<typeof takeEvents>;
   readonly own: OwnBoard;
   readonly proofs: ProofsGiven;
@@ -56,69 +58,47 @@ const owned = (engine: Engine, state: StateHolder, owner: OwnerRecord): Engine =
   },
 });
 
+/** Returns what builds the cycle of a configuration, at the start and at each reload. */
+const assembler = (
+  { paths, env, onBug, isDaemon }: OpenOptions,
+  { adapters, state, own, proofs }: Omit<Opened, 'agent' | 'journal'>,
+): AgentDeps<Loaded, Assembly>['assemble'] => {
+  const watchedSince = isDaemon === true ? adapters.clock.now().mono : undefined;
+  const online = paths.root === '/';
+  const common = { adapters, state, env, onBug, online, watchedSince, isLimited: needsNoCluster };
+  const recordCopy = { path: `${paths.state}/record.json`, writes: isDaemon === true };
+  return (loaded, see, signal, before) => {
+    const engine: AssembleOptions['engine'] = (ports, config) =>
+      owned(createEngine({ ...common, ports, config }), state, ownerFrom(paths.config, loaded.config));
+    const facts = () => own.facts?.() ?? {};
+    return assemble({ adapters, loaded, state, recordCopy, see, before, own: facts, proofs, engine }, signal);
+  };
+};
+
 /** Reads the configuration and the state. Contacts nothing else yet. */
-export const openAgent = async ({
-  paths,
-  env,
-  onBug,
-  isDaemon,
-  acts = isDaemon,
-}: OpenOptions): Promise<Opened> => {
+export const openAgent = async (options: OpenOptions): Promise<Opened> => {
+  const { paths, env, isDaemon, acts = isDaemon } = options;
   const load = () => loadConfig(paths.config, profiles);
   const loaded = await load();
   const adapters = createAdapters(paths, env);
   const store = fileStateStore(`${paths.state}/state.json`);
   const state = stateHolder(store, await store.load());
-  const admitted = (next: typeof loaded): typeof loaded => {
+  const admitted = (next: Loaded): Loaded => {
     const objection = acts && ownerObjection(state.now().owner, ownerFrom(paths.config, next.config));
     if (objection !== undefined) throw objection;
     return next;
   };
-  const own: OwnBoard = {};
-  const { mono } = adapters.clock.now();
-  const proofs = new ProofsGiven(mono);
-  const watchedSince = isDaemon === true ? mono : undefined;
-  const online = paths.root === '/';
-  const agent = new Agent<typeof loaded, Assembly>(
+  const parts = { adapters, state, own: {}, proofs: new ProofsGiven(adapters.clock.now().mono) };
+  const agent = new Agent<Loaded, Assembly>(
     {
       load: async () => admitted(await load()),
       saved: state.saved,
       objection: objectionTo,
-      assemble: (now, see, signal, before) =>
-        assemble(
-          {
-            adapters,
-            loaded: now,
-            state,
-            recordCopy: { path: `${paths.state}/record.json`, writes: isDaemon === true },
-            see,
-            before,
-            own: () => own.facts?.() ?? {},
-            proofs,
-            engine: (ports, config) =>
-              owned(
-                createEngine({
-                  adapters,
-                  state,
-                  ports,
-                  config,
-                  env,
-                  onBug,
-                  online,
-                  watchedSince,
-                  isLimited: needsNoCluster,
-                }),
-                state,
-                ownerFrom(paths.config, now.config),
-              ),
-          },
-          signal,
-        ),
+      assemble: assembler(options, parts),
     },
     admitted(loaded),
   );
-  const journal = () => takeEvents(paths, adapters.clock.now().wall);
-  return { adapters, state, agent, own, proofs, journal };
+  return { ...parts, agent, journal: () => takeEvents(paths, adapters.clock.now().wall) };
 };
 
 /** The key with which this agent and its peers authenticate each other; undefined if the secret has none. */

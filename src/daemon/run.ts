@@ -23,11 +23,12 @@ import { drillOf } from './drill.ts';
 import type { Guard, GuardDeps } from './guard.ts';
 import type { Control } from './http/routes.ts';
 import { InboxWatch } from './inbox.ts';
+import { keepGuarding, keepTicking } from './keeping.ts';
 import { Launched, launchedFile } from './launched.ts';
 import { openListeners } from './listeners.ts';
 import { lookAtFence, lookingOf, takingNames } from './looking.ts';
 import { type Log, Loop, type LoopDeps } from './loop.ts';
-import type { OnlookerDeps } from './onlooker.ts';
+import type { Onlooker, OnlookerDeps } from './onlooker.ts';
 import { Parting } from './parting.ts';
 import { Promotion } from './promotion.ts';
 import { Rebuild, type RebuildDeps } from './rebuild.ts';
@@ -72,33 +73,6 @@ export interface DaemonDeps {
   /** Registers a SIGHUP handler. Returns the function that removes it. */
   readonly onHangup: (reload: () => void) => () => void;
 }
-
-/** A loop that takes longer than this for one turn is hung. A cycle may include installing a package. */
-const longestTurnMs = 15 * 60_000;
-
-/** Starts the ticks for systemd. Returns the function that stops them. */
-const keepTicking = (supervision: Supervision): (() => void) => {
-  const tick = (): NodeJS.Timeout => {
-    supervision.tick(longestTurnMs);
-    return setTimeout(() => {
-      timer = tick();
-    }, supervision.tickMs);
-  };
-  let timer = tick();
-  return () => clearTimeout(timer);
-};
-
-/**
- * Runs the guard, also while the last cycle ends. Returns the function that stops it. A guard that fails ends the daemon.
- */
-const keepGuarding = (guard: Guard): (() => Promise<void>) => {
-  const stop = new AbortController();
-  const running = guard.run(stop.signal);
-  return () => {
-    stop.abort();
-    return running;
-  };
-};
 
 const reload = async (
   deps: DaemonDeps,
@@ -174,6 +148,29 @@ const controlsOf = (
   return { ...control, switchover, promotion, rebuild, cluster, drill: drillOf({ agent, service, cycle }) };
 };
 
+/** What the loop says and does around each cycle. */
+const turnsOf = (
+  { clock, log, agent, journal, sentence, missingCloser, ended }: DaemonDeps,
+  board: Board,
+  { launched, onlooker, parting }: { launched: Launched; onlooker: Onlooker; parting: Parting },
+): Omit<LoopDeps, 'wakeups' | 'supervision' | 'inbox'> => ({
+  clock,
+  log,
+  board,
+  journal,
+  random: Math.random,
+  sentence: (outcome) => withNames(besideHealth(sentence(outcome), onlooker.recall()), onlooker.names()),
+  ended: (snapshot) => {
+    launched.tell();
+    onlooker.remember(snapshot.facts.peers);
+    void onlooker.units.read();
+    lookAtFence({ board, agent }, missingCloser).catch(() => undefined);
+    parting.look(snapshot.facts);
+    return ended(snapshot);
+  },
+  present: () => ({ config: agent.config, cycle: agent }),
+});
+
 /** Runs until the signal aborts. The caller holds the lock. Rejects only if the daemon could not start. */
 export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<void> => {
   const { clock, log, agent, paths } = deps;
@@ -209,25 +206,10 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   void watchDeparture({ clock, agent, wakeups, departs: deps.departs }, signal);
   try {
     const loop = new Loop({
-      clock,
-      log,
-      board,
+      ...turnsOf(deps, board, { launched, onlooker, parting }),
       wakeups,
       supervision,
       inbox,
-      random: Math.random,
-      sentence: (outcome) =>
-        withNames(besideHealth(deps.sentence(outcome), onlooker.recall()), onlooker.names()),
-      journal: deps.journal,
-      ended: (snapshot) => {
-        launched.tell();
-        onlooker.remember(snapshot.facts.peers);
-        void onlooker.units.read();
-        lookAtFence({ board, agent }, deps.missingCloser).catch(() => undefined);
-        parting.look(snapshot.facts);
-        return deps.ended(snapshot);
-      },
-      present: () => ({ config: agent.config, cycle: agent }),
     });
     await loop.run(signal);
   } finally {
