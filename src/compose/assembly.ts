@@ -129,7 +129,7 @@ export const assemble = async (options: AssembleOptions, signal: AbortSignal): P
     engine,
     governor,
     awaited: (facts) => awaitedStages(config, services, facts, governor.status),
-    check: (base, ctx) => runChecks(services, base, ports.service, ctx),
+    check: (base, ctx, seen) => runChecks(services, base, ports.service, ctx, seen),
     see: (facts) => options.see(facts, assembly),
     own: options.own,
     anew: adapters.forgetUnits,

@@ -59,7 +59,12 @@ export interface CycleDeps {
   readonly governor: Governor;
   /** Stages that answer the cloud while it waits for this host. */
   readonly awaited?: (facts: Facts) => readonly DesiredStage[];
-  readonly check: (base: BaseFacts, ctx: CallContext) => Promise<readonly Verdict[]>;
+  /** `seen`: what the last pass observed, if it still holds. */
+  readonly check: (
+    base: BaseFacts,
+    ctx: CallContext,
+    seen?: Facts['observed'],
+  ) => Promise<readonly Verdict[]>;
   /** Called after each reading, so that peers see changes before the cycle ends. Returns whether the status changed. */
   readonly see: (facts: Facts) => boolean;
   readonly own?: () => OwnFacts;
@@ -176,7 +181,7 @@ export class Cycle {
         // `#tell` comes first so that it always runs: the peers must see the state that this pass ended with.
         this.#wakePeers = this.#tell(facts) || this.#wakePeers;
         await this.#tellPeers(facts, signal);
-        const verdicts = await this.#check(facts, signal);
+        const verdicts = await this.#check(facts, plan, signal);
         const durationMs = clock.now().mono - started.mono;
         return {
           at: started,
@@ -226,10 +231,11 @@ export class Cycle {
     return isNews(before, this.#urgency);
   }
 
-  /** The last phase of a cycle: what a client of the services would see now. */
-  #check(facts: Facts, signal: AbortSignal): Promise<readonly Verdict[]> {
-    const { observed: _, ...base } = facts;
-    return this.#deps.check(base, { signal, deadlineMs: checkDeadlineMs });
+  /** The last phase of a cycle: what a client of the services would see now. Only steps call for a second reading. */
+  #check(facts: Facts, plan: Plan, signal: AbortSignal): Promise<readonly Verdict[]> {
+    const { observed, ...base } = facts;
+    const isIdle = plan.stages.every(({ steps }) => steps.length === 0);
+    return this.#deps.check(base, { signal, deadlineMs: checkDeadlineMs }, isIdle ? observed : undefined);
   }
 
   /** Wakes the peers if the cycle ends with a change, so that they need not wait for their own next cycle. */

@@ -1,6 +1,7 @@
 /** Runs the health checks of all services in parallel. A check that throws counts as unknown, never as failed. */
 import { messageOf } from '../lib/message.ts';
 import type { CallContext } from '../model/call.ts';
+import type { Facts } from '../model/facts.ts';
 import type { AgentState } from '../model/state.ts';
 import type { Verdict } from '../model/verdict.ts';
 import type { BoundService } from '../services/bind.ts';
@@ -43,10 +44,11 @@ export const runChecks = async (
   base: BaseFacts,
   ports: ServicePorts,
   ctx: CallContext,
+  seen?: Facts['observed'],
 ): Promise<readonly Verdict[]> => {
   const asked = services.map(async (service) => {
     try {
-      return await service.check(base, ports, ctx);
+      return await service.check(base, ports, ctx, seen?.[service.name]);
     } catch (error) {
       ctx.signal.throwIfAborted();
       return [couldNotLook(service.name, error)];

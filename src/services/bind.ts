@@ -19,7 +19,8 @@ import type { RebuildView } from '../model/rebuild.ts';
 import type { Repository } from '../model/repository.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../model/switchover.ts';
 import type { Serving, Verdict } from '../model/verdict.ts';
-import type { DesiredStage, PackageWant, WaitWant } from '../model/want.ts';
+import type { DesiredStage, PackageWant } from '../model/want.ts';
+import { heldStage, onlyOnHost } from './bind-stages.ts';
 import type { BaseFacts, Offer, Profile, ServicePorts, Settled } from './profile.ts';
 
 export interface BoundService {
@@ -28,7 +29,8 @@ export interface BoundService {
   observe(base: BaseFacts, ports: ServicePorts, ctx: CallContext): Promise<unknown>;
   desired(facts: Facts): readonly DesiredStage[];
   publish(facts: Facts): JsonObject;
-  check(base: BaseFacts, ports: ServicePorts, ctx: CallContext): Promise<readonly Verdict[]>;
+  /** `seen`: what `observe` has just returned, if it still holds. */
+  check(base: BaseFacts, ports: ServicePorts, ctx: CallContext, seen?: unknown): Promise<readonly Verdict[]>;
   /** Cluster-wide checks; empty when the service has none. */
   cluster(base: BaseFacts, ports: ServicePorts, ctx: CallContext): Promise<readonly Verdict[]>;
   /** Undefined when the service elects no leader. */
@@ -95,25 +97,80 @@ export interface AnyProfile extends ProfileSchema {
 /** The options in effect for each observation. After a reload, the last observation is still judged by its own options. */
 const settledBy = new WeakMap<object, Settled<unknown>>();
 
-/** A stage of its own for options that must wait, so that the wait blocks none of the service's stages. */
-const heldStage = (service: string, wait: WaitWant): DesiredStage => ({
-  name: `${service}/place`,
-  service,
-  dependsOn: [],
-  required: false,
-  timeoutMs: 300_000,
-  shouldRun: { run: true, because: 'the configuration has it' },
-  prerequisites: [],
-  wants: [wait],
-});
+/** What a profile's optional groups say about the facts of a pass. `at` and `own` find its input and its observation there. */
+const answersOf = <Options, Observed>(
+  profile: Profile<Options, Observed>,
+  at: (facts: Facts) => Settled<Options>['input'],
+  own: (facts: Facts) => Observed,
+) =>
+  ({
+    coordination: (facts) => profile.leader?.coordination(at(facts), facts, own(facts)),
+    arbiter: (facts) => profile.arbiter?.view(at(facts), facts, own(facts)),
+    drained: (facts) => profile.data?.drained?.(at(facts), facts, own(facts)) ?? true,
+    recovers: (facts) => profile.data?.recovers?.(at(facts), facts, own(facts)),
+    takeover: (facts, plan, ports, ctx) => profile.arbiter?.takeover(at(facts), facts, plan, ports, ctx),
+    promotion: (facts, wish) => profile.writer?.promotion(at(facts), facts, own(facts), wish),
+    rebuild: (facts) => profile.writer?.rebuild(at(facts), facts, own(facts)),
+    copies: (facts) => profile.data?.copies?.(at(facts), facts, own(facts)),
+    errant: (facts) => profile.writer?.errant(at(facts), facts, own(facts)),
+    guarded: (facts, opened) => profile.writer?.guarded.view(at(facts), facts, own(facts), opened),
+    drill: (facts) => ({
+      ...profile.writer?.drill(at(facts), facts, own(facts)),
+      ...profile.arbiter?.drill(at(facts), facts, own(facts)),
+    }),
+  }) satisfies Partial<BoundService>;
 
-/** The commands of a service without a cluster, such as tasks and initdb, would not stay below `--root`. */
-const onlyOnHost = (stage: DesiredStage): DesiredStage => ({
-  ...stage,
-  wants: stage.wants.map((want) =>
-    want.kind === 'do' && want.step.kind !== 'state.note' ? { ...want, onHost: true } : want,
-  ),
-});
+const bound = <Options, Observed>(
+  profile: Profile<Options, Observed>,
+  whole: Settled<Options>,
+): BoundService => {
+  const { service } = whole.input;
+  let latest: Settled<Options> | undefined;
+  const settle = async (base: BaseFacts, ports: ServicePorts, ctx: CallContext) => {
+    const now = await profile.writer?.guarded.settle(whole.input, base, ports, ctx).catch(() => latest);
+    latest = now ?? whole;
+    return latest.input;
+  };
+  const settled = async (base: BaseFacts, ports: ServicePorts, ctx: CallContext) =>
+    latest?.input ?? settle(base, ports, ctx);
+  // Only this profile wrote this value, under this very name.
+  const own = (facts: Facts): Observed => facts.observed[service] as Observed;
+  const by = (facts: Facts): Settled<Options> =>
+    (settledBy.get(facts.observed[service] as object) as Settled<Options> | undefined) ?? whole;
+  const at = (facts: Facts) => by(facts).input;
+  return {
+    name: service,
+    profile: profile.name,
+    secretKeys: profile.needs?.secretKeys?.(whole.input) ?? [],
+    tags: profile.needs?.tags?.(whole.input) ?? [],
+    package: profile.needs?.package?.(whole.input),
+    footprint: profile.leaves?.(whole.input),
+    backup: profile.data?.backup?.(whole.input),
+    repository: profile.data?.repository?.(whole.input),
+    drains: profile.data?.drained !== undefined,
+    observe: async (base, ports, ctx) => {
+      const seen = await profile.observe(await settle(base, ports, ctx), base, ports, ctx);
+      if (profile.writer !== undefined) settledBy.set(seen as object, latest ?? whole);
+      return seen;
+    },
+    desired: (facts) => {
+      const { input, held } = by(facts);
+      const wanted = profile.desired(input, facts, own(facts));
+      const stages = profile.alone === true ? wanted.map(onlyOnHost) : wanted;
+      return held === undefined ? stages : [...stages, heldStage(service, held)];
+    },
+    publish: (facts) => profile.publish(at(facts), own(facts), facts),
+    check: async (base, ports, ctx, seen) =>
+      profile.check(await settled(base, ports, ctx), base, ports, ctx, seen as Observed | undefined),
+    cluster: async (base, ports, ctx) => profile.cluster?.(whole.input, base, ports, ctx) ?? [],
+    ...answersOf(profile, at, own),
+    ...(profile.writer === undefined ? {} : { guards: true as const }),
+    isOpen: async (ports, ctx) => profile.writer?.isOpen((latest ?? whole).input, ports, ctx),
+    isDown: (ports, ctx) => profile.arbiter?.isDown?.(whole.input, ports, ctx),
+    serving: async (base, ports, ctx) =>
+      profile.writer?.serving(await settled(base, ports, ctx), base, ports, ctx),
+  };
+};
 
 /** Closes over a profile's own types, so that the registry needs no `any`. */
 export const binder = <Options, Observed>(profile: Profile<Options, Observed>): AnyProfile => ({
@@ -143,64 +200,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
   },
   bind(service, config, offers = []) {
     const options = profile.options.parse(config.services[service]?.options ?? {});
-    const whole: Settled<Options> = { input: { service, options, config, offers } };
-    let latest: Settled<Options> | undefined;
-    const settle = async (base: BaseFacts, ports: ServicePorts, ctx: CallContext) => {
-      const now = await profile.writer?.guarded.settle(whole.input, base, ports, ctx).catch(() => latest);
-      latest = now ?? whole;
-      return latest.input;
-    };
-    const settled = async (base: BaseFacts, ports: ServicePorts, ctx: CallContext) =>
-      latest?.input ?? settle(base, ports, ctx);
-    // Only this profile wrote this value, under this very name.
-    const own = (facts: Facts): Observed => facts.observed[service] as Observed;
-    const by = (facts: Facts): Settled<Options> =>
-      (settledBy.get(facts.observed[service] as object) as Settled<Options> | undefined) ?? whole;
-    const at = (facts: Facts) => by(facts).input;
-    return {
-      name: service,
-      profile: profile.name,
-      secretKeys: profile.needs?.secretKeys?.(whole.input) ?? [],
-      tags: profile.needs?.tags?.(whole.input) ?? [],
-      package: profile.needs?.package?.(whole.input),
-      footprint: profile.leaves?.(whole.input),
-      backup: profile.data?.backup?.(whole.input),
-      repository: profile.data?.repository?.(whole.input),
-      observe: async (base, ports, ctx) => {
-        const seen = await profile.observe(await settle(base, ports, ctx), base, ports, ctx);
-        if (profile.writer !== undefined) settledBy.set(seen as object, latest ?? whole);
-        return seen;
-      },
-      desired: (facts) => {
-        const { input, held } = by(facts);
-        const wanted = profile.desired(input, facts, own(facts));
-        const stages = profile.alone === true ? wanted.map(onlyOnHost) : wanted;
-        return held === undefined ? stages : [...stages, heldStage(service, held)];
-      },
-      publish: (facts) => profile.publish(at(facts), own(facts), facts),
-      check: async (base, ports, ctx) => profile.check(await settled(base, ports, ctx), base, ports, ctx),
-      cluster: async (base, ports, ctx) => profile.cluster?.(whole.input, base, ports, ctx) ?? [],
-      coordination: (facts) => profile.leader?.coordination(at(facts), facts, own(facts)),
-      arbiter: (facts) => profile.arbiter?.view(at(facts), facts, own(facts)),
-      drains: profile.data?.drained !== undefined,
-      drained: (facts) => profile.data?.drained?.(at(facts), facts, own(facts)) ?? true,
-      recovers: (facts) => profile.data?.recovers?.(at(facts), facts, own(facts)),
-      takeover: (facts, plan, ports, ctx) => profile.arbiter?.takeover(at(facts), facts, plan, ports, ctx),
-      promotion: (facts, wish) => profile.writer?.promotion(at(facts), facts, own(facts), wish),
-      rebuild: (facts) => profile.writer?.rebuild(at(facts), facts, own(facts)),
-      copies: (facts) => profile.data?.copies?.(at(facts), facts, own(facts)),
-      errant: (facts) => profile.writer?.errant(at(facts), facts, own(facts)),
-      ...(profile.writer === undefined ? {} : { guards: true as const }),
-      guarded: (facts, opened) => profile.writer?.guarded.view(at(facts), facts, own(facts), opened),
-      isOpen: async (ports, ctx) => profile.writer?.isOpen((latest ?? whole).input, ports, ctx),
-      isDown: (ports, ctx) => profile.arbiter?.isDown?.(whole.input, ports, ctx),
-      drill: (facts) => ({
-        ...profile.writer?.drill(at(facts), facts, own(facts)),
-        ...profile.arbiter?.drill(at(facts), facts, own(facts)),
-      }),
-      serving: async (base, ports, ctx) =>
-        profile.writer?.serving(await settled(base, ports, ctx), base, ports, ctx),
-    };
+    return bound(profile, { input: { service, options, config, offers } });
   },
 });
 

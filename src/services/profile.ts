@@ -216,8 +216,11 @@ export interface Profile<Options, Observed> {
   ) => readonly DesiredStage[];
   /** What peers may learn, without secrets. Pure. */
   readonly publish: (input: ProfileInput<Options>, observed: Observed, facts: Facts) => JsonObject;
-  /** Checks the service on this host. Also runs at the end of each cycle. */
-  readonly check: Check<Options>;
+  /**
+   * Checks the service on this host. Also runs at the end of each cycle. `seen`: what the cycle's last pass has just observed,
+   * if it did nothing. A check may judge that instead of reading it again.
+   */
+  readonly check: (...given: [...Parameters<Check<Options>>, seen?: Observed]) => Promise<readonly Verdict[]>;
   /**
    * Checks that the whole cluster serves its clients. Operators run it on any host of the configuration, also on one without
    * this service. A host that could not be asked counts as unknown, never as down.

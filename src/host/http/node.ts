@@ -45,16 +45,21 @@ const headersOf = (request: HttpRequest): Record<string, string> => {
 const flatten = (answer: IncomingMessage): Record<string, string> =>
   Object.fromEntries(Object.entries(answer.headers).map(([name, value]) => [name, String(value)]));
 
-const readBody = async (answer: IncomingMessage, maxBytes: number): Promise<string> => {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of answer as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > maxBytes) throw new TooLong();
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString('utf8');
-};
+const readAnswer = (answer: IncomingMessage, maxBytes: number): Promise<HttpAnswer> =>
+  new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    let size = 0;
+    answer.on('data', (chunk: Buffer) => {
+      size += chunk.length;
+      if (size > maxBytes) reject(new TooLong());
+      else chunks.push(chunk);
+    });
+    answer.on('error', reject);
+    answer.on('end', () => {
+      const body = Buffer.concat(chunks).toString('utf8');
+      resolve({ status: answer.statusCode ?? 0, headers: flatten(answer), body });
+    });
+  });
 
 const trustOf = async ({ trust }: HttpRequest): Promise<https.RequestOptions> => {
   if (trust === undefined) return {};
@@ -69,27 +74,45 @@ const trustOf = async ({ trust }: HttpRequest): Promise<https.RequestOptions> =>
   );
 };
 
-const exchange = async (request: HttpRequest, url: URL, signal: AbortSignal): Promise<HttpAnswer> => {
-  const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
+/** A connection that is kept is closed after this many ms without a request. */
+const keptMs = 2_000;
+
+/** `kept`: the connections that it may use. False: it gets one of its own. */
+const exchange = async (
+  request: HttpRequest,
+  url: URL,
+  kept: http.Agent | false,
+  signal: AbortSignal,
+): Promise<HttpAnswer> => {
+  const trust = request.trust === undefined ? {} : await trustOf(request);
+  signal.throwIfAborted();
+  const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>();
   const send = url.protocol === 'https:' ? https.request : http.request;
-  // No keep-alive: a reused connection that the other side has closed would look like an outage.
   const outgoing = send(url, {
     method: request.method,
     headers: headersOf(request),
-    agent: false,
-    ...(request.trust === undefined ? {} : await trustOf(request)),
-    signal,
+    agent: kept,
+    ...trust,
     ...(request.socket === undefined ? {} : { socketPath: request.socket }),
   });
-  outgoing.once('response', resolve);
+  const abort = (): void => reject(signal.reason);
+  signal.addEventListener('abort', abort);
+  outgoing.on('response', (answer) => {
+    readAnswer(answer, request.maxBytes ?? defaultMaxBytes).then(resolve, reject);
+  });
   outgoing.on('error', reject);
   outgoing.end(request.body);
   try {
     const answer = await promise;
-    const body = await readBody(answer, request.maxBytes ?? defaultMaxBytes);
-    return { status: answer.statusCode ?? 0, headers: flatten(answer), body };
-  } finally {
+    if (kept === false) outgoing.destroy();
+    return answer;
+  } catch (error) {
     outgoing.destroy();
+    // The other side may have closed a kept connection. That is no outage: only a new one tells.
+    if (outgoing.reusedSocket && !(error instanceof TooLong)) return exchange(request, url, false, signal);
+    throw error;
+  } finally {
+    signal.removeEventListener('abort', abort);
   }
 };
 
@@ -144,16 +167,24 @@ const toProviderError = (error: unknown, what: string, url: URL, maxBytes: numbe
 };
 
 /** Rejects with the caller's reason when the caller aborts, else with a ProviderError. */
-export const createHttp = (): Http => ({
-  async request(request, ctx) {
-    const url = parse(request);
-    try {
-      return await withDeadline(ctx, (signal) => exchange(request, url, signal));
-    } catch (error) {
-      ctx.signal.throwIfAborted();
-      if (request.socket !== undefined && codeOf(error) === 'EACCES')
-        throw new ProviderError('denied', `no permission to ask ${request.socket}`, 'run this as root');
-      throw toProviderError(error, describe(request, url), url, request.maxBytes ?? defaultMaxBytes);
-    }
-  },
-});
+export const createHttp = (): Http => {
+  let kept: http.Agent | undefined;
+  const keptFor = ({ repeats, socket }: HttpRequest, url: URL): http.Agent | false => {
+    if (repeats !== true || socket !== undefined || url.protocol !== 'http:') return false;
+    kept ??= new http.Agent({ keepAlive: true, timeout: keptMs });
+    return kept;
+  };
+  return {
+    async request(request, ctx) {
+      const url = parse(request);
+      try {
+        return await withDeadline(ctx, (signal) => exchange(request, url, keptFor(request, url), signal));
+      } catch (error) {
+        ctx.signal.throwIfAborted();
+        if (request.socket !== undefined && codeOf(error) === 'EACCES')
+          throw new ProviderError('denied', `no permission to ask ${request.socket}`, 'run this as root');
+        throw toProviderError(error, describe(request, url), url, request.maxBytes ?? defaultMaxBytes);
+      }
+    },
+  };
+};

@@ -34,7 +34,9 @@ const askOne = async (
   const epoch = lease === undefined ? '' : `&lease=${lease}`;
   const url = `http://${peer.address}:${options.port}/peer?nonce=${nonce}${epoch}${look === true ? '&look=yes' : ''}`;
   const headers: Record<string, string> = wake ? { [wakeHeader]: signWake(nonce, key) } : {};
-  const answer = await options.http.request({ method: 'GET', url, headers, maxBytes }, ctx);
+  // A person's look tests the way to the peer too, so it gets a new connection.
+  const repeats = look !== true;
+  const answer = await options.http.request({ method: 'GET', url, headers, maxBytes, repeats }, ctx);
   if (answer.status !== 200) return silent(`its agent answered ${answer.status}`);
   const signature = answer.headers[signatureHeader];
   if (signature === undefined) return silent('its answer is not signed: has its agent read the secret?');

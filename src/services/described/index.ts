@@ -27,7 +27,7 @@ export const describedProfile: Profile<Options, Observed> = {
   observe: (input, ...rest) => observe(placed(input), ...rest),
   desired: (input, ...rest) => desired(placed(input), ...rest),
   publish: () => ({}),
-  check: (input, ...rest) => check(placed(input), ...rest),
+  check: (input, base, ports, ctx) => check(placed(input), base, ports, ctx),
   // The checks of a service without a unit ask some other service.
   listens: (input) => [
     ...input.options.ports,

@@ -68,10 +68,11 @@ const judgeAll = async (
   base: BaseFacts,
   ports: ServicePorts,
   outer: CallContext,
+  seen: Observed | undefined,
 ): Promise<readonly Judgement[]> => {
   const ctx = bounded(outer);
   const [observed, login] = await Promise.all([
-    observe(input, base, ports, ctx),
+    seen ?? observe(input, base, ports, ctx),
     tryLogin(input, base, ports, ctx),
   ]);
   const { role, writersExecuted, isOpen, writer } = recordedRole(
@@ -105,7 +106,8 @@ export const check = (
   base: BaseFacts,
   ports: ServicePorts,
   outer: CallContext,
-): Promise<readonly Verdict[]> => timed(input.service, () => judgeAll(input, base, ports, outer));
+  seen?: Observed,
+): Promise<readonly Verdict[]> => timed(input.service, () => judgeAll(input, base, ports, outer, seen));
 
 /** Queries the server now. An older reading of the record will do: entries never change, and closing does not rely on it. */
 export const serving = async (

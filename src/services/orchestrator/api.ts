@@ -102,6 +102,8 @@ export interface Api {
   /** When the query began. Answers carry this time, so they never seem newer than they are. */
   readonly at: Instant;
   readonly ctx: CallContext;
+  /** Its questions only read, and each pass asks them. Orchestrator takes orders by GET too. */
+  readonly repeats?: true;
 }
 
 /** The first line of an error response, for messages. */
@@ -129,7 +131,12 @@ export const urlOf = ({ host = '127.0.0.1', port }: Pick<Api, 'host' | 'port'>, 
 
 /** Asks once. Never throws. */
 export const ask = async <T>(api: Api, path: string, schema: z.ZodType<T>): Promise<Reading<T>> => {
-  const request = { method: 'GET', url: urlOf(api, path), auth: api.auth } as const;
+  const request = {
+    method: 'GET',
+    url: urlOf(api, path),
+    auth: api.auth,
+    ...(api.repeats && { repeats: true }),
+  } as const;
   try {
     const answer = await api.http.request(request, api.ctx);
     if (answer.status === 200) return parse(path, schema, answer.body, api.at);

@@ -9,7 +9,7 @@ import type { Verdict } from '../../model/verdict.ts';
 import { timed } from '../common/judgement.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { ownRecoveries } from './arbiter.ts';
-import { type Observed, observe } from './observe.ts';
+import { type Observed, observe, withBlocked } from './observe.ts';
 import type { OrchestratorOptions } from './options.ts';
 import { judgeLast } from './verdict-last.ts';
 import {
@@ -75,7 +75,9 @@ export const check = async (
   base: BaseFacts,
   ports: ServicePorts,
   ctx: CallContext,
+  seen?: Observed,
 ): Promise<readonly Verdict[]> =>
-  timed(input.service, async () =>
-    judgeAll(input, base, await observe(input, base, ports, ctx, { blocked: true })),
-  );
+  timed(input.service, async () => {
+    const observed = seen ?? (await observe(input, base, ports, ctx));
+    return judgeAll(input, base, await withBlocked(input, base, ports, ctx, observed));
+  });

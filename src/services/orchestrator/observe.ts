@@ -2,6 +2,7 @@
 import type { CallContext } from '../../model/call.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import type { Text } from '../../model/secret.ts';
+import type { Instant } from '../../model/time.ts';
 import type { UnitState } from '../../model/units.ts';
 import { attempt, unitOf, within } from '../common/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
@@ -72,20 +73,25 @@ const blind = (local: Pick<Observed, 'unit' | 'listed' | 'refused'>, because: st
   };
 };
 
-/** Optional readings that only some callers need. */
-export interface Wanted {
-  readonly blocked?: boolean;
-}
+const notAsked = unknown<never>('not asked for');
+
+const apiOf = ({ http }: ServicePorts, port: number, auth: Text, at: Instant, ctx: CallContext): Api => ({
+  http,
+  port,
+  auth,
+  at,
+  ctx,
+  repeats: true,
+});
 
 /** Runs in each pass, so it makes no call for anything that another answer already has. */
-const observeApi = async (own: Api, address: string, port: number, wanted: Wanted) => {
+const observeApi = async (own: Api, address: string, port: number) => {
   const raft = await ask(own, 'raft-status', raftStatusSchema);
   const api = { ...own, ...leaderHost(raft) };
-  const [instances, recoveriesEnabled, recoveries, blocked, node] = await Promise.all([
+  const [instances, recoveriesEnabled, recoveries, node] = await Promise.all([
     ask(api, 'all-instances', instancesSchema),
     ask(api, 'check-global-recoveries', globalRecoveriesSchema),
     ask(api, 'audit-recovery', recoveriesSchema),
-    wanted.blocked === true ? ask(api, 'blocked-recoveries', blockedSchema) : unknown<never>('not asked for'),
     ask(own, 'health', nodeSchema),
   ]);
   const of = (name: 'version' | 'token'): Reading<string> =>
@@ -96,7 +102,7 @@ const observeApi = async (own: Api, address: string, port: number, wanted: Wante
     instances.kind === 'known'
       ? known(instances.value.find(isSelf), instances.at)
       : unknown(instances.because);
-  return { raft, instances, self, recoveriesEnabled, recoveries, blocked, ...told };
+  return { raft, instances, self, recoveriesEnabled, recoveries, blocked: notAsked, ...told };
 };
 
 /** Never throws; what could not be seen is unknown with its reason. */
@@ -105,7 +111,6 @@ export const observe = async (
   base: BaseFacts,
   ports: ServicePorts,
   outer: CallContext,
-  wanted: Wanted = {},
 ): Promise<Observed> => {
   const ctx = bounded(outer);
   const [unit, listed] = await Promise.all([
@@ -127,15 +132,13 @@ export const observe = async (
   }
   // Until the secret's login is installed, the API has the password that is on disk.
   const standing = refused === undefined ? undefined : await standingAuth(ports.files);
-  const api: Api = { http: ports.http, port: options.http_port, auth: apiAuth(secrets), at: base.at, ctx };
+  const api = apiOf(ports, options.http_port, apiAuth(secrets), base.at, ctx);
   const observeWith = async (auth: Text) => ({
     auth,
-    ...(await observeApi({ ...api, auth }, address, options.mysql_port, wanted)),
+    ...(await observeApi({ ...api, auth }, address, options.mysql_port)),
   });
   const first =
-    standing === undefined
-      ? await observeApi(api, address, options.mysql_port, wanted)
-      : await observeWith(standing);
+    standing === undefined ? await observeApi(api, address, options.mysql_port) : await observeWith(standing);
   // The new password may be installed but not yet loaded: Orchestrator uses the one it was started with.
   const former = isRefused(first.raft) ? await formerAuth(ports.files) : undefined;
   const answers = former === undefined ? first : await observeWith(former);
@@ -155,3 +158,19 @@ export const isDown = async (
 ): Promise<boolean> =>
   (await lines.ask({ host: '127.0.0.1', port: options.http_port, line: '', until: '' }, ctx)).kind ===
   'refused';
+
+/** Adds what only the health checks need. An API that could not be asked before is not asked now. Never throws. */
+export const withBlocked = async (
+  { options }: ProfileInput<OrchestratorOptions>,
+  base: BaseFacts,
+  ports: ServicePorts,
+  ctx: CallContext,
+  observed: Observed,
+): Promise<Observed> => {
+  const bundle = lastKnown(base.secrets)?.value;
+  const secrets = bundle === undefined ? undefined : pickSecrets(bundle);
+  if (observed.blocked !== notAsked || secrets === undefined) return observed;
+  const own = apiOf(ports, options.http_port, observed.auth ?? apiAuth(secrets), base.at, bounded(ctx));
+  const api = { ...own, ...leaderHost(observed.raft) };
+  return { ...observed, blocked: await ask(api, 'blocked-recoveries', blockedSchema) };
+};

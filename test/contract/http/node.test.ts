@@ -1,12 +1,21 @@
 /** The real client against a real server. */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTcp } from 'node:net';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { createHttp } from '../../../src/host/http/node.ts';
 import { Secret } from '../../../src/model/secret.ts';
 import { expectFault, within } from '../../support/contract/limits.ts';
 import { portOf } from '../../support/contract/serve.ts';
 import { httpSuite } from './suite.ts';
+
+const served = new WeakMap<object, number>();
+
+/** The number of this request on its connection. */
+const numberOf = ({ socket }: IncomingMessage): number => {
+  const number = (served.get(socket) ?? 0) + 1;
+  served.set(socket, number);
+  return number;
+};
 
 const pages: { readonly [place: string]: (request: IncomingMessage, answer: ServerResponse) => void } = {
   'GET /ok': (_, a) => a.setHeader('x-kind', 'page').end('hello'),
@@ -26,6 +35,8 @@ const pages: { readonly [place: string]: (request: IncomingMessage, answer: Serv
     const timer = setInterval(() => a.write('x'), 50);
     a.on('close', () => clearInterval(timer));
   },
+  'GET /count': (r, a) => a.end(String(numberOf(r))),
+  'GET /only-first': (r, a) => (numberOf(r) === 1 ? a.end('first') : r.socket.destroy()),
   'GET /auth': (r, a) => a.end(r.headers.authorization),
   'POST /echo': (r, a) => r.pipe(a),
 };
@@ -75,4 +86,33 @@ it('holds its deadline against a server that never ends its answer', async () =>
   const drip = h.http.request({ method: 'GET', url: `${h.base}/drip` }, within(300));
   expect((await expectFault(drip, 'timeout')).message).toBe(`GET ${h.base}/drip: no answer within 300 ms`);
   await h.stop();
+});
+
+describe('a request that repeats', () => {
+  const ask = async (h: Awaited<ReturnType<typeof serve>>, path: string, repeats = true, ms = 5_000) =>
+    (await h.http.request({ method: 'GET', url: `${h.base}${path}`, repeats }, within(ms))).body;
+
+  it('uses the connection of the one before, and no other request does', async () => {
+    const h = await serve();
+    expect([await ask(h, '/count'), await ask(h, '/count')]).toEqual(['1', '2']);
+    expect([await ask(h, '/count', false), await ask(h, '/count', false)]).toEqual(['1', '1']);
+    await h.stop();
+  });
+
+  it('is asked again on a new connection if the kept one is dropped, once', async () => {
+    const h = await serve();
+    await ask(h, '/count');
+    expect(await ask(h, '/only-first')).toBe('first');
+    await ask(h, '/count');
+    await expectFault(ask(h, '/dropped'), 'unreachable');
+    await h.stop();
+  });
+
+  it('gives up a connection on which no answer came', async () => {
+    const h = await serve();
+    await ask(h, '/count');
+    await expectFault(ask(h, '/silent', true, 100), 'timeout');
+    expect(await ask(h, '/count')).toBe('1');
+    await h.stop();
+  });
 });

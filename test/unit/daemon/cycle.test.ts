@@ -82,6 +82,20 @@ it('each pass knows what the daemon tells', async () => {
 });
 
 describe('a cycle', () => {
+  it('lets the checks judge what its last pass observed, unless that pass had steps', async () => {
+    const seenAfter = async (plan: Plan) => {
+      const given: unknown[] = [];
+      const check: CycleDeps['check'] = async (_base, _ctx, seen) => {
+        given.push(seen);
+        return [];
+      };
+      await setUp([{ plan, outcome: nothing }], { check }).cycle.run(signal);
+      return given;
+    };
+    expect(await seenAfter(planOf(plannedStage('mysql')))).toEqual([{}]);
+    expect(await seenAfter(planOf(plannedStage('mysql', { steps: [{} as Step] })))).toEqual([undefined]);
+  });
+
   it('of a converged host is one pass, with the verdicts at its end', async () => {
     const { cycle, calls } = setUp([{ outcome: nothing }]);
     expect(await cycle.run(signal)).toMatchObject({
