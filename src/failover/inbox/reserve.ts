@@ -42,9 +42,11 @@ const make = async (inbox: string, path: string, owner: number): Promise<void> =
 export const keepReserve = async (inbox: string): Promise<void> => {
   const found = await stat(inbox).catch(() => undefined);
   if (found === undefined) return;
-  for (let number = 0; number < files; number += 1) {
-    const path = join(inbox, `${reservePrefix}${String(number).padStart(2, '0')}`);
-    if (await isWhole(path, found.uid)) continue;
+  const paths = Array.from({ length: files }, (_, number) =>
+    join(inbox, `${reservePrefix}${String(number).padStart(2, '0')}`),
+  );
+  const whole = await Promise.all(paths.map((path) => isWhole(path, found.uid)));
+  for (const path of paths.filter((_, number) => !whole[number])) {
     const { bavail, bsize } = await statfs(inbox);
     if (bavail * bsize < plenty * files * reserveBytes) return;
     await make(inbox, path, found.uid);

@@ -2,12 +2,14 @@
  * Keeps the lease in the runtime directory (tmpfs). Writes are atomic and synchronous, because a dead disk blocks Node's
  * file threads.
  */
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeClosed, decodeLease, encodeClosed, encodeLease, endLeft } from './codec.ts';
 import type { LeaseFile } from './port.ts';
 
 const textOf = (path: string): string | undefined => {
+  // The guard looks several times a second for a file that is rarely there, and an exception is dear.
+  if (statSync(path, { throwIfNoEntry: false }) === undefined) return undefined;
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {

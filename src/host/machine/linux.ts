@@ -1,6 +1,7 @@
-/** Reads the facts of a Linux host: sizes from systeminformation, identities from the system's files. */
+/** Reads the facts of a Linux host: its sizes from the kernel, its identities from the system's files. */
+import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { availableParallelism, hostname } from 'node:os';
+import { availableParallelism, hostname, totalmem } from 'node:os';
 import { join } from 'node:path';
 import type { HostFacts } from '../../model/host.ts';
 import type { Machine } from './port.ts';
@@ -8,6 +9,15 @@ import type { Machine } from './port.ts';
 const textOf = async (path: string): Promise<string> => {
   try {
     return (await readFile(path, 'utf8')).trim();
+  } catch {
+    return '';
+  }
+};
+
+/** What the kernel tells waits for no disk, so it needs none of Node's threads. */
+const kernelText = (path: string): string => {
+  try {
+    return readFileSync(path, 'utf8').trim();
   } catch {
     return '';
   }
@@ -23,15 +33,18 @@ const upwards = (mount: string, own: string): readonly string[] => {
  * The smallest memory limit from this process's cgroup up to the root, in bytes. It is memory.max in cgroup v2, and
  * memory.limit_in_bytes in v1, where a huge number means no limit.
  */
-const cgroupLimit = async (kernel: string): Promise<number> => {
-  const groups = await textOf(join(kernel, 'proc/self/cgroup'));
+const cgroupLimit = (kernel: string): number => {
+  const groups = kernelText(join(kernel, 'proc/self/cgroup'));
   const unified = /^0::(.*)$/m.exec(groups)?.[1] ?? '/';
   const memory = /^\d+:(?:[^:]*,)?memory(?:,[^:]*)?:(.*)$/m.exec(groups)?.[1] ?? '/';
   const files = [
     ...upwards(join(kernel, 'sys/fs/cgroup'), unified).map((f) => join(f, 'memory.max')),
     ...upwards(join(kernel, 'sys/fs/cgroup/memory'), memory).map((f) => join(f, 'memory.limit_in_bytes')),
   ];
-  const limits = (await Promise.all(files.map(textOf))).filter((text) => /^\d+$/.test(text)).map(Number);
+  const limits = files
+    .map(kernelText)
+    .filter((text) => /^\d+$/.test(text))
+    .map(Number);
   return Math.min(...limits.filter((n) => n > 0), Number.POSITIVE_INFINITY);
 };
 
@@ -41,24 +54,23 @@ const distribution = (text: string): HostFacts['distribution'] => {
   return { id: value('ID'), version: value('VERSION_ID') };
 };
 
-const installedBytes = async (): Promise<number> =>
-  (await (await import('systeminformation/lib/memory.js')).default.mem()).total;
-
 /** `root` holds the distribution's files. `kernel` holds /proc and /sys, which `--root` does not move. */
-export const linuxMachine = (root: string, kernel = '/', totalBytes = installedBytes): Machine => ({
+export const linuxMachine = (
+  root: string,
+  kernel = '/',
+  totalBytes: () => number | Promise<number> = totalmem,
+): Machine => ({
   async facts(configured) {
-    const [total, limit, machineId, bootId, release] = await Promise.all([
+    const [total, machineId, release] = await Promise.all([
       totalBytes(),
-      cgroupLimit(kernel),
       textOf(join(root, '/etc/machine-id')),
-      textOf(join(kernel, 'proc/sys/kernel/random/boot_id')),
       textOf(join(root, '/etc/os-release')),
     ]);
     return {
       machineId,
-      bootId,
+      bootId: kernelText(join(kernel, 'proc/sys/kernel/random/boot_id')),
       hostname: hostname(),
-      memoryBytes: Math.min(total, limit, configured ?? Number.POSITIVE_INFINITY),
+      memoryBytes: Math.min(total, cgroupLimit(kernel), configured ?? Number.POSITIVE_INFINITY),
       cpus: availableParallelism(),
       distribution: distribution(release),
     };

@@ -19,10 +19,18 @@ const cast = (field: TypeCastField): string | number | null => {
   return integers.has(field.type) && Number.isSafeInteger(Number(text)) ? Number(text) : text;
 };
 
+/**
+ * Servers use self-signed certificates. TLS only prevents eavesdropping; identity is left to the login. mysql2 makes one TLS
+ * context for each such object.
+ */
+const ssl = { rejectUnauthorized: false, minVersion: 'TLSv1.2' } as const;
+
 const optionsFor = (endpoint: SqlEndpoint, tls: boolean, ctx: CallContext): ConnectionOptions => {
   const common: ConnectionOptions = {
     // Nothing is prepared here. By default each connection allocates half a megabyte for 16 000 statements.
     maxPreparedStatements: 1,
+    // Errors are put into words here. By default each statement records its stack.
+    trace: false,
     typeCast: (field: TypeCastField) => cast(field),
     // The caller's overall deadline is what counts. This timeout only frees the socket.
     connectTimeout: Number.isFinite(ctx.deadlineMs) ? Math.max(1, ctx.deadlineMs) : 10_000,
@@ -32,12 +40,7 @@ const optionsFor = (endpoint: SqlEndpoint, tls: boolean, ctx: CallContext): Conn
   }
   const { host, port, credential } = endpoint;
   const login = { host, port, user: credential.username, password: reveal([credential.password]) };
-  // Servers use self-signed certificates. TLS only prevents eavesdropping; identity is left to the login.
-  return {
-    ...common,
-    ...login,
-    ...(tls ? { ssl: { rejectUnauthorized: false, minVersion: 'TLSv1.2' } } : {}),
-  };
+  return { ...common, ...login, ...(tls ? { ssl } : {}) };
 };
 
 /** mysql2 is CommonJS. In a bundle, its names are only on the default export. */
