@@ -30,11 +30,11 @@ const typeImports = (file: string): readonly Import[] =>
     typeOnly: true,
   }));
 
-/** Every import that stands in src/, each file an entry so that none is missed. */
+/** Every import that stands in src/, from one entry that imports each file, so that none is missed. */
 export const readGraph = async (): Promise<readonly Import[]> => {
   const files = sources();
   const { metafile } = await build({
-    entryPoints: files.map((f) => join(top, f)),
+    stdin: { contents: files.map((f) => `import './${f}';`).join('\n'), resolveDir: top },
     absWorkingDir: top,
     bundle: true,
     write: false,
@@ -45,7 +45,8 @@ export const readGraph = async (): Promise<readonly Import[]> => {
     packages: 'external',
     logLevel: 'silent',
   });
-  const values = Object.entries(metafile.inputs).flatMap(([from, input]) =>
+  const { '<stdin>': _, ...inputs } = metafile.inputs;
+  const values = Object.entries(inputs).flatMap(([from, input]) =>
     input.imports.map((i) => ({
       from,
       to: i.external === true ? i.path : relative('.', i.path),
