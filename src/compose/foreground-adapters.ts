@@ -1,5 +1,4 @@
 /** The adapters of `agent up`: children in place of systemd, and everything of its own below one folder. */
-import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { systemClock } from '../host/clock/system.ts';
@@ -43,7 +42,7 @@ export const foregroundAdapters = (options: Omit<ChildrenOptions, 'clock'>) => {
     forgetUnits: () => undefined,
     packages: systemPackages('/', processes),
     users: localUsers('/', processes),
-    machine: readOnce(linuxMachine('/', '/', async () => totalmem())),
+    machine: readOnce(linuxMachine('/')),
     // Most files need none of these three, and loading them delays the start.
     sql: {
       query: async (...asked) => (await import('../host/sql/mysql2.ts')).mysql2Sql(clock).query(...asked),

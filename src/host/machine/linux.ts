@@ -55,14 +55,9 @@ const distribution = (text: string): HostFacts['distribution'] => {
 };
 
 /** `root` holds the distribution's files. `kernel` holds /proc and /sys, which `--root` does not move. */
-export const linuxMachine = (
-  root: string,
-  kernel = '/',
-  totalBytes: () => number | Promise<number> = totalmem,
-): Machine => ({
+export const linuxMachine = (root: string, kernel = '/'): Machine => ({
   async facts(configured) {
-    const [total, machineId, release] = await Promise.all([
-      totalBytes(),
+    const [machineId, release] = await Promise.all([
       textOf(join(root, '/etc/machine-id')),
       textOf(join(root, '/etc/os-release')),
     ]);
@@ -70,7 +65,7 @@ export const linuxMachine = (
       machineId,
       bootId: kernelText(join(kernel, 'proc/sys/kernel/random/boot_id')),
       hostname: hostname(),
-      memoryBytes: Math.min(total, cgroupLimit(kernel), configured ?? Number.POSITIVE_INFINITY),
+      memoryBytes: Math.min(totalmem(), cgroupLimit(kernel), configured ?? Number.POSITIVE_INFINITY),
       cpus: availableParallelism(),
       distribution: distribution(release),
     };
