@@ -20,6 +20,21 @@ const weigh = async (host: Host, pid: string): Promise<Weight> => {
   return { rss: mib('Rss'), pss: mib('Pss') };
 };
 
+const cycles = 20;
+
+/** ms of processor time, with that of its children. The kernel counts in hundredths of a second. */
+const spentBy = async (host: Host, pid: string): Promise<number> => {
+  const fields = (await host.run(['cat', `/proc/${pid}/stat`])).replace(/^.*\) /, '').split(' ');
+  return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks) * 10, 0);
+};
+
+/** `agent once` makes the daemon run a cycle. What it does between the cycles counts too. */
+const cycleMs = async (host: Host, pid: string): Promise<number> => {
+  const before = await spentBy(host, pid);
+  for (let n = 0; n < cycles; n += 1) await host.run(['agent', 'once'], { timeoutMs: 60_000 });
+  return ((await spentBy(host, pid)) - before) / cycles;
+};
+
 const server = "require('http').createServer((q, s) => s.end('ok')).listen(8099, '127.0.0.1')";
 
 const measure = async (
@@ -35,7 +50,9 @@ const measure = async (
     const pidOf = async (unit: string): Promise<string> =>
       (await host.run(['systemctl', 'show', '-P', 'MainPID', unit])).trim();
     const bare = await weigh(host, await pidOf('bench-bare.service'));
-    const daemon = await weigh(host, await pidOf('hostkeel.service'));
+    const pid = await pidOf('hostkeel.service');
+    const daemon = await weigh(host, pid);
+    const cycle = `A cycle with nothing to do takes ${(await cycleMs(host, pid)).toFixed(0)} ms of processor time (mean of ${cycles}).`;
     const row = (name: string, w: Weight): readonly string[] => [
       name,
       w.rss.toFixed(1),
@@ -47,7 +64,7 @@ const measure = async (
     const what = `idle daemon against a bare http server, ${where}`;
     const budget: Budget = { what, measured: daemon.rss / bare.rss, allowed, unit: '×' };
     const head = ['', 'RSS, MiB', 'PSS, MiB', 'RSS ratio', 'PSS ratio'];
-    return { text: `### ${where}\n\n${tableOf(head, rows)}`, budgets: [budget] };
+    return { text: `### ${where}\n\n${tableOf(head, rows)}\n\n${cycle}`, budgets: [budget] };
   } finally {
     await host.run(['systemctl', 'stop', 'bench-bare.service']);
   }

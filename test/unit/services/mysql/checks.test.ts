@@ -7,6 +7,7 @@ import type { JsonObject } from '../../../../src/model/json.ts';
 import { unknown } from '../../../../src/model/reading.ts';
 import { check, serving } from '../../../../src/services/mysql/checks.ts';
 import { encodeMarker } from '../../../../src/services/mysql/marker.ts';
+import { observe } from '../../../../src/services/mysql/observe.ts';
 import type { ServicePorts } from '../../../../src/services/profile.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { inputOf, living, stateWith } from '../../../support/builders/mysql-stages.ts';
@@ -103,6 +104,15 @@ describe('the check of a disk that gets full', () => {
 });
 
 describe('the checks', () => {
+  it('judge what a pass has just observed, and only log in', async () => {
+    const seen = await observe(inputOf(), living('i-1'), host('i-1', { read_only: 0 }).ports, ctx);
+    const { files, units } = host('i-1');
+    const sql = new AnsweringSql().on('SELECT 1', [{ 1: 1 }]);
+    const ports = { files, units, sql } as Partial<ServicePorts> as ServicePorts;
+    const verdicts = await check(inputOf(), living('i-1'), ports, ctx, seen);
+    expect(Object.fromEntries(verdicts.map((v) => [v.check, v.outcome]))).toEqual(all('pass'));
+  });
+
   it('pass for an open recorded writer', async () => {
     const { ports } = host('i-1', { read_only: 0 });
     expect(await outcomes(ports, living('i-1'))).toEqual({ ...all('pass'), disk: 'pass' });
