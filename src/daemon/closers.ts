@@ -14,7 +14,7 @@ export type Environment = { readonly [name: string]: string | undefined };
 
 const closing = 'hostkeel-close.service';
 const own = 'hostkeel.service';
-/** Interval between checks, ms. Each check starts a process. */
+/** Interval between checks, ms. Each check makes systemd read a unit file. */
 const lookMs = 5_000;
 /** Timeout for systemd's answer, ms. A busy machine may need this long. */
 const askMs = 5_000;

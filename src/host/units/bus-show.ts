@@ -1,5 +1,5 @@
 /**
- * Reads over the bus what `systemctl show` would print, for a tenth of the processor time. Whatever goes wrong here, systemctl
+ * Reads over the bus what `systemctl show` would print, without a process. Whatever goes wrong here, systemctl
  * is asked instead, so its messages and remedies stay the only ones.
  */
 import { budget, withDeadline } from '../../lib/deadline.ts';

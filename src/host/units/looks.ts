@@ -1,6 +1,6 @@
 /**
- * Shares one query of systemd among callers that ask at about the same time. Each query costs a process and milliseconds of
- * systemd's time, and the profiles and the plan ask for the same few units in every pass.
+ * Shares one query of systemd among callers that ask at about the same time. Each query costs milliseconds, and the
+ * profiles and the plan ask for the same few units in every pass.
  */
 import { withDeadline } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
