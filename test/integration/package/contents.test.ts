@@ -1,7 +1,6 @@
 /** What the packages hold, that Debian's own judge finds no error in them, and that the same sources give the same bytes. */
 
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { docPage } from '../../../src/model/remedies.ts';
@@ -9,6 +8,7 @@ import { expectGolden } from '../../golden/golden.ts';
 import { ensurePackages } from '../../support/apt.ts';
 import { top } from '../../support/bed/paths.ts';
 import { must, run } from '../../support/bed/run.ts';
+import { folderInMemory } from '../../support/in-memory.ts';
 import { makePackages, packageOf, rpmTools } from '../../support/package/packages.ts';
 import { variation } from '../../support/runner/variation.ts';
 
@@ -18,8 +18,8 @@ const slow = { timeoutMs: 300_000 } as const;
 let folder = '';
 let deb = '';
 beforeAll(async () => {
-  await ensurePackages([['lintian', '/usr/bin/lintian'], rpmTools]);
-  folder = mkdtempSync(join(tmpdir(), 'hostkeel-contents-'));
+  await ensurePackages([rpmTools]);
+  folder = folderInMemory('hostkeel-contents-');
   deb = await packageOf({ format: 'deb', processor: 'x64' });
   await must(['dpkg-deb', '--extract', deb, join(folder, 'root')], slow);
 }, 900_000);
@@ -62,13 +62,19 @@ describe('the Debian package', () => {
     expectGolden('package/deb', 0, 'txt', await inDeb(deb));
   });
 
-  it('has no error in the eyes of lintian', async () => {
-    // It only advises on the spelling in programs, and would read all of Node's for that.
-    const argv = ['lintian', '--fail-on', 'error', '--dont-check-part', 'binaries/spelling', deb];
-    const { code, stdout } = await run(argv, { timeoutMs: 300_000 });
-    expect(stdout).not.toMatch(/^E:/m);
-    expect(code).toBe(0);
-  }, 300_000);
+  // By default: the list of files and modes above, and the installations of install.test.ts.
+  variation(
+    'has no error in the eyes of lintian',
+    async () => {
+      await ensurePackages([['lintian', '/usr/bin/lintian']]);
+      // It only advises on the spelling in programs, and would read all of Node's for that.
+      const argv = ['lintian', '--fail-on', 'error', '--dont-check-part', 'binaries/spelling', deb];
+      const { code, stdout } = await run(argv, { timeoutMs: 300_000 });
+      expect(stdout).not.toMatch(/^E:/m);
+      expect(code).toBe(0);
+    },
+    300_000,
+  );
 
   it('brings an example that is a valid configuration', async () => {
     const agent = join(folder, 'root/usr/lib/hostkeel/agent');
@@ -126,8 +132,10 @@ const elsewhere = async (): Promise<string> => {
   return checkout;
 };
 
-describe('a second build', () => {
-  it('in another directory, later, in another time zone and with another umask, gives the same bytes', async () => {
+// By default: the first build, above. What differs in a second one changes nothing that the program does.
+variation(
+  'a second build in another directory, later, in another time zone and with another umask, gives the same bytes',
+  async () => {
     const script = 'umask 077; exec "$@"';
     const again = join(folder, 'again');
     const checkout = await elsewhere();
@@ -139,8 +147,9 @@ describe('a second build', () => {
       const first = await packageOf({ format, processor: 'x64' });
       expect((await run(['cmp', first, second[i] ?? ''])).stdout).toBe('');
     }
-  }, 600_000);
-});
+  },
+  600_000,
+);
 
 // By default: the packages for x64 above, which the same code makes.
 variation(

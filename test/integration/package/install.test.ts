@@ -1,6 +1,5 @@
 /** The package on a host that lives: what an installation, an upgrade, a removal start, stop, keep and take away. */
-import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { version } from '../../../packaging/programs.ts';
@@ -8,6 +7,7 @@ import { type Bed, createBed, type Host, mariadbImage } from '../../support/bed/
 import { must } from '../../support/bed/run.ts';
 import { secrets } from '../../support/cluster/cluster.ts';
 import { statusOf } from '../../support/cluster/look.ts';
+import { folderInMemory } from '../../support/in-memory.ts';
 import { firstDeb, nextDeb, packageOf } from '../../support/package/packages.ts';
 
 const secretsInFile = '{provider: file, credentials: /etc/hostkeel/credentials.json}';
@@ -45,7 +45,7 @@ let deb = '';
 let bed: Bed;
 let host: Host;
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'hostkeel-install-'));
+  folder = folderInMemory('hostkeel-install-');
   deb = await packageOf({ format: 'deb', processor: 'x64' });
   bed = await createBed({ name: 'it-package', image: await mariadbImage() });
   host = await bed.addHost({ name: 'alpha' });

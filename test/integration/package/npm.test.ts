@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { version } from '../../../packaging/programs.ts';
 import { top } from '../../support/bed/paths.ts';
 import { must } from '../../support/bed/run.ts';
+import { rowsOf } from '../../support/runner/variation.ts';
 
 const room = mkdtempSync(join(tmpdir(), 'hostkeel-npm-'));
 const checkout = join(room, 'checkout');
@@ -46,22 +47,28 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(room, { recursive: true, force: true }));
 
-it.each([
+const ways = [
   ['into a project', [], 'node_modules/.bin/agent', 'node_modules/hostkeel'],
   ['globally', ['--global'], 'bin/agent', 'lib/node_modules/hostkeel'],
-])('installs %s', async (name, options, agent, folder) => {
-  const prefix = join(room, name);
-  mkdirSync(prefix);
-  writeFileSync(join(prefix, 'package.json'), '{}');
-  await inShell(
-    ['npm', 'install', ...options, '--prefix', prefix, '--prefer-offline', '--no-audit', tarball],
-    prefix,
-  );
-  const example = join(top, 'packaging/files/agent.yaml.example');
-  expect(await inShell([join(prefix, agent), 'config', 'validate', '--config', example], room)).toMatch(
-    /^valid: /,
-  );
-  expect(await inShell([join(prefix, agent), 'version'], room)).toContain(process.versions.node);
-  expect(readdirSync(join(prefix, folder, 'examples'))).toEqual(readdirSync(join(top, 'examples')));
-  expect(readdirSync(join(prefix, folder))).not.toContain('src');
-});
+] as const;
+
+// By default: the same tarball in a project.
+it.each(rowsOf(ways, ([name]) => name === 'globally'))(
+  'installs %s',
+  async (name, options, agent, folder) => {
+    const prefix = join(room, name);
+    mkdirSync(prefix);
+    writeFileSync(join(prefix, 'package.json'), '{}');
+    await inShell(
+      ['npm', 'install', ...options, '--prefix', prefix, '--prefer-offline', '--no-audit', tarball],
+      prefix,
+    );
+    const example = join(top, 'packaging/files/agent.yaml.example');
+    expect(await inShell([join(prefix, agent), 'config', 'validate', '--config', example], room)).toMatch(
+      /^valid: /,
+    );
+    expect(await inShell([join(prefix, agent), 'version'], room)).toContain(process.versions.node);
+    expect(readdirSync(join(prefix, folder, 'examples'))).toEqual(readdirSync(join(top, 'examples')));
+    expect(readdirSync(join(prefix, folder))).not.toContain('src');
+  },
+);

@@ -8,6 +8,7 @@ import { type Bed, baseImage, createBed } from '../../support/bed/index.ts';
 import { must, run } from '../../support/bed/run.ts';
 import { amazonLinux } from '../../support/package/amazon.ts';
 import { nextRpm, packageOf } from '../../support/package/packages.ts';
+import { variation } from '../../support/runner/variation.ts';
 
 let folder = '';
 let rpm = '';
@@ -60,47 +61,64 @@ describe('the package for Amazon Linux', slow, () => {
     expect(said).toContain(`hostkeel ${version} `);
     expect(said).toMatch(/\(commit \w+, node 26\./);
     expect(await inRoot('id', '-un', 'orchestrator')).toBe('orchestrator\n');
+    await inRoot('sh', '-c', 'echo "{}" > /etc/hostkeel/agent.yaml');
   });
 
   it('left every file as it is recorded', async () => {
     expect(await asRpm('--verify', '--nodeps', 'hostkeel')).toBe('');
   });
 
-  it('is upgraded: no file of the version before is left, and an agent that was disabled stays so', async () => {
-    const next = await nextRpm(root, folder);
-    await inRoot('sh', '-c', 'echo "{}" > /etc/hostkeel/agent.yaml');
-    await inRoot('systemctl', 'disable', 'hostkeel.service');
-    await asRpm('--upgrade', next);
-    expect(await installed()).toEqual([`${version}+next`, 'disabled', '']);
-    expect(await programs()).toEqual(oneProgram);
-    expect(await inRoot('agent', 'version')).toContain(`${version}+next`);
-  });
+  // By default: install.test.ts upgrades, refuses and goes back with the .deb, whose scripts are made of the same parts.
+  variation(
+    'is upgraded: no file of the version before is left, and an agent that was disabled stays so',
+    async () => {
+      const next = await nextRpm(root, folder);
+      await inRoot('systemctl', 'disable', 'hostkeel.service');
+      await asRpm('--upgrade', next);
+      expect(await installed()).toEqual([`${version}+next`, 'disabled', '']);
+      expect(await programs()).toEqual(oneProgram);
+      expect(await inRoot('agent', 'version')).toContain(`${version}+next`);
+    },
+    slow.timeout,
+  );
 
-  it('does not go back while the server takes the writes and may have a successor', async () => {
-    const lease = join(root, 'run/hostkeel/lease');
-    mkdirSync(dirname(lease), { recursive: true });
-    writeFileSync(lease, `v=1\nend=${Date.now()}\nguarded={"open":true}\n`);
-    const refused = await run(['rpm', '--root', root, '--upgrade', '--oldpackage', rpm], {
-      timeoutMs: 300_000,
-    });
-    expect(refused.code).not.toBe(0);
-    expect(refused.stderr).toContain(`hostkeel: ${version}+next is not replaced by the older ${version}`);
-    expect(await installed()).toEqual([`${version}+next`, 'disabled', '']);
-    rmSync(lease);
-  });
+  variation(
+    'does not go back while the server takes the writes and may have a successor',
+    async () => {
+      const lease = join(root, 'run/hostkeel/lease');
+      mkdirSync(dirname(lease), { recursive: true });
+      writeFileSync(lease, `v=1\nend=${Date.now()}\nguarded={"open":true}\n`);
+      const refused = await run(['rpm', '--root', root, '--upgrade', '--oldpackage', rpm], {
+        timeoutMs: 300_000,
+      });
+      expect(refused.code).not.toBe(0);
+      expect(refused.stderr).toContain(`hostkeel: ${version}+next is not replaced by the older ${version}`);
+      expect(await installed()).toEqual([`${version}+next`, 'disabled', '']);
+      rmSync(lease);
+    },
+    slow.timeout,
+  );
 
-  it('goes back to the version before in one step', async () => {
-    await asRpm('--upgrade', '--oldpackage', rpm);
-    expect(await installed()).toEqual([version, 'disabled', '']);
-    expect(await programs()).toEqual(oneProgram);
-  });
+  variation(
+    'goes back to the version before in one step',
+    async () => {
+      await asRpm('--upgrade', '--oldpackage', rpm);
+      expect(await installed()).toEqual([version, 'disabled', '']);
+      expect(await programs()).toEqual(oneProgram);
+    },
+    slow.timeout,
+  );
 
-  it('is repaired by installing it over itself', async () => {
-    await inRoot('rm', '/usr/lib/hostkeel/node');
-    await asRpm('--reinstall', rpm);
-    expect(await installed()).toEqual([version, 'disabled', '']);
-    expect(await inRoot('agent', 'version')).toContain(`hostkeel ${version} `);
-  });
+  variation(
+    'is repaired by installing it over itself',
+    async () => {
+      await inRoot('rm', '/usr/lib/hostkeel/node');
+      await asRpm('--reinstall', rpm);
+      expect(await installed()).toEqual([version, 'disabled', '']);
+      expect(await inRoot('agent', 'version')).toContain(`hostkeel ${version} `);
+    },
+    slow.timeout,
+  );
 
   it('is removed with its files, and leaves the configuration of the operator', async () => {
     await asRpm('--erase', 'hostkeel');

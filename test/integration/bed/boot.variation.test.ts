@@ -1,4 +1,7 @@
-/** A host of the bed is a machine: it boots, runs commands, keeps its disk, and dies in both ways. */
+/**
+ * A host of the bed is a machine: it boots, runs commands, keeps its disk, and dies in both ways.
+ * By default: every test on hosts stands on the bed.
+ */
 import { describe, expect, it } from 'vitest';
 import { useBed } from '../../support/bed/fixture.ts';
 import { baseImage } from '../../support/bed/index.ts';

@@ -1,4 +1,7 @@
-/** The emulator's process: in a network namespace of its own, found again, and never left behind. */
+/**
+ * The emulator's process: in a network namespace of its own, found again, and never left behind.
+ * By default: contract/cloud, contract/roles and every cluster on hosts run on this emulator.
+ */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { get } from 'node:http';

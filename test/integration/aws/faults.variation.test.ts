@@ -1,4 +1,7 @@
-/** Faults: ordered, delivered as often as ordered, to whom they were ordered for, and seen by the real SDK. */
+/**
+ * Faults: ordered, delivered as often as ordered, to whom they were ordered for, and seen by the real SDK.
+ * By default: contract/cloud, contract/roles and every cluster on hosts run on this emulator.
+ */
 import { DescribeAutoScalingGroupsCommand } from '@aws-sdk/client-auto-scaling';
 import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
 import { GetSecretValueCommand } from '@aws-sdk/client-secrets-manager';

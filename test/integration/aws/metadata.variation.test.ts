@@ -1,4 +1,7 @@
-/** Instance metadata, version 2: each rule of the token, what is shown, and how it fails. */
+/**
+ * Instance metadata, version 2: each rule of the token, what is shown, and how it fails.
+ * By default: contract/cloud, contract/roles and every cluster on hosts run on this emulator.
+ */
 import { describe, expect, it } from 'vitest';
 import { useAws } from './harness.ts';
 

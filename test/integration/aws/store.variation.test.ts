@@ -1,4 +1,7 @@
-/** What a role store stands on: atomic creates, value sizes, pages by path. */
+/**
+ * What a role store stands on: atomic creates, value sizes, pages by path.
+ * By default: contract/cloud, contract/roles and every cluster on hosts run on this emulator.
+ */
 
 import { PutItemCommand, QueryCommand } from '@aws-sdk/client-dynamodb';
 import {

@@ -1,4 +1,7 @@
-/** `npm run bed` leaves a bed behind that later commands find, and takes it away again. */
+/**
+ * `npm run bed` leaves a bed behind that later commands find, and takes it away again.
+ * By default: every test on hosts stands on the bed.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';

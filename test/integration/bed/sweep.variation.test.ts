@@ -1,4 +1,7 @@
-/** A killed run leaves hosts, mounts and namespaces; the next one removes them, and nothing else. */
+/**
+ * A killed run leaves hosts, mounts and namespaces; the next one removes them, and nothing else.
+ * By default: every test on hosts stands on the bed.
+ */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The bed's network can be cut as real ones are: by the wire, and silently between some and not others. */
+/**
+ * The bed's network can be cut as real ones are: by the wire, and silently between some and not others.
+ * By default: every test on hosts stands on the bed.
+ */
 import { networkInterfaces } from 'node:os';
 import { afterEach, describe, expect, it } from 'vitest';
 import { useBed } from '../../support/bed/fixture.ts';

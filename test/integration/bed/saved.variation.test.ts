@@ -1,4 +1,7 @@
-/** A cluster that took long to form is kept, and scenarios start from it at no cost. */
+/**
+ * A cluster that took long to form is kept, and scenarios start from it at no cost.
+ * By default: every test on hosts stands on the bed.
+ */
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,7 @@
-/** The world's helpers: groups, replacements, secrets, and a state that comes back the same. */
+/**
+ * The world's helpers: groups, replacements, secrets, and a state that comes back the same.
+ * By default: contract/cloud, contract/roles and every cluster on hosts run on this emulator.
+ */
 import { DescribeAutoScalingGroupsCommand } from '@aws-sdk/client-auto-scaling';
 import { DescribeImagesCommand, DescribeInstancesCommand } from '@aws-sdk/client-ec2';
 import { GetSecretValueCommand } from '@aws-sdk/client-secrets-manager';

@@ -1,4 +1,7 @@
-/** What the emulator does not know must fail the test, not look like an outage. */
+/**
+ * What the emulator does not know must fail the test, not look like an outage.
+ * By default: contract/cloud, contract/roles and every cluster on hosts run on this emulator.
+ */
 import { StartInstanceRefreshCommand } from '@aws-sdk/client-auto-scaling';
 import { RotateSecretCommand } from '@aws-sdk/client-secrets-manager';
 import { DescribeInstanceInformationCommand, SendCommandCommand } from '@aws-sdk/client-ssm';

@@ -1,4 +1,7 @@
-/** Memory, time and disks of a host have the bounds that a test gives them. */
+/**
+ * Memory, time and disks of a host have the bounds that a test gives them.
+ * By default: every test on hosts stands on the bed.
+ */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';

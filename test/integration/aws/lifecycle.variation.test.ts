@@ -1,4 +1,7 @@
-/** Lifecycle states and hooks, which moto lacks. */
+/**
+ * Lifecycle states and hooks, which moto lacks.
+ * By default: contract/cloud, contract/roles and every cluster on hosts run on this emulator.
+ */
 import {
   CompleteLifecycleActionCommand,
   DescribeAutoScalingGroupsCommand,

@@ -1,4 +1,7 @@
-/** Lists: paged as AWS pages them, in another order, partial, empty, with an empty page in between. */
+/**
+ * Lists: paged as AWS pages them, in another order, partial, empty, with an empty page in between.
+ * By default: contract/cloud, contract/roles and every cluster on hosts run on this emulator.
+ */
 import {
   DescribeAutoScalingGroupsCommand,
   DescribeAutoScalingInstancesCommand,

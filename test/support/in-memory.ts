@@ -1,0 +1,25 @@
+/**
+ * Folders for the data of real servers: in memory, where the machine has room. Tests kill processes and never the machine, so
+ * they cannot tell whether a write reached a disk, and the syncs of one server would stall all others.
+ */
+import { mkdtempSync, readFileSync, statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+const memory = '/dev/shm';
+
+/** Several times what the files that run side by side hold. A container has far less there. */
+const room = 6 * 1024 ** 3;
+
+const isFit = (): boolean => {
+  const mounts = readFileSync('/proc/mounts', 'utf8').split('\n');
+  const mount = mounts.findLast((line) => line.includes(` ${memory} tmpfs `));
+  // Some tests run programs from their folder.
+  if (mount === undefined || mount.includes('noexec')) return false;
+  const { bavail, bsize } = statfsSync(memory);
+  return bavail * bsize >= room;
+};
+
+/** A new one, which the caller removes. Benches measure the disk, and keep it. */
+export const folderInMemory = (prefix: string): string =>
+  mkdtempSync(join(process.env['VITEST'] !== undefined && isFit() ? memory : tmpdir(), prefix));
