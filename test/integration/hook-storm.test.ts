@@ -5,7 +5,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -14,8 +14,10 @@ import { takeEvents } from '../../src/failover/inbox/intake.ts';
 import { readJournal } from '../../src/failover/inbox/journal.ts';
 import { makeEvent } from '../../src/failover/recovery/event.ts';
 import { journalLimits } from '../../src/failover/recovery/kept.ts';
+import { compileCache } from '../support/bed/paths.ts';
 import { type Hook, installedHook } from '../support/hook/hook.ts';
 import { type Garbage, garbage, randomFrom, type StormHook, stormHooks } from '../support/hook/storm.ts';
+import { folderInMemory } from '../support/in-memory.ts';
 
 const seed = Number(process.env['HOSTKEEL_STORM_SEED'] ?? Date.now() % 1_000_000);
 const random = randomFrom(seed);
@@ -23,11 +25,15 @@ const calls = 1_000;
 const processes = 50;
 const day = 86_400_000;
 
+const top = folderInMemory('hostkeel-storm-');
 let hook: Hook;
 beforeAll(async () => {
   hook = await installedHook();
 }, 300_000);
-afterAll(() => hook.remove());
+afterAll(() => {
+  hook.remove();
+  rmSync(top, { recursive: true, force: true });
+});
 
 const nameShape = /(\d+)-(\d+)-([0-9a-f]+)\.json/;
 
@@ -69,7 +75,10 @@ class Journaling {
   }
 
   async start(): Promise<ChildProcess> {
-    const child = spawn(process.execPath, this.#argv, { stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = spawn(process.execPath, this.#argv, {
+      env: { ...process.env, ...compileCache() },
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
     this.#child = child;
     return child;
   }
@@ -160,8 +169,8 @@ const quiet = async (
 
 it(`a storm of hooks ends like a quiet sequence of them (HOSTKEEL_STORM_SEED=${seed})`, async () => {
   const base = Date.now();
-  const inbox = join(hook.directory, 'inbox');
-  const journal = join(hook.directory, 'journal');
+  const inbox = join(top, 'inbox');
+  const journal = join(top, 'journal');
   mkdirSync(inbox);
   seedJournal(journal, base);
   const lying = garbage(calls / 10, base);
@@ -182,10 +191,10 @@ it(`a storm of hooks ends like a quiet sequence of them (HOSTKEEL_STORM_SEED=${s
   await journaling.kill();
 
   const left = (await readJournal(journal)).filter((event) => event.at >= base);
-  const wanted = await quiet(called, lying, join(hook.directory, 'quiet'), join(hook.directory, 'journal-2'));
+  const wanted = await quiet(called, lying, join(top, 'quiet'), join(top, 'journal-2'));
   expect(left.length).toBe(calls + lying.filter((piece) => piece.id !== undefined).length);
   // What could not be opened is named with its path.
-  expect(JSON.stringify(left)).toBe(JSON.stringify(wanted).replaceAll(join(hook.directory, 'quiet'), inbox));
+  expect(JSON.stringify(left)).toBe(JSON.stringify(wanted).replaceAll(join(top, 'quiet'), inbox));
   expect(readdirSync(journal).filter((name) => name.startsWith('.'))).toEqual([]);
   expect(readdirSync(inbox).filter((name) => !/^\.(reserve|refused)-|\.bak$/.test(name))).toEqual([]);
 }, 120_000);

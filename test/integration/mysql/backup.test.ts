@@ -42,6 +42,9 @@ const done = async (...verb: readonly string[]): Promise<BackupReport> => {
   return JSON.parse(stdout) as BackupReport;
 };
 
+/** Rows that cannot be compressed. */
+const fill = (rows: number) => `INSERT INTO orders (what) SELECT RANDOM_BYTES(1024) FROM seq_1_to_${rows}`;
+
 beforeAll(async () => {
   agent = await bundled();
   mkdirSync(scratch());
@@ -55,8 +58,8 @@ beforeAll(async () => {
     'CREATE DATABASE shop',
     'USE shop',
     'CREATE TABLE shop.orders (id INT AUTO_INCREMENT PRIMARY KEY, what BLOB)',
-    // What cannot be compressed fills more than one part of an upload.
-    'INSERT INTO shop.orders (what) SELECT RANDOM_BYTES(1024) FROM seq_1_to_60000',
+    // More than the parts of an upload that are under way at once.
+    fill(40_000),
   ]);
 }, 600_000);
 afterAll(async () => {
@@ -156,8 +159,32 @@ it.each([
   expect([await stored(), minio.uploads(), toolOf()]).toEqual([before, 0, undefined]);
 });
 
-it('makes one when it is due, and leaves word of each look for the daemon', async () => {
+it('leaves nothing of a run that was killed, once the next one has ended', async () => {
+  toDirectory();
   const top = join(agent.directory, 'root/backups');
+  const inside = (): readonly string[] => readdirSync(top, { recursive: true, encoding: 'utf8' });
+  const drafts = () => inside().filter((path) => path.includes('.draft-'));
+  const running = agent.spawn(['backup', 'now'], login);
+  const tool = await caught(() => drafts().length === 1);
+  running.kill('SIGKILL');
+  process.kill(tool, 'SIGCONT');
+  await expect.poll(toolOf, { timeout: 30_000 }).toBeUndefined();
+  expect(drafts()).toHaveLength(1);
+  const { backups } = await done('now');
+  expect(drafts()).toEqual([]);
+  expect(readdirSync(join(top, folder))).toEqual(backups.map(({ id }) => id));
+  const verifying = agent.spawn(['backup', 'verify', '--scratch', scratch()], login);
+  await expect.poll(() => readdirSync(scratch()).length, { timeout: 60_000 }).toBe(1);
+  verifying.kill('SIGKILL');
+  expect((await done('verify', '--scratch', scratch())).backups).toEqual(backups);
+  expect(readdirSync(scratch())).toEqual([]);
+});
+
+it('makes one when it is due, and leaves word of each look for the daemon', async () => {
+  // From here on no tool has to be caught at work, and a little data will do.
+  await server.query(['USE shop', 'TRUNCATE orders', fill(2_000)]);
+  const top = join(agent.directory, 'root/backups');
+  rmSync(join(top, 'orders'), { recursive: true, force: true });
   const notes = () =>
     JSON.parse(readFileSync(join(agent.directory, 'root/var/lib/hostkeel/backups.json'), 'utf8'));
   const due = () => run('now', '--due');
@@ -209,27 +236,6 @@ it('proves one when it is due, ends for a person, and hears of what he proved', 
   expect(await due()).toEqual({ code: 0, stdout: '', stderr: '' });
   expect(notes()).toMatchObject({ proved: { id } });
   expect(notes().failed).toBeUndefined();
-});
-
-it('leaves nothing of a run that was killed, once the next one has ended', async () => {
-  toDirectory();
-  const top = join(agent.directory, 'root/backups');
-  const inside = (): readonly string[] => readdirSync(top, { recursive: true, encoding: 'utf8' });
-  const drafts = () => inside().filter((path) => path.includes('.draft-'));
-  const running = agent.spawn(['backup', 'now'], login);
-  const tool = await caught(() => drafts().length === 1);
-  running.kill('SIGKILL');
-  process.kill(tool, 'SIGCONT');
-  await expect.poll(toolOf, { timeout: 30_000 }).toBeUndefined();
-  expect(drafts()).toHaveLength(1);
-  const { backups } = await done('now');
-  expect(drafts()).toEqual([]);
-  expect(readdirSync(join(top, folder))).toEqual(backups.map(({ id }) => id));
-  const verifying = agent.spawn(['backup', 'verify', '--scratch', scratch()], login);
-  await expect.poll(() => readdirSync(scratch()).length, { timeout: 60_000 }).toBe(1);
-  verifying.kill('SIGKILL');
-  expect((await done('verify', '--scratch', scratch())).backups).toEqual(backups);
-  expect(readdirSync(scratch())).toEqual([]);
 });
 
 it('refuses by name what is damaged, cut, foreign, or of another key', async () => {

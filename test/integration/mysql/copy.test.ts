@@ -1,7 +1,6 @@
 /** A copy of a real MariaDB that is being written to, over a real connection; then one whose tool dies in the middle. */
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { close, listen, listenerFor } from '../../../src/daemon/http/server.ts';
@@ -11,18 +10,19 @@ import { Progress } from '../../../src/data/progress.ts';
 import { takeCopy } from '../../../src/data/take.ts';
 import { askForCopy, secured } from '../../../src/data/wire.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
-import { runChild } from '../../../src/host/processes/child.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import type { Row } from '../../../src/host/sql/port.ts';
 import { copyBegins } from '../../../src/model/copy.ts';
-import { ensureMariadb } from '../../support/apt.ts';
+import { folderInMemory } from '../../support/in-memory.ts';
+import { blankMariadb } from '../../support/mysql/alone.ts';
 import { until } from '../../support/mysql/ask.ts';
 import { ServerProcess } from '../../support/mysql/process.ts';
+import { smallMariadb } from '../../support/mysql/programs.ts';
 
 const key = '5c'.repeat(32);
 const sql = mysql2Sql(systemClock());
 const { signal } = new AbortController();
-const top = mkdtempSync(join(tmpdir(), 'hk-copied-'));
+const top = folderInMemory('hk-copied-');
 const servers: ServerProcess[] = [];
 const address = `127.78.${10 + (process.pid % 200)}.1`;
 
@@ -45,7 +45,11 @@ const start = (name: string, datadir: string, number: number): string => {
   ];
   const listens = number === 1 ? [`--bind-address=${address}`, '--port=33306'] : ['--skip-networking'];
   const rest = ['--log-slave-updates', '--gtid-strict-mode=ON', '--innodb-buffer-pool-size=32M'];
-  const server = new ServerProcess(name, [...argv, ...own, ...listens, ...rest], join(top, `${name}.log`));
+  const server = new ServerProcess(
+    name,
+    [...argv, ...own, ...listens, ...rest, smallMariadb],
+    join(top, `${name}.log`),
+  );
   servers.push(server);
   server.start();
   return socket;
@@ -62,17 +66,8 @@ const answers = (socket: string) =>
 let source = '';
 
 beforeAll(async () => {
-  await ensureMariadb();
   const datadir = join(top, 'source');
-  mkdirSync(datadir);
-  const how = ['--no-defaults', '--user=root', '--skip-test-db', '--auth-root-authentication-method=socket'];
-  const install = [
-    '/usr/bin/mariadb-install-db',
-    ...how,
-    '--auth-root-socket-user=root',
-    `--datadir=${datadir}`,
-  ];
-  expect((await runChild(install, { signal, deadlineMs: 120_000 })).code).toBe(0);
+  await blankMariadb(datadir);
   source = start('source', datadir, 1);
   await answers(source);
   await query(

@@ -7,13 +7,11 @@ import {
   chownSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { newId } from '../../../src/data/backup/id.ts';
@@ -37,11 +35,12 @@ import type { Store } from '../../../src/data/store/port.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import { Secret } from '../../../src/model/secret.ts';
+import { folderInMemory } from '../../support/in-memory.ts';
 import { type AloneMysql, startAloneMysql } from '../../support/mysql/alone-mysql.ts';
 
 const sql = mysql2Sql(systemClock());
 const never = new AbortController().signal;
-const top = mkdtempSync(join(tmpdir(), 'hk-backed-'));
+const top = folderInMemory('hk-backed-');
 const at = (name: string): string => join(top, name);
 const copy = { top: at('copies'), mark: 'one', note: at('note.json') };
 const shelf: Shelf = { store: directoryStore(at('target')), folder: 'orders/backups' };

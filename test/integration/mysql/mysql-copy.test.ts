@@ -1,24 +1,24 @@
 /** A copy of a real MySQL that is being written to, taken by CLONE; then one that is stopped in the middle. */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { takeClone } from '../../../src/data/mysql/take.ts';
 import { Progress } from '../../../src/data/progress.ts';
 import { lookAtSource } from '../../../src/data/source.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
-import { runChild } from '../../../src/host/processes/child.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import type { Row } from '../../../src/host/sql/port.ts';
 import { Secret } from '../../../src/model/secret.ts';
 import { mysql } from '../../../src/services/mysql/dialect/mysql.ts';
+import { folderInMemory } from '../../support/in-memory.ts';
+import { blankMysql } from '../../support/mysql/alone-mysql.ts';
 import { until } from '../../support/mysql/ask.ts';
 import { imagePrograms } from '../../support/mysql/image-programs.ts';
 import { ServerProcess } from '../../support/mysql/process.ts';
 
 const sql = mysql2Sql(systemClock());
 const never = new AbortController().signal;
-const top = mkdtempSync(join(tmpdir(), 'hk-cloned-'));
+const top = folderInMemory('hk-cloned-');
 const servers: ServerProcess[] = [];
 const address = `127.79.${10 + (process.pid % 200)}.1`;
 const port = 33_306;
@@ -57,8 +57,7 @@ beforeAll(async () => {
   const { translate } = await imagePrograms();
   server = (args) => translate(['/usr/sbin/mysqld', ...args]);
   const datadir = join(top, 'source');
-  const install = server(['--no-defaults', '--initialize-insecure', `--datadir=${datadir}`]);
-  expect((await runChild(install, { signal: never, deadlineMs: 120_000 })).code).toBe(0);
+  await blankMysql(datadir);
   source = start('source', datadir, 1);
   await answers(source);
   await query(

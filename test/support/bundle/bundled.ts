@@ -22,6 +22,13 @@ export interface Bundled {
   remove(): void;
 }
 
+/**
+ * Backups and restores give way to all else in their session, and the tests that run beside them never rest. So they get a
+ * session of their own, as in their unit.
+ */
+const command = ([word = '']: readonly string[], args: readonly string[]): [string, readonly string[]] =>
+  ['backup', 'restore'].includes(word) ? ['setsid', [process.execPath, ...args]] : [process.execPath, args];
+
 /** The pinned Node runs it; the launcher looks for one beside itself, which a build alone does not have. */
 export const bundled = async (): Promise<Bundled> => {
   const dist = await ensureBuild();
@@ -48,12 +55,12 @@ export const bundled = async (): Promise<Bundled> => {
     run: (verb, env = {}) =>
       new Promise((resolve) => {
         const options = { env: environment(env), timeout: 180_000 };
-        execFile(process.execPath, argv(verb), options, (error, stdout, stderr) =>
+        execFile(...command(verb, argv(verb)), options, (error, stdout, stderr) =>
           resolve({ code: typeof error?.code === 'number' ? error.code : error ? -1 : 0, stdout, stderr }),
         );
       }),
     spawn: (verb, env = {}) =>
-      spawn(process.execPath, argv(verb), { env: environment(env), stdio: ['ignore', 'ignore', 'pipe'] }),
+      spawn(...command(verb, argv(verb)), { env: environment(env), stdio: ['ignore', 'ignore', 'pipe'] }),
     remove: () => rmSync(directory, { recursive: true, force: true }),
   };
 };

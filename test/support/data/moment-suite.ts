@@ -1,6 +1,6 @@
 /** Back to any second, and what a new cluster begins with, by real servers of either kind. */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { getPriority, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -26,6 +26,7 @@ import { systemClock } from '../../../src/host/clock/system.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import { OperatorError } from '../../../src/model/errors.ts';
 import { Secret } from '../../../src/model/secret.ts';
+import { folderInMemory } from '../in-memory.ts';
 import type { Alone } from '../mysql/alone.ts';
 
 export interface Servers {
@@ -60,7 +61,7 @@ const common = { secret, zstd: { program: undefined }, signal, doing: () => unde
 
 export const momentSuite = (servers: Servers): void => {
   const { dialect, start, open, follow, position, waitFor, leave } = servers;
-  const top = mkdtempSync(join(tmpdir(), 'hk-moment-'));
+  const top = folderInMemory('hk-moment-');
   const at = (name: string): string => join(top, name);
   const shelf: Shelf = { store: directoryStore(at('target')), folder: 'orders/backups' };
   /** Of this process alone. */
@@ -109,7 +110,11 @@ export const momentSuite = (servers: Servers): void => {
     };
     return target as Target;
   };
-  const storeLogs = (server: Alone) => storeNews(targetOf(server), signal);
+  /** It makes its process give way to all others, which is not meant for the rest of a test. */
+  const storeLogs = (server: Alone) => {
+    const before = getPriority();
+    return storeNews(targetOf(server), signal).finally(() => setPriority(before));
+  };
 
   const backUp = async ({ socket, datadir }: Alone) => {
     const { version, state } = await lookAtSource(sql, socket, { signal, deadlineMs: 10_000 });

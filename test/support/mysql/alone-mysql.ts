@@ -1,13 +1,13 @@
 /** One MySQL that belongs to no cluster, on a socket alone. */
-import { chown } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type MysqlPrograms, mysqlPrograms } from '../../../src/data/mysql/programs.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
-import { runChild } from '../../../src/host/processes/child.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
+import { must } from '../bed/run.ts';
 import type { Alone } from './alone.ts';
 import { until } from './ask.ts';
 import { copiedPrograms, imagePrograms } from './image-programs.ts';
+import { initialise } from './initialised.ts';
 import { ServerProcess } from './process.ts';
 
 const sql = mysql2Sql(systemClock());
@@ -18,6 +18,13 @@ export interface AloneMysql extends Alone {
   readonly programs: MysqlPrograms;
 }
 
+/** Root has no password. */
+export const blankMysql = async (datadir: string): Promise<void> => {
+  const { translate } = await imagePrograms();
+  const args = ['--no-defaults', '--initialize-insecure', `--datadir=${datadir}`];
+  await initialise(translate(mysqlPrograms.server(args)));
+};
+
 /** `user`: its number, for a server that is not root's. `more`: settings of its own, such as `--server-id=2`. */
 export const startAloneMysql = async (
   top: string,
@@ -27,12 +34,10 @@ export const startAloneMysql = async (
   const { translate } = await (user === 0 ? imagePrograms() : copiedPrograms(join(top, 'programs')));
   const programs: MysqlPrograms = { server: (args) => translate(mysqlPrograms.server(args)) };
   const [datadir, socket] = [join(top, 'data'), join(top, 's.sock')];
-  await chown(top, user, user);
+  await blankMysql(datadir);
+  await must(['chown', '--recursive', `${user}:${user}`, top]);
   const as = user === 0 ? [] : ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--clear-groups', '--'];
   const common = ['--no-defaults', `--datadir=${datadir}`];
-  const limits = { signal: never, deadlineMs: 120_000 };
-  const made = await runChild([...as, ...programs.server([...common, '--initialize-insecure'])], limits);
-  if (made.code !== 0) throw new Error(`mysqld --initialize-insecure: ${made.stderr}`);
   const own = [`--socket=${socket}`, `--pid-file=${join(top, 'pid')}`, '--skip-networking', '--mysqlx=OFF'];
   const gtids = ['--server-id=1', '--log-bin=binlog', '--gtid-mode=ON', '--enforce-gtid-consistency=ON'];
   const rest = [`--tmpdir=${top}`, '--secure-file-priv=NULL', '--innodb-buffer-pool-size=32M'];

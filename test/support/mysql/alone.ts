@@ -1,13 +1,13 @@
 /** One MariaDB that belongs to no cluster, on a socket alone. */
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { systemClock } from '../../../src/host/clock/system.ts';
-import { runChild } from '../../../src/host/processes/child.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import type { Row } from '../../../src/host/sql/port.ts';
 import { ensureMariadb } from '../apt.ts';
 import { until } from './ask.ts';
+import { initialise } from './initialised.ts';
 import { ServerProcess } from './process.ts';
+import { smallMariadb } from './programs.ts';
 
 export interface Alone {
   readonly socket: string;
@@ -20,16 +20,22 @@ export interface Alone {
 const sql = mysql2Sql(systemClock());
 const never = new AbortController().signal;
 
+/** Benches measure a server as it comes. */
+const small = process.env['VITEST'] === undefined ? [] : [smallMariadb];
+
+/** Root logs in by the socket. */
+export const blankMariadb = async (datadir: string): Promise<void> => {
+  await ensureMariadb();
+  const common = ['--no-defaults', '--user=root', `--datadir=${datadir}`, '--skip-test-db', ...small];
+  const root = ['--auth-root-authentication-method=socket', '--auth-root-socket-user=root'];
+  return initialise(['/usr/bin/mariadb-install-db', ...common, ...root]);
+};
+
 /** `more`: settings of its own, such as `--server-id=2`. */
 export const startAlone = async (top: string, more: readonly string[] = []): Promise<Alone> => {
-  await ensureMariadb();
   const [datadir, socket] = [join(top, 'data'), join(top, 's.sock')];
-  mkdirSync(datadir);
-  const common = ['--no-defaults', '--user=root', `--datadir=${datadir}`];
-  const root = ['--auth-root-authentication-method=socket', '--auth-root-socket-user=root'];
-  const install = ['/usr/bin/mariadb-install-db', ...common, '--skip-test-db', ...root];
-  const made = await runChild(install, { signal: never, deadlineMs: 120_000 });
-  if (made.code !== 0) throw new Error(`mariadb-install-db: ${made.stderr}${made.stdout}`);
+  await blankMariadb(datadir);
+  const common = ['--no-defaults', '--user=root', `--datadir=${datadir}`, ...small];
   const own = [`--socket=${socket}`, `--pid-file=${join(top, 'pid')}`, '--skip-networking'];
   // In a common one the next server to start would remove its temporary tables.
   const rest = [`--tmpdir=${top}`, '--server-id=1', '--log-bin=binlog', '--innodb-buffer-pool-size=32M'];

@@ -1,7 +1,6 @@
 /** One start after another of a real server, with the profile's own files and somebody else's in their real places. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { diskFiles } from '../../../src/host/files/disk.ts';
@@ -15,8 +14,10 @@ import { observeSettings } from '../../../src/services/mysql/observe-settings.ts
 import { optionsSchema } from '../../../src/services/mysql/options.ts';
 import * as by from '../builders/mysql.ts';
 import { FakeClock } from '../fakes/clock.ts';
+import { folderInMemory } from '../in-memory.ts';
 import { until } from './ask.ts';
 import { sqlPort } from './host.ts';
+import { initialise } from './initialised.ts';
 import type { Programs } from './programs.ts';
 
 /** A start on a machine where much else runs. */
@@ -38,7 +39,7 @@ const inside = (etc: string, argv: readonly string[]): readonly string[] => [
 type How = 'as wanted' | 'by its files' | 'by its command line' | 'without the drop-in';
 
 class Machine {
-  readonly top = mkdtempSync(join(tmpdir(), 'hk-boot-'));
+  readonly top = folderInMemory('hk-boot-');
   readonly datadir = join(this.top, 'data');
   readonly socket = join(this.top, 's.sock');
   readonly config: ConfigInput;
@@ -71,9 +72,7 @@ class Machine {
     const { dialect } = this.config;
     const sqlFile = join(this.top, 'init.sql');
     writeFileSync(sqlFile, dialect.initialSql);
-    const argv = [...this.#programs.translate(dialect.initialise(this.datadir, sqlFile)), '--user=root'];
-    const { code, stderr, stdout } = await runChild(argv, ctx);
-    if (code !== 0) throw new Error(`${stderr}${stdout}`);
+    await initialise(this.#programs.translate(dialect.initialise(this.datadir, sqlFile)));
   }
 
   write(path: string, content: string): void {

@@ -24,6 +24,7 @@ import { type BoundService, binder } from '../../../src/services/bind.ts';
 import { waitFor } from '../../../src/services/common/wants.ts';
 import { mysqlProfile } from '../../../src/services/mysql/index.ts';
 import type { BaseFacts, ServicePorts } from '../../../src/services/profile.ts';
+import { initialise } from './initialised.ts';
 import { leaseOf } from './lease.ts';
 import { labPorts, replaceFile } from './ports.ts';
 import { ServerProcess } from './process.ts';
@@ -214,7 +215,9 @@ export class LabHost {
         await sqlPort.query(step.target, step.statements, ctx);
         return;
       case 'command.run': {
-        const result = await runChild(this.#programs.translate(step.argv), ctx);
+        const argv = this.#programs.translate(step.argv);
+        if (step.id.endsWith('/initialise')) return initialise(argv);
+        const result = await runChild(argv, ctx);
         if (result.code !== 0) throw new Error(`${step.argv.join(' ')}: ${result.stderr}${result.stdout}`);
         return;
       }

@@ -1,12 +1,12 @@
 /** Three hosts with real servers on loopback addresses of their own, one role store, no systemd and no Orchestrator. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { MemberList } from '../../../src/model/membership.ts';
 import type { SecretBundle } from '../../../src/model/secret.ts';
 import { bundle, config, ids } from '../builders/mysql.ts';
+import { folderInMemory } from '../in-memory.ts';
 import { LabHost, type World } from './host.ts';
 import { findPlace } from './place.ts';
 import type { Programs } from './programs.ts';
@@ -25,7 +25,7 @@ export const formingMs = 240_000;
 
 export const startLab = async (programs: Programs, options: JsonObject = {}): Promise<Lab> => {
   const place = await findPlace();
-  const top = mkdtempSync(join(tmpdir(), 'hk-'));
+  const top = folderInMemory('hk-');
   const address = (id: string): string => place.address(id.slice(2));
   const members: MemberList = {
     group: 'orders',

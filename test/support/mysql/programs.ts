@@ -9,19 +9,42 @@ export interface Programs {
   server(configPath: string): readonly string[];
 }
 
+/** A redo log of 96 MB would be written or read at each start, backup and restore. */
+export const smallMariadb = '--innodb-log-file-size=16M';
+
+/** By default a start of MySQL clears half a gigabyte of buffers and statistics, which takes more than the rest of it. */
+const smallMysql = [
+  '--innodb-redo-log-capacity=16M',
+  '--innodb-log-buffer-size=2M',
+  '--innodb-log-writer-threads=OFF',
+  '--performance-schema-instrument=%=OFF',
+  '--performance-schema-error-size=0',
+  '--performance-schema-digests-size=0',
+  '--performance-schema-events-stages-history-long-size=0',
+  '--performance-schema-events-statements-history-long-size=0',
+  '--performance-schema-events-statements-history-size=0',
+  '--performance-schema-events-transactions-history-long-size=0',
+  '--performance-schema-events-waits-history-long-size=0',
+];
+
 /** Debian's MariaDB 10.11: programs only, no unit, nothing started. */
 export const mariadbPrograms = async (): Promise<Programs> => {
   await ensureMariadb();
   return {
     dialect: 'mariadb',
-    translate: (argv) => argv,
-    server: (configPath) => ['/usr/sbin/mariadbd', `--defaults-file=${configPath}`, '--user=root'],
+    translate: (argv) => (argv[0]?.endsWith('/mariadb-install-db') ? [...argv, smallMariadb] : argv),
+    server: (configPath) => [
+      '/usr/sbin/mariadbd',
+      `--defaults-file=${configPath}`,
+      '--user=root',
+      smallMariadb,
+    ],
   };
 };
 
 /** `command`: what runs mysqld. `places`: arguments that follow the one that says which files it reads. */
 export const mysqlBy = (command: readonly string[], places: readonly string[] = []): Programs => {
-  const mysqld = (first: string) => [...command, first, '--user=root', ...places];
+  const mysqld = (first: string) => [...command, first, '--user=root', ...places, ...smallMysql];
   return {
     dialect: 'mysql',
     translate: ([program = '', first = '', ...rest]) =>
