@@ -12,11 +12,14 @@ import {
   withBlank,
   withText,
 } from '../../support/pulsar/forced.ts';
+import { brokerSettings } from '../../support/pulsar/frugal.ts';
 import type { LabHost } from '../../support/pulsar/host.ts';
 import type { Lab } from '../../support/pulsar/lab.ts';
-import { expectTable, type Row, type Said } from '../../support/pulsar/table.ts';
+import { expectRows, expectTable, type Row, type Said } from '../../support/pulsar/table.ts';
 import { askingForTokens } from '../../support/pulsar/token.ts';
 import { closeBookie, ledgersOn } from '../../support/pulsar/weaker.ts';
+import { withVariations } from '../../support/runner/suites.ts';
+import { variation } from '../../support/runner/variation.ts';
 import { client } from '../../support/zookeeper/client.ts';
 import { installZookeeper } from '../../support/zookeeper/lab.ts';
 
@@ -82,7 +85,7 @@ const refusal = async (): Promise<string> => {
 
 /** Its services are as their agent wants them, but for restarts that are not due. */
 const waitsForNothing = (host: LabHost) =>
-  expect.poll(() => host.pass(), { timeout: 60_000, interval: 300 }).toEqual([]);
+  expect.poll(() => host.pass(), { timeout: 60_000, interval: 1_000 }).toEqual([]);
 
 /** It is its turn. */
 const restarted = async (host: LabHost): Promise<void> => {
@@ -145,18 +148,26 @@ describe('a bookie', () => {
     });
   }, 160_000);
 
-  it('with a full disk is read from, and weaker questions are content', async () => {
-    const full = (text: string) =>
-      `${text.replace(/(diskUsageThreshold|diskUsageWarnThreshold)=.*/g, '$1=0.001')}diskUsageLwmThreshold=0.001\n`;
-    await withText(third, [settings], full, async () => {
-      start('bookkeeper', 3);
-      const closed = 'degraded: read-only';
-      await bookie('its disk is full', { ...away, state: closed, registered: closed });
-      await stop('bookkeeper', 3);
-    });
+  // By default: unit/services/bookkeeper/verdicts, and the bookie that is closed for "a broker hangs".
+  variation(
+    'with a full disk is read from, and weaker questions are content',
+    async () => {
+      const full = (text: string) =>
+        `${text.replace(/(diskUsageThreshold|diskUsageWarnThreshold)=.*/g, '$1=0.00001')}diskUsageLwmThreshold=0.00001\n`;
+      await withText(third, [settings], full, async () => {
+        start('bookkeeper', 3);
+        const closed = 'degraded: read-only';
+        await bookie('its disk is full', { ...away, state: closed, registered: closed });
+        await stop('bookkeeper', 3);
+      });
+    },
+    280_000,
+  );
+
+  it('serves again with its own data and settings', async () => {
     start('bookkeeper', 3);
     await eventually(third, bookies);
-  }, 280_000);
+  }, 130_000);
 });
 
 describe('a broker', () => {
@@ -165,46 +176,61 @@ describe('a broker', () => {
     await cluster('all is well');
   }, 280_000);
 
-  it('and a bookie say that all is well without ZooKeeper', async () => {
-    await stop('zookeeper', 2, 3);
-    const none = { zookeeper: 'fail: none serves' };
-    const registered = 'fail: ZooKeeper does not serve';
-    await bookie('ZooKeeper has no quorum', { ...none, registered, bookies: 'unknown: not told' });
-    const untold = { metadata: 'unknown: not told', storage: 'unknown: not told' };
-    await broker('ZooKeeper has no quorum', { ...none, ...untold });
-    const serve = { ensemble: expect.stringMatching(/^fail: 0 of 3 serve/), messages: 'unknown: not told' };
-    await cluster('ZooKeeper has no quorum', { ...untold, ...serve });
-    start('zookeeper', 2, 3);
-    await eventually(third, bookies);
-    await eventually(first, brokers);
-  }, 640_000);
+  // By default: the verdicts of both in unit/services, and zookeeper/truth.
+  variation(
+    'and a bookie say that all is well without ZooKeeper',
+    async () => {
+      await stop('zookeeper', 2, 3);
+      const none = { zookeeper: 'fail: none serves' };
+      const registered = 'fail: ZooKeeper does not serve';
+      await bookie('ZooKeeper has no quorum', { ...none, registered, bookies: 'unknown: not told' });
+      const untold = { metadata: 'unknown: not told', storage: 'unknown: not told' };
+      await broker('ZooKeeper has no quorum', { ...none, ...untold });
+      const serve = { ensemble: expect.stringMatching(/^fail: 0 of 3 serve/), messages: 'unknown: not told' };
+      await cluster('ZooKeeper has no quorum', { ...untold, ...serve });
+      start('zookeeper', 2, 3);
+      await eventually(third, bookies);
+      await eventually(first, brokers);
+    },
+    640_000,
+  );
 
-  it('that asks for a token is up without one, and tried with that of the secret', async () => {
-    const { settings, login } = askingForTokens(first);
-    first.configure('broker', { settings });
-    await restarted(first);
-    await waitsForNothing(first);
-    await eventually(first, brokers, { health: 'unknown: not let in' });
-    const { credentials } = first;
-    first.credentials = { ...credentials, 'pulsar-admin': login };
-    await eventually(first, brokers);
-    first.credentials = credentials;
-    // From its next start on it lets everybody in again.
-    first.configure('broker', { settings: {} });
-    await waitsForNothing(first);
-  }, 400_000);
+  // By default: unit/services/broker/token.
+  variation(
+    'that asks for a token is up without one, and tried with that of the secret',
+    async () => {
+      const { settings, login } = askingForTokens(first);
+      first.configure('broker', { settings: { ...brokerSettings, ...settings } });
+      await restarted(first);
+      await waitsForNothing(first);
+      await eventually(first, brokers, { health: 'unknown: not let in' });
+      const { credentials } = first;
+      first.credentials = { ...credentials, 'pulsar-admin': login };
+      await eventually(first, brokers);
+      first.credentials = credentials;
+      // From its next start on it lets everybody in again.
+      first.configure('broker', { settings: brokerSettings });
+      await waitsForNothing(first);
+    },
+    400_000,
+  );
 
-  it('is content without the metadata of its cluster, and the agent makes it again', async () => {
-    await stop('broker', 1);
-    await cluster('its only broker is down', { messages: 'fail: 0 of 1 do' });
-    await client(first, 'deleteall', '/admin');
-    start('broker', 1);
-    await broker('started without metadata', { metadata: 'fail: not there' });
-    await cluster('the metadata is lost', { metadata: 'fail: not there' });
-    const isThere = async () => (await lab.verdicts(1, 'broker'))['metadata']?.outcome === 'pass';
-    await lab.until('the metadata is there', isThere);
-    await eventually(first, brokers);
-  }, 620_000);
+  // By default: unit/services/broker/desired and verdicts; the same command makes it in the first test.
+  variation(
+    'is content without the metadata of its cluster, and the agent makes it again',
+    async () => {
+      await stop('broker', 1);
+      await cluster('its only broker is down', { messages: 'fail: 0 of 1 do' });
+      await client(first, 'deleteall', '/admin');
+      start('broker', 1);
+      await broker('started without metadata', { metadata: 'fail: not there' });
+      await cluster('the metadata is lost', { metadata: 'fail: not there' });
+      const isThere = async () => (await lab.verdicts(1, 'broker'))['metadata']?.outcome === 'pass';
+      await lab.until('the metadata is there', isThere);
+      await eventually(first, brokers);
+    },
+    620_000,
+  );
 });
 
 describe('a host that is drained', () => {
@@ -234,21 +260,27 @@ it('a broker hangs when too few bookies take writes', async () => {
   await cluster('fewer bookies take writes than a topic needs', { messages: 'fail: 0 of 1 do', storage });
 }, 280_000);
 
-it('ends the making of metadata that was interrupted before its last node', async () => {
-  await client(first, 'deleteall', '/ledgers/cookies');
-  await client(first, 'delete', '/ledgers/LAYOUT');
-  const isThere = () =>
-    client(first, 'get', '/ledgers/LAYOUT').then(
-      () => true,
-      () => false,
-    );
-  await lab.until('it is there', isThere);
-  const commands = lab.hosts.flatMap((host) => host.steps.filter((id) => id.includes('/command.run/')));
-  expect(commands.filter((id) => id.endsWith('complete-metadata'))).toHaveLength(1);
-}, 160_000);
+// By default: unit/services/bookkeeper/desired, "ends what an interrupted host began".
+variation(
+  'ends the making of metadata that was interrupted before its last node',
+  async () => {
+    await client(first, 'deleteall', '/ledgers/cookies');
+    await client(first, 'delete', '/ledgers/LAYOUT');
+    const isThere = () =>
+      client(first, 'get', '/ledgers/LAYOUT').then(
+        () => true,
+        () => false,
+      );
+    await lab.until('it is there', isThere);
+    const commands = lab.hosts.flatMap((host) => host.steps.filter((id) => id.includes('/command.run/')));
+    expect(commands.filter((id) => id.endsWith('complete-metadata'))).toHaveLength(1);
+  },
+  160_000,
+);
 
 it('is what the page says', () => {
-  expectTable(bookies.table, rows.bookies);
-  expectTable(brokers.table, rows.brokers);
-  expectTable(whole.table, rows.cluster);
+  const expectPage = withVariations ? expectTable : expectRows;
+  expectPage(bookies.table, rows.bookies);
+  expectPage(brokers.table, rows.brokers);
+  expectPage(whole.table, rows.cluster);
 });

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { runChild } from '../../../src/host/processes/child.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { serverOptions } from '../zookeeper/lab.ts';
+import { brokerSettings, frugalFlags } from './frugal.ts';
 import type { LabHost } from './host.ts';
 import { type Lab, type LabPlace, makeLab } from './lab.ts';
 
@@ -46,6 +47,7 @@ const brokerOptions = (place: LabPlace): JsonObject => ({
   web_port: portsOf(place) + 3,
   heap: '256MiB',
   direct_memory: '192MiB',
+  settings: brokerSettings,
 });
 
 /** `brokers`: numbers of the hosts that have one. */
@@ -90,7 +92,7 @@ export const pulsarClient = async (
   { dir }: LabHost,
   ...command: readonly string[]
 ): Promise<string> => {
-  const memory = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx128m';
+  const memory = [...frugalFlags, '-Xmx128m'].join(' ');
   const log = { PULSAR_LOG_DIR: '/dev', PULSAR_LOG_FILE: 'null' };
   const conf = { PULSAR_CLIENT_CONF: join(dir, 'home/conf/client.conf') };
   const env = { PULSAR_MEM: memory, PULSAR_GC: ' ', ...log, ...conf };

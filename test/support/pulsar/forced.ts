@@ -87,7 +87,7 @@ export const eventually = async (
     verdicts = await ask(host);
     return saidBy(verdicts);
   };
-  const polled = expect.poll(look, { timeout, interval: 300 });
+  const polled = expect.poll(look, { timeout, interval: 1_000 });
   await polled.toMatchObject({ ...well, ...but }).catch((error: unknown) => {
     const last = verdicts.map((v) => `${v.check}: ${v.outcome}: ${v.found}: ${v.because}`);
     throw new Error(last.join('\n'), { cause: error });

@@ -27,6 +27,7 @@ import { profiles } from '../../../src/services/index.ts';
 import type { BaseFacts, ServicePorts } from '../../../src/services/profile.ts';
 import { noProcesses } from '../fakes/processes.ts';
 import type { ServerProcess } from '../mysql/process.ts';
+import { frugal } from './frugal.ts';
 import { LabService } from './service.ts';
 
 export interface World {
@@ -225,7 +226,8 @@ export class LabHost {
         if (!this.#world.store.has(step.key)) this.#world.store.set(step.key, step.value);
         return;
       case 'command.run': {
-        const { code, stdout, stderr } = await runChild(step.argv, { ...ctx(), deadlineMs: step.timeoutMs });
+        const limits = { ...ctx(), deadlineMs: step.timeoutMs };
+        const { code, stdout, stderr } = await runChild(frugal(step.argv), limits);
         if (code !== 0) throw new Error(`${step.id}: ${stdout.slice(-2000)}${stderr.slice(-2000)}`);
         return;
       }

@@ -1,11 +1,11 @@
 /** Real servers on loopback addresses of their own, with one role store and no systemd. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { Verdict } from '../../../src/model/verdict.ts';
 import { clusterConfig, defaultConfig } from '../builders/config.ts';
+import { folderInMemory } from '../in-memory.ts';
 import { LabHost, type World } from './host.ts';
 
 export interface Lab {
@@ -39,9 +39,15 @@ export type Services = { readonly [profile: string]: JsonObject };
 
 const stage = { timeoutMs: 300_000, required: true };
 
+/** A pass asks every server, which takes the processor from the one whose start it waits for. */
+const idleMs = 1_000;
+
+const doings = (hosts: readonly LabHost[]): string =>
+  hosts.map((host) => [host.steps.length, ...host.services.map((service) => service.starts)]).join();
+
 /** `services` lays a host's distribution out and says what it runs. */
 export const makeLab = (services: (place: LabPlace) => Services): Lab => {
-  const top = mkdtempSync(join(tmpdir(), 'hk-'));
+  const top = folderInMemory('hk-');
   const net = nextNet++;
   const world: World = {
     members: { group: 'zk', incarnation: 'inc-1', desired: 3, members: [] },
@@ -92,10 +98,11 @@ export const makeLab = (services: (place: LabPlace) => Services): Lab => {
       const end = Date.now() + limitMs;
       for (;;) {
         const stops = [];
+        const before = doings(hosts);
         for (const h of hosts) stops.push(await h.pass());
         if (await done()) return;
         if (Date.now() > end) throw new Error(`${what}: not so: ${JSON.stringify(stops, undefined, 1)}`);
-        await sleep(200);
+        await sleep(doings(hosts) === before ? idleMs : 100);
       }
     },
     async look() {

@@ -5,12 +5,7 @@ import type { UnitWant } from '../../../src/model/want.ts';
 import type { BoundService } from '../../../src/services/bind.ts';
 import { unitPlaces } from '../../../src/services/common/places.ts';
 import { ServerProcess } from '../mysql/process.ts';
-
-/** Several servers share two cores: what they save here they lose on a host. */
-const frugal = (argv: readonly string[]): readonly string[] =>
-  argv.flatMap((arg) =>
-    arg === '-XX:+UseG1GC' ? ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xss512k'] : [arg],
-  );
+import { frugal } from './frugal.ts';
 
 export class LabService {
   /** Another one once its host is configured anew. */

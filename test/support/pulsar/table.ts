@@ -1,4 +1,4 @@
-/** The truth tables of docs/pulsar.md. HOSTKEEL_GOLDEN=write writes them anew, to be read before they are committed. */
+/** The truth tables of docs/pulsar.md. With the variations, HOSTKEEL_GOLDEN=write writes them anew. Read them before you commit. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
@@ -42,9 +42,19 @@ const tableOf = ({ about, weaker, checks }: Table, rows: readonly Row[]): string
   return [line(head), line(head.map(() => '---')), ...body].join('\n');
 };
 
+const placeOf = ({ name }: Table): RegExp =>
+  new RegExp(`(<!-- truth of ${name}: [^\\n]*-->\\n)[\\s\\S]*?(<!-- /truth -->)`);
+
+/** For a run that forces only some of the rows: the page has each of them, under the same heads. */
+export const expectRows = (table: Table, rows: readonly Row[]): void => {
+  expect(rows).not.toEqual([]);
+  const [shown = ''] = placeOf(table).exec(readFileSync(page, 'utf8')) ?? [];
+  for (const line of tableOf(table, rows).split('\n')) expect(shown.split('\n')).toContain(line);
+};
+
 /** Fails where the page says something else than the servers did. */
 export const expectTable = (table: Table, rows: readonly Row[]): void => {
-  const place = new RegExp(`(<!-- truth of ${table.name}: [^\\n]*-->\\n)[\\s\\S]*?(<!-- /truth -->)`);
+  const place = placeOf(table);
   const text = readFileSync(page, 'utf8');
   expect(text).toMatch(place);
   const wanted = text.replace(

@@ -1,6 +1,7 @@
 /** ZooKeeper's own command line client, and the weaker questions that others ask. */
 import { tcpLines } from '../../../src/host/line/tcp.ts';
 import { runChild } from '../../../src/host/processes/child.ts';
+import { frugalFlags } from '../pulsar/frugal.ts';
 import type { LabHost } from '../pulsar/host.ts';
 import { clientPort } from './lab.ts';
 
@@ -10,7 +11,7 @@ const within = (deadlineMs: number) => ({ signal: new AbortController().signal, 
 export const client = async (host: LabHost, ...command: readonly string[]): Promise<string> => {
   const classes = ['zookeeper', 'slf4j-api'].map((name) => `/usr/share/java/${name}.jar`).join(':');
   const server = `${host.address}:${clientPort}`;
-  const argv = ['/usr/bin/java', '-Xmx64m', '-XX:TieredStopAtLevel=1', '-cp', classes];
+  const argv = ['/usr/bin/java', '-Xmx64m', ...frugalFlags, '-cp', classes];
   const main = ['org.apache.zookeeper.ZooKeeperMain', '-server', server, ...command];
   const { code, stdout, stderr } = await runChild([...argv, ...main], within(30_000));
   if (code !== 0) throw new Error(`${command.join(' ')}: ${stdout}${stderr}`);
