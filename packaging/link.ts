@@ -70,7 +70,9 @@ export const asFunction = (name: string, module: string): string => {
     .replaceAll(/\bimport\("([^"]+)"\)/g, (_, path: string) =>
       path.startsWith('./') ? `$linker.later("${nameOf(path)}")` : `Promise.resolve("${path}").then(require)`,
     )
-    .replaceAll('import.meta.dirname', () => '$linker.dirname');
+    .replaceAll('import.meta.dirname', () => '$linker.dirname')
+    // esbuild escapes these except in comments. One of them makes V8 keep the whole chunk in two bytes a character.
+    .replaceAll(/[\u0100-\uffff]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`);
   refuseChanging(
     name,
     body,

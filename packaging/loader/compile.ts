@@ -5,7 +5,8 @@
 import { chmodSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
-import { compiledFor, compiledPath, scriptOf } from './program.ts';
+import { Script } from 'node:vm';
+import { compiledFor, compiledPath, sourceOf } from './program.ts';
 import { openShelf, shelfOf } from './shelf.ts';
 
 declare const HOSTKEEL_PROGRAM: string;
@@ -16,7 +17,7 @@ const sources = openShelf(path);
 const compiled = (name: string): Buffer => {
   // V8 would leave each function for its first call.
   setFlagsFromString('--no-lazy');
-  const script = scriptOf(path, sources, name);
+  const script = new Script(...sourceOf(path, sources, name));
   // It takes only what was stored under the flags that it runs with.
   setFlagsFromString('--lazy');
   return script.createCachedData();

@@ -2,7 +2,7 @@
  * Loads the chunks of the agent from its one file, each at its first use. Where V8's compiled form lies beside it, they are not
  * parsed. Node's own loader of modules takes longer than most commands do.
  */
-import type { Script } from 'node:vm';
+import type { ScriptOptions } from 'node:vm';
 import { openShelf, type Shelf } from './shelf.ts';
 
 const vm = process.getBuiltinModule('node:vm');
@@ -23,12 +23,11 @@ export const compiledPath = (program: string): string => program.replace(/\.js$/
 
 export const compiledFor = `${process.version} ${process.arch}`;
 
-export const scriptOf = (path: string, sources: Shelf, name: string, cachedData?: Buffer): Script =>
-  new vm.Script(sources.read(name).toString(), {
-    filename: path,
-    lineOffset: sources.places[name]?.[2] ?? 0,
-    ...(cachedData && { cachedData }),
-  });
+/** The arguments of `vm.Script`. */
+export const sourceOf = (path: string, sources: Shelf, name: string): readonly [string, ScriptOptions] => [
+  sources.read(name).toString(),
+  { filename: path, lineOffset: sources.places[name]?.[2] ?? 0 },
+];
 
 /** All works without the compiled form, so no trouble with it is an error. */
 const perhaps = <T>(read: () => T): T | undefined => {
@@ -45,7 +44,12 @@ const builtin = (name: string): unknown => {
   throw Object.assign(new Error(`Cannot find module '${name}'`), { code: 'MODULE_NOT_FOUND' });
 };
 
-export const openProgram = (dirname: string, file: string): Linker => {
+/** V8 takes compiled code, Node's own too, only under the flags that it was made with. `asCompiled` sets those for a moment. */
+export const openProgram = (
+  dirname: string,
+  file: string,
+  asCompiled = <T>(load: () => T): T => load(),
+): Linker => {
   const path = `${dirname}/${file}`;
   const sources = openShelf(path);
   const found = perhaps(() => openShelf(compiledPath(path)));
@@ -56,12 +60,23 @@ export const openProgram = (dirname: string, file: string): Linker => {
     chunk(name) {
       if (loaded.has(name)) return loaded.get(name);
       const cachedData = perhaps(() => compiled?.read(name));
-      const run = scriptOf(path, sources, name, cachedData).runInThisContext() as (by: Linker) => unknown;
+      const [code, place] = sourceOf(path, sources, name);
+      const options = { ...place, ...(cachedData && { cachedData }) };
+      const run = asCompiled(() => new vm.Script(code, options)).runInThisContext() as (
+        by: Linker,
+      ) => unknown;
       loaded.set(name, run(linker));
       return loaded.get(name);
     },
     later: (name) => Promise.resolve(name).then(linker.chunk),
-    require: builtin,
+    require: (name) => {
+      if (!loaded.has(name))
+        loaded.set(
+          name,
+          asCompiled(() => builtin(name)),
+        );
+      return loaded.get(name);
+    },
   };
   return linker;
 };

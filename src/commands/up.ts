@@ -17,8 +17,11 @@ import { type Chosen, choose, type Wish } from '../compose/foreground-rig.ts';
 import { Voice } from '../compose/foreground-voice.ts';
 import { showProblem } from '../config/problem.ts';
 import { upFile, upHome } from '../config/up/places.ts';
+import { giveMemoryBack } from '../host/native/memory.ts';
+import { nativeSha256 } from '../host/native/sha256.ts';
 import { dismissWarden } from '../host/processes/warden.ts';
 import { passSignalsOn } from '../host/units/children.ts';
+import { computeSha256With } from '../lib/sha256.ts';
 import type { Exit } from '../model/errors.ts';
 
 const wishOf = ({ options, env }: CommandContext): Wish => {
@@ -74,6 +77,7 @@ const supervise = async (ctx: CommandContext, wish: Wish, chosen: Chosen): Promi
   ctx.signal.throwIfAborted();
   reload = () => void up.reload();
   await up.start();
+  void up.settled.then(giveMemoryBack);
   const over = up.over.then((exit) => {
     voice.say(exit === 'ok' ? 'all programs have ended' : 'nothing runs any more, and not all ended well');
     return exit;
@@ -147,6 +151,8 @@ export const command: Command = {
   ],
   run: async (ctx) => {
     const wish = wishOf(ctx);
+    const sha256 = nativeSha256();
+    if (sha256 !== undefined) computeSha256With(sha256);
     const chosen = await choose(wish);
     if (optionFlag(ctx.options, 'validate')) return sayValid(ctx, chosen);
     const lock = await claimHome(wish.home, resolve(wish.file));

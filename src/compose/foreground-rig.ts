@@ -71,7 +71,8 @@ export interface Rigged {
 export const rigUp = async ({ loaded, profiles, left }: Chosen, deps: RigDeps): Promise<Rigged> => {
   const { adapters, state, env, onBug } = deps;
   const { clock, machine } = adapters;
-  const cloud = createAlone(loaded.config.cluster, readLocal);
+  const local = readLocal();
+  const cloud = createAlone(loaded.config.cluster, () => local);
   const identity = await cloud.identify({ signal: new AbortController().signal, deadlineMs: 1_000 });
   const config = loaded.resolve(identity, await machine.facts(loaded.config.host.memoryBytes));
   const all = bindServices(config, profiles, Object.keys(config.services));

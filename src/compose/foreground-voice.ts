@@ -1,5 +1,6 @@
 /** What `agent up` prints: the output of its programs by name, and each change of a service once. */
 import type { CommandContext } from '../cli/command.ts';
+import { runningMs } from '../lib/running.ts';
 import type { Standing } from '../model/foreground.ts';
 import { unitNameOf } from '../model/program.ts';
 import { prefixOf, standingLine } from '../report/foreground.ts';
@@ -55,11 +56,11 @@ export class Voice {
     // Counts and durations in a reason are no news.
     const gist = `${standing.state} ${standing.because.replace(/; attempt .*$/, '').replaceAll(/[\d.]+ ?m?s\b/g, '')}`;
     const known = this.#last.get(name);
-    const last = known?.gist === gist ? known : { gist, since: performance.now(), isSaid: false };
+    const last = known?.gist === gist ? known : { gist, since: runningMs(), isSaid: false };
     this.#last.set(name, last);
     const line = last.isSaid ? undefined : standingLine(name, standing);
     if (line === undefined) return false;
-    if (standing.state === 'starting' && performance.now() - last.since < mentionAfterMs) return true;
+    if (standing.state === 'starting' && runningMs() - last.since < mentionAfterMs) return true;
     last.isSaid = true;
     this.say(line, standing.state === 'failed' ? 'error' : 'info');
     return false;

@@ -27,6 +27,7 @@ export class Up {
   readonly #lanes: Lanes;
   readonly #units = new Map<string, UnitState & { readonly note: string }>();
   readonly #over = Promise.withResolvers<Exit>();
+  readonly #settled = Promise.withResolvers<void>();
   #chosen: Chosen;
   #state: RigDeps['state'] | undefined;
   /** Loads follow one another. */
@@ -54,6 +55,11 @@ export class Up {
   /** Resolves when all programs have ended for good. */
   get over(): Promise<Exit> {
     return this.#over.promise;
+  }
+
+  /** Resolves the first time that no service is starting. */
+  get settled(): Promise<void> {
+    return this.#settled.promise;
   }
 
   start(): Promise<void> {
@@ -206,6 +212,7 @@ export class Up {
     const heldBack = current.filter(([name, standing]) => this.#deps.voice.standing(label(name), standing));
     clearTimeout(this.#later);
     if (heldBack.length > 0) this.#later = setTimeout(() => this.#told(), mentionAfterMs);
+    if (all.every(([name, { state }]) => state !== 'starting' && !isStale(name))) this.#settled.resolve();
     if (this.#loads > 0 || all.some(([name, { over }]) => over === undefined || isStale(name))) return;
     const isRequired = (name: string): boolean => loaded.config.services[name]?.stage.required === true;
     this.#over.resolve(all.find(([name, { over }]) => over !== 'ok' && isRequired(name))?.[1].over ?? 'ok');

@@ -1,10 +1,10 @@
 /** Finds and reads the configuration's files. */
 import { isUtf8 } from 'node:buffer';
-import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { isUtf16, lineAndColumn } from '../lib/characters.ts';
+import { sha256 } from '../lib/sha256.ts';
 import { OperatorError } from '../model/errors.ts';
 
 /** Errors are those of node:fs, with their `code`. */
@@ -130,6 +130,4 @@ export const readSources = async (path: string, source: ConfigSource): Promise<r
 
 /** A hash of the files' paths and contents. */
 export const digestOf = (files: readonly SourceFile[]): string =>
-  createHash('sha256')
-    .update(JSON.stringify(files.map(({ path, text }) => [path, text])))
-    .digest('hex');
+  sha256(JSON.stringify(files.map(({ path, text }) => [path, text])));

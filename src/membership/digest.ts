@@ -1,5 +1,5 @@
 /** Which members may go on a new list of voters, and the fingerprint by which agents compare their member lists. */
-import { createHash } from 'node:crypto';
+import { sha256 } from '../lib/sha256.ts';
 import type { Lifecycle, Member, MemberList } from '../model/membership.ts';
 import type { Voter } from '../model/roles.ts';
 
@@ -22,7 +22,7 @@ export const countedMembers = (list: MemberList): readonly Member[] =>
  */
 export const digest = (list: MemberList): string => {
   const pairs = countedMembers(list).map((member) => [member.id, member.address ?? '']);
-  return createHash('sha256').update(JSON.stringify(pairs)).digest('hex').slice(0, 16);
+  return sha256(JSON.stringify(pairs)).slice(0, 16);
 };
 
 /** For people: "i-1 (10.0.0.1)". */

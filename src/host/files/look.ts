@@ -4,6 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { constants, type Dirent, type Stats } from 'node:fs';
 import { stat as followed, lstat, open, readFile } from 'node:fs/promises';
+import { sha256 } from '../../lib/sha256.ts';
 import type { FileState } from '../../model/files.ts';
 import type { Owners } from './owners.ts';
 import { codeOf } from './trouble.ts';
@@ -11,8 +12,7 @@ import { codeOf } from './trouble.ts';
 /** In bytes. A larger file is hashed as a stream, and its text is not returned. */
 const MAX_WHOLE = 4 * 1024 * 1024;
 
-export const sha256 = (content: string | Buffer): string =>
-  createHash('sha256').update(content).digest('hex');
+export { sha256 };
 
 /** Non-blocking, in case somebody replaced the file with a named pipe. */
 export const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;

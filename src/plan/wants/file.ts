@@ -55,8 +55,15 @@ export const planFile = (want: FileWant, { stage, current }: PlanContext): Part 
   const because = `${differs.join(', ')}; wanted: ${want.because}`;
   const id = stepId(stage.name, 'file.write', path);
   const sameContent = state.type === 'file' && state.sha256 === sha256;
+  const shown = {
+    path,
+    // Most plans are applied, and nobody looks at them.
+    get diff() {
+      return diffOf(want, state);
+    },
+  };
   return {
     steps: [{ id, kind: 'file.write', because, path, mode, owner, group, content, ...lasting }],
-    diffs: sameContent ? [] : [{ path, diff: diffOf(want, state) }],
+    diffs: sameContent ? [] : [shown],
   };
 };

@@ -1,5 +1,5 @@
 /** Fingerprints the files that a running unit has loaded, without exposing the secrets in them. */
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../lib/sha256.ts';
 import { secretTag, type Text } from '../../model/secret.ts';
 import type { FileWant } from '../../model/want.ts';
 
@@ -9,7 +9,4 @@ const tagged = (text: Text): string =>
 
 /** Hashes the files' texts in order. Hosts store the hash: a different result for the same files restarts their servers. */
 export const fingerprintOf = (files: readonly FileWant[]): string =>
-  createHash('sha256')
-    .update(files.map((file) => tagged(file.content)).join('\0'))
-    .digest('hex')
-    .slice(0, 16);
+  sha256(files.map((file) => tagged(file.content)).join('\0')).slice(0, 16);

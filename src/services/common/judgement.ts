@@ -1,4 +1,5 @@
 /** Helpers for health checks: a profile reads its service once, and pure functions turn that reading into verdicts. */
+import { runningMs } from '../../lib/running.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Level, Outcome, Verdict } from '../../model/verdict.ts';
@@ -35,8 +36,8 @@ export const timed = async (
   service: string,
   look: () => Promise<readonly Judgement[]>,
 ): Promise<readonly Verdict[]> => {
-  const began = performance.now();
+  const began = runningMs();
   const judgements = await look();
-  const durationMs = Math.round(performance.now() - began);
+  const durationMs = Math.round(runningMs() - began);
   return judgements.map((judgement) => ({ service, ...judgement, durationMs }));
 };

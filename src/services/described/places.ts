@@ -1,6 +1,7 @@
 /** Where a described service has its files, who owns them, and which secrets it uses. Pure. */
 import { leavesOf } from '../../config/path.ts';
 import { type Folders, secretKeysIn, secretText, withFolders } from '../../config/secret-text.ts';
+import { onceEach } from '../../lib/once-each.ts';
 import type { Json } from '../../model/json.ts';
 import { unitNameOf } from '../../model/program.ts';
 import type { SecretBundle, Text } from '../../model/secret.ts';
@@ -21,10 +22,10 @@ const inAll = (value: unknown, change: (text: string) => string): unknown => {
 };
 
 /** The input with the service's folders in its options. They depend on whether `agent up` runs it. */
-export const placed = (input: Input): Input => {
+export const placed = onceEach((input: Input): Input => {
   const folders = foldersOf(input);
   return { ...input, options: inAll(input.options, (text) => withFolders(text, folders)) as Options };
-};
+});
 
 /** The path of an entry of `files`. */
 export const pathOf = (name: string, input: Input): string => {
@@ -44,13 +45,13 @@ export const runsAs = (input: Input): { readonly user?: string; readonly directo
 };
 
 /** A variable that nothing uses needs no key. */
-export const secretKeysOf = ({ options }: Input): readonly string[] => [
+export const secretKeysOf = onceEach(({ options }: Input): readonly string[] => [
   ...new Set(
     leavesOf({ ...options, vars: {} } as unknown as Json).flatMap(({ value }) =>
       typeof value === 'string' ? secretKeysIn(value) : [],
     ),
   ),
-];
+]);
 
 /** Variables whose secret is missing are left out. */
 export const withSecrets = (given: Options['environment'], secrets: SecretBundle | undefined): Environment =>

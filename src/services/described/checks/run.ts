@@ -1,6 +1,8 @@
 /** Runs the checks of a described service side by side, and turns their findings into verdicts. */
+
 import { secretKeysIn, secretText } from '../../../config/secret-text.ts';
 import { messageOf } from '../../../lib/message.ts';
+import { runningMs } from '../../../lib/running.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
@@ -93,7 +95,7 @@ export const runChecks = async (
   const names = namesOf(checks);
   let seen: Promise<Reading<UnitState>> | undefined;
   const verdictOf = async (check: Check, at: number): Promise<Verdict> => {
-    const began = performance.now();
+    const began = runningMs();
     const result = await resultOf(check, {
       ...means,
       ctx: { signal: ctx.signal, deadlineMs: check.timeoutMs },
@@ -106,7 +108,7 @@ export const runChecks = async (
       expected: prober.expected(check),
       ...result,
       doesNotProve: prober.doesNotProve(check),
-      durationMs: Math.round(performance.now() - began),
+      durationMs: Math.round(runningMs() - began),
     };
     const port = localPortOf(check, lastKnown(base.identity)?.value.address);
     if (result.outcome !== 'pass' || unit === undefined || port === undefined) return verdict;

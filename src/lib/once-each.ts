@@ -1,0 +1,10 @@
+/** Remembers what a pure function answers for each object, for as long as that object lives. */
+
+export const onceEach = <K extends object, V extends object>(compute: (key: K) => V): ((key: K) => V) => {
+  const known = new WeakMap<K, V>();
+  return (key) => {
+    const value = known.get(key) ?? compute(key);
+    known.set(key, value);
+    return value;
+  };
+};
