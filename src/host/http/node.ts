@@ -1,7 +1,7 @@
 /** The HTTP client: one request, one deadline, a bounded answer. Redirects and proxies are not followed. */
 import { readFile } from 'node:fs/promises';
 import http, { type IncomingMessage } from 'node:http';
-import https from 'node:https';
+import type https from 'node:https';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { reveal } from '../reveal.ts';
@@ -85,13 +85,16 @@ const exchange = async (
   signal: AbortSignal,
 ): Promise<HttpAnswer> => {
   const trust = request.trust === undefined ? {} : await trustOf(request);
+  const isPlain = url.protocol === 'http:';
+  const send = isPlain ? http.request : (await import('node:https')).request;
   signal.throwIfAborted();
   const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>();
-  const send = url.protocol === 'https:' ? https.request : http.request;
   const outgoing = send(url, {
     method: request.method,
     headers: headersOf(request),
     agent: kept,
+    // Node would work out a name for TLS even so, which takes 15 ms the first time.
+    ...(isPlain && { servername: '' }),
     ...trust,
     ...(request.socket === undefined ? {} : { socketPath: request.socket }),
   });
