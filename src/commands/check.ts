@@ -1,4 +1,5 @@
 /** `agent check [SERVICE…]`: health checks, now. */
+import { existsSync } from 'node:fs';
 import { type Command, type CommandContext, emit, optionFlag, optionText } from '../cli/command.ts';
 import type { Assembly } from '../compose/assembly.ts';
 import { openAgent } from '../compose/open.ts';
@@ -6,6 +7,7 @@ import { didYouMean } from '../lib/suggest.ts';
 import { hasPeers } from '../model/config.ts';
 import type { Exit } from '../model/errors.ts';
 import { OperatorError, withoutCluster } from '../model/errors.ts';
+import type { UpReport } from '../model/foreground.ts';
 import { runChecks } from '../observe/checks.ts';
 import { type CheckReport, checkExit, checkReport, checkText } from '../report/check.ts';
 import { checkFormats } from '../report/check-formats.ts';
@@ -13,6 +15,7 @@ import { styled } from '../report/style.ts';
 import { type BoundService, bindServices } from '../services/bind.ts';
 import { profiles } from '../services/index.ts';
 import { checkFailover } from './check-failover.ts';
+import { askUp, homeOption } from './up-status.ts';
 
 /** Timeout for all readings and checks together, ms. */
 const deadlineMs = 10_000;
@@ -38,6 +41,26 @@ const askable = ({ config, services }: Assembly, cluster: boolean): readonly Ask
       }))
     : services;
 
+const refuseStrangers = ({ args }: CommandContext, services: readonly { readonly name: string }[]): void => {
+  const names = services.map((s) => s.name);
+  const stranger = args.find((a) => !names.includes(a));
+  if (stranger === undefined) return;
+  const hint = didYouMean(stranger, names) || `: services are ${names.join(', ')}`;
+  throw new OperatorError(
+    'usage',
+    `there is no service "${stranger}" on this host${hint}`,
+    'name one of them, or none for all',
+  );
+};
+
+/** `agent up` runs the checks itself: only it has the programs' environment. */
+const checkUp = async (ctx: CommandContext, { services }: UpReport): Promise<Exit> => {
+  refuseStrangers(ctx, services);
+  const { upVerdicts } = await import('../report/up-status.ts');
+  const asked = services.filter(({ name }) => ctx.args.length === 0 || ctx.args.includes(name));
+  return tell(ctx, checkReport(asked.flatMap(upVerdicts)));
+};
+
 export const command: Command = {
   usage: ['[--as FORMAT] [SERVICE…]', '--cluster [--as FORMAT] [SERVICE…]'],
   about:
@@ -58,25 +81,19 @@ export const command: Command = {
       choices: Object.keys(checkFormats),
       summary: 'for a program that reads this instead of --format',
     },
+    homeOption,
   ],
   maxArgs: 64,
   run: async (ctx) => {
+    const up = optionFlag(ctx.options, 'cluster') ? undefined : await askUp(ctx, existsSync(ctx.paths.state));
+    if (up !== undefined) return checkUp(ctx, up);
     const { agent, state } = await openAgent(ctx);
     if (optionFlag(ctx.options, 'cluster') && !hasPeers(agent.config))
       throw withoutCluster('check --cluster');
     const assembly = await agent.assembly(ctx.signal);
     const services = askable(assembly, optionFlag(ctx.options, 'cluster'));
     const { collector, ports } = assembly;
-    const names = services.map((s) => s.name);
-    const stranger = ctx.args.find((a) => !names.includes(a));
-    if (stranger !== undefined) {
-      const hint = didYouMean(stranger, names) || `: services are ${names.join(', ')}`;
-      throw new OperatorError(
-        'usage',
-        `there is no service "${stranger}" on this host${hint}`,
-        'name one of them, or none for all',
-      );
-    }
+    refuseStrangers(ctx, services);
     const call = { signal: ctx.signal, deadlineMs };
     const base = await collector.base(state.now(), fresh, false, call);
     const asked = services.filter((s) => ctx.args.length === 0 || ctx.args.includes(s.name));

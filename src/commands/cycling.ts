@@ -63,7 +63,7 @@ const askCycle = async (
 export const byDaemon = async (
   ctx: CommandContext,
   until: number,
-  isOver: (exit: Exit) => boolean,
+  isOver: (exit: Exit, outcome: Snapshot['outcome']) => boolean | Promise<boolean>,
   selection?: Selection,
 ): Promise<Exit | undefined> => {
   for (let said = ''; ; ) {
@@ -74,7 +74,7 @@ export const byDaemon = async (
     const { stages } = answer.body as StatusReport;
     const outcome = { stages, changed: stages.some((s) => s.done.length > 0) };
     const exit = outcomeExit(outcome);
-    if (isOver(exit) || Date.now() >= until) return tell(ctx, outcome);
+    if ((await isOver(exit, outcome)) || Date.now() >= until) return tell(ctx, outcome);
     const { sentence } = outcomeReport(outcome);
     if (sentence !== said) ctx.stderr.write(`${sentence}\n`);
     said = sentence;

@@ -10,16 +10,26 @@ import { viewOf } from '../daemon/view.ts';
 import { Wakeups } from '../daemon/wakeups.ts';
 import { actingAgent, lockAgent, shownHolder } from '../host/lock/agent.ts';
 import { type Exit, OperatorError } from '../model/errors.ts';
+import type { Outcome } from '../model/plan.ts';
 import type { Selection } from '../model/selection.ts';
 import { outcomeExit, outcomeReport } from '../report/outcome.ts';
 import { leftBehind } from '../report/overview/left.ts';
+import { isComingUp } from './coming-up.ts';
 import { byDaemon, limitOf, tell } from './cycling.ts';
 
 const defaultTimeoutMs = 15 * 60_000;
 
-/** Whether to stop: converged, failed for good, or not asked to wait at all. */
-const isOver = (ctx: CommandContext, exit: Exit): boolean =>
-  exit !== 'tempfail' || !optionFlag(ctx.options, 'wait');
+/** Whether to stop: converged, failed for good, or waiting for others without `--wait`. */
+const isOver = async (
+  ctx: CommandContext,
+  exit: Exit,
+  outcome: Pick<Outcome, 'stages'>,
+): Promise<boolean> => {
+  if (exit !== 'tempfail') return true;
+  if (optionFlag(ctx.options, 'wait')) return false;
+  const hasFailed = outcome.stages.some(({ required, result }) => required && result === 'failed');
+  return hasFailed || !(await isComingUp(ctx.paths, outcome));
+};
 
 const selectionOf = ({ options }: CommandContext): Selection | undefined => {
   const named = (option: string): readonly string[] => [options[option] ?? []].flat().map(String);
@@ -61,7 +71,8 @@ const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
       await journal();
       const { outcome } = await agent.run(ctx.signal, undefined, false, selectionOf(ctx));
       const exit = outcomeExit(outcome);
-      if (isOver(ctx, exit) || Date.now() >= until || ctx.signal.aborted) return tell(ctx, outcome);
+      if ((await isOver(ctx, exit, outcome)) || Date.now() >= until || ctx.signal.aborted)
+        return tell(ctx, outcome);
       const { sentence } = outcomeReport(outcome);
       if (sentence !== said) ctx.stderr.write(`${sentence}\n`);
       said = sentence;
@@ -97,7 +108,8 @@ const mindTheDaemon = async (ctx: CommandContext): Promise<void> => {
 export const command: Command = {
   usage: ['[--only STAGE]... [--from STAGE]... [--wait] [--timeout DURATION]'],
   about:
-    'Where a daemon runs, that one makes the cycle. Stopped by a wait for others it exits 75 and names them;\n' +
+    "Where a daemon runs, that one makes the cycle. It waits for services that need no cluster, up to their stage's\n" +
+    'time-out. Stopped by a wait for others it exits 75 and names them;\n' +
     'with --wait it goes on until all is as desired or the time is over. Stages that are left out keep\n' +
     'their records, and a chosen stage is refused while one that it needs has not completed.',
   options: [
@@ -116,6 +128,9 @@ export const command: Command = {
     const until = Date.now() + limitOf(ctx, defaultTimeoutMs);
     await mindTheDaemon(ctx);
     // A running daemon holds the lock. It runs the cycles, and this process only shows the outcome.
-    return (await byDaemon(ctx, until, (exit) => isOver(ctx, exit), selectionOf(ctx))) ?? alone(ctx, until);
+    return (
+      (await byDaemon(ctx, until, (exit, outcome) => isOver(ctx, exit, outcome), selectionOf(ctx))) ??
+      alone(ctx, until)
+    );
   },
 };

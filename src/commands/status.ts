@@ -9,7 +9,7 @@ import { glanceText, statusText } from '../report/status-text.ts';
 import { styled } from '../report/style.ts';
 import { needDaemon } from './daemon-client.ts';
 import { askOverview } from './overview-client.ts';
-import { showUp } from './up-status.ts';
+import { homeOption, showUp } from './up-status.ts';
 
 const watchMs = 1_000;
 
@@ -63,7 +63,7 @@ export const command: Command = {
   options: [
     { name: 'verbose', type: 'boolean', summary: "also this host's stages, digests and instance ids" },
     { name: 'watch', type: 'boolean', summary: 'show it again each second until interrupted' },
-    { name: 'home', type: 'string', value: 'DIR', summary: 'ask the agent up that was given this folder' },
+    homeOption,
   ],
   run: async (ctx) => {
     if (!optionFlag(ctx.options, 'watch')) return show(ctx);

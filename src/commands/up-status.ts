@@ -1,23 +1,35 @@
-/** Answers `agent status` where `agent up` runs. */
+/** Finds the `agent up` for which `agent status`, `agent stages` or `agent check` is meant. */
 import { existsSync } from 'node:fs';
-import { type CommandContext, emit, optionText } from '../cli/command.ts';
+import { type Command, type CommandContext, emit, optionText } from '../cli/command.ts';
 import { upHome } from '../config/up/places.ts';
 import { type Exit, OperatorError } from '../model/errors.ts';
+import type { UpReport } from '../model/foreground.ts';
 import { styled } from '../report/style.ts';
 import { socketOf } from './daemon-client.ts';
 
-/** Undefined if the question is for the host's daemon. */
-export const showUp = async (ctx: CommandContext): Promise<Exit | undefined> => {
+export const homeOption: Command['options'][number] = {
+  name: 'home',
+  type: 'string',
+  value: 'DIR',
+  summary: 'ask the agent up that was given this folder',
+};
+
+/** Undefined if the question is for the host. `isOfHost`: the host can answer it, where no `agent up` runs any more. */
+export const askUp = async (ctx: CommandContext, isOfHost: boolean): Promise<UpReport | undefined> => {
   const named = optionText(ctx.options, 'home');
   const home = upHome({ home: named, config: optionText(ctx.options, 'config') }, ctx.env);
   if (named === undefined && (ctx.paths.root !== '/' || !existsSync(home))) return undefined;
   const { readReport } = await import('../compose/foreground-home.ts');
   const report = readReport(home);
-  if (report === undefined) {
-    if (named === undefined && existsSync(socketOf(ctx.paths))) return undefined;
-    throw new OperatorError('unavailable', `no agent up runs in ${home}`, 'start it: agent up');
-  }
-  const { upExit, upText } = await import('../report/foreground.ts');
+  if (report !== undefined || (named === undefined && isOfHost)) return report;
+  throw new OperatorError('unavailable', `no agent up runs in ${home}`, 'start it: agent up');
+};
+
+/** Undefined if the question is for the host's daemon. */
+export const showUp = async (ctx: CommandContext): Promise<Exit | undefined> => {
+  const report = await askUp(ctx, existsSync(socketOf(ctx.paths)));
+  if (report === undefined) return undefined;
+  const { upExit, upText } = await import('../report/up-status.ts');
   emit(ctx, report, () => upText(report, styled(ctx.colour), Date.now()));
   return upExit(report);
 };

@@ -31,7 +31,7 @@ const readOnce = (machine: Machine): Machine => {
 export const foregroundAdapters = (options: Omit<ChildrenOptions, 'clock'>) => {
   const { home } = options;
   const clock = systemClock();
-  const processes = plainProcesses();
+  const processes = plainProcesses(options.output);
   const units = childUnits({ ...options, clock });
   return {
     clock,

@@ -173,10 +173,24 @@ export class Up {
     );
   }
 
-  #row(service: string, { over: _, ...standing }: Standing): UpService {
+  #row(service: string, { over, ...standing }: Standing): UpService {
+    const { label, left, loaded } = this.#chosen;
+    const [lane, own] = [this.#lanes.get(service), loaded.config.services[service]];
+    const tookMs = this.#state?.now().work?.[service]?.ms;
     const { mainPid, startedAt, restarts = 0 } = this.#units.get(unitNameOf(service)) ?? {};
     const process = mainPid === undefined || startedAt === undefined ? {} : { pid: mainPid, startedAt };
-    return { name: this.#chosen.label(service), ...standing, ...process, restarts };
+    return {
+      name: label(service),
+      ...standing,
+      ...process,
+      restarts,
+      dependsOn: (own?.dependsOn ?? []).map(label),
+      required: own?.stage.required === true,
+      ...(tookMs === undefined ? {} : { tookMs }),
+      ...(lane?.doing === undefined ? {} : { isWorking: true }),
+      ...(left.has(service) ? { leftOut: true } : over === 'ok' && { finished: true }),
+      checks: lane?.verdicts ?? [],
+    };
   }
 
   #publish(services: readonly UpService[]): void {

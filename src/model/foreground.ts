@@ -1,5 +1,6 @@
 /** What `agent up` knows of its services, and tells `agent status`. */
 import type { Exit } from './errors.ts';
+import type { Verdict } from './verdict.ts';
 
 export type ServiceState = 'stopped' | 'starting' | 'running' | 'failed';
 
@@ -18,6 +19,18 @@ export interface UpService extends Omit<Standing, 'over'> {
   /** When the process started, ms since the epoch. */
   readonly startedAt?: number;
   readonly restarts: number;
+  readonly dependsOn?: readonly string[];
+  readonly required?: boolean;
+  /** Of its last real work, and the wait until it was ready. */
+  readonly tookMs?: number;
+  /** A step is running. */
+  readonly isWorking?: true;
+  /** It is stopped because all of its work is done. */
+  readonly finished?: true;
+  /** `--only` or `--disable` keeps it from running. */
+  readonly leftOut?: true;
+  /** The results of its last checks. Empty until it has been ready for a second. */
+  readonly checks?: readonly Verdict[];
 }
 
 export interface UpReport {

@@ -32,9 +32,9 @@ export interface StagesReport {
 }
 
 /** Keeps the given order where the dependencies allow it. */
-const inOrder = (nodes: readonly StageNode[]): readonly StageNode[] => {
+export const inOrder = <Node extends StageNode>(nodes: readonly Node[]): readonly Node[] => {
   const seen = new Set<string>();
-  const visit = (node: StageNode): readonly StageNode[] => {
+  const visit = (node: Node): readonly Node[] => {
     if (seen.has(node.name)) return [];
     seen.add(node.name);
     return [...nodes.filter(({ name }) => node.dependsOn.includes(name)).flatMap(visit), node];

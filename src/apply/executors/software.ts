@@ -9,6 +9,7 @@ import { Slots } from '../../lib/slots.ts';
 import { isVersion } from '../../lib/version.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { archiveMarker, type ExactPackage } from '../../model/image.ts';
+import { unitNameOf } from '../../model/program.ts';
 import { Secret, withoutSecrets } from '../../model/secret.ts';
 import { type Executor, type Executors, type StepContext, within } from '../executor.ts';
 
@@ -147,6 +148,7 @@ const running =
       ...(environment === undefined ? {} : { environment }),
       ...(input === undefined ? {} : { input }),
       ...(directory === undefined ? {} : { directory }),
+      ...(shown === undefined ? {} : { speaksAs: unitNameOf(context.stage) }),
     };
     const result = await processes.runTransient(argv, options, within(context, timeoutMs));
     const secrets = Object.values(environment ?? {}).flatMap((text) =>

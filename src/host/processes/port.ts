@@ -40,6 +40,8 @@ export interface Processes {
       scratch?: readonly string[];
       /** The only directory that the command may write to. */
       writes?: string;
+      /** The unit under whose name `agent up` shows the output as it comes. */
+      speaksAs?: string;
       /** Without a sandbox: for packages and accounts. */
       unconfined?: true;
     },

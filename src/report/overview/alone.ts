@@ -8,12 +8,11 @@ import type { JudgedService } from './services.ts';
 
 const isServing = ({ state }: OverviewService): boolean => ['running', 'ready', 'finished'].includes(state);
 
-const sentenceOf = (rows: readonly OverviewService[]): string => {
-  const up = rows.filter(isServing).length;
-  if (rows.length === 0) return 'No service is configured.';
-  if (rows.length === 1) return `Its service is ${up === 1 ? 'up' : 'not up'}.`;
-  const all = counted(rows.length, 'service');
-  return up === rows.length ? `All ${all} are up.` : `${up} of ${all} ${up === 1 ? 'is' : 'are'} up.`;
+export const servicesSentence = (up: number, count: number): string => {
+  if (count === 0) return 'No service is configured.';
+  if (count === 1) return `Its service is ${up === 1 ? 'up' : 'not up'}.`;
+  const all = counted(count, 'service');
+  return up === count ? `All ${all} are up.` : `${up} of ${all} ${up === 1 ? 'is' : 'are'} up.`;
 };
 
 const outcomeOf = (rows: readonly OverviewService[], problems: readonly Problem[]): Outcome => {
@@ -39,5 +38,9 @@ export const judgeAlone = (
   );
   const rows = services.map(({ row }) => row);
   const problems = [...agent, ...services.flatMap((service) => service.problems), ...around];
-  return { outcome: outcomeOf(rows, problems), sentence: sentenceOf(rows), problems };
+  return {
+    outcome: outcomeOf(rows, problems),
+    sentence: servicesSentence(rows.filter(isServing).length, rows.length),
+    problems,
+  };
 };

@@ -66,7 +66,7 @@ const serviceLines = (overview: Overview, style: Style): readonly string[] => {
 const paragraph = (head: string, text: string): readonly string[] =>
   text.split('\n').map((line, i) => `${i === 0 ? head : '     '}${printable(line)}`);
 
-const problemLines = ({ severity, because, remedy }: Problem, style: Style): readonly string[] => [
+export const problemLines = ({ severity, because, remedy }: Problem, style: Style): readonly string[] => [
   ...paragraph(`${colourOf(severity, style)(severity === 'fail' ? '!!' : ' !')} `, because),
   ...paragraph('   remedy: ', remedy),
 ];

@@ -13,6 +13,9 @@ const quoted = (text: string): string =>
 
 const literal = (text: string): string => `E${quoted(text)}`;
 
+/** Undoes what a file has set for the session. */
+const reset = 'RESET ROLE;\nRESET ALL;\nSET client_min_messages = warning;';
+
 interface Migrations {
   readonly service: string;
   readonly task: string;
@@ -46,19 +49,41 @@ DO ${literal(`BEGIN RAISE EXCEPTION USING MESSAGE = ${literal(message)}; END`)};
 \\endif`;
 };
 
-/** The record is part of the file's transaction. RESET undoes what the file has set for the session. */
+/**
+ * A COMMIT computes the rows of a cursor WITH HOLD, and this one's fails. So the server itself refuses a COMMIT in the file, and
+ * keeps nothing of it. After a ROLLBACK in the file the session is read-only, and the cursor is gone, which fails the CLOSE.
+ */
+const guarded = ({ name, path }: TaskFile, record: string): string => {
+  const message = `${name} has a COMMIT before its end, so nothing of it is applied: delete the COMMIT, or split the file there`;
+  return `SET default_transaction_read_only = on;
+BEGIN READ WRITE;
+DECLARE hostkeel_no_commit_or_rollback CURSOR WITH HOLD FOR SELECT (${literal(message)} || left(random()::text, 0))::int;
+\\include ${quoted(path)}
+CLOSE hostkeel_no_commit_or_rollback;
+${reset}
+${record}
+COMMIT;`;
+};
+
+/** The record is part of the file's transaction, if there is one. */
+const withRecord = (file: TaskFile, record: string): string => {
+  const include = `\\include ${quoted(file.path)}`;
+  // The server would warn of the file's second BEGIN.
+  if (file.transaction === 'own')
+    return `SET client_min_messages = error;\nBEGIN;\n${record}\n${include}\n${reset}`;
+  return file.transaction === 'none'
+    ? `BEGIN;\n${include}\n${reset}\nBEGIN;\n${record}\nCOMMIT;`
+    : guarded(file, record);
+};
+
 const apply = (given: Migrations, file: TaskFile): string => {
   const row = [given.service, given.task, file.name, file.sha256].map(literal).join(', ');
   const other = `EXISTS (SELECT FROM ${table} WHERE ${ownRow(given, file)} AND sha256 <> '${file.sha256}')`;
+  const record = `INSERT INTO ${table} VALUES (${row}) ON CONFLICT (service, task, file) DO UPDATE SET sha256 = excluded.sha256, applied_at = now();`;
   return `SELECT NOT ${isApplied(file)}${given.repeatable ? ` OR ${other}` : ''} AS hostkeel_due \\gset
 \\if :hostkeel_due
 ${refuseEdited(file)}
-BEGIN;
-\\include ${quoted(file.path)}
-RESET ROLE;
-RESET ALL;
-INSERT INTO ${table} VALUES (${row}) ON CONFLICT (service, task, file) DO UPDATE SET sha256 = excluded.sha256, applied_at = now();
-COMMIT;
+${withRecord(file, record)}
 \\echo applied ${quoted(file.name)}
 \\else
 INSERT INTO ${table} VALUES (${row}) ON CONFLICT DO NOTHING;

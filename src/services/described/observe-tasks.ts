@@ -8,6 +8,7 @@ import { doneFolder } from './desired-tasks.ts';
 import type { TaskFile, TasksSeen } from './observed.ts';
 import type { Task } from './options.ts';
 import type { Input } from './places.ts';
+import { transactionOf } from './sql-transaction.ts';
 
 /** Every pass hashes the inputs. */
 const maxInputs = 2_000;
@@ -39,7 +40,8 @@ const sqlFile = async (files: Files, path: string): Promise<TaskFile> => {
       `${path} has a part that undoes it, which psql would run too; run its own tool as a command`,
     );
   // A checkout with other line ends changes no migration.
-  return { path, name: basename(path), sha256: files.fingerprint([text.replaceAll('\r\n', '\n')]) };
+  const sha256 = files.fingerprint([text.replaceAll('\r\n', '\n')]);
+  return { path, name: basename(path), sha256, transaction: transactionOf(text) };
 };
 
 const sqlFiles = async (files: Files, path: string): Promise<readonly TaskFile[]> => {

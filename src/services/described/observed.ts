@@ -2,6 +2,7 @@
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Verdict } from '../../model/verdict.ts';
+import type { Transaction } from './sql-transaction.ts';
 
 /** A file that a task reads. */
 export interface TaskFile {
@@ -9,6 +10,8 @@ export interface TaskFile {
   /** Below the folder that the task names. */
   readonly name: string;
   readonly sha256: string;
+  /** Set for a SQL file that ends its transaction itself. */
+  readonly transaction?: Transaction | undefined;
 }
 
 export interface TasksSeen {

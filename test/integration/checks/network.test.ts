@@ -56,16 +56,17 @@ describe('a port that another process holds', () => {
   const more = { unit: 'app.service', config: { ...defaultConfig, foreground } };
   const group = Number(/\) \S \d+ (\d+)/.exec(readFileSync('/proc/self/stat', 'utf8'))?.[1]);
 
-  it('is no pass while the service is down, nor while it has only just started', async () => {
+  it('is no pass while the service is down, nor however long it runs, unless the check says that it is a proxy', async () => {
     const tcp = await serving(createServer());
     units.put('app.service', { active: 'failed' });
     expect(await said({ tcp }, more)).toMatch(`fail: port ${tcp} answers, but app.service is failed`);
     units.put('app.service', { active: 'active', startedAt: Date.now(), mainPid: group + 1 });
-    expect(await said({ tcp }, more)).toMatch(`unknown: port ${tcp} answers, but process ${process.pid} `);
+    expect(await said({ tcp }, more)).toMatch(`fail: port ${tcp} answers, but process ${process.pid} `);
     units.put('app.service', { mainPid: group });
     expect(await said({ tcp }, more)).toMatch(/^pass/);
     units.put('app.service', { startedAt: Date.now() - 30_000, mainPid: group + 1 });
-    expect(await said({ tcp }, more)).toMatch(/^pass/);
+    expect(await said({ tcp }, more)).toMatch(`fail: port ${tcp} answers, but process ${process.pid} `);
+    expect(await said({ tcp, proxy: true }, more)).toMatch(/^pass/);
   });
 });
 

@@ -106,7 +106,12 @@ describe('agent up', { timeout: 90_000 }, () => {
     await second.says('lapses is ready');
     quick.write('broken', '');
     await second.says('lapses has failed');
-    expect((await quick.agent('status').ended).code).toBe(1);
+    const [status, check, stages] = await Promise.all(
+      ['status', 'check', 'stages'].map((verb) => quick.agent(verb).ended),
+    );
+    expect(status).toMatchObject({ code: 1, stdout: expect.stringContaining('!! lapses failed') });
+    expect(check).toMatchObject({ code: 1, stdout: expect.stringContaining('fail lapses/') });
+    expect(stages).toMatchObject({ code: 0, stdout: expect.stringMatching(/^lapses +failed/m) });
   });
 
   it('validates a file without running it, and shows both streams of a task that fails', async () => {
@@ -119,7 +124,10 @@ describe('agent up', { timeout: 90_000 }, () => {
       stdout: expect.stringContaining('valid: 1 file, 1 service (web)'),
     });
     expect(existsSync(join(here.folder, '.hostkeel'))).toBe(false);
-    await here.agent('up').says('a warning (stdout: the cause)');
+    const up = here.agent('up');
+    await up.says('a warning (stdout: the cause)');
+    expect(up.said.stderr).toContain('[web] a warning\n');
+    await soon(() => expect(up.said.stdout).toContain('[web] the cause\n'));
   });
 
   it('refuses a secret that others can read, and says how to mend that', async () => {

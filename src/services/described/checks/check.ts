@@ -47,6 +47,8 @@ export type Check = Probe & {
   /** The outcome when it does not hold. */
   readonly countsAs: 'fail' | 'degraded';
   readonly timeoutMs: number;
+  /** Another process holds the port for the service. */
+  readonly proxy?: true;
   /** The service is not ready until it passes. */
   readonly readiness: boolean;
 };
@@ -65,9 +67,9 @@ export const localPortOf = (check: Probe, address?: string): number | undefined 
   return isHere(hostname) ? Number(port || (protocol === 'https:' ? 443 : 80)) : undefined;
 };
 
-/** The ports of this host that the checks ask, each once. */
+/** The ports of this host that the checks ask and the service holds itself, each once. */
 export const portsOf = (checks: readonly Check[]): readonly number[] => [
-  ...new Set(checks.flatMap((check) => localPortOf(check) ?? [])),
+  ...new Set(checks.flatMap((check) => (check.proxy ? [] : (localPortOf(check) ?? [])))),
 ];
 
 /** The name of each check: its own, or its kind, with a number from the second of that name on. */

@@ -91,6 +91,7 @@ export const fields = z
     login: z.strictObject({ user: some, password: z.string() }).describe('http: basic authentication'),
     ca: absolutePath('https: a PEM file with the certificates to trust'),
     insecure: z.boolean().describe('https: accept any certificate'),
+    proxy: z.boolean().describe('another process, such as a proxy, holds the port for the service'),
     max_age: duration(1_000),
     min_free: minFree,
     name: name('a name'),

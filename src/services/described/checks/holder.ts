@@ -1,11 +1,9 @@
 /**
- * Whether an answer on a port of this host is the service's own. A program whose port is taken runs for a moment before it
- * fails, so an active unit proves that only after a while. Until then `ss` says whose the port is.
+ * Whether an answer on a port of this host is the service's own. A program whose port is taken may go on running, so an
+ * active unit does not prove that. `ss` says whose the port is.
  */
-import { showDuration } from '../../../lib/quantity.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { AgentConfig } from '../../../model/config.ts';
-import { forgetAfterMs } from '../../../model/program.ts';
 import type { Reading } from '../../../model/reading.ts';
 import type { UnitState } from '../../../model/units.ts';
 import type { ServicePorts } from '../../profile.ts';
@@ -20,8 +18,8 @@ interface Asked {
   readonly port: number;
   readonly unit: Reading<UnitState>;
   readonly config: Pick<AgentConfig, 'foreground'>;
-  /** ms since the Unix epoch. */
-  readonly now: number;
+  /** The check says that another process holds the port for the service. */
+  readonly isProxied: boolean;
 }
 
 /** Who holds the socket in this line of `ss`. Undefined if that is the unit, or if the line does not tell. */
@@ -80,15 +78,17 @@ export const doubtOf = async (
     return { isSure: false, because: `${answers} the service's unit was not seen: ${asked.unit.because}` };
   const unit = asked.unit.value;
   const isUp = unit.active === 'active' || unit.active === 'reloading';
-  if (isUp && asked.now - (unit.startedAt ?? 0) >= forgetAfterMs) return undefined;
+  if (isUp && asked.isProxied) return undefined;
   // Without `ss`, the state of the unit is all there is to go by.
-  const stranger = await strangerOn(asked, unit, ports, ctx).catch(() => undefined);
+  const stranger = asked.isProxied
+    ? undefined
+    : await strangerOn(asked, unit, ports, ctx).catch(() => undefined);
   const remedy = 'stop that, or choose another port';
   if (!isUp) {
     const held = stranger === undefined ? '' : `, and ${stranger} holds the port: ${remedy}`;
     return { isSure: true, because: `${answers} ${unit.name} is ${unit.active}${held}` };
   }
   if (stranger === undefined) return undefined;
-  const proxy = `a proxy counts once ${unit.name} has run for ${showDuration(forgetAfterMs)}`;
-  return { isSure: false, because: `${answers} ${stranger} holds it: ${remedy}; ${proxy}` };
+  const proxy = 'if it is a proxy for the service, add proxy: true to the check';
+  return { isSure: true, because: `${answers} ${stranger} holds it: ${remedy}; ${proxy}` };
 };

@@ -113,7 +113,11 @@ export const runChecks = async (
     const port = localPortOf(check, lastKnown(base.identity)?.value.address);
     if (result.outcome !== 'pass' || unit === undefined || port === undefined) return verdict;
     seen ??= attempt(base.at, () => unitOf(ports.units, unit, ctx));
-    const doubt = await doubtOf({ port, unit: await seen, config, now: means.now() }, ports, ctx);
+    const doubt = await doubtOf(
+      { port, unit: await seen, config, isProxied: check.proxy === true },
+      ports,
+      ctx,
+    );
     if (doubt === undefined) return verdict;
     return { ...verdict, outcome: doubt.isSure ? check.countsAs : 'unknown', because: doubt.because };
   };

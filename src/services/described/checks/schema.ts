@@ -9,8 +9,8 @@ type Key = keyof Fields;
 type Mistake = readonly [key: Key | undefined, message: string];
 
 const keysOf: { readonly [K in Kind]: readonly Key[] } = {
-  tcp: ['send', 'expect'],
-  http: ['status', 'body', 'json', 'headers', 'login', 'ca', 'insecure'],
+  tcp: ['send', 'expect', 'proxy'],
+  http: ['status', 'body', 'json', 'headers', 'login', 'ca', 'insecure', 'proxy'],
   command: ['expect'],
   systemd: [],
   file_age: ['max_age'],
@@ -118,6 +118,7 @@ export const checkSchema: z.ZodType<Check> = fields.transform((given, ctx): Chec
     name: given.name,
     level: given.level ?? levelOf(probe),
     countsAs,
+    ...(given.proxy === true ? { proxy: true } : {}),
     timeoutMs: given.timeout ?? 2_000,
     readiness: given.readiness ?? (countsAs === 'fail' && probe.kind !== 'disk' && probe.kind !== 'file_age'),
   };
