@@ -67,9 +67,12 @@ const heard = async (ctx: CommandContext, until: number): Promise<Exit> => {
     if (own.length > 0) await state.update((before) => dueAt(before, own, clock.now().wall));
     for (const { because, remedy } of leftBehind(state.now().services, agent.config.services).problems)
       ctx.stderr.write(`${because}: ${remedy}\n`);
-    for (let said = ''; ; ) {
+    for (let [said, changed] = ['', false]; ; ) {
       await journal();
-      const { outcome } = await agent.run(ctx.signal, undefined, false, selectionOf(ctx));
+      const cycle = await agent.run(ctx.signal, undefined, false, selectionOf(ctx));
+      // The last cycle of a wait has nothing to do, but this run had.
+      changed ||= cycle.outcome.changed;
+      const outcome: Outcome = { ...cycle.outcome, changed };
       const exit = outcomeExit(outcome);
       if ((await isOver(ctx, exit, outcome)) || Date.now() >= until || ctx.signal.aborted)
         return tell(ctx, outcome);
