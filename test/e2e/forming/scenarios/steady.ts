@@ -52,10 +52,10 @@ describe('a second convergence', () => {
     const writer = await writerOf(cluster.hosts);
     for (const host of cluster.hosts.filter((h) => h !== writer)) {
       await host.run(['systemctl', 'stop', 'hostkeel']);
-      const before = await tracesOf(host);
-      expect(await agent(host, 'once')).toMatchObject({ code: 0, stdout: nothing, stderr: '' });
-      expect(await tracesOf(host)).toEqual(before);
+      const [before, said, after] = [await tracesOf(host), await agent(host, 'once'), await tracesOf(host)];
       await host.run(['systemctl', 'start', 'hostkeel']);
+      expect(said).toMatchObject({ code: 0, stdout: nothing, stderr: '' });
+      expect(after).toEqual(before);
     }
     await untilConverged(cluster.hosts);
     await cluster.aws.assertNoUnknownActions();
