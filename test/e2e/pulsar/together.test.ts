@@ -2,11 +2,12 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Cluster } from '../../support/cluster/cluster.ts';
 import { sentenceOf, until, untilAnswered, untilConverged } from '../../support/cluster/look.ts';
-import { layPulsar, startsOf, untilWell } from '../../support/pulsar/hosts.ts';
+import { frugalJava, layPulsar, startsOf, untilWell, yaml } from '../../support/pulsar/hosts.ts';
 
 let cluster: Cluster;
 beforeAll(async () => {
-  cluster = await layPulsar('together');
+  // Only the traffic of pulsar-life comes by WebSocket.
+  cluster = await layPulsar('together', [], yaml.replace(/^ *webSocketServiceEnabled.*\n/m, ''));
 }, 900_000);
 afterAll(async () => {
   await cluster?.down();
@@ -22,7 +23,8 @@ const client = (...command: readonly string[]): Promise<string> => {
   const [first] = cluster.hosts;
   if (first === undefined) throw new Error('no host');
   const url = `pulsar://${first.address}:6650`;
-  const argv = ['env', 'PULSAR_MEM=-Xmx128m', '/opt/pulsar/bin/pulsar-client', '--url', url, ...command];
+  const small = ['PULSAR_MEM=-Xmx128m', 'PULSAR_GC= ', frugalJava];
+  const argv = ['env', ...small, '/opt/pulsar/bin/pulsar-client', '--url', url, ...command];
   return first.run(argv, { timeoutMs: 90_000 });
 };
 
@@ -49,9 +51,9 @@ it('bring it back when each of them has lost its power and the role store is sil
   await cluster.bed.bootAll();
   const [first] = cluster.hosts;
   if (first === undefined) throw new Error('no host');
-  const isUp = async () => (await first.exec(['systemctl', 'is-active', '-q', 'hostkeel-broker'])).code === 0;
-  await until('its broker is started', isUp, () => sentenceOf(first), 200_000);
-  // Started is not serving yet. One that was cut off may have taken the message: each attempt has its own subscription.
+  const isUp = async () => (await first.run(['ss', '-Hltn', 'sport = :6650'])) !== '';
+  await until('its broker listens', isUp, () => sentenceOf(first), 300_000, 1_000);
+  // Listening is not serving yet. One that was cut off may have taken the message: each attempt has its own subscription.
   let attempts = 0;
   const consume = () => client('consume', '-s', `night-${attempts++}`, '-p', 'Earliest', 'greetings');
   await expect.poll(consume, { timeout: 200_000, interval: 2_000 }).toContain('kept through the night');

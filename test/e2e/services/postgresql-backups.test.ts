@@ -2,20 +2,10 @@
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import type { BackupReport } from '../../../src/report/backup.ts';
 import { useBed } from '../../support/bed/fixture.ts';
-import { baseImage, withAgent, withPackages } from '../../support/bed/index.ts';
+import { postgresqlImage } from '../../support/postgresql/index.ts';
 import { rowsOf, variation } from '../../support/runner/variation.ts';
 import { startMinioBeside, tlsS3 } from '../../support/s3/beside-hosts.ts';
 import { login } from '../../support/s3/minio.ts';
-
-const image = async () =>
-  withAgent(
-    await withPackages(
-      await baseImage(),
-      'pgbackrest',
-      ['postgresql-15', 'pgbackrest'],
-      'pg_dropcluster 15 main',
-    ),
-  );
 
 const patiently = { timeout: 90_000, interval: 300 };
 const passphrase = 'a "long" #passphrase=1';
@@ -32,7 +22,7 @@ const targets = [
 ];
 
 describe.for(rowsOf(targets, ({ kind }) => kind === 's3'))('backups in $kind', ({ kind, place }) => {
-  const fixture = useBed(`pg-backups-${kind}`, image, [{ name: 'b1' }]);
+  const fixture = useBed(`pg-backups-${kind}`, postgresqlImage, [{ name: 'b1' }]);
   const host = () => fixture.bed.host('b1');
   const sh = (script: string) => host().run(['sh', '-ec', script], { timeoutMs: 180_000, cwd: '/' });
   const agent = async (...args: string[]) => {

@@ -10,11 +10,15 @@ import {
   withRepository,
 } from '../bed/index.ts';
 
+/** What PostgreSQL's package needs takes longer to unpack than the package itself: all these hosts share it. */
+const withLibraries = async (): Promise<Image> =>
+  withPackages(await baseImage(), 'libraries', ['libllvm14', 'libxslt1.1', 'libpq5', 'locales', 'perl']);
+
 /** The agent, and Debian's PostgreSQL 15 without its cluster `main`. It has pgBackRest, so that all tests share one layer. */
 export const postgresqlImage = async (): Promise<Image> =>
   withAgent(
     await withPackages(
-      await baseImage(),
+      await withLibraries(),
       'pgbackrest',
       ['postgresql-15', 'pgbackrest'],
       'pg_dropcluster 15 main',
@@ -23,7 +27,7 @@ export const postgresqlImage = async (): Promise<Image> =>
 
 /** The agent, and a repository from which it can install PostgreSQL 15 and `more`. Installing takes some seconds. */
 export const blankImage = async (more: readonly string[] = []): Promise<Image> => {
-  const base = await baseImage();
+  const base = await withLibraries();
   return withRepository(await withAgent(base), await packageFiles(base, ['postgresql-15', ...more]));
 };
 

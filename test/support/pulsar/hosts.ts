@@ -6,11 +6,12 @@ import { agent, statusOf, until } from '../cluster/look.ts';
 import { type Baked, baked, forClusters } from '../image/baked.ts';
 import { javaSourceImage } from '../image/source.ts';
 import { pulsarArchive } from './distribution.ts';
+import { frugalFlags } from './frugal.ts';
 
-/** Servers that live for minutes, seven on two cores: what they are compiled and verified with costs more than it saves. */
-const quick = '-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote';
+/** For a program on a host. Java reads this variable after its command line, which names another collector. */
+export const frugalJava = `_JAVA_OPTIONS=-XX:-UseG1GC ${frugalFlags.join(' ')}`;
 const small = `[Service]
-Environment="JAVA_TOOL_OPTIONS=${quick} -XX:ParallelGCThreads=1 -XX:ConcGCThreads=1"
+Environment="${frugalJava}"
 `;
 
 export const bakedPulsar = async (tools: readonly string[] = []): Promise<Baked> =>
@@ -54,6 +55,7 @@ services:
       direct_memory: 192MiB
       settings:
         webSocketServiceEnabled: true
+        metadataStoreBatchingEnabled: false
         # Many ledgers, so that each bookie soon has some of a topic.
         managedLedgerMaxEntriesPerLedger: 10
         managedLedgerMinLedgerRolloverTimeMinutes: 0

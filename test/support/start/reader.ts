@@ -96,6 +96,8 @@ export const startReader = async (): Promise<Reader> => {
     PATH: `${join(import.meta.dirname, 'bin')}:${dirname(process.execPath)}:/usr/bin:/bin`,
     HOME: room,
     TF_CLI_CONFIG_FILE: mirrorIn(room, tools),
+    // The provider is started a dozen times, and collects garbage for much of each start.
+    GOGC: '400',
     START_TOOLS: tools,
     START_VERSION: version,
     START_NODE: process.execPath,
