@@ -134,6 +134,14 @@ describe('architecture', () => {
     expect(reach(graph, 'src/close.ts').has('src/failover/effects/ladder.ts')).toBe(true);
   });
 
+  it("the operator's side is reached only through its commands: no host loads it", () => {
+    const isFleet = (f: string): boolean => /^src\/(fleet|providers\/fleet|commands\/fleet)[/.]/.test(f);
+    const entering = graph.filter((i) => isFleet(i.to) && !isFleet(i.from)).map((i) => i.from);
+    expect(new Set(entering)).toEqual(
+      new Set(['doctor', 'iam-policy', 'table'].map((name) => `src/commands/${name}.ts`)),
+    );
+  });
+
   it('secrets are opened in one place', () => {
     const opening = sources().filter((f) => /\bopenSecret\b/.test(codeOf(f)) && f !== 'src/model/secret.ts');
     expect(opening).toEqual(['src/host/reveal.ts']);

@@ -1,5 +1,6 @@
 /** `agent doctor`: tests each thing that this host needs, and gives a remedy for each failure. */
-import { type Command, emit } from '../cli/command.ts';
+import { type Command, emit, optionFlag } from '../cli/command.ts';
+import { UsageError } from '../cli/usage-error.ts';
 import { openAgent } from '../compose/open.ts';
 import { examine, exitOf, type Finding, type Probe } from '../doctor/doctor.ts';
 import { keysProbe } from '../doctor/keys.ts';
@@ -70,13 +71,29 @@ const probesOf = async (
 };
 
 export const command: Command = {
-  usage: [''],
+  usage: ['', '--fleet [--select HOSTS]… [--bucket NAME] [--profile PROFILE] [--region REGION]'],
   about:
     'Changes nothing, but for an entry that no agent reads in a record that is empty, and a file of that kind beside backups.\n' +
     'Exit 0 when all is well, 1 when something is wrong, 3 when something could not be looked at.',
-  options: [],
+  options: [
+    { name: 'fleet', type: 'boolean', summary: 'try what agent fleet needs on this machine instead' },
+    { name: 'select', type: 'string', value: 'HOSTS', multiple: true, summary: 'with --fleet: which hosts' },
+    { name: 'bucket', type: 'string', value: 'NAME', summary: 'with --fleet: the bucket that carries files' },
+    { name: 'profile', type: 'string', value: 'PROFILE', summary: 'with --fleet: of the AWS CLI' },
+    {
+      name: 'region',
+      type: 'string',
+      value: 'REGION',
+      summary: "with --fleet: default AWS_REGION, else the profile's",
+    },
+  ],
   run: async (ctx) => {
-    const probes = await probesOf(await openAgent(ctx), ctx);
+    const isFleet = optionFlag(ctx.options, 'fleet');
+    const stray = command.options.find(({ name }) => !isFleet && ctx.options[name] !== undefined);
+    if (stray !== undefined) throw new UsageError(`--${stray.name} needs --fleet`, 'doctor');
+    const probes = isFleet
+      ? await (await import('./fleet/access.ts')).probesOf(ctx)
+      : await probesOf(await openAgent(ctx), ctx);
     const findings = await examine(probes, timeoutMs);
     emit(ctx, { schema: 'hostkeel/doctor/1', ...{ findings } }, () => text(findings, styled(ctx.colour)));
     return exitOf(findings);

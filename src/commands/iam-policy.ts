@@ -1,8 +1,24 @@
 /** `agent iam-policy [--profile P] [--region R]`: prints the least-privilege policy for a configuration's hosts. */
-import { type Command, emit, optionFlag, optionText } from '../cli/command.ts';
+import { type Command, type CommandContext, emit, optionFlag, optionText } from '../cli/command.ts';
+import { UsageError } from '../cli/usage-error.ts';
+
+const policyFor = async (ctx: CommandContext) => {
+  if (optionFlag(ctx.options, 'fleet')) return (await import('./fleet/access.ts')).policyOf(ctx);
+  const stray = ['select', 'bucket'].find((name) => ctx.options[name] !== undefined);
+  if (stray !== undefined) throw new UsageError(`--${stray} needs --fleet`, 'iam-policy');
+  const { compactionPolicyOf, policyOf } = await import('../compose/iam-policy.ts');
+  const wanted = { profile: optionText(ctx.options, 'profile'), region: optionText(ctx.options, 'region') };
+  return optionFlag(ctx.options, 'compact')
+    ? compactionPolicyOf(ctx.paths.config, wanted.region)
+    : policyOf(ctx.paths.config, wanted);
+};
 
 export const command: Command = {
-  usage: ['[--profile PROFILE] [--region REGION]', '--compact [--region REGION]'],
+  usage: [
+    '[--profile PROFILE] [--region REGION]',
+    '--compact [--region REGION]',
+    '--fleet [--select TAG=VALUE]… [--bucket NAME] [--region REGION]',
+  ],
   about:
     'Works offline, from the configuration and the calls that the agent makes. Its text is the policy itself:\n' +
     'aws iam put-role-policy … --policy-document "$(agent iam-policy)". Outside of AWS\'s main partition (China,\n' +
@@ -11,13 +27,18 @@ export const command: Command = {
     { name: 'profile', type: 'string', value: 'PROFILE', summary: 'for hosts that run only its services' },
     { name: 'region', type: 'string', value: 'REGION', summary: 'for this region alone; default any' },
     { name: 'compact', type: 'boolean', summary: 'for the operator who runs agent compact, not for hosts' },
+    { name: 'fleet', type: 'boolean', summary: 'for the operator who runs agent fleet, not for hosts' },
+    {
+      name: 'select',
+      type: 'string',
+      value: 'TAG=VALUE',
+      multiple: true,
+      summary: 'with --fleet: commands only on such instances',
+    },
+    { name: 'bucket', type: 'string', value: 'NAME', summary: 'with --fleet: the bucket that carries files' },
   ],
   run: async (ctx) => {
-    const { compactionPolicyOf, policyOf } = await import('../compose/iam-policy.ts');
-    const wanted = { profile: optionText(ctx.options, 'profile'), region: optionText(ctx.options, 'region') };
-    const policy = optionFlag(ctx.options, 'compact')
-      ? await compactionPolicyOf(ctx.paths.config, wanted.region)
-      : await policyOf(ctx.paths.config, wanted);
+    const policy = await policyFor(ctx);
     const isEmpty = policy.Statement.length === 0;
     if (isEmpty) ctx.stderr.write('nothing of AWS is asked: no policy is needed\n');
     emit(ctx, { schema: 'hostkeel/iam-policy/1', ...{ policy } }, () =>

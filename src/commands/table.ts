@@ -40,6 +40,7 @@ export const table: readonly CommandEntry[] = [
     load: () => import('./remove.ts'),
   },
   { name: 'doctor', summary: 'try what this host needs, with remedies', load: () => import('./doctor.ts') },
+  { name: 'fleet', summary: 'many hosts at once, from a laptop', load: () => import('./fleet.ts') },
   { name: 'image', summary: 'make an image, verify it, seal it', load: () => import('./image.ts') },
   {
     name: 'iam-policy',

@@ -11,6 +11,7 @@ import { resting } from './parts/calls.ts';
 import { checks } from './parts/checks.ts';
 import { discovery } from './parts/discovery.ts';
 import { failover } from './parts/failover.ts';
+import { fleet } from './parts/fleet.ts';
 import { hook } from './parts/hook.ts';
 import { journaling } from './parts/journal.ts';
 import { memory } from './parts/memory.ts';
@@ -36,6 +37,7 @@ const parts: readonly Part[] = [
   memory,
   booting,
   discovery,
+  fleet,
   resting,
   journaling,
   pulsar,

@@ -45,6 +45,25 @@ export const iamActions = {
   },
 } as const;
 
+/** For an operator who runs `agent fleet`. No host has any of these. */
+export const fleetActions = {
+  anywhere: [
+    'ec2:DescribeImages',
+    'ec2:DescribeInstances',
+    'ec2:DescribeRegions',
+    'ssm:CancelCommand',
+    'ssm:DescribeInstanceInformation',
+    'ssm:GetCommandInvocation',
+    'ssm:ListCommandInvocations',
+  ],
+  send: ['ssm:SendCommand'],
+  bucket: ['s3:DeleteObject', 's3:GetObject', 's3:PutObject'],
+  /** Everybody may ask this. */
+  free: ['sts:GetCallerIdentity'],
+} as const;
+
+export type FleetAction = (typeof fleetActions)[keyof typeof fleetActions][number];
+
 type Table = typeof iamActions;
 type ActionsOf<Port> = Port extends { readonly [provider: string]: readonly (infer Action)[] }
   ? Action

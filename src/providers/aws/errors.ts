@@ -1,10 +1,10 @@
 /** Turns an error of the AWS SDK into a message with a remedy. Pure. */
 import { DeadlineExceeded } from '../../lib/deadline.ts';
 import { ProviderError, type ProviderFault } from '../../model/errors.ts';
-import type { IamAction } from './actions.ts';
+import type { FleetAction, IamAction } from './actions.ts';
 
 export interface AwsCall {
-  readonly action: IamAction;
+  readonly action: IamAction | FleetAction;
   readonly endpoint: string;
   /** The name of the environment variable that sets a proxy for this endpoint. */
   readonly proxy?: string | undefined;

@@ -19,4 +19,5 @@ shareCluster(() => settledCluster({ name: 'formed', prepare }));
 
 await import('./scenarios/steady.ts');
 await import('./scenarios/governor.ts');
+await import('./scenarios/fleet.ts');
 await import('./scenarios/demo.ts');

@@ -1,7 +1,9 @@
 /** Everybody at the same moment: three blank hosts form a Pulsar cluster, and it comes back when all of them lose their power. */
+import { once } from 'node:events';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Cluster } from '../../support/cluster/cluster.ts';
+import { type Cluster, idOf } from '../../support/cluster/cluster.ts';
 import { sentenceOf, until, untilAnswered, untilConverged } from '../../support/cluster/look.ts';
+import { openOperator } from '../../support/fleet/operator.ts';
 import { frugalJava, layPulsar, startsOf, untilWell, yaml } from '../../support/pulsar/hosts.ts';
 
 let cluster: Cluster;
@@ -61,3 +63,33 @@ it('bring it back when each of them has lost its power and the role store is sil
   await silence.clear();
   await untilWell(cluster.hosts);
 }, 800_000);
+
+// The last one: it leaves a bookie stopped.
+it('are READY for an operator, also where no agent speaks for the servers, and not without a bookie', async () => {
+  const [first] = cluster.hosts;
+  if (first === undefined) throw new Error('no host');
+  await first.run(['sh', '-ec', 'systemctl stop hostkeel; mv /etc/hostkeel/agent.yaml /root']);
+  await cluster.aws.world.setTag(idOf(first), 'component', 'zookeeper,bookkeeper,broker');
+  const operator = await openOperator(cluster.aws, cluster.hosts);
+  const named = ['zookeeper', 'bookkeeper', 'broker'].flatMap((name) => [
+    '--unit',
+    `${name}=hostkeel-${name}`,
+  ]);
+  const wait = (...more: readonly string[]) =>
+    operator.start('fleet', 'wait', ...named, '--timeout', '3m', ...more);
+  try {
+    const alone = await wait('--select', idOf(first)).ended;
+    expect(alone).toMatchObject({ code: 0, stdout: expect.stringMatching(/^READY: 1 host healthy/) });
+    await first.run(['sh', '-ec', 'mv /root/agent.yaml /etc/hostkeel; systemctl start --no-block hostkeel']);
+    const all = await wait('--expect', 'zookeeper=3,bookkeeper=3,broker=2').ended;
+    expect(all).toMatchObject({ code: 0, stdout: expect.stringMatching(/^READY: 3 hosts healthy/) });
+    await first.run(['sh', '-ec', 'agent pause --reason test; systemctl stop hostkeel-bookkeeper']);
+    const { child, ended } = wait();
+    await once(child.stderr ?? child, 'data');
+    child.kill('SIGINT');
+    const lack = new RegExp(`^  \\S*${idOf(first)}: fail bookkeeper/process: `, 'm');
+    expect(await ended).toMatchObject({ code: 75, stdout: expect.stringMatching(lack) });
+  } finally {
+    operator.close();
+  }
+}, 600_000);

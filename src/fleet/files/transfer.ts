@@ -1,0 +1,44 @@
+/** What became of a file on its way to or from a host, and how far all of them are. */
+import { showDuration, showSize } from '../../lib/quantity.ts';
+import type { Miss } from '../remote/dispatch.ts';
+import type { Advance } from './download.ts';
+
+export interface Transfer {
+  readonly instance: string;
+  readonly host: string;
+  readonly remote: string;
+  readonly local?: string;
+  readonly bytes?: number;
+  readonly sha256?: string;
+  readonly outcome: 'written' | 'unchanged' | Miss['kind'];
+  readonly because?: string;
+}
+
+export const missed = ({ kind, because }: Miss) => ({ outcome: kind, because });
+
+export const hasArrived = ({ outcome }: Transfer): boolean =>
+  outcome === 'written' || outcome === 'unchanged';
+
+export interface Progress {
+  expect(bytes: number): void;
+  readonly advance: Advance;
+}
+
+/** Tells the amount, the rate and the time left. What was there already does not count for the rate. */
+export const progressOf = (tell: (line: string) => void, now = () => performance.now()): Progress => {
+  let [began, all, done, moved] = [now(), 0, 0, 0];
+  return {
+    expect: (bytes) => {
+      if (all === 0) began = now();
+      all += bytes;
+    },
+    advance: (bytes, wasThere = false) => {
+      done += bytes;
+      if (wasThere || bytes === 0) return;
+      moved += bytes;
+      const perMs = moved / Math.max(1, now() - began);
+      const left = showDuration(Math.max(0, all - done) / perMs);
+      tell(`${showSize(done)} of ${showSize(all)}, ${showSize(Math.round(perMs * 1_000))}/s, ${left} left`);
+    },
+  };
+};

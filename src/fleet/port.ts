@@ -1,0 +1,88 @@
+/** What an operator's commands ask of AWS. Each call retries by itself, and rejects with a ProviderError. */
+
+export interface Instance {
+  readonly id: string;
+  /** EC2's word: `pending`, `running`, `stopping`, `stopped`, `shutting-down`, `terminated`. */
+  readonly state: string;
+  readonly address: string | undefined;
+  readonly zone: string | undefined;
+  readonly image: string | undefined;
+  readonly tags: ReadonlyMap<string, string>;
+}
+
+export interface Image {
+  readonly id: string;
+  readonly name: string;
+  /** ISO 8601, like `deprecated`. */
+  readonly created: string;
+  readonly state: string;
+  readonly architecture: string;
+  readonly owner: string;
+  readonly region: string;
+  readonly tags: { readonly [key: string]: string };
+  readonly deprecated?: string;
+}
+
+/** EC2's filters: all must hold, and one value of each. */
+export type Filters = readonly { readonly name: string; readonly values: readonly string[] }[];
+
+export interface ImageQuery {
+  readonly name: string;
+  /** Empty: anybody who lets this account launch it. */
+  readonly owners: readonly string[];
+  readonly region: string;
+}
+
+export interface Order {
+  /** For `sh`. */
+  readonly script: string;
+  /** After so many seconds the host kills the script's process group. */
+  readonly seconds: number;
+  /** Shown in Run Command's history. */
+  readonly comment: string;
+}
+
+export interface Invocation {
+  readonly instance: string;
+  readonly state: 'pending' | 'running' | 'ended' | 'undelivered' | 'timed-out' | 'cancelled';
+  /** SSM's own word for the state. */
+  readonly detail: string;
+  readonly code: number | undefined;
+  /** The first 2,500 characters. */
+  readonly output: string;
+}
+
+export interface Bucket {
+  put(key: string, bytes: Buffer): Promise<void>;
+  get(key: string): Promise<Buffer>;
+  remove(key: string): Promise<void>;
+  /** An address that needs no credentials, for a quarter of an hour. */
+  presign(method: 'GET' | 'PUT', key: string): Promise<string>;
+}
+
+export interface Cloud {
+  readonly region: string;
+  identity(): Promise<{ readonly account: string; readonly arn: string }>;
+  regions(): Promise<readonly string[]>;
+  instances(filters: Filters): Promise<readonly Instance[]>;
+  images(query: ImageQuery): Promise<readonly Image[]>;
+  /** SSM's PingStatus of those that it knows. */
+  pings(ids: readonly string[]): Promise<ReadonlyMap<string, string>>;
+  /** To at most 50. Answers the command's id; undefined if SSM refuses all of them because it cannot reach one. */
+  send(ids: readonly string[], order: Order, deliverySeconds: number): Promise<string | undefined>;
+  invocations(command: string): Promise<readonly Invocation[]>;
+  /** The first 24,000 characters of stdout, and 8,000 of stderr. */
+  output(command: string, id: string): Promise<{ readonly stdout: string; readonly stderr: string }>;
+  cancel(command: string, ids: readonly string[]): Promise<void>;
+  bucket(name: string, folder: string): Promise<Bucket>;
+}
+
+/** What one operation works with. */
+export interface Fleet {
+  readonly cloud: Cloud;
+  /** Cancels what runs on the hosts. */
+  readonly signal: AbortSignal;
+  /** For how long a command may wait for its host. */
+  readonly deliveryMs: number;
+  readonly bucket?: Bucket | undefined;
+}

@@ -1,0 +1,166 @@
+/** How far a host has come, and what it lacks for the level that is asked. Pure. */
+import { exitCodes } from '../../model/errors.ts';
+import type { Host } from '../hosts.ts';
+import { brief } from '../text.ts';
+import { type Answer, type Answers, componentsOf, type Probe, unitsOf } from './probe.ts';
+import { checksIn, complaintIn, statusIn } from './reports.ts';
+
+/** Each includes those before it. */
+export const levels = ['running', 'online', 'active', 'healthy', 'converged'] as const;
+export type Level = (typeof levels)[number];
+
+export interface Lack {
+  readonly level: Level;
+  readonly what: string;
+  /** Waiting will not mend it. */
+  readonly isFinal?: boolean;
+}
+
+export interface Standing {
+  readonly host: Host;
+  /** Its tag `component`, and the services that its agent checks. */
+  readonly components: readonly string[];
+  /** Of all levels that were looked at, the lowest first. */
+  readonly lacks: readonly Lack[];
+  readonly role?: string;
+  /** `leader`: of raft or ZooKeeper. `primary`: it takes the writes. */
+  readonly rank?: 'leader' | 'primary';
+  readonly hasReplicas?: boolean;
+  /** Who paused it or its cluster, and why. */
+  readonly pause?: string;
+}
+
+export const lacksAt = ({ lacks }: Standing, level: Level): readonly Lack[] =>
+  lacks.filter((lack) => levels.indexOf(lack.level) <= levels.indexOf(level));
+
+/** The highest level that it has of those up to `level`. */
+export const reached = (standing: Standing, level: Level): Level | undefined => {
+  const [first] = lacksAt(standing, level);
+  return first === undefined ? level : levels[levels.indexOf(first.level) - 1];
+};
+
+const checkLacks = (command: string, answer: Answer | undefined, without: Level): readonly Lack[] => {
+  const verdicts = checksIn(answer)?.verdicts;
+  if (verdicts === undefined)
+    return [
+      { level: without, what: complaintIn(command, answer), isFinal: answer?.code === exitCodes.config.code },
+    ];
+  return verdicts
+    .filter(({ outcome }) => outcome !== 'pass')
+    .map(({ service, check, level, outcome, because }) => ({
+      level: level === 'process' ? 'active' : 'healthy',
+      what: brief(`${outcome} ${service}/${check}: ${because}`),
+    }));
+};
+
+const statusLacks = (answer: Answer | undefined): readonly Lack[] => {
+  const status = statusIn(answer);
+  if (status === undefined) return [{ level: 'active', what: complaintIn('agent status', answer) }];
+  const lack = (what: string): Lack => ({ level: 'converged', what: brief(what) });
+  const stuck = status.stages.filter(
+    ({ required, result, exit }) => required && result === 'failed' && ['config', 'refused'].includes(exit),
+  );
+  return [
+    ...stuck.map(({ name, reason }) => ({ ...lack(`stage ${name} failed: ${reason}`), isFinal: true })),
+    ...(status.converged || stuck.length > 0 ? [] : [lack(status.sentence)]),
+    ...status.pending.map(({ subject }) => lack(`pending: ${subject}`)),
+    ...(status.refusedConfiguration === undefined
+      ? []
+      : [lack(`refused configuration: ${status.refusedConfiguration}`)]),
+  ];
+};
+
+const withAgent = (host: Host, answers: Answers): Standing => {
+  const unit = answers.get('agent')?.stdout.trim();
+  const verdicts = checksIn(answers.get('check'))?.verdicts;
+  const status = statusIn(answers.get('status'));
+  const cluster = answers.get('cluster');
+  const members = status?.cluster?.members ?? [];
+  const self = members.find((member) => member.self);
+  const roles = self?.parts.map(({ role }) => role) ?? [];
+  const rank = self?.primary ? 'primary' : roles.some((role) => role.endsWith(' leader')) && 'leader';
+  const pause = status?.paused ?? status?.clusterPause;
+  const lacks: readonly Lack[] = [
+    // The unit is `activating` until the first convergence, while services may be healthy already.
+    ...(unit === 'active' || unit === 'activating' || unit === 'reloading'
+      ? []
+      : [{ level: 'active', what: brief(`hostkeel.service is ${unit}`) } as const]),
+    ...checkLacks('agent check', answers.get('check'), 'active'),
+    // A host without a cluster refuses the question.
+    ...(cluster === undefined || cluster.code === exitCodes.refused.code
+      ? []
+      : checkLacks('agent check --cluster', cluster, 'healthy')),
+    ...(verdicts?.length === 0 && !status?.converged
+      ? [{ level: 'active', what: 'its agent has no check yet' } as const]
+      : []),
+    ...statusLacks(answers.get('status')),
+  ];
+  return {
+    host,
+    components: [...new Set([...componentsOf(host), ...(verdicts ?? []).map(({ service }) => service)])],
+    lacks: [...new Map(lacks.map((lack) => [lack.what, lack])).values()],
+    role: brief(roles.join(', ')),
+    ...(rank && { rank }),
+    hasReplicas: members.some(({ follows }) => follows !== undefined && follows === self?.instance),
+    ...(pause && { pause: brief(`paused by ${pause.by}: ${pause.reason}`) }),
+  };
+};
+
+/** What each server's answer has when it serves. A bookie repeats the question's header, then gives status 0, or 502 for a login. */
+const serving: ReadonlyMap<string, readonly [RegExp, string]> = new Map([
+  ['zookeeper', [/^Mode: (leader|follower|observer|standalone)$/m, 'srvr on port 2181'] as const],
+  ['bookkeeper', [/^( \w\w){4} 0a 06 08 03 10 08 18 01 10 (00|f6)/, 'a client on port 3181'] as const],
+  ['broker', [/^HTTP\/1\.[01] 200/, '/admin/v2/brokers/health on port 8080'] as const],
+]);
+
+const componentLacks = (name: string, answers: Answers): readonly Lack[] => {
+  const [state = 'unknown', ...units] = (answers.get(`unit ${name}`)?.stdout ?? '').trim().split(' ');
+  if (state === 'absent')
+    return [
+      {
+        level: 'active',
+        what: brief(`it has no unit ${units.join(' or ')}; --unit ${name}=UNIT names another`),
+      },
+    ];
+  if (state !== 'active')
+    return [
+      { level: 'active', what: brief(`unit ${units.join()} is ${state}`), isFinal: state === 'failed' },
+    ];
+  const [shape, question] = serving.get(name) ?? [];
+  const said = answers.get(`server ${name}`)?.stdout ?? '';
+  if (shape === undefined || shape.test(said)) return [];
+  return [
+    { level: 'healthy', what: `${name} does not serve ${question}: ${brief(said, 100) || 'no answer'}` },
+  ];
+};
+
+const withoutAgent = (host: Host, answers: Answers, units: Probe['units']): Standing => {
+  const components = componentsOf(host);
+  const lacksOf = (name: string): readonly Lack[] => {
+    if (unitsOf(name, units).length > 0) return componentLacks(name, answers);
+    const what = brief(`nothing is known of component ${name}; --unit ${name}=UNIT names its unit`);
+    return name === 'client' ? [] : [{ level: 'active', what }];
+  };
+  const unknown: Lack = {
+    level: 'active',
+    what: 'it has no configured agent, and no tag component that says what it runs',
+  };
+  const leads = /^Mode: leader$/m.test(answers.get('server zookeeper')?.stdout ?? '');
+  const lacks = components.length === 0 ? [unknown] : components.flatMap(lacksOf);
+  return { host, components, lacks, role: brief(components.join(', ')), ...(leads && { rank: 'leader' }) };
+};
+
+export const standingOf = (host: Host, answers: Answers, units: Probe['units']): Standing => {
+  const standing = answers.has('agent') ? withAgent(host, answers) : withoutAgent(host, answers, units);
+  return {
+    ...standing,
+    lacks: standing.lacks.toSorted((a, b) => levels.indexOf(a.level) - levels.indexOf(b.level)),
+  };
+};
+
+/** Of a host that was not asked, or did not answer. */
+export const unasked = (host: Host, ...lacks: readonly Lack[]): Standing => ({
+  host,
+  components: componentsOf(host),
+  lacks,
+});

@@ -1,0 +1,146 @@
+/** `fleet wait`: rounds of looks at all hosts, until each has the level that is asked in one and the same round. */
+import { backoffMs } from '../../lib/backoff.ts';
+import { describeSelection, findHosts, type Host, type Selection, unreachable } from '../hosts.ts';
+import type { Fleet } from '../port.ts';
+import { lostBy, rest } from '../remote/dispatch.ts';
+import { safe } from '../text.ts';
+import { type Probe, probe } from './probe.ts';
+import { type Level, lacksAt, type Standing, standingOf, unasked } from './standing.ts';
+
+export interface WaitWish {
+  readonly selection: Selection;
+  readonly level: Level;
+  /** At least so many hosts of each component. */
+  readonly expect: ReadonlyMap<string, number>;
+  readonly units: Probe['units'];
+  readonly timeoutMs: number;
+  /** The first pause between two rounds. It grows to six times as much. */
+  readonly pauseMs: number;
+  /** Further reasons to go on waiting, when all hosts have their level. */
+  readonly holds?: (standings: readonly Standing[]) => readonly string[];
+}
+
+export interface Round {
+  readonly standings: readonly Standing[];
+  /** What is missing of the whole, and not of one host. */
+  readonly missing: readonly string[];
+  readonly elapsedMs: number;
+}
+
+export interface Waited extends Round {
+  readonly outcome: 'ready' | 'failed' | 'timed-out' | 'interrupted';
+}
+
+/** Looks at these hosts, no deeper than the level needs. A host whose look was cancelled is left out. */
+const look = async (
+  fleet: Fleet,
+  hosts: readonly Host[],
+  { level, units }: WaitWish,
+): Promise<readonly Standing[]> => {
+  const down = await unreachable(
+    fleet.cloud,
+    level === 'running' ? hosts.filter(({ state }) => state !== 'running') : hosts,
+  );
+  const standings = hosts.flatMap((host) => {
+    const what = down.get(host.id);
+    if (what !== undefined)
+      return [unasked(host, { level: host.state === 'running' ? 'online' : 'running', what })];
+    return level === 'running' || level === 'online' ? [unasked(host)] : [];
+  });
+  const judged = new Set(standings.map(({ host }) => host.id));
+  const questions: Probe['questions'] =
+    level === 'active' ? ['check', 'status'] : ['check', 'cluster', 'status'];
+  await probe(
+    fleet,
+    hosts.filter(({ id }) => !judged.has(id)),
+    { questions, units },
+    (host, answers) => {
+      if (!('kind' in answers)) standings.push(standingOf(host, answers, units));
+      else if (answers.kind !== 'cancelled')
+        standings.push(unasked(host, { level: 'active', what: `no look at it: ${answers.because}` }));
+    },
+  );
+  return standings;
+};
+
+const shortfalls = (standings: readonly Standing[], expect: WaitWish['expect']): readonly string[] =>
+  [...expect].flatMap(([name, count]) => {
+    const found = standings.filter(({ components }) => components.includes(name)).length;
+    return found >= count ? [] : [`${safe(name)}: ${found} of ${count} hosts are there`];
+  });
+
+/** A failed stage of the agent explains why a lower level does not come, too. */
+export const hasFailed = (standing: Standing, level: Level): boolean =>
+  lacksAt(standing, level).length > 0 && standing.lacks.some(({ isFinal }) => isFinal);
+
+interface Looked extends Omit<Round, 'elapsedMs'> {
+  readonly isFailed: boolean;
+  /** All hosts were asked in this round. */
+  readonly isWhole: boolean;
+}
+
+/** `before`: hosts that had their level in the last round are not asked again. */
+const roundOf = async (fleet: Fleet, wish: WaitWish, before: readonly Standing[], askAll: boolean): Promise<Looked> => {
+  const { hosts, absent } = await findHosts(fleet.cloud, wish.selection);
+  const known = new Map(before.map((standing) => [standing.host.id, standing]));
+  const isDone = (host: Host): boolean => {
+    const standing = known.get(host.id);
+    return (
+      !askAll &&
+      host.state === 'running' &&
+      standing !== undefined &&
+      lacksAt(standing, wish.level).length === 0
+    );
+  };
+  const fresh = await look(
+    fleet,
+    hosts.filter((host) => !isDone(host)),
+    wish,
+  );
+  for (const standing of fresh) known.set(standing.host.id, standing);
+  const standings = hosts.map((host) => ({
+    ...(known.get(host.id) ?? unasked(host, { level: 'active', what: 'it has not answered yet' })),
+    host,
+  }));
+  const missing = [
+    ...(hosts.length + absent.length === 0
+      ? [`there is no instance in ${fleet.cloud.region} ${describeSelection(wish.selection)}`]
+      : []),
+    ...absent.map(({ name, hint, isTerminated }) =>
+      safe(isTerminated ? `${name} is terminated` : `there is no instance "${name}"${hint}`),
+    ),
+    ...shortfalls(standings, wish.expect),
+  ];
+  const isFailed =
+    absent.some(({ isTerminated }) => isTerminated) || standings.some((one) => hasFailed(one, wish.level));
+  return { standings, missing, isFailed, isWhole: fresh.length === hosts.length };
+};
+
+export const wait = async (whole: Fleet, wish: WaitWish, told: (round: Round) => void): Promise<Waited> => {
+  const began = performance.now();
+  const signal = AbortSignal.any([whole.signal, AbortSignal.timeout(Math.ceil(wish.timeoutMs))]);
+  const fleet = { ...whole, signal };
+  const range = { firstMs: 1.5 * wish.pauseMs, capMs: 6 * wish.pauseMs };
+  let standings: readonly Standing[] = [];
+  let askAll = true;
+  for (let attempt = 1; ; ) {
+    const found: Looked = await roundOf(fleet, wish, standings, askAll).catch((error: unknown) => ({
+      ...{ standings, missing: [lostBy(error).because] },
+      ...{ isFailed: false, isWhole: false },
+    }));
+    standings = found.standings;
+    const haveLevel =
+      found.missing.length === 0 && standings.every((one) => lacksAt(one, wish.level).length === 0);
+    const missing = haveLevel ? (wish.holds?.(standings) ?? []) : found.missing;
+    const round = () => ({ standings, missing, elapsedMs: performance.now() - began });
+    told(round());
+    if (haveLevel && found.isWhole && missing.length === 0) return { ...round(), outcome: 'ready' };
+    if (found.isFailed) return { ...round(), outcome: 'failed' };
+    askAll = haveLevel;
+    // The hosts that were not asked in this round are asked at once.
+    const pauseMs =
+      haveLevel && !found.isWhole ? 0 : Math.max(wish.pauseMs, backoffMs(range, attempt++, Math.random()));
+    if (!(await rest(pauseMs, signal)))
+      return { ...round(), outcome: whole.signal.aborted ? 'interrupted' : 'timed-out' };
+  }
+};

@@ -1,0 +1,171 @@
+/** Runs a program on hosts at most once, and brings back its exit code and all of its output. */
+import { createHash, randomUUID } from 'node:crypto';
+import { createReadStream, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pipeline, Readable } from 'node:stream';
+import { createGunzip } from 'node:zlib';
+import { replyBytes } from '../files/carrier.ts';
+import { type Download, download } from '../files/download.ts';
+import type { Fleet, Order } from '../port.ts';
+import { quoted } from '../text.ts';
+import { dispatch, type Miss, type Reply, spool } from './dispatch.ts';
+
+export interface Job {
+  readonly argv: readonly string[];
+  readonly seconds: number;
+  readonly comment: string;
+  /** Default `/`. */
+  readonly cwd?: string;
+  /** A host that has run the job of this name answers with that result. Default: a new name. */
+  readonly name?: string;
+  /** It changes nothing, so the host need not remember it. */
+  readonly isReading?: true;
+}
+
+export interface Piece {
+  readonly stream: 'stdout' | 'stderr';
+  readonly bytes: Buffer;
+}
+
+export interface Result {
+  /** Absent if the program did not come to its end. */
+  readonly code?: number;
+  /** Why it did not, or why its output is missing. */
+  readonly miss?: Miss;
+  /** All of stdout, then all of stderr. Can be read until the function that got it returns. */
+  readonly output: () => AsyncIterable<Piece>;
+}
+
+/** The lock and the file `started` make a second delivery harmless: it only tells what the first one left. */
+const scriptOf = (job: Job, folder: string, mayStart: boolean): string => `mkdir -p ${folder}
+cd ${folder}
+exec 9>lock
+flock 9
+if [ ! -e started ]; then
+  ${mayStart ? '' : "fail 'it was killed before it began'"}
+  touch stdout stderr started
+  ${job.isReading ? '' : 'sync started .'}
+  code=0
+  (umask 022; export HOME="\${HOME:-/root}"; cd ${quoted(job.cwd ?? '/')} && exec ${job.argv.map(quoted).join(' ')}) \\
+    </dev/null >stdout 2>stderr 9>&- || code=$?
+  echo $code >code
+fi
+if [ ! -s told ]; then
+  out=$(wc -c <stdout)
+  { head -c "$out" stdout; head -c "$(wc -c <stderr)" stderr; } | gzip -1 >output
+  echo "$(grep . code 2>/dev/null || echo -) $out $(wc -c <output) $(digest <output)" >told
+  rm stdout stderr
+fi
+cat told
+if [ "$(cut -d' ' -f3 told)" -le ${replyBytes} ]; then
+  base64 -w0 output
+  ${job.isReading ? `rm -rf ${folder}` : ''}
+fi`;
+
+async function* piecesOf(packed: Readable, stdoutBytes: number): AsyncIterable<Piece> {
+  let left = stdoutBytes;
+  // An error of either stream ends the loop below.
+  for await (const bytes of pipeline(packed, createGunzip(), () => undefined) as AsyncIterable<Buffer>) {
+    if (left > 0) yield { stream: 'stdout', bytes: bytes.subarray(0, left) };
+    if (bytes.length > left) yield { stream: 'stderr', bytes: bytes.subarray(left) };
+    left = Math.max(0, left - bytes.length);
+  }
+}
+
+const silent = (miss: Miss): Result => ({ miss, output: () => Readable.from([]) });
+
+const restarted: Miss = { kind: 'lost', because: 'it began and was broken off, as by a reboot' };
+
+interface Told {
+  readonly end: Omit<Result, 'output'>;
+  readonly stdoutBytes: number;
+  readonly bytes: number;
+  readonly sha256: string;
+  /** Undefined if the output is too long for a reply. */
+  readonly inline: Buffer | undefined;
+}
+
+const toldIn = (text: string, cut: Miss): Told | undefined => {
+  const [, code, out, size, sha256, data = ''] =
+    /^(\d+|-) (\d+) (\d+) ([0-9a-f]{64})\n(.*)$/.exec(text) ?? [];
+  if (sha256 === undefined) return undefined;
+  const inline = Number(size) > replyBytes ? undefined : Buffer.from(data, 'base64');
+  if (inline !== undefined && createHash('sha256').update(inline).digest('hex') !== sha256) return undefined;
+  const end = code === '-' ? { miss: cut } : { code: Number(code) };
+  return { end, stdoutBytes: Number(out), bytes: Number(size), sha256, inline };
+};
+
+type TakeResult = (id: string, result: Result) => Promise<void> | void;
+
+/** Long outputs are fetched when all hosts have ended, so that one command reads the same part on 50 of them. */
+const fetchLong = async (fleet: Fleet, folder: string, long: ReadonlyMap<string, Told>, take: TakeResult) => {
+  const local = mkdtempSync(join(tmpdir(), 'hostkeel-output-'));
+  const wanted = [...long].map(
+    ([id, { bytes, sha256 }]): Download => ({ id, bytes, sha256, file: join(local, id) }),
+  );
+  try {
+    const misses = await download(fleet, `${folder}/output`, wanted);
+    for (const [id, { end, stdoutBytes }] of long) {
+      const miss = misses.get(id);
+      const because = `its output stays in ${folder}/output on the host (gzip): ${miss?.because}`;
+      const output = () => piecesOf(createReadStream(join(local, id)), stdoutBytes);
+      await take(id, miss === undefined ? { ...end, output } : { ...end, ...silent({ ...miss, because }) });
+    }
+    const fetched = [...long.keys()].filter((id) => !misses.has(id));
+    const tidy = {
+      script: `rm -f ${folder}/output`,
+      seconds: 60,
+      comment: 'hostkeel: remove fetched output',
+    };
+    await dispatch(fleet, fetched, tidy, () => undefined);
+  } finally {
+    rmSync(local, { recursive: true, force: true });
+  }
+};
+
+/** Calls `take` once for each host. A program that was killed at its time limit still has its output. */
+export const runJob = async (
+  fleet: Fleet,
+  ids: readonly string[],
+  job: Job,
+  take: TakeResult,
+): Promise<void> => {
+  const folder = `${spool}/job-${job.name ?? randomUUID()}`;
+  const order: Order = { script: scriptOf(job, folder, true), seconds: job.seconds, comment: job.comment };
+  const long = new Map<string, Told>();
+  const killed = new Map<string, Miss>();
+  const read = (id: string, reply: Reply): Promise<void> | void => {
+    if (reply.kind !== 'replied') return take(id, silent(killed.get(id) ?? reply));
+    const told = toldIn(reply.text, killed.get(id) ?? restarted);
+    if (told === undefined) return take(id, silent({ kind: 'lost', because: 'its reply is damaged' }));
+    const { inline, end, stdoutBytes } = told;
+    if (inline === undefined) return void long.set(id, told);
+    return take(id, { ...end, output: () => piecesOf(Readable.from([inline]), stdoutBytes) });
+  };
+  await dispatch(fleet, ids, order, (id, reply) =>
+    reply.kind === 'timed-out' && !job.isReading ? void killed.set(id, reply) : read(id, reply),
+  );
+  await dispatch(
+    fleet,
+    [...killed.keys()],
+    { ...order, script: scriptOf(job, folder, false), seconds: 600 },
+    read,
+  );
+  if (long.size > 0) await fetchLong(fleet, folder, long, take);
+};
+
+/** What is read into memory of one host's output. */
+export const mostTextBytes = 64 * 1024 ** 2;
+
+/** Undefined if there is more than `mostTextBytes`. */
+export const textOf = async ({ output }: Result): Promise<{ stdout: string; stderr: string } | undefined> => {
+  const pieces: { stdout: Buffer[]; stderr: Buffer[] } = { stdout: [], stderr: [] };
+  let size = 0;
+  for await (const { stream, bytes } of output()) {
+    size += bytes.length;
+    if (size > mostTextBytes) return undefined;
+    pieces[stream].push(bytes);
+  }
+  return { stdout: Buffer.concat(pieces.stdout).toString(), stderr: Buffer.concat(pieces.stderr).toString() };
+};

@@ -1,0 +1,143 @@
+/** `fleet rolling`: one zone and role at a time, leaders and the primary last, with all hosts healthy before each step. */
+import { randomUUID } from 'node:crypto';
+import type { Host } from './hosts.ts';
+import type { Fleet } from './port.ts';
+import { unitFunction, unitsOf } from './readiness/probe.ts';
+import type { Standing } from './readiness/standing.ts';
+import { type Round, type Waited, type WaitWish, wait } from './readiness/wait.ts';
+import type { Job } from './remote/job.ts';
+import { type Ran, type RunWish, runOn } from './run.ts';
+
+/** Saved before and after each step, so that another run can go on. */
+export interface RollState {
+  readonly v: 1;
+  /** Names the job on the hosts, which run it only once. A new one is made after a failure. */
+  readonly job: string;
+  /** The instances that were selected at the beginning and have not had their turn. */
+  readonly left: readonly string[];
+  /** Those of the last step, until they were seen healthy again. */
+  readonly touched: readonly string[];
+}
+
+export interface RollWish extends Pick<RunWish, 'consume' | 'told' | 'batch'> {
+  readonly gate: Omit<WaitWish, 'level' | 'expect' | 'holds'>;
+  readonly job: Job;
+  /** Whether the writes are moved away before the primary has its turn. */
+  readonly switchover: boolean;
+  readonly save: (state: RollState) => void;
+  readonly say: (line: string) => void;
+  readonly waiting: (round: Round) => void;
+}
+
+export interface Rolled {
+  /** `held`: nothing has failed, but the hosts were paused or not healthy for too long. */
+  readonly outcome: 'done' | 'failed' | 'held' | 'interrupted';
+  readonly results: readonly Ran[];
+  readonly left: readonly string[];
+  /** The gate that did not open. */
+  readonly gate?: Waited;
+}
+
+/** Restarts the unit of a service of the agent, of a component, or the unit of that name. */
+export const restartArgv = (service: string, units: WaitWish['units']): readonly string[] => {
+  const usual = service === 'mysql' ? ['mysql', 'mariadb', 'mysqld'] : [service, ...unitsOf(service, units)];
+  const script = `${unitFunction}
+set -- $(unit "$@")
+[ "$1" != absent ] || { shift; echo "this host has none of the units $*" >&2; exit 5; }
+exec systemctl restart -- "$2"`;
+  return [
+    'sh',
+    '-c',
+    script,
+    'restart',
+    ...(units.has(service) ? unitsOf(service, units) : new Set([`hostkeel-${service}`, ...usual])),
+  ];
+};
+
+const weightOf = ({ rank }: Standing): number => (rank === undefined ? 0 : { leader: 1, primary: 2 }[rank]);
+const kindOf = (one: Standing): string =>
+  JSON.stringify([weightOf(one), one.role ?? '', one.host.zone ?? '']);
+
+/** The next hosts: of one role and one zone. Roles are read anew for each step, because a restart may move a lead. */
+export const nextStep = (
+  standings: readonly Standing[],
+  left: readonly string[],
+  batch: number,
+): readonly Standing[] => {
+  const wanted = new Set(left);
+  const due = standings
+    .filter(({ host }) => wanted.has(host.id))
+    .toSorted((a, b) => kindOf(a).localeCompare(kindOf(b)));
+  const [first] = due;
+  if (first === undefined) return [];
+  return due.filter((one) => kindOf(one) === kindOf(first)).slice(0, first.rank === undefined ? batch : 1);
+};
+
+export const beginRoll = (hosts: readonly Host[]): RollState => ({
+  v: 1,
+  job: randomUUID(),
+  left: hosts.map(({ id }) => id),
+  touched: [],
+});
+
+const passGate = (fleet: Fleet, wish: RollWish, { touched, left }: RollState): Promise<Waited> => {
+  const holds = (standings: readonly Standing[]): readonly string[] => [
+    ...touched.filter((id) => !standings.some(({ host }) => host.id === id)).map((id) => `${id} is gone`),
+    ...(left.length === 0
+      ? []
+      : standings.flatMap(({ host, pause }) => (pause === undefined ? [] : [`${host.label} is ${pause}`]))),
+  ];
+  return wait(fleet, { ...wish.gate, level: 'healthy', expect: new Map(), holds }, wish.waiting);
+};
+
+const switchover: Job = {
+  argv: ['agent', 'switchover', '--yes'],
+  seconds: 600,
+  comment: 'hostkeel: switchover',
+};
+
+const outcomeAt = ({ outcome, standings }: Waited, touched: readonly string[]): Rolled['outcome'] => {
+  if (outcome === 'interrupted' || outcome === 'failed') return outcome;
+  const isBack = (id: string): boolean =>
+    standings.some(({ host, lacks }) => host.id === id && lacks.every(({ level }) => level === 'converged'));
+  return touched.every(isBack) ? 'held' : 'failed';
+};
+
+export const roll = async (fleet: Fleet, wish: RollWish, from: RollState): Promise<Rolled> => {
+  const results: Ran[] = [];
+  const switched = new Set<string>();
+  let state = from;
+  const change = (some: Partial<RollState>): void => {
+    state = { ...state, ...some };
+    wish.save(state);
+  };
+  // A host that an earlier run lost may have been replaced since.
+  for (let isFirst = true; ; isFirst = false) {
+    const gate = await passGate(fleet, wish, isFirst ? { ...state, touched: [] } : state);
+    if (gate.outcome !== 'ready')
+      return { outcome: outcomeAt(gate, state.touched), results, left: state.left, gate };
+    const step = nextStep(gate.standings, state.left, wish.batch);
+    const [first] = step;
+    if (first === undefined) return { outcome: 'done', results, left: [] };
+    const hosts = step.map(({ host }) => host);
+    const moves =
+      wish.switchover &&
+      first.rank === 'primary' &&
+      first.hasReplicas === true &&
+      !switched.has(first.host.id);
+    const what = [first.role, first.host.zone].filter(Boolean).join(' in ');
+    wish.say(
+      `${hosts.map(({ label }) => label).join(', ')} (${what}): ${moves ? 'switchover first' : `${state.left.length} to go`}`,
+    );
+    change({ touched: hosts.map(({ id }) => id) });
+    const job = moves ? switchover : { ...wish.job, name: state.job };
+    const ran = await runOn(fleet, hosts, { ...wish, job, stopAfter: 1 });
+    const done = new Set(ran.filter(({ code }) => code === 0).map(({ instance }) => instance));
+    if (moves) switched.add(first.host.id);
+    else change({ left: state.left.filter((id) => !done.has(id)) });
+    if (!moves || done.size === 0) results.push(...ran);
+    if (done.size === hosts.length) continue;
+    change({ job: randomUUID() });
+    return { outcome: fleet.signal.aborted ? 'interrupted' : 'failed', results, left: state.left };
+  }
+};

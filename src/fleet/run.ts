@@ -1,0 +1,154 @@
+/** `fleet run`: a program on hosts, batch after batch, with its output handed on whole and in order. */
+import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
+import { batches } from '../lib/batches.ts';
+import { Slots } from '../lib/slots.ts';
+import type { Host } from './hosts.ts';
+import type { Fleet } from './port.ts';
+import type { Miss } from './remote/dispatch.ts';
+import { type Job, type Piece, type Result, runJob } from './remote/job.ts';
+import { safe } from './text.ts';
+
+export interface Ran {
+  readonly instance: string;
+  readonly host: string;
+  /** `exited`: with a code other than 0. `skipped`: an earlier batch had too many failures. */
+  readonly outcome: 'ok' | 'exited' | 'skipped' | Miss['kind'];
+  readonly code?: number;
+  readonly because?: string;
+  readonly stdout?: string;
+  readonly stderr?: string;
+}
+
+/** Takes one host's output. Answers what belongs into that host's result. */
+export type Consume = (
+  host: Host,
+  result: Result,
+) => Promise<Pick<Ran, 'stdout' | 'stderr' | 'because'> | undefined>;
+
+export interface RunWish {
+  readonly job: Job;
+  readonly batch: number;
+  /** No further batch begins once so many hosts have failed. */
+  readonly stopAfter: number;
+  readonly consume: Consume;
+  readonly told: (ran: Ran) => void;
+}
+
+const ranOf = ({ id, label }: Host, { code, miss }: Result): Ran => ({
+  instance: id,
+  host: label,
+  outcome: miss?.kind ?? (code === 0 ? 'ok' : 'exited'),
+  ...(code === undefined ? {} : { code }),
+  ...(miss === undefined ? {} : { because: miss.because }),
+});
+
+export const runOn = async (fleet: Fleet, hosts: readonly Host[], wish: RunWish): Promise<readonly Ran[]> => {
+  const results = new Map<string, Ran>();
+  const byId = new Map(hosts.map((host) => [host.id, host]));
+  // One host at a time, so that its lines stand together.
+  const turn = new Slots(1);
+  let failures = 0;
+  const take = async (host: Host, result: Result): Promise<void> => {
+    const more = await wish.consume(host, result);
+    const ran: Ran = { ...ranOf(host, result), ...more, ...(more?.because && { outcome: 'failed' }) };
+    results.set(host.id, ran);
+    if (ran.outcome !== 'ok') failures += 1;
+    wish.told(ran);
+  };
+  for (const batch of batches(hosts, wish.batch)) {
+    if (failures >= wish.stopAfter || fleet.signal.aborted) break;
+    await runJob(
+      fleet,
+      batch.map(({ id }) => id),
+      wish.job,
+      (id, result) => {
+        const host = byId.get(id);
+        return host && turn.run(() => take(host, result));
+      },
+    );
+  }
+  return hosts.map(({ id, label }) => results.get(id) ?? { instance: id, host: label, outcome: 'skipped' });
+};
+
+/** Puts a prefix before each line of a stream of bytes. A line may be longer than any piece. */
+export class Prefixer {
+  readonly #prefix: string;
+  readonly #decoder = new StringDecoder();
+  #isInLine = false;
+  /** A carriage return at the end of a piece may belong to a line end. */
+  #held = '';
+
+  constructor(prefix: string) {
+    this.#prefix = prefix;
+  }
+
+  write(bytes: Buffer): string {
+    const text = this.#held + this.#decoder.write(bytes);
+    this.#held = text.endsWith('\r') ? '\r' : '';
+    return this.#lines(text.slice(0, text.length - this.#held.length));
+  }
+
+  end(): string {
+    const text = this.#lines(this.#held + this.#decoder.end());
+    return this.#isInLine ? `${text}\n` : text;
+  }
+
+  #lines(text: string): string {
+    const lines = text.split(/\r?\n/);
+    const shown = lines.map((line, at) => {
+      const isLast = at === lines.length - 1;
+      if (isLast && line === '') return '';
+      const start = this.#isInLine ? '' : this.#prefix;
+      this.#isInLine = isLast;
+      return `${start}${safe(line)}${isLast ? '' : '\n'}`;
+    });
+    return shown.join('');
+  }
+}
+
+interface Sink {
+  write(text: string): unknown;
+  room?(): Promise<void> | undefined;
+}
+
+/** `host | line`, on the stream that the program wrote to. */
+export const printing =
+  (sinks: { readonly [stream in Piece['stream']]: Sink }, width: number): Consume =>
+  async ({ label }, { output }) => {
+    let now: { readonly stream: Piece['stream']; readonly lines: Prefixer } | undefined;
+    const flush = (): void => void (now && sinks[now.stream].write(now.lines.end()));
+    for await (const { stream, bytes } of output()) {
+      if (now?.stream !== stream) {
+        flush();
+        now = { stream, lines: new Prefixer(`${label.padEnd(width)} | `) };
+      }
+      sinks[stream].write(now.lines.write(bytes));
+      await sinks[stream].room?.();
+    }
+    flush();
+    return undefined;
+  };
+
+/** The bytes as they are, in `HOST/stdout` and `HOST/stderr`. */
+export const saving =
+  (folder: string): Consume =>
+  async ({ label }, { output }) => {
+    mkdirSync(join(folder, label), { recursive: true });
+    const open = (name: string): number => openSync(join(folder, label, name), 'w', 0o600);
+    const files = { stdout: open('stdout'), stderr: open('stderr') };
+    try {
+      for await (const { stream, bytes } of output()) writeFileSync(files[stream], bytes);
+    } finally {
+      for (const file of Object.values(files)) closeSync(file);
+    }
+    return undefined;
+  };
+
+export const describeRan = ({ outcome, code, because }: Ran): string => {
+  if (outcome === 'skipped') return 'not run';
+  return [...(code === undefined ? [] : [`exit ${code}`]), ...(because === undefined ? [] : [because])].join(
+    ', but ',
+  );
+};

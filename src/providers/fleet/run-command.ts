@@ -1,0 +1,91 @@
+/** SSM's Run Command, within its limits. */
+import type { Cloud, Invocation } from '../../fleet/port.ts';
+import { batches } from '../../lib/batches.ts';
+import { nameOf } from '../aws/errors.ts';
+import { allPages } from '../aws/pages.ts';
+import type { Session } from './session.ts';
+
+/** `TimedOut` is both kinds of time-out, and only the detail tells them apart. The API writes it without spaces, its documentation with. */
+export const stateOf = (status: string, detail: string): Invocation['state'] => {
+  const word = detail.replaceAll(' ', '');
+  if (['DeliveryTimedOut', 'Undeliverable', 'Terminated', 'InvalidPlatform', 'AccessDenied'].includes(word))
+    return 'undelivered';
+  if (status === 'Pending' || status === 'Delayed' || word === 'Delayed') return 'pending';
+  if (status === 'TimedOut') return 'timed-out';
+  if (status === 'Cancelled') return 'cancelled';
+  return status === 'Success' || status === 'Failed' ? 'ended' : 'running';
+};
+
+const unless =
+  (name: string) =>
+  (error: unknown): undefined => {
+    if (nameOf(error) !== name) throw error;
+  };
+
+type RunCommand = Pick<Cloud, 'pings' | 'send' | 'invocations' | 'output' | 'cancel'>;
+
+export const runCommand = ({ sdk, settings, call }: Session): RunCommand => {
+  const ssm = new sdk.SSMClient(settings);
+  const pingsOf = (Values: string[]) =>
+    allPages('managed instances', async (NextToken) => {
+      const asked = new sdk.DescribeInstanceInformationCommand({
+        Filters: [{ Key: 'InstanceIds', Values }],
+        MaxResults: 50,
+        NextToken,
+      });
+      const page = await call('ssm:DescribeInstanceInformation', () => ssm.send(asked));
+      const items = (page.InstanceInformationList ?? []).map(
+        (one) => [one.InstanceId ?? '', one.PingStatus ?? ''] as const,
+      );
+      return { items, next: page.NextToken };
+    });
+  return {
+    pings: async (ids) => new Map((await Promise.all(batches(ids, 50).map(pingsOf))).flat()),
+    send: async (ids, { script, seconds, comment }, deliverySeconds) => {
+      const asked = new sdk.SendCommandCommand({
+        DocumentName: 'AWS-RunShellScript',
+        InstanceIds: [...ids],
+        Parameters: { commands: [script], executionTimeout: [String(seconds)] },
+        TimeoutSeconds: Math.max(30, deliverySeconds),
+        Comment: comment,
+        // By default SSM drops the hosts that it has not reached yet at the first failure.
+        ...{ MaxConcurrency: '100%', MaxErrors: '100%' },
+      });
+      return (await call('ssm:SendCommand', () => ssm.send(asked).catch(unless('InvalidInstanceId'))))
+        ?.Command?.CommandId;
+    },
+    invocations: (CommandId) =>
+      allPages('invocations', async (NextToken) => {
+        const asked = new sdk.ListCommandInvocationsCommand({
+          CommandId,
+          Details: true,
+          MaxResults: 50,
+          NextToken,
+        });
+        // A command that was just sent may not be known yet.
+        const page = await call('ssm:ListCommandInvocations', () =>
+          ssm.send(asked).catch(unless('InvalidCommandId')),
+        );
+        const items = (page?.CommandInvocations ?? []).map(
+          ({ InstanceId = '', Status = '', StatusDetails = Status, CommandPlugins }) => ({
+            instance: InstanceId,
+            state: stateOf(Status, StatusDetails),
+            detail: StatusDetails,
+            code: CommandPlugins?.[0]?.ResponseCode,
+            output: CommandPlugins?.[0]?.Output ?? '',
+          }),
+        );
+        return { items, next: page?.NextToken };
+      }),
+    output: async (CommandId, InstanceId) => {
+      const found = await call('ssm:GetCommandInvocation', () =>
+        ssm.send(new sdk.GetCommandInvocationCommand({ CommandId, InstanceId })),
+      );
+      return { stdout: found.StandardOutputContent ?? '', stderr: found.StandardErrorContent ?? '' };
+    },
+    cancel: async (CommandId, ids) =>
+      void (await call('ssm:CancelCommand', () =>
+        ssm.send(new sdk.CancelCommandCommand({ CommandId, InstanceIds: [...ids] })),
+      )),
+  };
+};

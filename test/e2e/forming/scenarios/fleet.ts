@@ -1,0 +1,69 @@
+/** An operator looks at a MySQL cluster through SSM, and restarts its servers one after another. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startLoad } from '../../../support/client/load.ts';
+import { agent } from '../../../support/cluster/look.ts';
+import { cluster } from '../../../support/cluster/shared.ts';
+import { writerOf } from '../../../support/cluster/standing.ts';
+import { type Operator, openOperator } from '../../../support/fleet/operator.ts';
+import { variation } from '../../../support/runner/variation.ts';
+
+let operator: Operator;
+
+const fleet = (...args: readonly string[]) => operator.agent('fleet', ...args);
+const roll = (...args: readonly string[]) =>
+  fleet('rolling', '--select', 'asg=orders', '--interval', '1s', ...args);
+
+describe('an operator', () => {
+  beforeAll(async () => {
+    operator = await openOperator(cluster.aws, cluster.hosts);
+  }, 300_000);
+  afterAll(() => operator?.close());
+
+  it('waits for the cluster, and sees its table', async () => {
+    const ready = await fleet(
+      'wait',
+      '--for',
+      'converged',
+      '--expect',
+      'mysql=3',
+      '--interval',
+      '1s',
+      '--timeout',
+      '2m',
+    );
+    expect(ready).toMatchObject({ code: 0, stdout: expect.stringMatching(/^READY: 3 hosts converged/) });
+    const { stdout } = await fleet('status');
+    expect(stdout).toMatch(new RegExp(`^${(await writerOf(cluster.hosts)).name}\\b.* primary, raft`, 'm'));
+    expect(stdout).toMatch(/ of 1 cluster without a problem\n$/);
+  }, 240_000);
+
+  // It takes seven looks at all hosts. By default: the roll in integration/fleet/wait, and its order in unit/fleet/standing.
+  variation(
+    'restarts every server, not during a pause, the primary last and after a switchover, and no row is lost',
+    async () => {
+      const load = await startLoad(cluster);
+      await agent(load.writer, 'pause', '--reason', 'new disks');
+      expect(await roll('--timeout', '20s', '--', 'restart', 'mysql')).toMatchObject({
+        code: 75,
+        stdout: expect.stringContaining('3 hosts left'),
+      });
+      await agent(load.writer, 'resume');
+      const rolled = await roll('--resume', '--', 'restart', 'mysql');
+      expect(rolled).toMatchObject({ code: 0, stdout: expect.stringContaining('DONE on 3 hosts') });
+      const steps = [...rolled.stderr.matchAll(/^\S+ \((replica|primary).*\): (.*)$/gm)];
+      expect(steps.map(([, role, what]) => `${role} ${what}`)).toEqual([
+        'replica 3 to go',
+        'replica 2 to go',
+        'primary switchover first',
+        'replica 1 to go',
+      ]);
+      const { writer, losses, verdict } = await load.stop();
+      expect(writer).not.toBe(load.writer);
+      expect([losses, verdict.violations.filter((v) => v.includes('took writes'))]).toEqual([
+        { ofNew: [], ofOld: [] },
+        [],
+      ]);
+    },
+    900_000,
+  );
+});

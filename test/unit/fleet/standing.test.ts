@@ -1,0 +1,141 @@
+/** How far a host has come by its answers, and whose turn it is in a roll. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { type Answer, parseAnswers } from '../../../src/fleet/readiness/probe.ts';
+import { reached, type Standing, standingOf } from '../../../src/fleet/readiness/standing.ts';
+import { hasFailed } from '../../../src/fleet/readiness/wait.ts';
+import { missingOf } from '../../../src/fleet/readiness/wait-text.ts';
+import { nextStep } from '../../../src/fleet/rolling.ts';
+import { stateOf } from '../../../src/providers/fleet/run-command.ts';
+import { instance } from '../../support/fleet/sample.ts';
+
+const said = (stdout: unknown, code = 0, stderr = ''): Answer => ({
+  code,
+  stdout: typeof stdout === 'string' ? stdout : JSON.stringify(stdout),
+  stderr,
+});
+const checks = (outcome: string, level = 'member') =>
+  said({ verdicts: [{ service: 'broker', check: 'x', level, outcome, because: 'why' }] });
+const status = (more: object = {}) =>
+  said({ converged: true, sentence: 'waiting', members: {}, stages: [], pending: [], ...more });
+const well = { agent: said('active\n'), check: checks('pass'), cluster: checks('pass'), status: status() };
+const judged = (answers: Readonly<Record<string, Answer>>, tags = {}) =>
+  standingOf(instance(1, tags), new Map(Object.entries(answers)), new Map());
+const refusedStage = {
+  name: 'mysql',
+  required: true,
+  result: 'failed',
+  reason: 'foreign data',
+  exit: 'refused',
+};
+
+describe('a host with an agent', () => {
+  it.each([
+    ['all is well', {}, 'converged', /^$/, false],
+    ['it has no cluster', { cluster: said('', 4) }, 'converged', /^$/, false],
+    [
+      'a restart is pending',
+      { status: status({ pending: [{ subject: 'a.service' }] }) },
+      'healthy',
+      /pending: a.service/,
+      false,
+    ],
+    ['a check is degraded', { check: checks('degraded') }, 'active', /degraded broker\/x: why/, false],
+    ['the cluster is unknown', { cluster: checks('unknown') }, 'active', /unknown broker\/x/, false],
+    [
+      'the cluster was not checked in time',
+      { cluster: said('', 124) },
+      'active',
+      /--cluster: no answer in time/,
+      false,
+    ],
+    ['a unit is down', { check: checks('fail', 'process') }, 'online', /fail broker\/x/, false],
+    ['its agent is dead', { agent: said('failed\n', 3) }, 'online', /hostkeel.service is failed/, false],
+    [
+      'its configuration is wrong',
+      { check: said('', 78, 'agent: bad key\n') },
+      'online',
+      /agent check: bad key/,
+      true,
+    ],
+    [
+      'a stage is refused',
+      { check: checks('fail'), status: status({ stages: [refusedStage] }) },
+      'active',
+      /foreign data/,
+      true,
+    ],
+  ])('where %s', (_, answers, level, missing, isFailed) => {
+    const standing = judged({ ...well, ...answers });
+    expect([reached(standing, 'converged'), hasFailed(standing, 'converged')]).toEqual([level, isFailed]);
+    expect(missingOf(standing, 'converged').join('\n')).toMatch(missing);
+  });
+
+  it('is not healthy by an answer that cannot be read', () => {
+    fc.assert(
+      fc.property(
+        fc.oneof(fc.string(), fc.json()),
+        fc.string({ unit: fc.constantFrom('\0', 'agent', 'check', '0', '{}') }),
+        (check, noise) => {
+          expect(reached(judged({ ...well, check: said(check) }), 'healthy')).toBe('online');
+          expect(reached(standingOf(instance(1), parseAnswers(noise), new Map()), 'healthy')).toBe('online');
+        },
+      ),
+    );
+  });
+});
+
+it.each([
+  ['zookeeper', 'active zookeeper', 'Zookeeper version: 3.9\nMode: follower\n', 'healthy'],
+  ['zookeeper', 'active zookeeper', 'This ZooKeeper instance is not currently serving requests\n', 'active'],
+  ['bookkeeper', 'active bookie', ' 00 00 00 1d 0a 06 08 03 10 08 18 01 10 00\n', 'healthy'],
+  ['bookkeeper', 'active bookie', '', 'active'],
+  ['broker', 'active pulsar', 'HTTP/1.1 500 Server Error\r\n', 'active'],
+  ['broker', 'activating pulsar', 'HTTP/1.1 200 OK\r\n', 'online'],
+  ['proxy', '', '', 'online'],
+])(
+  'a %s without an agent whose unit is %j and that answers %j has come to %s',
+  (component, unit, server, level) => {
+    const standing = judged(
+      { [`unit ${component}`]: said(unit), [`server ${component}`]: said(server) },
+      { component },
+    );
+    expect(reached(standing, 'healthy')).toBe(level);
+  },
+);
+
+it('a roll takes one role and zone at a time, then the leader, and the primary last', () => {
+  const roles = [
+    ['primary', 'a', 'primary'],
+    ['replica', 'b'],
+    ['replica', 'a'],
+    ['replica', 'a', 'leader'],
+    ['replica', 'a'],
+    ['broker', 'a'],
+  ] as const;
+  const all = roles.map(
+    ([role, zone, rank], n): Standing => ({
+      host: instance(n, {}, zone),
+      components: [],
+      lacks: [],
+      role,
+      ...(rank && { rank }),
+    }),
+  );
+  const steps: string[] = [];
+  for (let left = all.map(({ host }) => host.id); left.length > 0; ) {
+    const step = nextStep(all, left, 5).map(({ host }) => host);
+    steps.push(step.map(({ label }) => label).join(' '));
+    left = left.filter((id) => !step.some((host) => host.id === id));
+  }
+  expect(steps).toEqual(['host-5', 'host-2 host-4', 'host-1', 'host-3', 'host-0']);
+});
+
+it.each([
+  ['TimedOut', 'DeliveryTimedOut', 'undelivered'],
+  ['TimedOut', 'Delivery Timed Out', 'undelivered'],
+  ['TimedOut', 'ExecutionTimedOut', 'timed-out'],
+  ['InProgress', 'Delayed', 'pending'],
+  ['Cancelling', 'Cancelling', 'running'],
+  ['Unheard', 'Unheard', 'running'],
+])("SSM's %s with %s is %s", (word, detail, state) => expect(stateOf(word, detail)).toBe(state));
