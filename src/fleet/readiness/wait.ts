@@ -80,7 +80,12 @@ interface Looked extends Omit<Round, 'elapsedMs'> {
 }
 
 /** `before`: hosts that had their level in the last round are not asked again. */
-const roundOf = async (fleet: Fleet, wish: WaitWish, before: readonly Standing[], askAll: boolean): Promise<Looked> => {
+const roundOf = async (
+  fleet: Fleet,
+  wish: WaitWish,
+  before: readonly Standing[],
+  askAll: boolean,
+): Promise<Looked> => {
   const { hosts, absent } = await findHosts(fleet.cloud, wish.selection);
   const known = new Map(before.map((standing) => [standing.host.id, standing]));
   const isDone = (host: Host): boolean => {
