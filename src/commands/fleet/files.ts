@@ -61,12 +61,12 @@ export const push = async (ctx: CommandContext): Promise<Exit> => {
 };
 
 export const pull = async (ctx: CommandContext): Promise<Exit> => {
-  const [began, into] = [performance.now(), ctx.args.at(-1) ?? ''];
+  const [began, folder] = [performance.now(), ctx.args.at(-1) ?? ''];
   const places = ctx.args
     .slice(1, -1)
     .map(placeOf)
     .map((place) => ({ ...place, path: place.path.replace(/\/$/, '') }));
-  if (places.length === 0 || into.includes(':/')) throw wrong('expected: fleet pull HOSTS:/path… DIR');
+  if (places.length === 0 || folder.includes(':/')) throw wrong('expected: fleet pull HOSTS:/path… DIR');
   if (places.some(({ path }) => path === ''))
     throw wrong('the root directory cannot be pulled: name a file or directory in it');
   const paths = [...new Set(places.map(({ path }) => path))];
@@ -80,7 +80,7 @@ export const pull = async (ctx: CommandContext): Promise<Exit> => {
   const found = await Promise.all(places.map(({ selection }) => needHosts(fleet.cloud, selection)));
   // Labelled together, so that two hosts of different selections never share a folder.
   const all = labelled([...new Map(found.flat().map((host) => [host.id, host])).values()]);
-  makeFolder(into);
+  const into = makeFolder(folder);
   const { online, offline } = await sortOut(fleet, all, screen);
   const progress = progressOf(screen.progress);
   const transfers: Transfer[] = [];

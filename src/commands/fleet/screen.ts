@@ -1,5 +1,6 @@
 /** What the actions of `agent fleet` write: progress on stderr, which a terminal redraws, and the result on stdout. */
 import { accessSync, constants, mkdirSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { CommandContext } from '../../cli/command.ts';
 import { type Host, unreachable } from '../../fleet/hosts.ts';
 import type { Fleet } from '../../fleet/port.ts';
@@ -76,12 +77,14 @@ export const sortOut = async ({ cloud }: Fleet, hosts: readonly Host[], screen: 
   return { online: hosts.filter(({ id }) => !down.has(id)), offline };
 };
 
-export const makeFolder = (path: string): string => {
+/** Answers its absolute path: below a working directory that was deleted, Node's recursive mkdir never returns. */
+export const makeFolder = (given: string): string => {
   try {
+    const path = resolve(given);
     mkdirSync(path, { recursive: true });
     accessSync(path, constants.W_OK);
     return path;
   } catch (error) {
-    throw wrong(`${path} cannot take the results: ${messageOf(error)}`);
+    throw wrong(`${given} cannot take the results: ${messageOf(error)}`);
   }
 };

@@ -35,16 +35,19 @@ export const openOperator = async (aws: Aws, hosts: readonly Host[] = []): Promi
     ...{ PATH: process.env['PATH'], HOME: home, TMPDIR: home },
     ...{ AWS_ENDPOINT_URL: door.endpoint, AWS_REGION: 'eu-west-1', AWS_EC2_METADATA_DISABLED: 'true' },
   };
+  const children: ChildProcess[] = [];
   const start: Operator['start'] = (...args) => {
     const child = spawn(program[0], [program[1], ...args], {
       cwd: home,
       env,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
+    children.push(child);
     const all = Promise.all([once(child, 'close'), text(child.stdout), text(child.stderr)]);
     return { child, ended: all.then(([[code], stdout, stderr]) => ({ code: code ?? 137, stdout, stderr })) };
   };
   const close = (): void => {
+    for (const child of children) child.kill('SIGKILL');
     door.close();
     rmSync(home, { recursive: true, force: true });
   };
