@@ -5,6 +5,7 @@ import { loadConfig } from '../../../src/config/load.ts';
 import { referenceNames } from '../../../src/config/references.ts';
 import { daemonSamples } from '../../../src/daemon/samples.ts';
 import { Board } from '../../../src/daemon/snapshot.ts';
+import { withNames } from '../../../src/membership/names.ts';
 import { overviewSamples } from '../../../src/report/overview/health.ts';
 import { judgeBackup } from '../../../src/services/common/verdict-backup.ts';
 import { judgeProof } from '../../../src/services/common/verdict-proof.ts';
@@ -104,7 +105,8 @@ describe('docs/pulsar.md', () => {
 describe('docs/failover.md', () => {
   it('shows a failover as the agent tells it', () => {
     const blocks = textOf('test/golden/failovers.0.golden.txt').trimEnd().split('\n\n');
-    const shown = blocks.at(-1)?.replaceAll(/^/gm, '    ') ?? '';
+    const names = { 'i-1': 'orders-1', 'i-2': 'orders-2', 'i-3': 'orders-3' };
+    const shown = withNames(blocks.at(-1) ?? '', names).replaceAll(/^/gm, '    ');
     expect(textOf('docs/failover.md')).toContain(`\n\n${shown}\n\n`);
   });
 });
