@@ -1,10 +1,11 @@
 /** While a cluster is paused nobody succeeds its writer. */
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../support/bed/index.ts';
+import { holdTable } from '../../../support/cluster/held.ts';
 import { until, writersOf } from '../../../support/cluster/look.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
 import { signalServer } from '../../../support/cluster/server.ts';
-import { orchestratorApi } from '../../../support/cluster/standing.ts';
+import { orchestratorApi, untilStreamed } from '../../../support/cluster/standing.ts';
 import { losses, twoOf } from '../../../support/failover/shared.ts';
 import { variation } from '../../../support/runner/variation.ts';
 
@@ -29,6 +30,9 @@ describe('a cluster that is paused', () => {
     const killed = Date.now();
     await signalServer(before, 'KILL');
     await load.untilAcknowledged(killed + 1_000, [before]);
+    // The paused host may not succeed. If it had a row more than the other replica, it would be refused afterwards.
+    await holdTable(before, 'client.numbers');
+    await untilStreamed(cluster.hosts, 'before it hangs');
     await signalServer(before, 'STOP');
     await untilSeenDead(other);
     expect(await writersOf(others)).toEqual([]);
