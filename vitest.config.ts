@@ -20,9 +20,6 @@ const onHosts = (name: string, extra: object) =>
 /** Real hosts and servers wait half of the time: more than two files at once take each other's. */
 const pairs = { fileParallelism: true, maxWorkers: 2, testTimeout: 300_000, hookTimeout: 600_000 };
 
-/** Clusters on hosts wait for leases and elections: with two files at once, a processor would often be idle. */
-const queued = { ...pairs, maxWorkers: 3 };
-
 /** Each worker has one emulator of AWS for all of its files: half of the time one waits for the other. */
 const contract = { ...pairs, isolate: false, globalSetup: ['test/support/contract/ahead.ts'] };
 
@@ -45,7 +42,7 @@ export default defineConfig({
         },
       },
       suite('contract', contract),
-      suite('integration', queued),
+      suite('integration', pairs),
       // Each test has three databases and up to four Orchestrators of its own, which keep the recordings' times: half of it is waiting.
       suite('conformance', {
         ...pairs,
@@ -53,13 +50,13 @@ export default defineConfig({
         maxConcurrency: 2,
         globalSetup: ['test/support/orchestrator/lab/ahead.ts'],
       }),
-      onHosts('image', queued),
-      onHosts('services', queued),
-      onHosts('pulsar', queued),
+      onHosts('image', pairs),
+      onHosts('services', pairs),
+      onHosts('pulsar', pairs),
       onHosts('pulsar-life', pairs),
-      onHosts('forming', queued),
-      onHosts('failover', queued),
-      onHosts('trouble', queued),
+      onHosts('forming', pairs),
+      onHosts('failover', pairs),
+      onHosts('trouble', pairs),
     ],
   },
 });

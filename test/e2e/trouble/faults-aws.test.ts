@@ -11,7 +11,7 @@ import {
   secrets,
 } from '../../support/cluster/cluster.ts';
 import { doctor } from '../../support/cluster/doctor.ts';
-import { agent, sentenceOf, sql, until, untilConverged, writersOf } from '../../support/cluster/look.ts';
+import { agent, sentenceOf, sql, statusOf, until, untilAnswered, untilConverged, writersOf } from '../../support/cluster/look.ts';
 import { allowOwn } from '../../support/cluster/policy.ts';
 import { streamsFrom, writerOf } from '../../support/cluster/standing.ts';
 import { type Traces, tracesOf } from '../../support/cluster/traces.ts';
@@ -44,7 +44,7 @@ beforeAll(async () => {
   for (const host of hosts) {
     await host.writeFile(
       '/etc/hostkeel/conf.d/often.yaml',
-      'timing: { cycle: 2s, forming_cycle: 1s, discovery: 1s }\n',
+      'timing: { cycle: 2s, forming_cycle: 1s, discovery: 1s, restart_interval: 2s }\n',
     );
     await host.run(['systemctl', 'reload', 'hostkeel']);
   }
@@ -193,15 +193,19 @@ describe('a secret whose passwords the servers do not know', () => {
       ]);
     const present = async (host: Host) =>
       (await host.readFile('/etc/orchestrator-topology.cnf')).includes(wrong.orchestrator) &&
-      (await login(host)).code === 0 &&
-      (await agent(host, 'check')).code === 0;
+      (await statusOf(host))?.pending.length === 0 &&
+      (await login(host)).code === 0;
+    // The API's password takes a restart of each Orchestrator, during which the checks do not pass.
     await until(
       `every host uses version ${version}`,
       async () => (await Promise.all(cluster.hosts.map(present))).every(Boolean),
       async () => (await Promise.all(cluster.hosts.map(sentenceOf))).join('; '),
+      240_000,
+      1_000,
     );
+    for (const host of cluster.hosts) await untilAnswered(host, ['check'], 0, 'checks passed');
     await untilConverged(cluster.hosts);
-  }, 120_000);
+  }, 480_000);
 });
 
 /** From power-on, ms: how late the metadata service of an instance may be. */
