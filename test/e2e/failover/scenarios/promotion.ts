@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ExecResult, Host } from '../../../support/bed/index.ts';
 import { numbersOn } from '../../../support/client/client.ts';
+import { strikeAt } from '../../../support/cluster/crashes.ts';
 import { agent, sentenceOf, until } from '../../../support/cluster/look.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
 import { orderOfLeader, streamsFrom, untilTopologyIs } from '../../../support/cluster/standing.ts';
@@ -29,6 +30,8 @@ describe('a writer that is terminated while nobody recovers', () => {
     const { cluster, before, load, epoch } = loss;
     const { aws } = cluster;
     const [most, less] = twoOf(loss);
+    // A host that did not succeed in successor.ts is still armed to die at its claim.
+    for (const host of cluster.hosts) await strikeAt(host, []);
     await orderOfLeader(cluster.hosts, 'disable-global-recoveries');
     await loseWithRowsOn(loss, most, less);
     const { instanceId: gone = '' } = before;
