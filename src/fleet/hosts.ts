@@ -5,7 +5,7 @@ import type { Cloud, Filters, Instance } from './port.ts';
 import { safe, some } from './text.ts';
 
 export interface Host extends Instance {
-  /** Its Name tag if no other selected host has the same, else its id. Safe for a terminal and as a folder's name. */
+  /** Its Name tag, with its id where that name may not be its alone. Safe for a terminal and as a folder's name. */
   readonly label: string;
 }
 
@@ -44,6 +44,8 @@ export const parseSelection = (words: readonly string[]): Selection => {
       .split(',')
       .map((value) => value.trim());
     if (at === 0 || values.includes('')) throw usage(`the selection "${safe(word)}" has an empty part`);
+    if (values.some((value) => value.includes('=')))
+      throw usage(`the selection "${safe(word)}" has more than one "=": give each tag a --select of its own`);
     const key = word.slice(0, at).trim();
     if (at === -1) names.push(...values);
     else tags.set(key, [...(tags.get(key) ?? []), ...values]);
@@ -65,7 +67,8 @@ export const isGone = ({ state }: Instance): boolean => state === 'terminated' |
 
 const byLabel = new Intl.Collator('en', { numeric: true });
 
-export const labelled = (instances: readonly Instance[]): readonly Host[] => {
+/** `withIds`: other instances, which are not among these, may have the same names. So have those of a group. */
+export const labelled = (instances: readonly Instance[], withIds = false): readonly Host[] => {
   const nameOf = ({ tags }: Instance): string =>
     (tags.get('Name') ?? '')
       .replaceAll(/[^\p{L}\p{N}_.-]+/gu, '_')
@@ -76,6 +79,7 @@ export const labelled = (instances: readonly Instance[]): readonly Host[] => {
   const labelOf = (one: Instance): string => {
     const name = nameOf(one);
     if (name === '' || /^i-[0-9a-f]{8}/i.test(name)) return one.id;
+    if (withIds || one.tags.has(groupTag)) return `${name}.${one.id}`;
     return counts.get(name.toLowerCase())?.length === 1 && !/\.i-[0-9a-f]{8}/i.test(name)
       ? name
       : `${name}.${one.id}`;
@@ -114,7 +118,13 @@ export const findHosts = async (cloud: Cloud, { filters, names }: Selection): Pr
         living.flatMap(({ tags }) => tags.get('Name') ?? []),
       ),
     }));
-  return { hosts: labelled(hosts), absent };
+  return {
+    hosts: labelled(
+      hosts,
+      hosts.some(({ id, address = '' }) => wanted.has(id) || wanted.has(address)),
+    ),
+    absent,
+  };
 };
 
 /** For commands that act: a name that matches nothing is a mistake, and nothing is done. */

@@ -5,18 +5,20 @@ import type { Fleet } from './port.ts';
 import { unitFunction, unitsOf } from './readiness/probe.ts';
 import type { Standing } from './readiness/standing.ts';
 import { type Round, type Waited, type WaitWish, wait } from './readiness/wait.ts';
-import type { Job } from './remote/job.ts';
+import type { Job } from './remote/job-script.ts';
 import { type Ran, type RunWish, runOn } from './run.ts';
 
 /** Saved before and after each step, so that another run can go on. */
 export interface RollState {
   readonly v: 1;
-  /** Names the job on the hosts, which run it only once. A new one is made after a failure. */
+  /** Names the job on the hosts, which run it only once. A new one is made after a certain failure. */
   readonly job: string;
   /** The instances that were selected at the beginning and have not had their turn. */
   readonly left: readonly string[];
   /** Those of the last step, until they were seen healthy again. */
   readonly touched: readonly string[];
+  /** How many were selected at the beginning. With fewer, one more restart might take the quorum. */
+  readonly size: number;
 }
 
 export interface RollWish extends Pick<RunWish, 'consume' | 'told' | 'batch'> {
@@ -33,6 +35,7 @@ export interface Rolled {
   /** `held`: nothing has failed, but the hosts were paused or not healthy for too long. */
   readonly outcome: 'done' | 'failed' | 'held' | 'interrupted';
   readonly results: readonly Ran[];
+  /** When it is done: those that were replaced before their turn. */
   readonly left: readonly string[];
   /** The gate that did not open. */
   readonly gate?: Waited;
@@ -78,11 +81,13 @@ export const beginRoll = (hosts: readonly Host[]): RollState => ({
   job: randomUUID(),
   left: hosts.map(({ id }) => id),
   touched: [],
+  size: hosts.length,
 });
 
-const passGate = (fleet: Fleet, wish: RollWish, { touched, left }: RollState): Promise<Waited> => {
+const passGate = (fleet: Fleet, wish: RollWish, { touched, left, size }: RollState): Promise<Waited> => {
   const holds = (standings: readonly Standing[]): readonly string[] => [
     ...touched.filter((id) => !standings.some(({ host }) => host.id === id)).map((id) => `${id} is gone`),
+    ...(standings.length < size ? [`${standings.length} of ${size} hosts are there`] : []),
     ...(left.length === 0
       ? []
       : standings.flatMap(({ host, pause }) => (pause === undefined ? [] : [`${host.label} is ${pause}`]))),
@@ -103,6 +108,8 @@ const outcomeAt = ({ outcome, standings }: Waited, touched: readonly string[]): 
   return touched.every(isBack) ? 'held' : 'failed';
 };
 
+const isInDoubt: ReadonlySet<Ran['outcome']> = new Set(['lost', 'undelivered', 'denied']);
+
 export const roll = async (fleet: Fleet, wish: RollWish, from: RollState): Promise<Rolled> => {
   const results: Ran[] = [];
   const switched = new Set<string>();
@@ -118,7 +125,7 @@ export const roll = async (fleet: Fleet, wish: RollWish, from: RollState): Promi
       return { outcome: outcomeAt(gate, state.touched), results, left: state.left, gate };
     const step = nextStep(gate.standings, state.left, wish.batch);
     const [first] = step;
-    if (first === undefined) return { outcome: 'done', results, left: [] };
+    if (first === undefined) return { outcome: 'done', results, left: state.left };
     const hosts = step.map(({ host }) => host);
     const moves =
       wish.switchover &&
@@ -137,7 +144,8 @@ export const roll = async (fleet: Fleet, wish: RollWish, from: RollState): Promi
     else change({ left: state.left.filter((id) => !done.has(id)) });
     if (!moves || done.size === 0) results.push(...ran);
     if (done.size === hosts.length) continue;
-    change({ job: randomUUID() });
+    // Where nobody knows whether it ran, the same name makes the host tell instead of running it again.
+    if (!ran.some(({ outcome }) => isInDoubt.has(outcome))) change({ job: randomUUID() });
     return { outcome: fleet.signal.aborted ? 'interrupted' : 'failed', results, left: state.left };
   }
 };

@@ -4,17 +4,19 @@ import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { batches } from '../lib/batches.ts';
 import { Slots } from '../lib/slots.ts';
+import { ProviderError } from '../model/errors.ts';
 import type { Host } from './hosts.ts';
 import type { Fleet } from './port.ts';
 import type { Miss } from './remote/dispatch.ts';
-import { type Job, type Piece, type Result, runJob } from './remote/job.ts';
+import { type Piece, type Result, runJob } from './remote/job.ts';
+import type { Job } from './remote/job-script.ts';
 import { safe } from './text.ts';
 
 export interface Ran {
   readonly instance: string;
   readonly host: string;
-  /** `exited`: with a code other than 0. `skipped`: an earlier batch had too many failures. */
-  readonly outcome: 'ok' | 'exited' | 'skipped' | Miss['kind'];
+  /** `exited`: with a code other than 0. `skipped`: an earlier batch had too many failures. `denied`: by AWS, which ends the run. */
+  readonly outcome: 'ok' | 'exited' | 'skipped' | 'denied' | Miss['kind'];
   readonly code?: number;
   readonly because?: string;
   readonly stdout?: string;
@@ -50,6 +52,7 @@ export const runOn = async (fleet: Fleet, hosts: readonly Host[], wish: RunWish)
   // One host at a time, so that its lines stand together.
   const turn = new Slots(1);
   let failures = 0;
+  let isDenied = false;
   const take = async (host: Host, result: Result): Promise<void> => {
     const more = await wish.consume(host, result);
     const ran: Ran = { ...ranOf(host, result), ...more, ...(more?.because && { outcome: 'failed' }) };
@@ -58,7 +61,7 @@ export const runOn = async (fleet: Fleet, hosts: readonly Host[], wish: RunWish)
     wish.told(ran);
   };
   for (const batch of batches(hosts, wish.batch)) {
-    if (failures >= wish.stopAfter || fleet.signal.aborted) break;
+    if (failures >= wish.stopAfter || isDenied || fleet.signal.aborted) break;
     await runJob(
       fleet,
       batch.map(({ id }) => id),
@@ -67,7 +70,13 @@ export const runOn = async (fleet: Fleet, hosts: readonly Host[], wish: RunWish)
         const host = byId.get(id);
         return host && turn.run(() => take(host, result));
       },
-    );
+    ).catch((error: unknown) => {
+      if (!(error instanceof ProviderError) || error.fault !== 'denied') throw error;
+      const because = safe(`${error.message}; ${error.remedy}`);
+      for (const { id, label } of batch.filter((host) => !results.has(host.id)))
+        results.set(id, { instance: id, host: label, outcome: 'denied', because });
+      isDenied = true;
+    });
   }
   return hosts.map(({ id, label }) => results.get(id) ?? { instance: id, host: label, outcome: 'skipped' });
 };

@@ -6,7 +6,8 @@ import { hasArrived, type Progress, type Transfer } from './files/transfer.ts';
 import type { Upload } from './files/upload.ts';
 import type { Host } from './hosts.ts';
 import type { Fleet } from './port.ts';
-import type { Job } from './remote/job.ts';
+import { spool } from './remote/dispatch.ts';
+import type { Job } from './remote/job-script.ts';
 import { type Consume, describeRan, type Ran, runOn, saving } from './run.ts';
 import { brief, quoted } from './text.ts';
 import type { Workload } from './workload.ts';
@@ -41,14 +42,19 @@ const runAll = (fleet: Fleet, hosts: readonly Host[], job: Job, consume: Consume
     told: () => undefined,
   });
 
-/** Also after Ctrl-C. The directory goes even if the workload's own cleanup fails. */
+/**
+ * Also after Ctrl-C, and even if the workload's own cleanup fails. `keeps`: the directory has results that were not collected. It
+ * then moves to where the scripts' own files are, which go after three days.
+ */
 const cleanUp = (
   fleet: Fleet,
   hosts: readonly Host[],
   { workload, folder }: TestWish,
+  keeps: boolean,
 ): Promise<readonly Ran[]> => {
   const own = workload.cleanup?.map(quoted).join(' ') ?? 'true';
-  const script = `[ -d "$1" ] || exit 0\n(cd "$1" && exec ${own}); code=$?\nrm -rf "$1" && exit $code`;
+  const away = keeps ? `touch "$1" && mv "$1" ${spool}/` : 'rm -rf "$1"';
+  const script = `[ -d "$1" ] || exit 0\n(cd "$1" && exec ${own}); code=$?\n${away} && exit $code`;
   const job = {
     argv: ['sh', '-c', script, 'cleanup', folder],
     seconds: 600,
@@ -56,6 +62,32 @@ const cleanUp = (
   };
   return runAll({ ...fleet, signal: new AbortController().signal }, hosts, job);
 };
+
+/** Not a path that the workload never made, and not what Ctrl-C has cut short. */
+const isLeftBehind = (one: Transfer): boolean =>
+  !hasArrived(one) && one.outcome !== 'cancelled' && (one.bytes !== undefined || one.outcome !== 'failed');
+
+const summaryOf = (
+  hosts: readonly Host[],
+  ran: readonly Ran[],
+  collected: readonly Transfer[],
+  problems: ReadonlyMap<string, readonly string[]>,
+): readonly Tested[] => {
+  const files = Map.groupBy(collected.filter(hasArrived), ({ instance }) => instance);
+  const codes = new Map(ran.map(({ instance, code }) => [instance, code]));
+  return hosts.map(({ id, label }) => {
+    const code = codes.get(id);
+    return {
+      instance: id,
+      host: label,
+      ...(code === undefined ? {} : { code }),
+      files: files.get(id)?.length ?? 0,
+      problems: problems.get(id) ?? [],
+    };
+  });
+};
+
+const prepare = { seconds: 60, comment: 'hostkeel: prepare a test' };
 
 export const runTest = async (
   fleet: Fleet,
@@ -78,15 +110,7 @@ export const runTest = async (
   try {
     say('pushing the workload');
     if (uploads.length > 0) noteFiles('push', await push(fleet, hosts, uploads, wish.progress()));
-    else
-      noteRuns(
-        'prepare',
-        await runAll(fleet, hosts, {
-          argv: ['mkdir', '-p', folder],
-          seconds: 60,
-          comment: 'hostkeel: prepare a test',
-        }),
-      );
+    else noteRuns('prepare', await runAll(fleet, hosts, { ...prepare, argv: ['mkdir', '-p', folder] }));
     // Results of some hosts alone would be those of another test.
     const isReady = [...problems.values()].every((list) => list.length === 0);
     if (isReady) say('running it');
@@ -110,18 +134,11 @@ export const runTest = async (
     noteFiles('collect', collected);
   } finally {
     say('cleaning up');
-    noteRuns('cleanup', await cleanUp(fleet, hosts, wish));
+    const kept = new Set(collected.filter(isLeftBehind).map(({ instance }) => instance));
+    for (const id of kept)
+      problems.get(id)?.push(`its results stay for fleet pull in ${spool}/${posix.basename(folder)}`);
+    for (const [keeps, some] of Map.groupBy(hosts, ({ id }) => kept.has(id)))
+      noteRuns('cleanup', await cleanUp(fleet, some, wish, keeps));
   }
-  const files = Map.groupBy(collected.filter(hasArrived), ({ instance }) => instance);
-  const codes = new Map(ran.map(({ instance, code }) => [instance, code]));
-  return hosts.map(({ id, label }) => {
-    const code = codes.get(id);
-    return {
-      instance: id,
-      host: label,
-      ...(code === undefined ? {} : { code }),
-      files: files.get(id)?.length ?? 0,
-      problems: problems.get(id) ?? [],
-    };
-  });
+  return summaryOf(hosts, ran, collected, problems);
 };

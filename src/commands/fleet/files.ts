@@ -79,7 +79,10 @@ export const pull = async (ctx: CommandContext): Promise<Exit> => {
   const screen = new Screen(ctx);
   const found = await Promise.all(places.map(({ selection }) => needHosts(fleet.cloud, selection)));
   // Labelled together, so that two hosts of different selections never share a folder.
-  const all = labelled([...new Map(found.flat().map((host) => [host.id, host])).values()]);
+  const all = labelled(
+    [...new Map(found.flat().map((host) => [host.id, host])).values()],
+    found.flat().some(({ id, label }) => label.includes(id)),
+  );
   const into = makeFolder(folder);
   const { online, offline } = await sortOut(fleet, all, screen);
   const progress = progressOf(screen.progress);

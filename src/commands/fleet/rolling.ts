@@ -8,6 +8,7 @@ import { digestOf } from '../../fleet/files/digest.ts';
 import { needHosts } from '../../fleet/hosts.ts';
 import { lacksText } from '../../fleet/readiness/wait-text.ts';
 import { beginRoll, type Rolled, type RollState, restartArgv, roll } from '../../fleet/rolling.ts';
+import { some } from '../../fleet/text.ts';
 import { parseJson } from '../../lib/json.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
 import { counted } from '../../report/style.ts';
@@ -29,6 +30,7 @@ const saved = z.object({
   job: z.uuid(),
   left: z.array(z.string()),
   touched: z.array(z.string()),
+  size: z.number(),
 });
 
 /** Undefined for a new roll. One that was not finished is never continued or repeated unasked. */
@@ -49,7 +51,12 @@ const resumed = ({ options }: CommandContext, file: string): RollState | undefin
 };
 
 const linesOf = ({ outcome, results, left, gate }: Rolled): readonly string[] => {
-  if (outcome === 'done') return [`DONE on ${counted(results.length, 'host')}, and all are healthy`];
+  const replaced = `${counted(left.length, 'host')} went before their turn, and the hosts in their place did NOT run it: ${some(left)}`;
+  if (outcome === 'done')
+    return [
+      `DONE on ${counted(results.length, 'host')}, and all are healthy`,
+      ...(left.length === 0 ? [] : [replaced]),
+    ];
   const why = {
     failed: gate === undefined ? 'the command failed' : 'a host is not healthy',
     held: 'the hosts are paused or not healthy',

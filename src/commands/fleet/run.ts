@@ -84,6 +84,7 @@ export const run = async (ctx: CommandContext): Promise<Exit> => {
   // The summary is no part of the hosts' output.
   screen.say(...summaryOf(results));
   screen.result('run', { hosts: results }, () => []);
+  if (results.some(({ outcome }) => outcome === 'denied')) return 'noperm';
   if (results.some(({ outcome }) => outcome === 'exited' || outcome === 'failed')) return 'failed';
   return results.every(({ outcome }) => outcome === 'ok') ? 'ok' : 'tempfail';
 };

@@ -67,9 +67,9 @@ const list = async (fleet: Fleet, hosts: readonly Host[], path: string, into: st
   return { listed, failures };
 };
 
-/** Beside its place, under a name that the next attempt finds again. */
-const partOf = ({ local, remote, sha256 }: Listed): string =>
-  join(dirname(local), `.hostkeel-${digestOf(`${remote}\0${sha256}`).slice(0, 32)}.part`);
+/** Beside its place, under a name that the next attempt finds again, also if the file has grown since. */
+const partOf = ({ local, remote }: Listed): string =>
+  join(dirname(local), `.hostkeel-${digestOf(remote).slice(0, 32)}.part`);
 
 const isThere = async ({ local, bytes, sha256 }: Listed): Promise<boolean> =>
   existsSync(local) &&

@@ -65,7 +65,7 @@ ${upload.owner === undefined ? '' : `owner=${quoted(upload.owner.includes(':') ?
 ${upload.mode === undefined ? '' : `mode=${upload.mode}`}
 aside=$dir/.hostkeel-push
 rm -rf "$aside"
-mkdir "$aside"
+mkdir -m 700 "$aside"
 trap 'rm -rf "$aside" ${folder}' EXIT
 cd -P "$aside"
 [ -O . ] && [ "$(stat -c %a . | tail -c 3)" = 00 ] || fail "somebody else has taken $aside"
@@ -125,8 +125,11 @@ const sendParts = async (
     if (due.length === 0) return;
     const bytes = await readPart(upload.file, number * carrier.pushBytes, length);
     await carrier.offer(bytes, (source) =>
-      persist(fleet, due, order(storePart(folder, number, source, bytes)), (id, reply) =>
-        reply.kind === 'replied' ? advance(length) : void results.set(id, reply),
+      persist(
+        fleet,
+        due,
+        { ...order(storePart(folder, number, source, bytes)), seconds: 300 },
+        (id, reply) => (reply.kind === 'replied' ? advance(length) : void results.set(id, reply)),
       ),
     );
   };

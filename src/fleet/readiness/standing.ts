@@ -26,6 +26,8 @@ export interface Standing {
   /** `leader`: of raft or ZooKeeper. `primary`: it takes the writes. */
   readonly rank?: 'leader' | 'primary';
   readonly hasReplicas?: boolean;
+  /** It has no agent, and a ZooKeeper that belongs to no ensemble. */
+  readonly isStandalone?: boolean;
   /** Who paused it or its cluster, and why. */
   readonly pause?: string;
 }
@@ -145,9 +147,16 @@ const withoutAgent = (host: Host, answers: Answers, units: Probe['units']): Stan
     level: 'active',
     what: 'it has no configured agent, and no tag component that says what it runs',
   };
-  const leads = /^Mode: leader$/m.test(answers.get('server zookeeper')?.stdout ?? '');
+  const mode = /^Mode: (\w+)$/m.exec(answers.get('server zookeeper')?.stdout ?? '')?.[1];
   const lacks = components.length === 0 ? [unknown] : components.flatMap(lacksOf);
-  return { host, components, lacks, role: brief(components.join(', ')), ...(leads && { rank: 'leader' }) };
+  return {
+    host,
+    components,
+    lacks,
+    role: brief(components.join(', ')),
+    isStandalone: mode === 'standalone',
+    ...(mode === 'leader' && { rank: 'leader' }),
+  };
 };
 
 export const standingOf = (host: Host, answers: Answers, units: Probe['units']): Standing => {

@@ -69,6 +69,14 @@ const shortfalls = (standings: readonly Standing[], expect: WaitWish['expect']):
     return found >= count ? [] : [`${safe(name)}: ${found} of ${count} hosts are there`];
   });
 
+/** A ZooKeeper that runs alone serves, which is right only if it is the only one. */
+export const strays = (standings: readonly Standing[]): readonly string[] =>
+  standings.filter(({ components }) => components.includes('zookeeper')).length < 2
+    ? []
+    : standings
+        .filter(({ isStandalone }) => isStandalone)
+        .map(({ host }) => `${host.label}: its ZooKeeper runs standalone, beside others`);
+
 /** A failed stage of the agent explains why a lower level does not come, too. */
 export const hasFailed = (standing: Standing, level: Level): boolean =>
   lacksAt(standing, level).length > 0 && standing.lacks.some(({ isFinal }) => isFinal);
@@ -115,6 +123,7 @@ const roundOf = async (
       safe(isTerminated ? `${name} is terminated` : `there is no instance "${name}"${hint}`),
     ),
     ...shortfalls(standings, wish.expect),
+    ...(wish.level === 'active' ? [] : strays(standings)),
   ];
   const isFailed =
     absent.some(({ isTerminated }) => isTerminated) || standings.some((one) => hasFailed(one, wish.level));

@@ -83,7 +83,7 @@ const overdue = (
   if (state === 'pending' && ms > fleet.deliveryMs)
     return {
       kind: 'undelivered',
-      because: `it was not delivered within ${showDuration(fleet.deliveryMs)}, and is cancelled`,
+      because: `it was not delivered within ${showDuration(fleet.deliveryMs)}, and SSM was asked to cancel it`,
     };
   return ms > fleet.deliveryMs + order.seconds * 1_000 + graceMs.report
     ? { kind: 'lost', because: 'the host took the command and never reported its end' }
@@ -140,7 +140,8 @@ const toGroup = async (fleet: Fleet, ids: readonly string[], order: Order, take:
     if (fleet.signal.aborted) return closeAll({ kind: 'cancelled', because: 'it was not sent' });
     const command = await fleet.cloud.send(ids, order, Math.ceil(fleet.deliveryMs / 1_000));
     if (command !== undefined) return follow(fleet, { command, order, open }, close);
-    if (ids.length === 1) return closeAll({ kind: 'offline', because: 'SSM cannot reach it' });
+    if (ids.length === 1)
+      return closeAll({ kind: 'offline', because: 'SSM refuses it: it is not online, or not Linux' });
     // SSM does not say which one it cannot reach.
     open.clear();
     taken.push(

@@ -8,20 +8,8 @@ import { createGunzip } from 'node:zlib';
 import { replyBytes } from '../files/carrier.ts';
 import { type Download, download } from '../files/download.ts';
 import type { Fleet, Order } from '../port.ts';
-import { quoted } from '../text.ts';
 import { dispatch, type Miss, type Reply, spool } from './dispatch.ts';
-
-export interface Job {
-  readonly argv: readonly string[];
-  readonly seconds: number;
-  readonly comment: string;
-  /** Default `/`. */
-  readonly cwd?: string;
-  /** A host that has run the job of this name answers with that result. Default: a new name. */
-  readonly name?: string;
-  /** It changes nothing, so the host need not remember it. */
-  readonly isReading?: true;
-}
+import { type Job, scriptOf, stopScript } from './job-script.ts';
 
 export interface Piece {
   readonly stream: 'stdout' | 'stderr';
@@ -37,32 +25,6 @@ export interface Result {
   readonly output: () => AsyncIterable<Piece>;
 }
 
-/** The lock and the file `started` make a second delivery harmless: it only tells what the first one left. */
-const scriptOf = (job: Job, folder: string, mayStart: boolean): string => `mkdir -p ${folder}
-cd ${folder}
-exec 9>lock
-flock 9
-if [ ! -e started ]; then
-  ${mayStart ? '' : "fail 'it was killed before it began'"}
-  touch stdout stderr started
-  ${job.isReading ? '' : 'sync started .'}
-  code=0
-  (umask 022; export HOME="\${HOME:-/root}"; cd ${quoted(job.cwd ?? '/')} && exec ${job.argv.map(quoted).join(' ')}) \\
-    </dev/null >stdout 2>stderr 9>&- || code=$?
-  echo $code >code
-fi
-if [ ! -s told ]; then
-  out=$(wc -c <stdout)
-  { head -c "$out" stdout; head -c "$(wc -c <stderr)" stderr; } | gzip -1 >output
-  echo "$(grep . code 2>/dev/null || echo -) $out $(wc -c <output) $(digest <output)" >told
-  rm stdout stderr
-fi
-cat told
-if [ "$(cut -d' ' -f3 told)" -le ${replyBytes} ]; then
-  base64 -w0 output
-  ${job.isReading ? `rm -rf ${folder}` : ''}
-fi`;
-
 async function* piecesOf(packed: Readable, stdoutBytes: number): AsyncIterable<Piece> {
   let left = stdoutBytes;
   // An error of either stream ends the loop below.
@@ -75,7 +37,7 @@ async function* piecesOf(packed: Readable, stdoutBytes: number): AsyncIterable<P
 
 const silent = (miss: Miss): Result => ({ miss, output: () => Readable.from([]) });
 
-const restarted: Miss = { kind: 'lost', because: 'it began and was broken off, as by a reboot' };
+const restarted: Miss = { kind: 'failed', because: 'it began and was broken off, as by a reboot' };
 
 interface Told {
   readonly end: Omit<Result, 'output'>;
@@ -143,9 +105,14 @@ export const runJob = async (
     if (inline === undefined) return void long.set(id, told);
     return take(id, { ...end, output: () => piecesOf(Readable.from([inline]), stdoutBytes) });
   };
-  await dispatch(fleet, ids, order, (id, reply) =>
-    reply.kind === 'timed-out' && !job.isReading ? void killed.set(id, reply) : read(id, reply),
-  );
+  const cancelled: string[] = [];
+  await dispatch(fleet, ids, order, (id, reply) => {
+    if (reply.kind === 'cancelled' && !job.isReading) cancelled.push(id);
+    return reply.kind === 'timed-out' && !job.isReading ? void killed.set(id, reply) : read(id, reply);
+  });
+  // After a lost answer of AWS a job was sent twice, and only the second command's id is known.
+  const stop = { script: stopScript(folder), seconds: 30, comment: 'hostkeel: stop a job' };
+  await dispatch({ ...fleet, signal: AbortSignal.timeout(10_000) }, cancelled, stop, () => undefined);
   await dispatch(
     fleet,
     [...killed.keys()],

@@ -1,4 +1,5 @@
 /** SSM's Run Command, within its limits. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cloud, Invocation } from '../../fleet/port.ts';
 import { batches } from '../../lib/batches.ts';
 import { nameOf } from '../aws/errors.ts';
@@ -17,14 +18,33 @@ export const stateOf = (status: string, detail: string): Invocation['state'] => 
 };
 
 const unless =
-  (name: string) =>
+  (...names: readonly string[]) =>
   (error: unknown): undefined => {
-    if (nameOf(error) !== name) throw error;
+    if (!names.includes(nameOf(error))) throw error;
   };
 
 type RunCommand = Pick<Cloud, 'pings' | 'send' | 'invocations' | 'output' | 'cancel'>;
 
-export const runCommand = ({ sdk, settings, call }: Session): RunCommand => {
+/** An invocation that the list shows may be unknown to this call for a moment. */
+const outputOf = async (
+  { sdk, call }: Session,
+  ssm: InstanceType<Session['sdk']['SSMClient']>,
+  CommandId: string,
+  InstanceId: string,
+) => {
+  const ask = () => ssm.send(new sdk.GetCommandInvocationCommand({ CommandId, InstanceId }));
+  for (let attempt = 1; ; attempt += 1) {
+    const found = await call('ssm:GetCommandInvocation', () =>
+      attempt < 10 ? ask().catch(unless('InvocationDoesNotExist')) : ask(),
+    );
+    if (found !== undefined)
+      return { stdout: found.StandardOutputContent ?? '', stderr: found.StandardErrorContent ?? '' };
+    await sleep(500);
+  }
+};
+
+export const runCommand = (session: Session): RunCommand => {
+  const { sdk, settings, call } = session;
   const ssm = new sdk.SSMClient(settings);
   const pingsOf = (Values: string[]) =>
     allPages('managed instances', async (NextToken) => {
@@ -51,8 +71,11 @@ export const runCommand = ({ sdk, settings, call }: Session): RunCommand => {
         // By default SSM drops the hosts that it has not reached yet at the first failure.
         ...{ MaxConcurrency: '100%', MaxErrors: '100%' },
       });
-      return (await call('ssm:SendCommand', () => ssm.send(asked).catch(unless('InvalidInstanceId'))))
-        ?.Command?.CommandId;
+      return (
+        await call('ssm:SendCommand', () =>
+          ssm.send(asked).catch(unless('InvalidInstanceId', 'UnsupportedPlatformType')),
+        )
+      )?.Command?.CommandId;
     },
     invocations: (CommandId) =>
       allPages('invocations', async (NextToken) => {
@@ -77,12 +100,7 @@ export const runCommand = ({ sdk, settings, call }: Session): RunCommand => {
         );
         return { items, next: page?.NextToken };
       }),
-    output: async (CommandId, InstanceId) => {
-      const found = await call('ssm:GetCommandInvocation', () =>
-        ssm.send(new sdk.GetCommandInvocationCommand({ CommandId, InstanceId })),
-      );
-      return { stdout: found.StandardOutputContent ?? '', stderr: found.StandardErrorContent ?? '' };
-    },
+    output: (command, id) => outputOf(session, ssm, command, id),
     cancel: async (CommandId, ids) =>
       void (await call('ssm:CancelCommand', () =>
         ssm.send(new sdk.CancelCommandCommand({ CommandId, InstanceIds: [...ids] })),

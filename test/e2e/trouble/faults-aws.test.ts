@@ -11,7 +11,16 @@ import {
   secrets,
 } from '../../support/cluster/cluster.ts';
 import { doctor } from '../../support/cluster/doctor.ts';
-import { agent, sentenceOf, sql, statusOf, until, untilAnswered, untilConverged, writersOf } from '../../support/cluster/look.ts';
+import {
+  agent,
+  sentenceOf,
+  sql,
+  statusOf,
+  until,
+  untilAnswered,
+  untilConverged,
+  writersOf,
+} from '../../support/cluster/look.ts';
 import { allowOwn } from '../../support/cluster/policy.ts';
 import { streamsFrom, writerOf } from '../../support/cluster/standing.ts';
 import { type Traces, tracesOf } from '../../support/cluster/traces.ts';

@@ -108,14 +108,15 @@ describe('an interruption', () => {
   });
 
   it('leaves no file here, and the next pull goes on, while the file grows', async () => {
-    const digest = put(join(one.srv, 'log'), randomBytes(14 * 17_700));
+    put(join(one.srv, 'log'), randomBytes(13 * 17_700));
     const { child, ended } = operator.start('fleet', 'pull', 'one:/srv/log', 'logs');
     watchParts('skip_bytes', 10, () => child.kill('SIGKILL'));
     await ended;
     expect(existsSync(here('logs/one/log'))).toBe(false);
-    const read = watchParts('skip_bytes', 1, () =>
-      writeFileSync(join(one.srv, 'log'), 'more', { flag: 'a' }),
-    );
+    const grow = (): void => writeFileSync(join(one.srv, 'log'), 'more', { flag: 'a' });
+    grow();
+    const digest = digestAt(one.srv, 'log');
+    const read = watchParts('skip_bytes', 1, grow);
     expect((await fleet('pull', 'one:/srv/log', 'logs')).code).toBe(0);
     expect([digestAt(here('logs/one/log')), read() <= 10, readdirSync(here('logs/one'))]).toEqual([
       digest,

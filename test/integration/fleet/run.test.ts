@@ -41,7 +41,8 @@ it('names hosts that are not online first, tells each exit code, and runs once w
   const refused = await launch({ Name: 'web-3', team: 'web2' });
   refused.isRefused = true;
   operator.door.lostAnswers = 1;
-  const script = 'echo x >>/srv/ran; echo out; echo err >&2; ! test -e /srv/ill || exit 7';
+  const script =
+    'echo x >>/srv/ran; echo out; echo err >&2; : >/dev/stdout; : >/dev/stderr; ! test -e /srv/ill || exit 7';
   const { code, stdout, stderr } = await run(
     '--select',
     'team=web,web2',
@@ -81,7 +82,10 @@ it('tells a time-out of the program from one of its delivery, and keeps what the
   ]);
 });
 
-it('cancels on the hosts at Ctrl-C', async () => {
+it('cancels on the hosts at Ctrl-C, also what was sent twice', async () => {
+  let sent = 0;
+  operator.door.ssm.onSend = () => void sent++;
+  operator.door.lostAnswers = 1;
   const { child, ended } = operator.start(
     'fleet',
     'run',
@@ -93,6 +97,7 @@ it('cancels on the hosts at Ctrl-C', async () => {
   await expect
     .poll(() => [one, two].every(({ srv }) => existsSync(join(srv, 'begun'))), patiently)
     .toBe(true);
+  await expect.poll(() => sent, patiently).toBe(2);
   child.kill('SIGINT');
   expect(await ended).toMatchObject({
     code: 75,

@@ -109,4 +109,23 @@ it('stops a roll at the first failure, and resumes without repeating a host', as
   rmSync(ill);
   expect(await roll('--resume')).toMatchObject({ code: 0, stdout: 'DONE on 2 hosts, and all are healthy\n' });
   expect(turns()).toEqual(['x', 'xx', 'x']);
+  // A host that goes during the first turn holds the others back.
+  operator.door.ssm.onSend = (script) =>
+    void (script.includes('/srv/turns') && aws.world.terminate(hosts[2]?.id ?? ''));
+  const { child, ended } = operator.start(
+    'fleet',
+    'rolling',
+    '--select',
+    'team=roll',
+    ...often,
+    '--shell',
+    '--',
+    'run',
+    'sleep 2; printf y >>/srv/turns',
+  );
+  child.stderr?.on(
+    'data',
+    (text) => String(text).includes('2 of 3 hosts are there') && !child.killed && child.kill('SIGINT'),
+  );
+  expect([(await ended).code, turns()]).toEqual([75, ['xy', 'xx', 'x']]);
 });

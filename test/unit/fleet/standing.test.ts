@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Answer, parseAnswers } from '../../../src/fleet/readiness/probe.ts';
 import { reached, type Standing, standingOf } from '../../../src/fleet/readiness/standing.ts';
-import { hasFailed } from '../../../src/fleet/readiness/wait.ts';
+import { hasFailed, strays } from '../../../src/fleet/readiness/wait.ts';
 import { missingOf } from '../../../src/fleet/readiness/wait-text.ts';
 import { nextStep } from '../../../src/fleet/rolling.ts';
 import { stateOf } from '../../../src/providers/fleet/run-command.ts';
@@ -103,6 +103,15 @@ it.each([
     expect(reached(standing, 'healthy')).toBe(level);
   },
 );
+
+it('a standalone ZooKeeper is right only where there is no other', () => {
+  const answers = {
+    'unit zookeeper': said('active zookeeper'),
+    'server zookeeper': said('Mode: standalone\n'),
+  };
+  const one = judged(answers, { component: 'zookeeper' });
+  expect([strays([one]).length, strays([one, one]).length]).toEqual([0, 2]);
+});
 
 it('a roll takes one role and zone at a time, then the leader, and the primary last', () => {
   const roles = [

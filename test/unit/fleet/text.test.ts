@@ -98,6 +98,7 @@ it('a selection adds up the values of one tag, and refuses an empty part', () =>
   // As from a shell variable that is not set: it must not mean all hosts.
   for (const word of ['', 'component=', '=x', 'a,'])
     expect(() => parseSelection([word])).toThrow(/empty part/);
+  expect(() => parseSelection(['component=client,env=test'])).toThrow(/a --select of its own/);
 });
 
 it('the rate and the time left leave out what was there already', () => {
