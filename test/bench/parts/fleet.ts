@@ -84,6 +84,6 @@ export const fleet: Part = {
   name: 'fleet',
   title: 'A command on many hosts',
   about:
-    'Each finds the instances, runs `true` on them, and reads every result. AWS is emulated: a call takes 30 ms, each action is throttled at 20 calls a second, and a command reaches its hosts after 0.5 s. Throttled calls are counted. The boto3 script takes 50 hosts at a time, and asks for their results one by one. Medians of five runs on 50 hosts; one run on 1,000.',
+    'Each finds the instances, runs `true` on them, and reads every result. AWS is emulated: a call takes 30 ms, each action is throttled at 20 calls a second, and a command reaches its hosts after 0.5 s. Throttled calls are counted. The boto3 script takes 50 hosts at a time, and asks for their results one by one. Medians on 50 hosts; one run on 1,000.',
   here: measure,
 };

@@ -43,7 +43,7 @@ export interface Asked {
   readonly CommandId?: string;
   readonly Parameters?: {
     readonly commands: readonly string[];
-    readonly executionTimeout: readonly string[];
+    readonly executionTimeout?: readonly string[];
   };
   readonly Filters?: readonly { readonly Values: readonly string[] }[];
   readonly TimeoutSeconds?: number;
@@ -133,7 +133,7 @@ export class RunCommand {
 
   #send({ InstanceIds: ids = [], Parameters, TimeoutSeconds = 3_600 }: Asked): object {
     const script = Parameters?.commands.join('\n') ?? '';
-    const seconds = Number(Parameters?.executionTimeout[0] ?? 3_600);
+    const seconds = Number(Parameters?.executionTimeout?.[0] ?? 3_600);
     if (ids.length === 0 || ids.length > 50 || TimeoutSeconds < 30 || !(seconds >= 1 && seconds <= 172_800))
       throw new Refusal('ValidationException');
     if (Buffer.byteLength(JSON.stringify(Parameters)) > 95_000) throw new Refusal('MaxDocumentSizeExceeded');
