@@ -25,13 +25,38 @@ const unless =
 
 type RunCommand = Pick<Cloud, 'pings' | 'send' | 'invocations' | 'output' | 'cancel'>;
 
-/** An invocation that the list shows may be unknown to this call for a moment. */
-const outputOf = async (
+type Client = InstanceType<Session['sdk']['SSMClient']>;
+
+const invocationsOf = (
   { sdk, call }: Session,
-  ssm: InstanceType<Session['sdk']['SSMClient']>,
+  ssm: Client,
   CommandId: string,
-  InstanceId: string,
-) => {
+): Promise<readonly Invocation[]> =>
+  allPages('invocations', async (NextToken) => {
+    const asked = new sdk.ListCommandInvocationsCommand({
+      CommandId,
+      Details: true,
+      MaxResults: 50,
+      NextToken,
+    });
+    // A command that was just sent may not be known yet.
+    const page = await call('ssm:ListCommandInvocations', () =>
+      ssm.send(asked).catch(unless('InvalidCommandId')),
+    );
+    const items = (page?.CommandInvocations ?? []).map(
+      ({ InstanceId = '', Status = '', StatusDetails = Status, CommandPlugins }) => ({
+        instance: InstanceId,
+        state: stateOf(Status, StatusDetails),
+        detail: StatusDetails,
+        code: CommandPlugins?.[0]?.ResponseCode,
+        output: CommandPlugins?.[0]?.Output ?? '',
+      }),
+    );
+    return { items, next: page?.NextToken };
+  });
+
+/** An invocation that the list shows may be unknown to this call for a moment. */
+const outputOf = async ({ sdk, call }: Session, ssm: Client, CommandId: string, InstanceId: string) => {
   const ask = () => ssm.send(new sdk.GetCommandInvocationCommand({ CommandId, InstanceId }));
   for (let attempt = 1; ; attempt += 1) {
     const found = await call('ssm:GetCommandInvocation', () =>
@@ -77,29 +102,7 @@ export const runCommand = (session: Session): RunCommand => {
         )
       )?.Command?.CommandId;
     },
-    invocations: (CommandId) =>
-      allPages('invocations', async (NextToken) => {
-        const asked = new sdk.ListCommandInvocationsCommand({
-          CommandId,
-          Details: true,
-          MaxResults: 50,
-          NextToken,
-        });
-        // A command that was just sent may not be known yet.
-        const page = await call('ssm:ListCommandInvocations', () =>
-          ssm.send(asked).catch(unless('InvalidCommandId')),
-        );
-        const items = (page?.CommandInvocations ?? []).map(
-          ({ InstanceId = '', Status = '', StatusDetails = Status, CommandPlugins }) => ({
-            instance: InstanceId,
-            state: stateOf(Status, StatusDetails),
-            detail: StatusDetails,
-            code: CommandPlugins?.[0]?.ResponseCode,
-            output: CommandPlugins?.[0]?.Output ?? '',
-          }),
-        );
-        return { items, next: page?.NextToken };
-      }),
+    invocations: (command) => invocationsOf(session, ssm, command),
     output: (command, id) => outputOf(session, ssm, command, id),
     cancel: async (CommandId, ids) =>
       void (await call('ssm:CancelCommand', () =>
