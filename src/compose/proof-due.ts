@@ -53,6 +53,7 @@ export interface ProofRun extends ProofOptions {
   readonly verify: number;
   readonly notes: ProofNotes;
   readonly prove?: typeof proveBackup;
+  readonly needTools?: typeof needTools;
 }
 
 const openNotes = async (directory: string): Promise<ProofNotes> => {
@@ -155,7 +156,7 @@ export const proveInTurn = async (run: ProofRun): Promise<BackupReport | undefin
   const { target } = run;
   const look = async () => {
     await clearUp(run);
-    await needTools(await dialectHere(target.settings));
+    await (run.needTools ?? needTools)(await dialectHere(target.settings));
     const speaker = { host: target.host, life: await target.life() };
     return { speaker, id: await toProve(run, speaker) };
   };

@@ -14,6 +14,7 @@ import {
   namespaceOf,
   setPartition,
 } from './netns.ts';
+import { ensureFreeShare } from './own-disk.ts';
 import { compileCache } from './paths.ts';
 import { newRecord, processFolder, readRecord, stateOf, writeRecord } from './record.ts';
 import { run } from './run.ts';
@@ -123,6 +124,7 @@ export const createBed = async (options: BedOptions): Promise<Bed> => {
     }
     writeRecord(record);
     mkdirSync(record.directory, { recursive: true });
+    await ensureFreeShare(record.directory);
     await createNamespace(name);
   });
   const roster: Roster = { record, hosts: new Map() };

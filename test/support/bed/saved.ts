@@ -5,6 +5,7 @@ import { cachedPath } from './cache.ts';
 import { mountHost, overlayOf, type Roster } from './hosts.ts';
 import { unmountOverlay } from './overlay.ts';
 import type { BedRecord, HostRecord } from './record.ts';
+import { must } from './run.ts';
 import type { Image } from './types.ts';
 
 interface Manifest {
@@ -19,7 +20,8 @@ export const savedPath = (record: BedRecord, key: string): string =>
 const moveDisk = async (roster: Roster, host: HostRecord, folder: string): Promise<void> => {
   const overlay = overlayOf(roster.record, host);
   await unmountOverlay(overlay);
-  renameSync(overlay.upper, join(folder, host.name));
+  // The bed may have a file system of its own.
+  await must(['mv', '--no-target-directory', overlay.upper, join(folder, host.name)]);
 };
 
 /** What was written on the host becomes a layer that nobody writes to any more. */

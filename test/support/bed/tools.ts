@@ -9,6 +9,7 @@ const wanted: readonly (readonly [packageName: string, file: string])[] = [
   ['nftables', '/usr/sbin/nft'],
   ['apt-utils', '/usr/bin/apt-ftparchive'],
   ['util-linux', '/usr/bin/nsenter'],
+  ['e2fsprogs', '/usr/sbin/mkfs.ext4'],
   ['procps', '/usr/bin/ps'],
 ];
 

@@ -6,7 +6,7 @@ import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { offerForks } from '../aws/forks.ts';
 import { type Choice, choiceOf, stepsOf } from './choice.ts';
-import { type Count, countReport, type Report, slowestFiles } from './report.ts';
+import { type Count, countReport, inShort, type Report, slowestFiles } from './report.ts';
 import { budgetMinutes, type Need, type Suite } from './suites.ts';
 
 const strict = process.env['CI'] === 'true';
@@ -121,7 +121,7 @@ const main = async (choice: Choice): Promise<void> => {
     `${minutes} min in all; the default run has a budget of ${budgetMinutes}`,
     ...choice.left,
   ];
-  if (failures.length > 0) console.log(`\n${failures.join('\n')}`);
+  if (failures.length > 0) console.log(`\n${failures.join('\n')}\n\n${failures.map(inShort).join('\n')}`);
   console.log(`\n${lines.join('\n')}\n\n${passed} passed, ${failed} failed`);
   process.exitCode = failed === 0 && passed > 0 ? 0 : 1;
 };

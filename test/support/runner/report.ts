@@ -68,6 +68,12 @@ const failuresOf = ({ testResults = [] }: Report): readonly string[] =>
     );
   });
 
+/** One short line of a failure, so that all of them fit into the last screen. */
+export const inShort = (failure: string): string =>
+  `failed: ${firstLine(failure)
+    .replace(/^test\//, '')
+    .slice(0, 150)}`;
+
 /** A suite that ran nothing, or skipped something where `strict`, did not pass. */
 export const countReport = (report: Report, strict: boolean): Count => {
   const skipped = report.numPendingTests + report.numTodoTests;

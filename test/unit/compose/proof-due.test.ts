@@ -43,7 +43,8 @@ const runOf = (prove: Prove = proves, more: Partial<Target> = {}) => {
   const server = logServer(made)('0-1-8', ['0-1-4']);
   const settings = { ...server.settings, scratch, verify: 7 * day, server: { socket: '/s', datadir: top } };
   const target = { ...server, settings, isAlone: async () => false, ...more };
-  return { target, verify: 7 * day, notes, paths, env: {}, signal, prove, doing: () => undefined };
+  const idle = { doing: () => undefined, needTools: async () => undefined };
+  return { target, verify: 7 * day, notes, paths, env: {}, signal, prove, ...idle };
 };
 const writer = (isAlone: boolean): Partial<Target> => ({
   sql: new AnsweringSql()
