@@ -1,5 +1,4 @@
 /** `agent up`: runs the services of a file as children of this process, without systemd. */
-import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
 import {
   type Command,
@@ -11,18 +10,15 @@ import {
 } from '../cli/command.ts';
 import { bugTeller } from '../cli/failure.ts';
 import { UsageError } from '../cli/usage-error.ts';
-import { Up } from '../compose/foreground.ts';
-import { claimHome } from '../compose/foreground-home.ts';
-import { type Chosen, choose, type Wish } from '../compose/foreground-rig.ts';
+import { type Prepared, prepareUp } from '../compose/foreground-prepare.ts';
+import { Programs } from '../compose/foreground-programs.ts';
 import { Voice } from '../compose/foreground-voice.ts';
-import { showProblem } from '../config/problem.ts';
 import { upFile, upHome } from '../config/up/places.ts';
-import { giveMemoryBack } from '../host/native/memory.ts';
-import { nativeSha256 } from '../host/native/sha256.ts';
+import type { Wish } from '../config/up/wish.ts';
 import { dismissWarden } from '../host/processes/warden.ts';
 import { passSignalsOn } from '../host/units/children.ts';
-import { computeSha256With } from '../lib/sha256.ts';
 import type { Exit } from '../model/errors.ts';
+import { programVersion } from './version.ts';
 
 const wishOf = ({ options, env }: CommandContext): Wish => {
   if (options['root'] !== undefined)
@@ -55,10 +51,11 @@ const listen = (signal: AbortSignal, reload: () => void, again: () => void): Pro
     });
   });
 
-const supervise = async (ctx: CommandContext, wish: Wish, chosen: Chosen): Promise<Exit> => {
+const supervise = async (ctx: CommandContext, wish: Wish, prepared: Prepared): Promise<Exit> => {
   const voice = new Voice(ctx);
-  const up = new Up(wish, chosen, { voice, env: ctx.env, onBug: bugTeller(ctx) });
-  const { units, lines } = up.adapters;
+  const programs = new Programs(wish.home, voice);
+  const up = prepared.conductor({ programs, voice, env: ctx.env, onBug: bugTeller(ctx) });
+  const { units } = programs;
   passSignalsOn(units);
   let reload = (): void => undefined;
   let isKilled = false;
@@ -72,22 +69,22 @@ const supervise = async (ctx: CommandContext, wish: Wish, chosen: Chosen): Promi
     voice.say('stopping; a second Ctrl-C kills all programs at once');
     return 'ok';
   });
-  if (chosen.broker !== undefined)
-    await (await import('../compose/foreground-broker.ts')).awaitBroker(chosen.broker, lines, ctx.signal);
+  if (prepared.broker !== undefined)
+    await (await import('../compose/foreground-broker.ts')).awaitBroker(prepared.broker, ctx.signal);
   ctx.signal.throwIfAborted();
   reload = () => void up.reload();
   await up.start();
-  void up.settled.then(giveMemoryBack);
   const over = up.over.then((exit) => {
     voice.say(exit === 'ok' ? 'all programs have ended' : 'nothing runs any more, and not all ended well');
     return exit;
   });
-  const exit = await Promise.race([asked, over]);
-  await Promise.race([up.stop(), killed.promise]);
+  const exit = await Promise.race([asked, over]).finally(() => Promise.race([up.stop(), killed.promise]));
   return isKilled ? 'failed' : exit;
 };
 
-const sayValid = async (ctx: CommandContext, { loaded, warnings, label }: Chosen): Promise<Exit> => {
+const sayValid = async (ctx: CommandContext, wish: Wish): Promise<Exit> => {
+  const { loaded, warnings, label } = await (await import('../compose/foreground-engine.ts')).choose(wish);
+  const { showProblem } = await import('../config/problem.ts');
   const { configValid, configValidText } = await import('../report/config.ts');
   const { files, references, rendered } = loaded;
   const report = configValid({
@@ -151,16 +148,13 @@ export const command: Command = {
   ],
   run: async (ctx) => {
     const wish = wishOf(ctx);
-    const sha256 = nativeSha256();
-    if (sha256 !== undefined) computeSha256With(sha256);
-    const chosen = await choose(wish);
-    if (optionFlag(ctx.options, 'validate')) return sayValid(ctx, chosen);
-    const lock = await claimHome(wish.home, resolve(wish.file));
+    if (optionFlag(ctx.options, 'validate')) return sayValid(ctx, wish);
+    const prepared = await prepareUp(wish, programVersion);
     try {
-      return await supervise(ctx, wish, chosen);
+      return await supervise(ctx, wish, prepared);
     } finally {
       await dismissWarden();
-      lock.release();
+      prepared.lock.release();
       // The exit waits for the reader of the output. If that is stuck, a signal must still end this process.
       process.removeAllListeners('SIGINT').removeAllListeners('SIGTERM');
     }

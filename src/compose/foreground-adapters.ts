@@ -1,7 +1,6 @@
 /** The adapters of `agent up`: children in place of systemd, and everything of its own below one folder. */
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { systemClock } from '../host/clock/system.ts';
 import { diskFiles } from '../host/files/disk.ts';
 import { withScratch } from '../host/files/scratch.ts';
 import { tcpLines } from '../host/line/tcp.ts';
@@ -11,10 +10,10 @@ import { systemPackages } from '../host/packages/index.ts';
 import { plainProcesses } from '../host/processes/plain.ts';
 import { fileStateStore } from '../host/state/file.ts';
 import { type StateHolder, stateHolder } from '../host/state/holder.ts';
-import { type ChildrenOptions, childUnits } from '../host/units/children.ts';
 import { localUsers } from '../host/users/local.ts';
 import type { AgentState } from '../model/state.ts';
 import type { Adapters } from './adapters.ts';
+import type { Programs } from './foreground-programs.ts';
 
 /** Each pass of each service asks, and the answer does not change. */
 const readOnce = (machine: Machine): Machine => {
@@ -28,15 +27,16 @@ const readOnce = (machine: Machine): Machine => {
   };
 };
 
-export const foregroundAdapters = (options: Omit<ChildrenOptions, 'clock'>) => {
-  const { home } = options;
-  const clock = systemClock();
-  const processes = plainProcesses(options.output);
-  const units = childUnits({ ...options, clock });
+export const foregroundAdapters = (home: string, { clock, units, output, heard }: Programs) => {
+  const processes = plainProcesses(output);
   return {
     clock,
     processes,
-    files: withScratch(diskFiles({ root: '/', state: join(home, 'state') }), join(home, 'programs')),
+    files: withScratch(
+      diskFiles({ root: '/', state: join(home, 'state') }),
+      join(home, 'programs'),
+      heard.size > 0,
+    ),
     units,
     seenUnits: units,
     forgetUnits: () => undefined,
@@ -64,7 +64,8 @@ const lasting = ({ rejected: _, graph: __, work: ___, ...state }: AgentState): A
   stages: {},
 });
 
-export const foregroundState = async (home: string): Promise<StateHolder> => {
+/** `loaded`: of the programs that run already. */
+export const foregroundState = async (home: string, loaded: AgentState['loaded']): Promise<StateHolder> => {
   const store = fileStateStore(join(home, 'state', 'state.json'));
   let saved = lasting(await store.load());
   const save = async (state: AgentState): Promise<void> => {
@@ -73,5 +74,5 @@ export const foregroundState = async (home: string): Promise<StateHolder> => {
     await store.save(next);
     saved = next;
   };
-  return stateHolder({ load: store.load, save }, saved);
+  return stateHolder({ load: store.load, save }, { ...saved, loaded });
 };

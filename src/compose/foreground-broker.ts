@@ -1,7 +1,8 @@
 /** Waits for the MQTT broker that the predecessor's file names. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Broker } from '../config/up/predecessor.ts';
-import type { LineAnswer, Lines } from '../host/line/port.ts';
+import type { LineAnswer } from '../host/line/port.ts';
+import { tcpLines } from '../host/line/tcp.ts';
 import { OperatorError } from '../model/errors.ts';
 
 const patienceMs = 5_000;
@@ -13,7 +14,8 @@ const whyNot = (answer: LineAnswer): string => {
 };
 
 /** Throws `unavailable` unless it takes a connection within 5 s. */
-export const awaitBroker = async ({ address, host, port }: Broker, lines: Lines, signal: AbortSignal) => {
+export const awaitBroker = async ({ address, host, port }: Broker, signal: AbortSignal) => {
+  const lines = tcpLines();
   const until = performance.now() + patienceMs;
   for (;;) {
     const deadlineMs = Math.max(until - performance.now(), betweenMs);

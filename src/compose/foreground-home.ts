@@ -10,14 +10,14 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileTrouble } from '../host/files/trouble.ts';
 import { acquireLock, type Lock } from '../host/lock/agent.ts';
 import { tryLock } from '../host/native/flock.ts';
 import { messageOf } from '../lib/message.ts';
 import { OperatorError } from '../model/errors.ts';
-import type { UpReport } from '../model/foreground.ts';
+import type { UpReport, UpService } from '../model/foreground.ts';
 
 const lockPath = (home: string): string => join(home, 'up.lock');
 const reportPath = (home: string): string => join(home, 'status.json');
@@ -26,9 +26,33 @@ const reportPath = (home: string): string => join(home, 'status.json');
 const probeMs = 100;
 
 /** Replaced whole, so that a reader never sees half of it. Only this user may read it: a reason may quote a program's output. */
-export const writeReport = (home: string, report: UpReport): void => {
+const writeReport = (home: string, report: UpReport): void => {
   writeFileSync(`${reportPath(home)}.new`, JSON.stringify(report), { mode: 0o600 });
   renameSync(`${reportPath(home)}.new`, reportPath(home));
+};
+
+export type Publish = (services: readonly UpService[], refusedConfiguration?: string) => void;
+
+/** Writes the report when it has changed. `onTrouble`: a full disk must not end the programs. */
+export const publisher = (home: string, file: string, onTrouble: (text: string) => void): Publish => {
+  let written = '';
+  return (services, refusedConfiguration) => {
+    const refused = refusedConfiguration === undefined ? {} : { refusedConfiguration };
+    const text = JSON.stringify([services, refused]);
+    if (text === written) return;
+    written = text;
+    try {
+      writeReport(home, {
+        schema: 'hostkeel/up/1',
+        pid: process.pid,
+        file: resolve(file),
+        services,
+        ...refused,
+      });
+    } catch (error) {
+      onTrouble(`agent status will show an old state: ${messageOf(error)}`);
+    }
+  };
 };
 
 const hasRunIn = (home: string): boolean => existsSync(lockPath(home));

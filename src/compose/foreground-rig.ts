@@ -1,7 +1,11 @@
 /** Builds the engine of `agent up` from a configuration. It is the daemon's engine, on a host without peers. */
 import { resolve } from 'node:path';
-import { loadUp, type UpConfig, type UpWish } from '../config/up/load.ts';
-import { leftOut, type Selection } from '../config/up/select.ts';
+import { showProblem } from '../config/problem.ts';
+import type { ConfigSource } from '../config/source.ts';
+import { loadUp, type UpConfig } from '../config/up/load.ts';
+import { isPlain } from '../config/up/plain.ts';
+import { leftOut } from '../config/up/select.ts';
+import type { Wish } from '../config/up/wish.ts';
 import type { Rig } from '../daemon/lane.ts';
 import { Collector, type CollectPorts } from '../facts/collect.ts';
 import { ProofsGiven } from '../failover/lease/proofs-given.ts';
@@ -9,6 +13,8 @@ import { decodeRecord } from '../failover/record/entries.ts';
 import { ownersOf } from '../host/files/owners.ts';
 import type { StateHolder } from '../host/state/holder.ts';
 import type { AgentConfig, Foreground } from '../model/config.ts';
+import { unitNameOf } from '../model/program.ts';
+import type { AgentState } from '../model/state.ts';
 import { runChecks } from '../observe/checks.ts';
 import { createAlone } from '../providers/cloud/alone.ts';
 import { readLocal } from '../providers/cloud/static.ts';
@@ -18,10 +24,7 @@ import { type AnyProfile, type BoundService, bindServices } from '../services/bi
 import { profilesFor } from '../services/lazy.ts';
 import { createEngine } from './engine.ts';
 import type { ForegroundAdapters } from './foreground-adapters.ts';
-
-export interface Wish extends Omit<UpWish, 'foreground'>, Selection {
-  readonly home: string;
-}
+import type { Recipe } from './foreground-recipe.ts';
 
 /** A configuration that is valid, and what the options make of it. */
 export interface Chosen extends UpConfig<AnyProfile> {
@@ -38,9 +41,49 @@ const foregroundOf = async ({ file, home }: Wish): Promise<Foreground> => {
 };
 
 /** Reads the files, and changes nothing. */
-export const choose = async (wish: Wish): Promise<Chosen> => {
-  const read = await loadUp({ ...wish, foreground: await foregroundOf(wish) }, profilesFor);
+export const choose = async (wish: Wish, source?: ConfigSource): Promise<Chosen> => {
+  const read = await loadUp({ ...wish, foreground: await foregroundOf(wish) }, profilesFor, source);
   return { ...read, left: leftOut(read.loaded.config.services, wish, read.label) };
+};
+
+/** What `agent up` says of a configuration before it starts anything. */
+export const remarksOf = ({ warnings, left, label }: Chosen, { only }: Wish): readonly string[] => [
+  ...warnings.map((warning) => `warning: ${showProblem(warning)}`),
+  ...(only.length === 0 ? [...left].map(([name, why]) => `${label(name)} is ${why}`) : []),
+];
+
+/** Undefined unless all services are plain commands, and all of them run. */
+export const recipeOf = (
+  chosen: Chosen,
+  wish: Wish,
+  rows: Recipe['rows'],
+  records: AgentState['loaded'],
+): Recipe | undefined => {
+  const running = rows.filter(([, { leftOut }]) => leftOut !== true);
+  const names = running.map(([name]) => name);
+  if (!isPlain(chosen.loaded, names) || running.some(([, { state }]) => state !== 'running'))
+    return undefined;
+  const ordered = new Set<string>();
+  const add = (name: string): void => {
+    if (ordered.has(name) || !names.includes(name)) return;
+    chosen.loaded.config.services[name]?.dependsOn.forEach(add);
+    ordered.add(name);
+  };
+  names.forEach(add);
+  const starts = [...ordered].flatMap((service) => {
+    const loaded = records[unitNameOf(service)];
+    return loaded === undefined ? [] : [{ service, loaded }];
+  });
+  if (starts.length < names.length) return undefined;
+  return {
+    remarks: remarksOf(chosen, wish),
+    broker: chosen.broker,
+    rows: rows.map(([name, { pid: _, startedAt: __, tookMs: ___, ...row }]) => [
+      name,
+      { ...row, restarts: 0 },
+    ]),
+    starts,
+  };
 };
 
 export interface RigDeps {

@@ -1,33 +1,40 @@
 /** Runs `agent up`: a lane for each service, until a signal comes or all programs have ended for good. */
-import { resolve } from 'node:path';
-import { showProblem } from '../config/problem.ts';
+import type { Wish } from '../config/up/wish.ts';
 import { Lanes } from '../daemon/lanes.ts';
 import { messageOf } from '../lib/message.ts';
 import { type Exit, OperatorError } from '../model/errors.ts';
 import type { Standing, UpService } from '../model/foreground.ts';
 import { unitNameOf } from '../model/program.ts';
-import type { UnitState } from '../model/units.ts';
-import { inForeground, standingOf } from '../report/standing.ts';
+import type { AgentState } from '../model/state.ts';
+import { endingOf, inForeground, standingOf } from '../report/standing.ts';
 import { type ForegroundAdapters, foregroundAdapters, foregroundState } from './foreground-adapters.ts';
-import { writeReport } from './foreground-home.ts';
-import { type Chosen, choose, type RigDeps, rigUp, type Wish } from './foreground-rig.ts';
+import type { Publish } from './foreground-home.ts';
+import type { Conductor, Programs } from './foreground-programs.ts';
+import type { Recipe } from './foreground-recipe.ts';
+import { type Chosen, choose, type RigDeps, recipeOf, remarksOf, rigUp } from './foreground-rig.ts';
 import { mentionAfterMs, type Voice } from './foreground-voice.ts';
 
 export interface UpDeps extends Pick<RigDeps, 'env' | 'onBug'> {
   readonly voice: Voice;
+  readonly programs: Programs;
+  readonly publish: Publish;
+  /** Of the programs that a replay has started, if the engine takes over from one. */
+  readonly inherited?: AgentState['loaded'];
+  /** Called the first time that no service is starting. */
+  readonly settled: () => void;
+  /** Called if all services are plain commands: when all run, and again with the results of their checks. */
+  readonly keep: (recipe: Recipe) => void;
 }
 
 /** Changes are collected for this long before they are shown, ms. */
 const gatherMs = 20;
 
-export class Up {
-  readonly adapters: ForegroundAdapters;
+export class Up implements Conductor {
+  readonly #adapters: ForegroundAdapters;
   readonly #wish: Wish;
   readonly #deps: UpDeps;
   readonly #lanes: Lanes;
-  readonly #units = new Map<string, UnitState & { readonly note: string }>();
   readonly #over = Promise.withResolvers<Exit>();
-  readonly #settled = Promise.withResolvers<void>();
   #chosen: Chosen;
   #state: RigDeps['state'] | undefined;
   /** Loads follow one another. */
@@ -35,7 +42,10 @@ export class Up {
   #loads = 0;
   #isEnding = false;
   #refused: string | undefined;
-  #written = '';
+  #isSettled = false;
+  /** A recipe is made of the files as they were at the start. */
+  #wantsRecipe: boolean;
+  #hasLanes = false;
   #soon: NodeJS.Timeout | undefined;
   #later: NodeJS.Timeout | undefined;
 
@@ -44,30 +54,26 @@ export class Up {
     this.#wish = wish;
     this.#chosen = chosen;
     this.#deps = deps;
-    this.adapters = foregroundAdapters({
-      home: wish.home,
-      output: (unit, stream, line) => deps.voice.output(unit, stream, line),
-      changed: (unit, note, state) => this.#changed(unit, note, state),
-    });
-    this.#lanes = new Lanes({ clock: this.adapters.clock, told: () => this.#told(), onBug: deps.onBug });
+    this.#wantsRecipe = deps.inherited === undefined;
+    const { programs, onBug } = deps;
+    this.#adapters = foregroundAdapters(wish.home, programs);
+    this.#lanes = new Lanes({ clock: programs.clock, told: () => this.#told(), onBug });
+    programs.onChange = (unit) => {
+      this.#lanes.get(this.#serviceOf(unit))?.wake();
+      this.#told();
+    };
   }
 
-  /** Resolves when all programs have ended for good. */
   get over(): Promise<Exit> {
     return this.#over.promise;
-  }
-
-  /** Resolves the first time that no service is starting. */
-  get settled(): Promise<void> {
-    return this.#settled.promise;
   }
 
   start(): Promise<void> {
     return this.#inTurn(() => this.#take(this.#chosen));
   }
 
-  /** A configuration that is wrong is refused, and the old one stays in force. */
   reload(): Promise<void> {
+    this.#wantsRecipe = false;
     return this.#inTurn(async () => {
       try {
         await this.#take(await choose(this.#wish));
@@ -81,11 +87,11 @@ export class Up {
     });
   }
 
-  /** Stops each program after those that depend on it. A task that runs is ended first, because it may need them. */
+  /** A task that runs is ended first, because it may need them. */
   async stop(): Promise<void> {
     this.#isEnding = true;
     await this.#lanes.keep([]);
-    await this.adapters.units.stopAll((unit) => this.#needs(unit));
+    await this.#adapters.units.stopAll((unit) => this.#needs(unit));
     await this.#loading;
     clearTimeout(this.#soon);
     clearTimeout(this.#later);
@@ -102,22 +108,22 @@ export class Up {
   }
 
   async #take(chosen: Chosen): Promise<void> {
-    const { voice } = this.#deps;
-    this.#state ??= await foregroundState(this.#wish.home);
+    const { voice, inherited } = this.#deps;
+    this.#state ??= await foregroundState(this.#wish.home, inherited ?? {});
     const { rig, services } = await rigUp(chosen, {
       ...this.#deps,
-      adapters: this.adapters,
+      adapters: this.#adapters,
       state: this.#state,
     });
-    for (const warning of chosen.warnings) voice.say(`warning: ${showProblem(warning)}`);
-    if (this.#wish.only.length === 0)
-      for (const [name, why] of chosen.left) voice.say(`${chosen.label(name)} is ${why}`);
+    const areSaid = inherited !== undefined && chosen === this.#chosen;
+    if (!areSaid) for (const remark of remarksOf(chosen, this.#wish)) voice.say(remark);
     const gone = await this.#lanes.keep(services.map(({ name }) => name));
     await this.#retire(gone);
     if (this.#isEnding) return;
     this.#chosen = chosen;
     for (const { name } of services) voice.learn(name, chosen.label(name));
     this.#lanes.run(services, rig);
+    this.#hasLanes = true;
   }
 
   /** Stops the programs of services that a reload has removed, dependents first. Their data stays. */
@@ -128,9 +134,8 @@ export class Up {
     const units = gone.filter((name) => !isNeeded(name)).map(unitNameOf);
     if (units.length === 0) return;
     const ctx = { signal: new AbortController().signal, deadlineMs: Number.POSITIVE_INFINITY };
-    await Promise.all(
-      units.filter((unit) => this.#units.has(unit)).map((unit) => this.adapters.units.stop(unit, ctx)),
-    );
+    const started = units.filter((unit) => this.#deps.programs.heard.has(unit));
+    await Promise.all(started.map((unit) => this.#adapters.units.stop(unit, ctx)));
     await this.#retire(gone.filter(isNeeded));
   }
 
@@ -146,13 +151,6 @@ export class Up {
     return [...all];
   }
 
-  #changed(unit: string, note: string, state: UnitState): void {
-    this.#units.set(unit, { ...state, note });
-    this.#deps.voice.process(unit, note, state.result !== 'success');
-    this.#lanes.get(this.#serviceOf(unit))?.wake();
-    this.#told();
-  }
-
   #told(): void {
     this.#soon ??= setTimeout(() => this.#show(), gatherMs);
   }
@@ -160,9 +158,12 @@ export class Up {
   #standing(service: string): Standing {
     const { label, left } = this.#chosen;
     const lane = this.#lanes.get(service);
-    const unit = this.#units.get(unitNameOf(service));
-    if (this.#isEnding)
-      return { state: unit?.mainPid === undefined ? 'stopped' : 'running', because: 'agent up ends' };
+    const unit = this.#deps.programs.heard.get(unitNameOf(service));
+    if (this.#isEnding) return endingOf(unit);
+    // One that a replay has started was ready before the engine's first look at it.
+    const isInherited =
+      unit?.mainPid !== undefined && this.#deps.inherited?.[unit.name]?.invocation === unit.invocation;
+    if (isInherited && (lane?.stages ?? []).length === 0) return { state: 'running', because: '' };
     if (lane === undefined) return { state: 'stopped', because: left.get(service) ?? '', over: 'ok' };
     const holder = this.#lanes.holder(service);
     const held = holder === undefined ? undefined : { name: label(holder), standing: this.#standing(holder) };
@@ -177,13 +178,10 @@ export class Up {
     const { label, left, loaded } = this.#chosen;
     const [lane, own] = [this.#lanes.get(service), loaded.config.services[service]];
     const tookMs = this.#state?.now().work?.[service]?.ms;
-    const { mainPid, startedAt, restarts = 0 } = this.#units.get(unitNameOf(service)) ?? {};
-    const process = mainPid === undefined || startedAt === undefined ? {} : { pid: mainPid, startedAt };
     return {
       name: label(service),
       ...standing,
-      ...process,
-      restarts,
+      ...this.#deps.programs.processOf(unitNameOf(service)),
       dependsOn: (own?.dependsOn ?? []).map(label),
       required: own?.stage.required === true,
       ...(tookMs === undefined ? {} : { tookMs }),
@@ -193,31 +191,27 @@ export class Up {
     };
   }
 
-  #publish(services: readonly UpService[]): void {
-    const refused = this.#refused === undefined ? {} : { refusedConfiguration: this.#refused };
-    const { home, file } = this.#wish;
-    const text = JSON.stringify([services, refused]);
-    if (text === this.#written) return;
-    this.#written = text;
-    try {
-      writeReport(home, {
-        schema: 'hostkeel/up/1',
-        pid: process.pid,
-        file: resolve(file),
-        services,
-        ...refused,
-      });
-    } catch (error) {
-      // A full disk must not end the programs.
-      this.#deps.voice.say(`agent status will show an old state: ${messageOf(error)}`, 'error');
-    }
+  #settle(rows: Recipe['rows']): void {
+    if (!this.#isSettled) this.#deps.settled();
+    this.#isSettled = true;
+    if (!this.#wantsRecipe) return;
+    const recipe = recipeOf(this.#chosen, this.#wish, rows, this.#state?.now().loaded ?? {});
+    const isChecked = rows.every(([, { checks = [], leftOut }]) => leftOut === true || checks.length > 0);
+    this.#wantsRecipe = recipe !== undefined && !isChecked;
+    if (recipe !== undefined) this.#deps.keep(recipe);
   }
 
   #show(): void {
     this.#soon = undefined;
+    // A program may change before the lanes are there. Without a lane, a service would pass for stopped.
+    if (!this.#hasLanes) return;
     const { loaded, label, left } = this.#chosen;
     const all = Object.keys(loaded.config.services).map((name) => [name, this.#standing(name)] as const);
-    this.#publish(all.map(([name, standing]) => this.#row(name, standing)));
+    const rows = all.map(([name, standing]) => [name, this.#row(name, standing)] as const);
+    this.#deps.publish(
+      rows.map(([, row]) => row),
+      this.#refused,
+    );
     if (this.#isEnding) return;
     const isStale = (name: string): boolean => this.#lanes.get(name)?.isStale === true;
     const current = all.filter(
@@ -226,7 +220,7 @@ export class Up {
     const heldBack = current.filter(([name, standing]) => this.#deps.voice.standing(label(name), standing));
     clearTimeout(this.#later);
     if (heldBack.length > 0) this.#later = setTimeout(() => this.#told(), mentionAfterMs);
-    if (all.every(([name, { state }]) => state !== 'starting' && !isStale(name))) this.#settled.resolve();
+    if (all.every(([name, { state }]) => state !== 'starting' && !isStale(name))) this.#settle(rows);
     if (this.#loads > 0 || all.some(([name, { over }]) => over === undefined || isStale(name))) return;
     const isRequired = (name: string): boolean => loaded.config.services[name]?.stage.required === true;
     this.#over.resolve(all.find(([name, { over }]) => over !== 'ok' && isRequired(name))?.[1].over ?? 'ok');

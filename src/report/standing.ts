@@ -62,6 +62,12 @@ export const standingOf = ({ stages, unit, note, verdicts, wasReady, doing, held
     : { ...ready, because: `${aside.name}: ${aside.reason}` };
 };
 
+/** While `agent up` stops its programs. */
+export const endingOf = (unit: UnitState | undefined): Standing => ({
+  state: unit?.mainPid === undefined ? 'stopped' : 'running',
+  because: 'agent up ends',
+});
+
 /** The engine speaks of step ids, units and the journal. Under `agent up` there are programs and their output. */
 export const inForeground = (standing: Standing, label: (service: string) => string): Standing => {
   const reworded = (text: string): string =>

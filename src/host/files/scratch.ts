@@ -1,9 +1,9 @@
 /**
- * `Files` with one folder that only this process uses, and that no later one needs. Writes there wait for no disk, and what
+ * `Files` with one folder that only this process uses, and whose loss does no harm. Writes there wait for no disk, and what
  * they wrote is known without a look.
  */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { FileState } from '../../model/files.ts';
 import { reveal } from '../reveal.ts';
 import { sha256 } from './look.ts';
@@ -12,14 +12,20 @@ import { explained, fileTrouble } from './trouble.ts';
 
 type Written = FileState & { readonly text: string };
 
-/** Empties `folder` first. Its files belong to this process's user, who alone can read them. */
-export const withScratch = <F extends Files>(files: F, folder: string): F => {
+/** Returns the paths that are left in it. */
+const prepare = (folder: string, isInUse: boolean): Set<string> => {
   try {
-    rmSync(folder, { recursive: true, force: true });
+    if (!isInUse) rmSync(folder, { recursive: true, force: true });
     mkdirSync(folder, { recursive: true, mode: 0o700 });
+    return new Set(readdirSync(folder).map((name) => join(folder, name)));
   } catch (error) {
     throw fileTrouble('make the directory', folder, error);
   }
+};
+
+/** Empties `folder` first, unless this process uses it already. Its files belong to this user, who alone can read them. */
+export const withScratch = <F extends Files>(files: F, folder: string, isInUse = false): F => {
+  const unseen = prepare(folder, isInUse);
   const now = new Map<string, Written>();
   const previous = new Map<string, Written | undefined>();
   const isOurs = (path: string): boolean => dirname(path) === folder;
@@ -40,6 +46,8 @@ export const withScratch = <F extends Files>(files: F, folder: string): F => {
   const own: Partial<Files> = {
     inspect: async (path, want) => {
       if (!isOurs(path)) return files.inspect(path, want);
+      const found = unseen.delete(path) ? await files.inspect(path, { text: true }) : undefined;
+      if (found?.text !== undefined) now.set(path, { ...found, text: found.text });
       const file = now.get(path);
       if (file === undefined) return { path, type: 'absent' };
       const { text: _, ...state } = file;

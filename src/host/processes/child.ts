@@ -38,7 +38,7 @@ const collect = (stream: NodeJS.ReadableStream | null): (() => string) => {
   return () => Buffer.concat(chunks).toString('utf8');
 };
 
-export const killGroup = (child: ChildProcess, signal: NodeJS.Signals): void => {
+export const killGroup = (child: Pick<ChildProcess, 'pid'>, signal: NodeJS.Signals): void => {
   if (child.pid === undefined) return;
   try {
     process.kill(-child.pid, signal);

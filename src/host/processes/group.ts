@@ -5,8 +5,8 @@ import { resolve } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
 import { accountOf } from './account.ts';
 import { baseEnvironment, killGroup } from './child.ts';
-import type { Outlets } from './outlets.ts';
-import { announcing, guard, mark, release, wardenPipe } from './warden.ts';
+import { type Child, spawnChild } from './spawned.ts';
+import { announcing, guard, mark, release, wardenDescriptor, wardenPipe } from './warden.ts';
 
 export interface GroupOptions {
   readonly user?: string | undefined;
@@ -65,12 +65,7 @@ const checkCommand = (command: string, path: string, directory: string): void =>
   refuse('it is not in PATH', 'install it, or give its path');
 };
 
-/** Throws an OperatorError if the command cannot be run. Call `endGroup` when the child has exited. */
-export const startGroup = (
-  argv: readonly string[],
-  options: GroupOptions,
-  outlets: Outlets = ['pipe', 'pipe'],
-): ChildProcess => {
+const launchOf = (argv: readonly string[], options: GroupOptions) => {
   const account = accountOf(options.user);
   const env = {
     ...inherited('USER' in account.environment),
@@ -89,9 +84,18 @@ export const startGroup = (
     );
   const cwd = options.directory ?? process.cwd();
   checkCommand(argv[0] ?? '', env.PATH, cwd);
-  const [shell, ...words] = announcing;
-  const child = spawn(shell, [...words, ...account.prefix, ...argv], {
-    ...account.ids,
+  return { words: [...announcing, ...account.prefix, ...argv], env, cwd, ids: account.ids };
+};
+
+/** Throws an OperatorError if the command cannot be run. Call `endGroup` when the child has exited. */
+export const startGroup = (
+  argv: readonly string[],
+  options: GroupOptions,
+  outlets: readonly ('pipe' | number)[] = ['pipe', 'pipe'],
+): ChildProcess => {
+  const { words, env, cwd, ids } = launchOf(argv, options);
+  const child = spawn(announcing[0], words.slice(1), {
+    ...ids,
     env,
     cwd,
     stdio: [options.hasInput === true ? 'pipe' : 'ignore', ...outlets, wardenPipe()],
@@ -102,8 +106,24 @@ export const startGroup = (
   return child;
 };
 
+/** As `startGroup`, but quicker and without input. Undefined where only that one can do it, as for another user. */
+export const spawnGroup = (
+  argv: readonly string[],
+  options: GroupOptions,
+  outlets: readonly number[],
+): Child | undefined => {
+  const { words, env, cwd, ids } = launchOf(argv, options);
+  const warden = wardenDescriptor();
+  if (ids !== undefined || warden === undefined || words.some((word) => word.includes('\0')))
+    return undefined;
+  const environment = Object.entries(env).map(([name, value]) => `${name}=${value}`);
+  const child = spawnChild({ argv: words, environment, directory: cwd, descriptors: [...outlets, warden] });
+  if (child !== undefined) guard(child.pid);
+  return child;
+};
+
 /** Kills whatever is left in the child's group. */
-export const endGroup = (child: ChildProcess): void => {
+export const endGroup = (child: Pick<ChildProcess, 'pid'>): void => {
   killGroup(child, 'SIGKILL');
   if (child.pid !== undefined) release(child.pid);
 };

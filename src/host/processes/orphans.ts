@@ -1,7 +1,8 @@
 /** The first process of a container inherits every orphan, and must reap it. Node only reaps the children that it started. */
 import type { ChildProcess } from 'node:child_process';
 import { subscribe } from 'node:diagnostics_channel';
-import { nextZombie, reap } from '../native/wait.ts';
+import { nextZombie } from '../native/wait.ts';
+import { collect } from './spawned.ts';
 
 let isReaping = false;
 
@@ -14,7 +15,7 @@ export const reapOrphans = (): void => {
   const sweep = (): void => {
     for (let pid = nextZombie(); pid !== undefined; pid = nextZombie()) {
       if ([...own].some((child) => child.pid === pid)) return;
-      reap(pid);
+      collect(pid);
     }
   };
   subscribe('child_process', (message) => {

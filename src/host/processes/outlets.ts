@@ -1,40 +1,58 @@
 /**
- * Gives a child real pipes for its output. Node's own are sockets, and Linux refuses to open a socket as /dev/stdout or
- * /dev/stderr, which is where programs in containers are told to write their logs.
+ * Starts a supervised program with real pipes for its output. Node's own are sockets, and Linux refuses to open a socket as
+ * /dev/stdout or /dev/stderr, which is where programs in containers are told to write their logs.
  */
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, fchmodSync } from 'node:fs';
 import { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import { makePipe } from '../native/pipe.ts';
-
-export type Outlets = readonly ('pipe' | number)[];
+import { notStarted } from './child.ts';
+import { type GroupOptions, spawnGroup, startGroup } from './group.ts';
+import type { Child } from './spawned.ts';
 
 interface Opened {
-  readonly child: ChildProcess;
-  /** stdout and stderr. Empty if the child could not be started. */
-  readonly streams: readonly Readable[];
+  readonly child: Child;
+  readonly stdout: Readable;
+  readonly stderr: Readable;
 }
 
-export const withOutlets = (start: (outlets: Outlets) => ChildProcess): Opened => {
+const ofNode = async (child: ChildProcess, command = ''): Promise<Child> => {
+  const failure = new Promise((resolve) => child.on('error', resolve));
+  if (child.pid === undefined) throw notStarted(command, await failure);
+  return {
+    pid: child.pid,
+    exited: new Promise((resolve) => child.once('exit', (code, signal) => resolve({ code, signal }))),
+    kill: (signal) => void child.kill(signal),
+  };
+};
+
+const readable = (fd: number): Readable => new Socket({ fd, readable: true, writable: false });
+
+/** Rejects with an OperatorError if the command cannot be run. */
+export const withOutlets = async (argv: readonly string[], options: GroupOptions): Promise<Opened> => {
   if (process.platform !== 'linux') {
-    const child = start(['pipe', 'pipe']);
-    return { child, streams: [child.stdout, child.stderr].flatMap((stream) => stream ?? []) };
+    const own = startGroup(argv, options);
+    return {
+      child: await ofNode(own, argv[0]),
+      stdout: own.stdout as Readable,
+      stderr: own.stderr as Readable,
+    };
   }
   const pipes: ReturnType<typeof makePipe>[] = [];
-  let streams: readonly Readable[] = [];
   try {
     while (pipes.length < 2) pipes.push(makePipe());
+    const outlets = pipes.map(({ write }) => write);
     // The program may run as another user. Only who may inspect its process can reach the pipe.
-    for (const { write } of pipes) fchmodSync(write, 0o622);
-    const child = start(pipes.map(({ write }) => write));
-    if (child.pid !== undefined)
-      streams = pipes.map(({ read }) => new Socket({ fd: read, readable: true, writable: false }));
-    return { child, streams };
+    for (const outlet of outlets) fchmodSync(outlet, 0o622);
+    const child =
+      spawnGroup(argv, options, outlets) ?? (await ofNode(startGroup(argv, options, outlets), argv[0]));
+    const [stdout, stderr] = pipes.map(({ read }) => readable(read)) as [Readable, Readable];
+    return { child, stdout, stderr };
+  } catch (error) {
+    for (const { read } of pipes) closeSync(read);
+    throw error;
   } finally {
-    for (const { read, write } of pipes) {
-      closeSync(write);
-      if (streams.length === 0) closeSync(read);
-    }
+    for (const { write } of pipes) closeSync(write);
   }
 };

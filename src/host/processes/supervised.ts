@@ -1,17 +1,12 @@
 /** One run of a supervised command: its output, its end, and the end of its whole process group. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { killGroup, notStarted } from './child.ts';
-import { endGroup, type GroupOptions, isGroupAlive, startGroup } from './group.ts';
+import { killGroup } from './child.ts';
+import { endGroup, type GroupOptions, isGroupAlive } from './group.ts';
 import { readLines } from './lines.ts';
 import { withOutlets } from './outlets.ts';
+import type { Exit } from './spawned.ts';
 
 export type Stream = 'stdout' | 'stderr';
-
-export interface Exit {
-  /** null when a signal ended it. */
-  readonly code: number | null;
-  readonly signal: string | null;
-}
 
 export interface Run {
   readonly pid: number;
@@ -51,20 +46,14 @@ export const startRun = async (
   options: GroupOptions,
   output: (stream: Stream, line: string) => unknown,
 ): Promise<Run> => {
-  const { child, streams } = withOutlets((outlets) => startGroup(argv, options, outlets));
-  const [{ pid }, stdout, stderr] = [child, ...streams];
-  const failure = new Promise((resolve) => child.on('error', resolve));
-  if (pid === undefined || stdout === undefined || stderr === undefined)
-    throw notStarted(argv[0] ?? '', await failure);
+  const { child, stdout, stderr } = await withOutlets(argv, options);
+  const { pid, exited } = child;
   const read = Promise.all([
     readLines(stdout, (line) => output('stdout', line)),
     readLines(stderr, (line) => output('stderr', line)),
   ]);
   let hasGrace = false;
   let isOver = false;
-  const exited = new Promise<Exit>((resolve) =>
-    child.once('exit', (code, signal) => resolve({ code, signal })),
-  );
   const ended = exited.then(async (exit) => {
     while (hasGrace && isGroupAlive(pid)) await delay(LOOK_MS);
     endGroup(child);
@@ -78,7 +67,7 @@ export const startRun = async (
     pid,
     ended,
     read,
-    signal: (signal) => void child.kill(signal),
+    signal: child.kill,
     stop(signal) {
       hasGrace = true;
       toGroup(signal);

@@ -64,6 +64,13 @@ export const wardenPipe = (): Socket => {
   return warden.stdin as Socket;
 };
 
+/** Node has no public way to the descriptor of a socket. Undefined if this one fails, or the warden has just died. */
+export const wardenDescriptor = (): number | undefined => {
+  const { fd = -1 } =
+    (wardenPipe() as { readonly _handle?: { readonly fd?: number } } | undefined)?._handle ?? {};
+  return fd < 0 ? undefined : fd;
+};
+
 /** Remembers a group, in case the warden has to be replaced. */
 export const guard = (group: number): void => void groups.add(group);
 

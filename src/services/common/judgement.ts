@@ -19,16 +19,20 @@ export const judge =
     doesNotProve,
   });
 
-/** What systemd says of the service's process. */
-export const judgeUnit = (say: ReturnType<typeof judge>, unit: Reading<UnitState>): Judgement => {
+/** What the service manager says of the service's process. */
+export const judgeUnit = (
+  say: ReturnType<typeof judge>,
+  unit: Reading<UnitState>,
+  manager = 'systemd',
+): Judgement => {
   if (unit.kind === 'unknown') return say('unknown', 'not seen', unit.because);
   const { active, sub, result, load } = unit.value;
   // systemd would report the result "success" for a unit that never ran.
-  if (load !== 'loaded') return say('fail', load, 'systemd cannot load the unit');
+  if (load !== 'loaded') return say('fail', load, `${manager} cannot load the unit`);
   const found = `${active} (${sub})`;
-  if (active === 'active') return say('pass', found, 'systemd says so');
+  if (active === 'active') return say('pass', found, `${manager} says so`);
   const changing = active === 'activating' || active === 'reloading';
-  return say(changing ? 'degraded' : 'fail', found, `systemd's result is ${result}`);
+  return say(changing ? 'degraded' : 'fail', found, `${manager}'s result is ${result}`);
 };
 
 /** I/O: runs `look` once, and gives all of its verdicts the same duration. */

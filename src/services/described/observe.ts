@@ -125,11 +125,12 @@ export const check = async (
   ctx: CallContext,
 ): Promise<readonly Verdict[]> => {
   const unit = unitIn(input);
+  const manager = input.config.foreground === undefined ? 'systemd' : 'agent up';
   const verdicts = await Promise.all([
     timed(input.service, async () =>
       unit === undefined
         ? []
-        : [judgeUnit(running, await attempt(base.at, () => unitOf(ports.units, unit, ctx)))],
+        : [judgeUnit(running, await attempt(base.at, () => unitOf(ports.units, unit, ctx)), manager)],
     ),
     runChecks({ ...checked(input, base), unit, checks: input.options.checks }, base, ports, ctx),
   ]);

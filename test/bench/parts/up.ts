@@ -89,6 +89,6 @@ export const up: Part = {
   name: 'up',
   title: '`agent up` against other supervisors',
   about:
-    'Twenty programs that report their start and then sleep, run by a plain user; medians. node-foreman 3.0.1 runs on the same Node. Start is from the call until the last program has reported. Memory is the PSS of the supervisor and its helpers, without the programs. Restart is from a KILL until that program has reported again, with a backoff of 1 ms. node-foreman restarts nothing: it ends with all its programs, and the bench starts it again at once.',
+    'Twenty programs that report their start and then sleep, run by a plain user; medians. node-foreman 3.0.1 runs on the same Node. `agent up` is a start with a file that it has run before, as [up.md](up.md) describes. Start is from the call until the last program has reported. Memory is the PSS of the supervisor and its helpers, without the programs. Restart is from a KILL until that program has reported again, with a backoff of 1 ms. node-foreman restarts nothing: it ends with all its programs, and the bench starts it again at once.',
   here: measure,
 };

@@ -1,0 +1,47 @@
+/** The programs of `agent up`, and what it last heard of each. They outlast whoever started them. */
+import { systemClock } from '../host/clock/system.ts';
+import { type ChildrenOptions, type ChildUnits, childUnits } from '../host/units/children.ts';
+import type { Exit } from '../model/errors.ts';
+import type { UpService } from '../model/foreground.ts';
+import type { UnitState } from '../model/units.ts';
+import type { Voice } from './foreground-voice.ts';
+
+/** Decides which programs run. */
+export interface Conductor {
+  /** Resolves when all programs have ended for good. */
+  readonly over: Promise<Exit>;
+  start(): Promise<void>;
+  /** A configuration that is wrong is refused, and the old one stays in force. */
+  reload(): Promise<void>;
+  /** Stops each program after those that depend on it. */
+  stop(): Promise<void>;
+}
+
+export class Programs {
+  readonly clock = systemClock();
+  readonly units: ChildUnits;
+  readonly output: ChildrenOptions['output'];
+  /** By unit. Empty for one that was never started. */
+  readonly heard = new Map<string, UnitState & { readonly note: string }>();
+  onChange: (unit: string) => void = () => undefined;
+
+  constructor(home: string, voice: Voice) {
+    this.output = (unit, stream, line) => voice.output(unit, stream, line);
+    this.units = childUnits({
+      home,
+      clock: this.clock,
+      output: this.output,
+      changed: (unit, note, state) => {
+        this.heard.set(unit, { ...state, note });
+        voice.process(unit, note, state.result !== 'success');
+        this.onChange(unit);
+      },
+    });
+  }
+
+  /** Its part of a service's row in `agent status`. */
+  processOf(unit: string): Pick<UpService, 'pid' | 'startedAt' | 'restarts'> {
+    const { mainPid, startedAt, restarts = 0 } = this.heard.get(unit) ?? {};
+    return { ...(mainPid !== undefined && startedAt !== undefined && { pid: mainPid, startedAt }), restarts };
+  }
+}

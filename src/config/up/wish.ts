@@ -1,0 +1,7 @@
+/** What the command line of `agent up` asks for. */
+import type { UpWish } from './load.ts';
+import type { Selection } from './select.ts';
+
+export interface Wish extends Omit<UpWish, 'foreground'>, Selection {
+  readonly home: string;
+}
