@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { LongFirst } from './test/support/runner/queue.ts';
-import { withVariations } from './test/support/runner/suites.ts';
+import { queueFolder, withVariations } from './test/support/runner/suites.ts';
 
 const exclude = withVariations ? [] : ['**/*.variation.test.ts'];
 
@@ -9,16 +9,22 @@ const suite = (name: string, extra: object = {}) => ({
   test: { name, include: [`test/${name}/**/*.test.ts`], exclude, ...extra },
 });
 
-/** Whole clusters on real hosts. */
-const onHosts = (name: string, extra: object) =>
-  suite(name, {
-    include: [`test/e2e/${name}/**/*.test.ts`],
-    setupFiles: ['test/support/runner/last-words.ts'],
-    ...extra,
-  });
-
-/** Real hosts and servers wait half of the time: more than two files at once take each other's. */
+/** Real hosts and servers wait half of the time. */
 const pairs = { fileParallelism: true, maxWorkers: 2, testTimeout: 300_000, hookTimeout: 600_000 };
+
+const queued = {
+  ...pairs,
+  maxWorkers: queueFolder === undefined ? 2 : 3,
+  setupFiles: ['test/support/runner/admission.ts'],
+};
+
+/** Whole clusters on real hosts. */
+const onHosts = (name: string) =>
+  suite(name, {
+    ...queued,
+    include: [`test/e2e/${name}/**/*.test.ts`],
+    setupFiles: [...queued.setupFiles, 'test/support/runner/last-words.ts'],
+  });
 
 /** Each worker has one emulator of AWS for all of its files: half of the time one waits for the other. */
 const contract = { ...pairs, isolate: false, globalSetup: ['test/support/contract/ahead.ts'] };
@@ -42,7 +48,7 @@ export default defineConfig({
         },
       },
       suite('contract', contract),
-      suite('integration', pairs),
+      suite('integration', queued),
       // Each test has three databases and up to four Orchestrators of its own, which keep the recordings' times: half of it is waiting.
       suite('conformance', {
         ...pairs,
@@ -50,13 +56,13 @@ export default defineConfig({
         maxConcurrency: 2,
         globalSetup: ['test/support/orchestrator/lab/ahead.ts'],
       }),
-      onHosts('image', pairs),
-      onHosts('services', pairs),
-      onHosts('pulsar', pairs),
-      onHosts('pulsar-life', pairs),
-      onHosts('forming', pairs),
-      onHosts('failover', pairs),
-      onHosts('trouble', pairs),
+      onHosts('image'),
+      onHosts('services'),
+      onHosts('pulsar'),
+      onHosts('pulsar-life'),
+      onHosts('forming'),
+      onHosts('failover'),
+      onHosts('trouble'),
     ],
   },
 });

@@ -2,10 +2,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { cpus, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { offerForks } from '../aws/forks.ts';
 import { type Choice, choiceOf, stepsOf } from './choice.ts';
+import { busyShare, processors } from './processors.ts';
 import { type Count, countReport, inShort, type Report, slowestFiles } from './report.ts';
 import { budgetMinutes, type Need, type Suite } from './suites.ts';
 
@@ -28,6 +29,7 @@ const runVitest = async (suites: readonly Suite[]): Promise<Count> => {
   const folder = mkdtempSync(join(tmpdir(), 'hostkeel-report-'));
   const file = join(folder, 'report.json');
   const projects = suites.map(({ name }) => `--project=${name}`);
+  process.env['HOSTKEEL_QUEUE'] = suites.some(({ queued }) => queued) ? folder : '';
   await succeeds([
     'vitest',
     'run',
@@ -64,20 +66,6 @@ const prepare = (need: Need): Promise<unknown> => {
   return once(child, 'close');
 };
 
-/** Of all processors since they started, ms: where suites leave time over, more files could run side by side. */
-const processors = () => {
-  const { idle, all } = cpus()
-    .map(({ times }) => times)
-    .reduce(
-      (sum, { user, nice, sys, irq, idle }) => ({
-        idle: sum.idle + idle,
-        all: sum.all + user + nice + sys + irq + idle,
-      }),
-      { idle: 0, all: 0 },
-    );
-  return { busy: all - idle, all };
-};
-
 const needsOf = (suites: readonly Suite[]): readonly Need[] => [
   ...new Set(suites.flatMap(({ needs }) => needs ?? [])),
 ];
@@ -91,8 +79,7 @@ const runStep = async (step: readonly Suite[], ready: Promise<unknown>) => {
   await ready;
   const tool = step[0]?.tool;
   const count = await (tool ? runTool(tool) : runVitest(step));
-  const after = processors();
-  const busy = Math.round((100 * (after.busy - before.busy)) / Math.max(1, after.all - before.all));
+  const busy = Math.round(100 * busyShare(before));
   const counts = `${String(count.passed).padStart(5)} passed ${String(count.failed).padStart(4)} failed`;
   const names = step.map(({ name }) => name).join(', ');
   return {

@@ -3,6 +3,9 @@
 /** Whether the tests of this process include the variations (variation.ts). */
 export const withVariations: boolean = process.env['HOSTKEEL_VARIATIONS'] === '1';
 
+/** Where the files of the queue wait for their turn (admission.ts). Only `npm test` names one. */
+export const queueFolder: string | undefined = process.env['HOSTKEEL_QUEUE'] || undefined;
+
 /** What the default run may take on two cores, from cold caches. */
 export const budgetMinutes = 35;
 
