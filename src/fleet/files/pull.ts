@@ -11,7 +11,7 @@ import { brief } from '../text.ts';
 import { mostWithoutBucketBytes } from './carrier.ts';
 import { digestOf, digestOfFile } from './digest.ts';
 import { download } from './download.ts';
-import { missed, type Progress, type Transfer } from './transfer.ts';
+import { hasArrived, missed, type Progress, type Transfer } from './transfer.ts';
 
 /** For each regular file: size, mode, digest and path, ended by NUL. Files of /proc and /sys do not have the size that they tell. */
 const describe = `for f; do
@@ -108,6 +108,19 @@ const pullFile = async (fleet: Fleet, remote: string, files: readonly Listed[], 
   );
 };
 
+/** A Mac's disk takes names that differ in case or in Unicode form for one. The later file has then replaced the earlier. */
+const checkTwins = async (listed: readonly Listed[], transfers: readonly Transfer[]) => {
+  const twins = Map.groupBy(listed, ({ local }) => local.normalize().toLowerCase());
+  const lost = new Set<string | undefined>();
+  for (const file of [...twins.values()].filter(({ length }) => length > 1).flat())
+    if (!(await isThere(file))) lost.add(file.local);
+  const because =
+    "this machine's disk takes its name for that of another file: pull it into a folder of its own";
+  return transfers.map((one) =>
+    hasArrived(one) && lost.has(one.local) ? { ...one, ...missed({ kind: 'failed', because }) } : one,
+  );
+};
+
 /** `path` is absolute and normalized. Its last part becomes `into/HOST/NAME`. */
 export const pull = async (
   fleet: Fleet,
@@ -123,5 +136,5 @@ export const pull = async (
       slots.run(async () => void transfers.push(...(await pullFile(fleet, remote, files, progress)))),
     ),
   );
-  return transfers;
+  return checkTwins(listed, transfers);
 };
