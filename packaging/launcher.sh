@@ -2,6 +2,7 @@
 # Starts the agent on its own Node: beside it when installed, in node_modules when run from a checkout or installed by npm.
 # Each process that it starts on the way costs as much as a tenth of the agent's own start: none when it can be avoided.
 # All of it is read before any of it runs: a package's upgrade may write over this file in the middle of a recovery.
+# macOS has bash 3.2. That must be able to parse all of this file, and to run `main`; the other functions are for hosts.
 
 # What could not be stored is told to the system's journal, through a pipe: nothing of it stands in an argument.
 # Bounded like all the rest; it answers whether the journal took it.
@@ -88,10 +89,11 @@ kill_server() {
 
 # Starts the program that closes; it waits until `gate` is closed, and tells in `answer` what came of it.
 begin_close() {
-  coproc closer { exec "$node" --disable-warning=ExperimentalWarning "$dir/close.mjs" "$run"; }
+  # Without a name and braces, which bash 3.2 would take for the end of this function.
+  coproc exec "$node" --disable-warning=ExperimentalWarning "$dir/close.mjs" "$run"
   # Bash closes its own ends when the program ends, and with them what was not read yet.
-  exec {answer}<&"${closer[0]}" {gate}>&"${closer[1]}"
-  exec {closer[0]}<&- {closer[1]}>&-
+  exec {answer}<&"${COPROC[0]}" {gate}>&"${COPROC[1]}"
+  exec {COPROC[0]}<&- {COPROC[1]}>&-
 }
 
 # Waits for the end that the lease has now. An agent that renews it meanwhile closes its server itself; when that one
@@ -126,17 +128,19 @@ main() {
   dir=/usr/lib/hostkeel
   if [[ ! $0 -ef $dir/agent ]]; then
     local self=$0
+    # macOS has -f since 12.3, and the pinned Node needs a later one.
     [[ ! -L $0 ]] || self=$(readlink -f "$0")
     dir=${self%/*}
   fi
   node=$dir/node
   # npm puts it into this package's node_modules, or beside this package.
   local other
-  for other in "$dir"/../{node_modules,..}/node-linux-{x64,arm64}/bin/node; do
+  for other in "$dir"/../{node_modules,..}/node-{linux-x64,linux-arm64,bin-darwin-arm64,darwin-x64}/bin/node; do
     [[ -x $node || ! -x $other ]] || node=$other
   done
 
-  if [[ $1 == failover-hook && $2 != --help && $2 != -h ]]; then
+  # On macOS the agent itself says that the hook is for hosts.
+  if [[ $1 == failover-hook && $2 != --help && $2 != -h && ${BASH_VERSINFO[0]} != 3 ]]; then
     shift
     failover_hook "$@"
     exit
@@ -159,7 +163,7 @@ main() {
   # data goes for hours. Every other verb lives for a moment and is spared collections. Flags that change how V8 compiles would
   # have Node compile its own modules anew at each start.
   local memory=(--min-semi-space-size=16)
-  [[ $1 != @(run|up|backup|restore) ]] || memory=(--max-semi-space-size=1)
+  case $1 in run | up | backup | restore) memory=(--max-semi-space-size=1) ;; esac
   # The parts of an upload count as growth of its small heap: by V8's own measure each would cost a full collection.
   [[ "$1 $2" != 'backup now' ]] || memory+=(--heap-growing-percent=100)
 

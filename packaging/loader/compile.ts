@@ -1,6 +1,6 @@
 /**
- * Writes V8's compiled form of the agent beside it. That form fits one Node on one kind of processor, and its bytes differ from
- * run to run. So a package makes it when it is installed. None of the agent's code runs for this.
+ * Writes V8's compiled form of the agent beside it. That form fits one Node on one system and processor, and its bytes differ
+ * from run to run. So a package makes it when it is installed. None of the agent's code runs for this.
  */
 import { chmodSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

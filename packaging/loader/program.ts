@@ -21,7 +21,7 @@ export const mainChunk = 'agent';
 /** The program's name depends on its content. V8 itself compares only the length of a source. */
 export const compiledPath = (program: string): string => program.replace(/\.js$/, '.cache');
 
-export const compiledFor = `${process.version} ${process.arch}`;
+export const compiledFor = `${process.version} ${process.platform} ${process.arch}`;
 
 /** The arguments of `vm.Script`. */
 export const sourceOf = (path: string, sources: Shelf, name: string): readonly [string, ScriptOptions] => [

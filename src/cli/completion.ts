@@ -16,8 +16,11 @@ const wordsOf = (c: Completed): readonly string[] => Object.keys(c.command.actio
 /** What follows an option, for bash: paths, choices, or nothing that we know. */
 const bashValue = (spec: OptionSpec): readonly string[] => {
   if (spec.type !== 'string') return [];
+  // The bash of macOS has no compopt.
   if (isPath(spec))
-    return [`      --${spec.name}) compopt -o filenames; COMPREPLY=($(compgen -f -- "$cur")); return ;;`];
+    return [
+      `      --${spec.name}) compopt -o filenames 2>/dev/null; COMPREPLY=($(compgen -f -- "$cur")); return ;;`,
+    ];
   const words = (spec.choices ?? []).join(' ');
   return [`      --${spec.name}) COMPREPLY=($(compgen -W '${words}' -- "$cur")); return ;;`];
 };

@@ -1,12 +1,13 @@
 /** Runs one invocation of the program. Everything it touches is passed in, so tests can run it without a process. */
 import { makePaths } from '../config/paths.ts';
 import { didYouMean } from '../lib/suggest.ts';
-import { type Exit, exitCodes } from '../model/errors.ts';
+import { type Exit, exitCodes, OperatorError } from '../model/errors.ts';
 import {
   type Command,
   type CommandContext,
   type CommandEntry,
   type LogLevel,
+  type Options,
   optionFlag,
   optionText,
 } from './command.ts';
@@ -16,7 +17,11 @@ import { checkArguments, findVerb, parseOptions } from './parse.ts';
 import { isDirectory } from './paths.ts';
 import { UsageError } from './usage-error.ts';
 
-export type World = Pick<CommandContext, 'stdout' | 'stderr' | 'env' | 'signal' | 'colour' | 'live'>;
+export interface World
+  extends Pick<CommandContext, 'stdout' | 'stderr' | 'env' | 'signal' | 'colour' | 'live'> {
+  /** Default linux. */
+  readonly platform?: NodeJS.Platform;
+}
 
 export const findEntry = (table: readonly CommandEntry[], verb: string): CommandEntry => {
   const entry = table.find((e) => e.name === verb);
@@ -26,6 +31,22 @@ export const findEntry = (table: readonly CommandEntry[], verb: string): Command
       verb,
       table.map((e) => e.name),
     )}`,
+  );
+};
+
+/** A host's command would fail somewhere in the middle, for want of /proc or systemd. */
+const checkPlatform = (
+  { name, portable }: CommandEntry,
+  options: Options,
+  { platform = 'linux' }: World,
+): void => {
+  if (platform === 'linux' || portable === true) return;
+  if (portable !== undefined && options[portable.option] !== undefined) return;
+  const call = portable === undefined ? name : `${name} without --${portable.option}`;
+  throw new OperatorError(
+    'unavailable',
+    `${call} is for a Linux host, and this is ${platform === 'darwin' ? 'macOS' : platform}`,
+    'run it on a host; agent fleet status and agent fleet run reach hosts from here',
   );
 };
 
@@ -41,6 +62,7 @@ const runCommand = async (
     world.stdout.write(commandHelp(entry, command));
     return 'ok';
   }
+  checkPlatform(entry, options, world);
   checkArguments(args, entry.name, command);
   const root = optionText(options, 'root');
   if (root !== undefined && !isDirectory(root))

@@ -65,6 +65,7 @@ export const processWorld = (target: NodeJS.Process): Ending => ({
     colour: target.stdout.isTTY === true && !target.env['NO_COLOR'],
     live: target.stderr.isTTY === true,
     env: target.env,
+    platform: target.platform,
     signal: endingSignal(target),
   },
   leave: (code) => {

@@ -16,7 +16,8 @@ export const allCommands = (table: readonly CommandEntry[]): Promise<readonly Co
 
 export const command: Command = {
   usage: ['bash|zsh|fish'],
-  about: 'For example: source <(agent completion bash)',
+  // The bash of macOS reads nothing from `source <(…)`.
+  about: 'For example: eval "$(agent completion bash)"',
   actions: { bash: 'for bash', zsh: 'for zsh', fish: 'for fish' },
   options: [],
   run: async (ctx) => {
