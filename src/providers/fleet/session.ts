@@ -1,14 +1,17 @@
 /** An operator's way to AWS: credentials and region as the AWS CLI finds them, and calls that wait out throttling. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { brief, safe } from '../../fleet/text.ts';
 import { backoffMs } from '../../lib/backoff.ts';
 import { messageOf } from '../../lib/message.ts';
 import { Slots } from '../../lib/slots.ts';
+import { didYouMean } from '../../lib/suggest.ts';
 import { OperatorError, ProviderError } from '../../model/errors.ts';
 import type { FleetAction } from '../aws/actions.ts';
 import { settingsFor } from '../aws/client.ts';
 import { type Environment, endpointOf } from '../aws/endpoint.ts';
 import { isPassing, nameOf, toProviderError } from '../aws/errors.ts';
 import { proxyVariableOf } from '../aws/proxy.ts';
+import { loginFor, type Profiles, readProfiles } from './profiles.ts';
 
 export interface SessionWish {
   readonly profile: string | undefined;
@@ -22,8 +25,15 @@ export interface SessionWish {
 const patienceMs = { throttled: 300_000, unreachable: 60_000 };
 const callsAtOnce = 16;
 
-const login =
-  'log in as for the AWS CLI (aws sso login, aws configure), or choose another profile with --profile';
+/** A failure on the way to credentials is none of the call that needed them. One that may pass is tried again with that call. */
+const noCredentials = (error: unknown, login: string): unknown => {
+  if (isPassing(error)) return error;
+  const remedy =
+    nameOf(error) === 'AccessDenied'
+      ? "allow sts:AssumeRole for the profile's source, and name that source in the role's trust policy"
+      : login;
+  return new ProviderError('denied', `there are no AWS credentials: ${brief(messageOf(error))}`, remedy);
+};
 
 /** The remedies of `toProviderError` are for a host with an instance profile. */
 const forOperator = (
@@ -31,10 +41,9 @@ const forOperator = (
   action: FleetAction,
   endpoint: string,
   env: Environment,
+  login: string,
 ): ProviderError => {
   const told = toProviderError(error, { action, endpoint, proxy: proxyVariableOf(endpoint, env) });
-  if (/^(Credentials|Token)ProviderError$/.test(nameOf(error)))
-    return new ProviderError('denied', `there are no AWS credentials: ${messageOf(error)}`, login);
   if (
     /^(ExpiredToken|InvalidClientTokenId|UnrecognizedClient|InvalidAccessKeyId|AuthFailure|SignatureDoesNotMatch)/.test(
       nameOf(error),
@@ -73,26 +82,46 @@ const identityOf = ({ profile, env }: SessionWish) => {
 const noRegion = (profile: string | undefined): OperatorError =>
   new OperatorError(
     'config',
-    `no AWS region is set${profile === undefined ? '' : ` in profile "${profile}", or there is no such profile`}`,
+    `no AWS region is set${profile === undefined ? '' : ` in profile "${safe(profile)}"`}`,
     'name one with --region, in AWS_REGION, or in ~/.aws/config',
   );
+
+/** The SDK would go on to the role of the machine, and so to another account. */
+const needProfile = (profiles: Profiles, name = 'default'): void => {
+  if (name === 'default' || profiles.has(name)) return;
+  throw new OperatorError(
+    'config',
+    safe(`there is no AWS profile "${name}"${didYouMean(name, [...profiles.keys()])}`),
+    'name one that aws configure list-profiles shows, with --profile or in AWS_PROFILE',
+  );
+};
 
 export const openSession = async (wish: SessionWish) => {
   const { env, signal } = wish;
   const sdk = await import('../aws/clients/fleet.ts');
   const identity = identityOf(wish);
+  const profiles = await readProfiles(env);
+  needProfile(profiles, identity.profile);
+  const login =
+    identity.credentials === undefined
+      ? loginFor(profiles, identity.profile ?? 'default')
+      : 'renew AWS_ACCESS_KEY_ID and the variables that go with it, or choose a profile with --profile';
   const named = wish.region ?? (env['AWS_REGION'] || env['AWS_DEFAULT_REGION']);
   const region = named || (await new sdk.STSClient(identity).config.region().catch(() => undefined));
   if (region === undefined) throw noRegion(identity.profile);
   const usual = settingsFor(region, 1, env);
-  // A page of a thousand instances takes EC2 seconds.
+  // A page of instances or images may take EC2 seconds.
   const own = {
     ...usual,
     ...identity,
     requestHandler: { ...usual.requestHandler, connectionTimeout: 5_000, requestTimeout: 60_000 },
   };
+  // The SDK makes its clients for SSO from `clientConfig`. Without it they have no proxy and no time-outs.
+  const withSso = { ...own, clientConfig: { requestHandler: own.requestHandler } };
   // One chain for all clients, so that SSO or a credential process is asked once.
-  const settings = { ...own, credentials: new sdk.STSClient(own).config.credentials };
+  const chain = new sdk.STSClient(withSso).config.credentials;
+  const credentials = () => chain().catch((error: unknown) => Promise.reject(noCredentials(error, login)));
+  const settings = { ...own, credentials };
   const slots = new Slots(callsAtOnce);
   /** A call keeps its place while it waits, so throttling slows all of them down. */
   const call = <T>(action: FleetAction, run: () => Promise<T>): Promise<T> =>
@@ -102,7 +131,8 @@ export const openSession = async (wish: SessionWish) => {
         try {
           return await run();
         } catch (error) {
-          const told = forOperator(error, action, endpointOf(action, region, env), env);
+          if (error instanceof ProviderError) throw error;
+          const told = forOperator(error, action, endpointOf(action, region, env), env, login);
           const isOver =
             performance.now() - began > patienceMs[told.fault === 'throttled' ? 'throttled' : 'unreachable'];
           if (!isPassing(error) || isOver || (signal.aborted && attempt >= 4)) throw told;
