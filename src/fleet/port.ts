@@ -7,6 +7,7 @@ export interface Instance {
   readonly address: string | undefined;
   readonly zone: string | undefined;
   readonly image: string | undefined;
+  readonly isWindows?: boolean;
   readonly tags: ReadonlyMap<string, string>;
 }
 
@@ -44,7 +45,8 @@ export interface Order {
 
 export interface Invocation {
   readonly instance: string;
-  readonly state: 'pending' | 'running' | 'ended' | 'undelivered' | 'timed-out' | 'cancelled';
+  /** `running` is SSM's `InProgress`, which it also says while it tries to reach the host. */
+  readonly state: 'pending' | 'running' | 'ended' | 'undelivered' | 'lost' | 'timed-out' | 'cancelled';
   /** SSM's own word for the state. */
   readonly detail: string;
   readonly code: number | undefined;

@@ -11,10 +11,27 @@ import { wrong } from './options.ts';
 /** ms between two lines of progress, on a terminal and in a log. */
 const everyMs = { live: 200, plain: 5_000 };
 
+/** Colour codes take no room. */
+const narrowed = (line: string, columns: number): string => {
+  const pieces = line.match(/\x1b\[[0-9;]*m|./gsu) ?? [];
+  const isCode = (piece: string): boolean => piece.startsWith('\x1b');
+  if (pieces.filter((piece) => !isCode(piece)).length <= columns) return line;
+  let shown = 0;
+  return `${pieces.filter((piece) => isCode(piece) || ++shown < columns).join('')}…`;
+};
+
+/** A line that has scrolled out of the window cannot be taken back. The last row is the cursor's. */
+const fitted = (lines: readonly string[], { columns, rows } = { columns: 80, rows: 24 }): readonly string[] =>
+  (lines.length < rows
+    ? lines
+    : [...lines.slice(0, Math.max(1, rows - 2)), '… more than the window holds']
+  ).map((line) => narrowed(line, columns));
+
 export class Screen {
   readonly #ctx: CommandContext;
   #drawn = 0;
   #toldAt = performance.now();
+  #due: NodeJS.Timeout | undefined;
 
   constructor(ctx: CommandContext) {
     this.#ctx = ctx;
@@ -24,9 +41,18 @@ export class Screen {
     return this.#ctx.live === true && this.#ctx.env['TERM'] !== 'dumb';
   }
 
+  /**
+   * Begins with a return, because the terminal may have echoed a Ctrl-C. The rest is erased from the second column: erased from
+   * its corner, a window of tmux would go into the scrollback.
+   */
+  get #back(): string {
+    return this.#drawn > 0 ? `\r\x1b[${this.#drawn}A\x1b[K\x1b[C\x1b[J\r` : '';
+  }
+
   /** Takes away what `draw` drew. */
   clear(): void {
-    if (this.#drawn > 0) this.#ctx.stderr.write(`\x1b[${this.#drawn}A\x1b[J`);
+    clearTimeout(this.#due);
+    if (this.#drawn > 0) this.#ctx.stderr.write(this.#back);
     this.#drawn = 0;
   }
 
@@ -37,18 +63,23 @@ export class Screen {
   }
 
   /** Lines that the next ones replace. They do not wrap, so that their number is known. */
-  draw(lines: readonly string[]): void {
-    const back = this.#drawn > 0 ? `\x1b[${this.#drawn}A\x1b[J` : '';
-    this.#ctx.stderr.write(`${back}\x1b[?7l${lines.join('\n')}\n\x1b[?7h`);
+  draw(all: readonly string[]): void {
+    const lines = fitted(all, this.#ctx.stderr.size?.());
+    this.#ctx.stderr.write(`${this.#back}\x1b[?7l${lines.join('\n')}\n\x1b[?7h`);
     this.#drawn = lines.length;
   }
 
-  /** One of many lines, of which only some are shown. */
+  /** One of many lines, of which only some are shown. The last before a silence always is. */
   readonly progress = (line: string): void => {
-    if (performance.now() - this.#toldAt < everyMs[this.isLive ? 'live' : 'plain']) return;
-    this.#toldAt = performance.now();
-    if (this.isLive) this.draw([line]);
-    else this.say(line);
+    const show = (): void => {
+      this.#toldAt = performance.now();
+      if (this.isLive) this.draw([line]);
+      else this.say(line);
+    };
+    const earlyMs = this.#toldAt + everyMs[this.isLive ? 'live' : 'plain'] - performance.now();
+    clearTimeout(this.#due);
+    if (earlyMs > 0) this.#due = setTimeout(show, earlyMs).unref();
+    else show();
   };
 
   result(action: string, json: object, lines: () => readonly string[]): void {
@@ -61,7 +92,9 @@ export class Screen {
 
 /** Names the hosts that cannot take a command, before anything is sent. */
 export const sortOut = async ({ cloud }: Fleet, hosts: readonly Host[], screen: Screen) => {
-  const down = await unreachable(cloud, hosts);
+  const down = new Map(await unreachable(cloud, hosts));
+  for (const { id, isWindows } of hosts)
+    if (isWindows) down.set(id, 'it runs Windows, and commands need Linux');
   const offline = hosts.flatMap(({ id, label }) =>
     down.has(id)
       ? [{ instance: id, host: label, outcome: 'offline', because: down.get(id) ?? '' } as const]
