@@ -166,6 +166,7 @@ main() {
   case $1 in run | up | backup | restore) memory=(--max-semi-space-size=1) ;; esac
   # The parts of an upload count as growth of its small heap: by V8's own measure each would cost a full collection.
   [[ "$1 $2" != 'backup now' ]] || memory+=(--heap-growing-percent=100)
+  [[ $1 != fleet ]] || memory=(--max-semi-space-size=1 --heap-growing-percent=20 --no-opt --no-maglev) # It waits for AWS: size counts more than speed.
 
   # node:ffi, which serves sd_notify and flock, says at each start that it is experimental; the version is pinned.
   exec "$node" --disable-warning=ExperimentalWarning "${memory[@]}" "$dir/agent.mjs" "$@"

@@ -8,6 +8,9 @@ import { openSession, type Session, type SessionWish } from './session.ts';
 const pairsOf = (tags: readonly { Key?: string | undefined; Value?: string | undefined }[] = []) =>
   tags.map(({ Key = '', Value = '' }) => [Key, Value] as const);
 
+/** EC2 would give 1,000. It says some 5 KB of each instance, and the SDK needs many times that to read a page. */
+const instancesInPage = 100;
+
 const imagesOf = (
   { sdk, settings, call }: Session,
   { name, owners, region }: ImageQuery,
@@ -61,7 +64,7 @@ export const openCloud = async (wish: SessionWish): Promise<Cloud> => {
         const Filters = filters.map(({ name, values }) => ({ Name: name, Values: [...values] }));
         const asked = new sdk.DescribeInstancesCommand({
           ...(Filters.length > 0 && { Filters }),
-          MaxResults: 1_000,
+          MaxResults: instancesInPage,
           NextToken,
         });
         const page = await call('ec2:DescribeInstances', () => ec2.send(asked));
@@ -74,10 +77,12 @@ export const openCloud = async (wish: SessionWish): Promise<Cloud> => {
               address: one.PrivateIpAddress,
               zone: one.Placement?.AvailabilityZone,
               image: one.ImageId,
+              isWindows: one.Platform?.toLowerCase() === 'windows',
               tags: new Map(pairsOf(one.Tags)),
             }),
           );
-        return { items, next: page.NextToken };
+        // The SDK's texts are chains of single characters, or keep the whole page alive. A copy has only their bytes.
+        return { items: structuredClone(items), next: page.NextToken };
       }),
   };
 };
