@@ -56,7 +56,8 @@ sync part.$$
 
 /**
  * The file is put together in a directory of root's beside the target, where no other user can swap it for a link. Only a kill leaves
- * the parts behind: after a full disk they must go.
+ * the parts behind: after a full disk they must go. `cp` brings the old file's ACL along, without which its mask would become the
+ * rights of the group.
  */
 const finish = (upload: Upload, folder: string, parts: number): string => `${locate(upload)}
 owner=0:0 mode=${upload.newMode}
@@ -78,6 +79,7 @@ else
 fi
 if [ "$(digest <file)" != ${upload.sha256} ]; then printf again; exit; fi
 chown -- "$owner" file
+[ ! -f "../$name" ] || cp --attributes-only --preserve=mode "../$name" file
 chmod "$mode" file
 sync file
 mv -fT file "../$name"

@@ -58,6 +58,8 @@ const textOf = (output: string): string | undefined =>
 const replyOf = async ({ cloud }: Fleet, command: string, order: Order, one: Invocation): Promise<Reply> => {
   const detail = brief(one.detail);
   if (one.state === 'undelivered') return { kind: one.state, because: `it was not delivered (${detail})` };
+  if (one.state === 'lost')
+    return { kind: one.state, because: `the host never took it, or never reported its end (${detail})` };
   if (one.state === 'cancelled') return { kind: one.state, because: 'it was cancelled' };
   if (one.state === 'timed-out')
     return { kind: one.state, because: `it ran for ${showDuration(order.seconds * 1_000)} and was killed` };
@@ -90,6 +92,18 @@ const overdue = (
     : undefined;
 };
 
+/** SSM says `InProgress` also of a command that it cannot deliver. Only the host's ping tells that waiting is in vain. */
+const silentAmong = async ({ cloud }: Fleet, ids: readonly string[]): Promise<ReadonlyMap<string, Miss>> => {
+  const pings = await cloud.pings(ids).catch((error: unknown) => void lostBy(error));
+  const because =
+    'its SSM agent went offline before or after it took the command, and SSM was asked to cancel that';
+  return new Map(
+    ids.flatMap((id) =>
+      pings === undefined || pings.get(id) === 'Online' ? [] : [[id, { kind: 'lost', because }] as const],
+    ),
+  );
+};
+
 /** Polls until every host has ended. `close` takes a host out of `open`. */
 const follow = async (
   fleet: Fleet,
@@ -100,6 +114,7 @@ const follow = async (
   const { command, order, open } = sent;
   const began = performance.now();
   let cancelledAt: number | undefined;
+  let pingedAt = began;
   while (open.size > 0) {
     const pauseMs = Math.min(5_000, 150 + (performance.now() - began) / 3);
     if (cancelledAt !== undefined) await sleep(500);
@@ -117,6 +132,11 @@ const follow = async (
       else if (cancelledAt !== undefined && performance.now() - cancelledAt > graceMs.cancel)
         close(id, { kind: 'cancelled', because: 'it is cancelled, which the host has not confirmed' });
       else if (miss !== undefined) late.set(id, miss);
+    }
+    if (cancelledAt === undefined && performance.now() - pingedAt > fleet.deliveryMs) {
+      const running = [...open].filter((id) => seen.get(id)?.state === 'running');
+      for (const [id, miss] of await silentAmong(fleet, running)) late.set(id, miss);
+      pingedAt = performance.now();
     }
     if (late.size > 0) await cloud.cancel(command, [...late.keys()]);
     for (const [id, miss] of late) close(id, miss);

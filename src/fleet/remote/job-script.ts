@@ -15,20 +15,28 @@ export interface Job {
 }
 
 /**
+ * The program has a process group of its own, so that its `kill 0` spares our script. SSM ends a command by killing only the
+ * script's group. So a watcher in the program's group reads a pipe from the script, and kills that group if it closes without a line.
+ */
+const watched = `(trap '' HUP INT QUIT TERM USR1 USR2 ALRM; { read -r _ <&5 || kill -s KILL 0; } >/dev/null 2>&1 &); exec "$@" 5<&-`;
+
+/**
  * The program writes to pipes, because `>/dev/stderr` would truncate a file. Each `cat` holds its file's lock until its pipe has
  * no writer. A daemon that the program leaves behind keeps the pipe open, so the wait for that has an end.
  */
 const start = (job: Job): string => `touch stdout stderr started
   ${job.isReading ? '' : 'sync started .'}
-  mkfifo out.pipe err.pipe
+  mkfifo out.pipe err.pipe life.pipe
   exec 7>stdout 8>stderr
   flock 7; flock 8
   (exec >&7 2>/dev/null 7>&- 8>&- 9>&-; cat <out.pipe || touch cut) &
   (exec >&8 2>/dev/null 7>&- 8>&- 9>&-; cat <err.pipe || touch cut) &
-  exec 7>&- 8>&-
+  exec 7>&- 8>&- 6<>life.pipe
   code=0
-  (umask 022; export HOME="\${HOME:-/root}"; cd ${quoted(job.cwd ?? '/')} && exec ${job.argv.map(quoted).join(' ')}) \\
-    </dev/null >out.pipe 2>err.pipe 9>&- || code=$?
+  (umask 022; export HOME="\${HOME:-/root}"; cd ${quoted(job.cwd ?? '/')} &&
+    exec setsid sh -c ${quoted(watched)} sh ${job.argv.map(quoted).join(' ')}) \\
+    </dev/null >out.pipe 2>err.pipe 5<life.pipe 6>&- 9>&- || code=$?
+  echo >&6
   echo $code >code
   flock -w 10 stdout true || true
   flock -w 10 stderr true || true`;

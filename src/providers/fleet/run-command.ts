@@ -6,11 +6,14 @@ import { nameOf } from '../aws/errors.ts';
 import { allPages } from '../aws/pages.ts';
 import type { Session } from './session.ts';
 
-/** `TimedOut` is both kinds of time-out, and only the detail tells them apart. The API writes it without spaces, its documentation with. */
+/**
+ * `TimedOut` is both kinds of time-out, and only the detail tells them apart. The API writes it without spaces, its documentation with.
+ * SSM says `DeliveryTimedOut` whenever the agent has not reported an end, so the command may have run.
+ */
 export const stateOf = (status: string, detail: string): Invocation['state'] => {
   const word = detail.replaceAll(' ', '');
-  if (['DeliveryTimedOut', 'Undeliverable', 'Terminated', 'InvalidPlatform', 'AccessDenied'].includes(word))
-    return 'undelivered';
+  if (word === 'DeliveryTimedOut') return 'lost';
+  if (['Undeliverable', 'Terminated', 'InvalidPlatform', 'AccessDenied'].includes(word)) return 'undelivered';
   if (status === 'Pending' || status === 'Delayed' || word === 'Delayed') return 'pending';
   if (status === 'TimedOut') return 'timed-out';
   if (status === 'Cancelled') return 'cancelled';

@@ -141,8 +141,9 @@ it('a roll takes one role and zone at a time, then the leader, and the primary l
 });
 
 it.each([
-  ['TimedOut', 'DeliveryTimedOut', 'undelivered'],
-  ['TimedOut', 'Delivery Timed Out', 'undelivered'],
+  ['TimedOut', 'DeliveryTimedOut', 'lost'],
+  ['TimedOut', 'Delivery Timed Out', 'lost'],
+  ['Failed', 'Undeliverable', 'undelivered'],
   ['TimedOut', 'ExecutionTimedOut', 'timed-out'],
   ['InProgress', 'Delayed', 'pending'],
   ['Cancelling', 'Cancelling', 'running'],

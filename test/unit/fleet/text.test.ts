@@ -4,7 +4,8 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseListing } from '../../../src/fleet/files/pull.ts';
 import { progressOf } from '../../../src/fleet/files/transfer.ts';
-import { labelled, parseSelection } from '../../../src/fleet/hosts.ts';
+import { findHosts, labelled, parseSelection } from '../../../src/fleet/hosts.ts';
+import type { Cloud } from '../../../src/fleet/port.ts';
 import { Prefixer } from '../../../src/fleet/run.ts';
 import { quoted, safe, safeJson } from '../../../src/fleet/text.ts';
 import { instance } from '../../support/fleet/sample.ts';
@@ -70,6 +71,19 @@ it('each host has a label of its own, which is one harmless name of a folder', (
       for (const label of labels) expect(label).toMatch(/^[\p{L}\d_][\p{L}\d_.-]*$/u);
     }),
   );
+});
+
+it('a label has the id wherever an instance that is not selected may have the same name', async () => {
+  const alone = { ...instance(1, { Name: 'web' }), address: '10.0.0.1' };
+  const grouped = instance(2, { Name: 'db', 'aws:autoscaling:groupName': 'orders' });
+  const cloud = { instances: async () => [alone, grouped] } as Pick<Cloud, 'instances'> as Cloud;
+  const labelOf = async (word: string) => (await findHosts(cloud, parseSelection([word]))).hosts[0]?.label;
+  expect(await Promise.all(['web', alone.id, alone.address, 'db'].map(labelOf))).toEqual([
+    'web',
+    `web.${alone.id}`,
+    `web.${alone.id}`,
+    `db.${grouped.id}`,
+  ]);
 });
 
 it("a host's list of files never leads out of its folder", () => {
