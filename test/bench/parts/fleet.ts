@@ -6,7 +6,7 @@ import { ensurePackages } from '../../support/apt.ts';
 import { startAws } from '../../support/aws/index.ts';
 import { prepareMoto } from '../../support/aws/moto.ts';
 import { lightMachine } from '../../support/fleet/machine.ts';
-import { type Operator, openOperator } from '../../support/fleet/operator.ts';
+import { installFor, type Operator, openOperator } from '../../support/fleet/operator.ts';
 import { median } from '../measure.ts';
 import type { Options, Part, Result } from '../part.ts';
 import { tableOf } from '../table.ts';
@@ -51,7 +51,7 @@ const measure = async ({ rounds }: Options): Promise<readonly Result[]> => {
   const { door } = operator;
   const ours = [
     '`agent fleet run`',
-    [...operator.program, 'fleet', 'run', '--select', 'all', '--', 'true'],
+    [installFor(operator), 'fleet', 'run', '--select', 'all', '--', 'true'],
   ] as const;
   const machine = lightMachine(join(operator.home, 'simulated'));
   Object.assign(door, { rate: 20, latencyMs: 30 });
@@ -62,8 +62,7 @@ const measure = async ({ rounds }: Options): Promise<readonly Result[]> => {
       [50, [ours, cli, boto3], Math.min(rounds, 5)],
       [1_000, [ours, boto3], 1],
     ] as const) {
-      door.simulated = Array.from({ length: size }, (_, n) => `i-${String(n).padStart(17, '0')}`);
-      for (const id of door.simulated) door.ssm.managed.set(id, machine);
+      door.simulate(size, machine);
       const samples = contenders.map((): number[][] => []);
       for (let round = 0; round < times; round += 1)
         for (const [at, [, argv]] of contenders.entries()) samples[at]?.push(await sample(operator, argv));
@@ -84,6 +83,6 @@ export const fleet: Part = {
   name: 'fleet',
   title: 'A command on many hosts',
   about:
-    'Each finds the instances, runs `true` on them, and reads every result. AWS is emulated: a call takes 30 ms, each action is throttled at 20 calls a second, and a command reaches its hosts after 0.5 s. Throttled calls are counted. The boto3 script takes 50 hosts at a time, and asks for their results one by one. Medians on 50 hosts; one run on 1,000.',
+    'Each finds the instances, runs `true` on them, and reads every result. AWS is emulated: EC2 tells as many fields of an instance as the real one, a call takes 30 ms, each action is throttled at 20 calls a second, and a command reaches its hosts after 0.5 s. Throttled calls are counted. The boto3 script is sequential: it takes 50 hosts at a time, and asks for their results one by one. Medians on 50 hosts; one run on 1,000.',
   here: measure,
 };

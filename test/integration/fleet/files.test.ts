@@ -1,12 +1,14 @@
 /** `agent fleet push`, `pull` and `test`: the right file or the old one, never half. */
+import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { digestOf } from '../../../src/fleet/files/digest.ts';
+import { ensurePackages } from '../../support/apt.ts';
 import { launch, operator, useOperator } from '../../support/fleet/light.ts';
 import type { LightHost } from '../../support/fleet/machine.ts';
-import { rowsOf } from '../../support/runner/variation.ts';
+import { rowsOf, variation } from '../../support/runner/variation.ts';
 import { type Minio, startMinio } from '../../support/s3/minio.ts';
 
 useOperator();
@@ -94,7 +96,39 @@ it('keeps the mode of a file that it replaces, sets mode and owner when told, an
   });
 });
 
+it("keeps the ACL of a file that it replaces, and gives it none of the directory's", async () => {
+  await ensurePackages([['acl', '/usr/bin/setfacl']]);
+  const folder = join(one.srv, 'acl');
+  for (const name of ['shared', 'plain']) {
+    put(join(folder, name), 'old', 0o600);
+    put(here('acl', name), 'new');
+  }
+  execFileSync('setfacl', ['-m', 'u:nobody:rw', join(folder, 'shared')]);
+  execFileSync('setfacl', ['-d', '-m', 'u:daemon:rwx', folder]);
+  const acls = (): string => execFileSync('getfacl', ['shared', 'plain'], { cwd: folder, encoding: 'utf8' });
+  const before = acls();
+  expect((await fleet('push', 'acl', 'one:/srv/')).stdout).toMatch(/^2 files written/);
+  expect(acls()).toBe(before);
+});
+
 describe('an interruption', () => {
+  it('by a reboot just before the rename leaves the old file, and then gives the new one', async () => {
+    const old = put(join(one.srv, 'last/file'), 'old');
+    const digest = put(here('file'), randomBytes(1_000));
+    const stall = '[ "$1" != -fT ] || ! mkdir /srv/stalled || sleep 600';
+    put(join(one.srv, 'bin/mv'), `#!/bin/sh\n${stall}\nexec /bin/mv "$@"\n`, 0o755);
+    const { ssm } = operator.door;
+    ssm.managed.set(one.id, { spawn: (argv) => one.spawn(['env', 'PATH=/srv/bin:/usr/bin:/bin', ...argv]) });
+    const pushed = fleet('push', 'file', 'one:/srv/last/file');
+    await expect.poll(() => existsSync(join(one.srv, 'stalled')), { timeout: 60_000 }).toBe(true);
+    expect(digestAt(one.srv, 'last/file')).toBe(old);
+    ssm.managed.set(one.id, one);
+    ssm.kill(one.id);
+    expect([(await pushed).code, digestAt(one.srv, 'last/file'), readdirSync(join(one.srv, 'last'))]).toEqual(
+      [0, digest, ['file']],
+    );
+  });
+
   it('leaves the old file, and the next push sends only what is missing', async () => {
     const old = put(join(one.srv, 'big'), 'old');
     const digest = put(here('big'), randomBytes(10 * 48 * 1024));
@@ -125,19 +159,33 @@ describe('an interruption', () => {
     ]);
   });
 
+  const cut = (): void => {
+    const { door } = operator;
+    Object.assign(one, { ping: 'ConnectionLost' });
+    door.ssm.kill(one.id);
+    door.isCut = true;
+    setTimeout(() => Object.assign(door, { isCut: false }), 500);
+    setTimeout(() => Object.assign(one, { ping: 'Online' }), 1_500);
+  };
+
   it('by a reboot of the host and a cut connection is waited out', async () => {
     const digest = put(here('steady'), randomBytes(6 * 48 * 1024));
-    const { door } = operator;
-    watchParts('| base64 -d', 3, () => {
-      Object.assign(one, { ping: 'ConnectionLost' });
-      door.ssm.kill(one.id);
-      door.isCut = true;
-      setTimeout(() => Object.assign(door, { isCut: false }), 500);
-      setTimeout(() => Object.assign(one, { ping: 'Online' }), 1_500);
-    });
+    watchParts('| base64 -d', 3, cut);
     expect(await fleet('push', 'steady', 'one:/srv/steady')).toMatchObject({ code: 0 });
     expect(digestAt(one.srv, 'steady')).toBe(digest);
   });
+
+  // By default: the test above.
+  variation(
+    'of that kind is waited out by a pull, too',
+    async () => {
+      const digest = put(join(one.srv, 'calm'), randomBytes(6 * 17_700));
+      watchParts('skip_bytes', 3, cut);
+      expect(await fleet('pull', 'one:/srv/calm', 'calmly')).toMatchObject({ code: 0 });
+      expect(digestAt(here('calmly/one/calm'))).toBe(digest);
+    },
+    300_000,
+  );
 });
 
 it('ends with one whole file when several pushes meet', async () => {

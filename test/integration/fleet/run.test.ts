@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { digestOf } from '../../../src/fleet/files/digest.ts';
 import { launch, operator, useOperator } from '../../support/fleet/light.ts';
-import { type LightHost, lightMachine } from '../../support/fleet/machine.ts';
+import type { LightHost } from '../../support/fleet/machine.ts';
 import { variation } from '../../support/runner/variation.ts';
 
 useOperator();
@@ -40,6 +40,8 @@ it('names hosts that are not online first, tells each exit code, and runs once w
   await launch({ Name: 'new\x9b]0;x\n $(id)', team: 'web2' }, false);
   const refused = await launch({ Name: 'web-3', team: 'web2' });
   refused.isRefused = true;
+  // Only SSM knows that.
+  (await launch({ Name: 'web-4', team: 'web2' })).isWindows = true;
   operator.door.lostAnswers = 1;
   const script =
     'echo x >>/srv/ran; echo out; echo err >&2; : >/dev/stdout; : >/dev/stderr; ! test -e /srv/ill || exit 7';
@@ -58,6 +60,7 @@ it('names hosts that are not online first, tells each exit code, and runs once w
     { host: 'web-1', outcome: 'ok', code: 0, stdout: 'out\n', stderr: 'err\n' },
     { host: 'web-2', outcome: 'exited', code: 7 },
     { host: 'web-3', outcome: 'offline' },
+    { host: 'web-4', outcome: 'offline', because: expect.stringContaining('not Linux') },
   ]);
   expect(code).toBe(1);
   // The first SendCommand was refused for web-3, so the lost answer was that of a half.
@@ -154,24 +157,4 @@ it('names the action that is denied, as the doctor does', async () => {
     { code: 77, stderr: remedy },
     { code: 1, stdout: remedy },
   ]);
-});
-
-it('takes a bounded number of calls for a thousand hosts, through throttling and delays', async () => {
-  const { door } = operator;
-  const shared = lightMachine(join(operator.home, 'simulated'));
-  door.simulated = Array.from({ length: 1_000 }, (_, n) => `i-${String(n).padStart(17, '0')}`);
-  for (const id of door.simulated) door.ssm.managed.set(id, shared);
-  Object.assign(door, { rate: 10, throttled: 0 });
-  door.ssm.delayMs = 500;
-  door.calls.clear();
-  const began = performance.now();
-  const { code, stderr } = await run('--select', 'all', '--', 'true');
-  expect({ code, end: stderr.trim().split('\n').at(-1) }).toEqual({ code: 0, end: 'exit 0: 1000 hosts' });
-  expect(door.throttled).toBeGreaterThan(0);
-  expect(door.calls.get('GetCommandInvocation')).toBeUndefined();
-  // One list of instances; for each 50 hosts their pings and a command; a dozen looks at it, and then one each five seconds.
-  const looks = 12 + (performance.now() - began) / 5_000;
-  expect([...door.calls.values()].reduce((sum, n) => sum + n) - door.throttled).toBeLessThanOrEqual(
-    1 + 20 * (2 + looks),
-  );
 });

@@ -7,15 +7,14 @@ import { fleetPolicy } from '../../../src/providers/fleet/policy.ts';
 import { socketName } from '../aws/control.ts';
 import type { Aws } from '../aws/index.ts';
 import { portOf } from '../contract/serve.ts';
-import { Refusal, RunCommand } from './run-command.ts';
+import { instanceXml } from './instance-xml.ts';
+import { type Managed, Refusal, RunCommand } from './run-command.ts';
 
 /** Only what `agent iam-policy --fleet` prints is allowed. */
 const policy = fleetPolicy({ region: undefined, tags: [], bucket: undefined });
 
-const instanceXml = (id: string, n: number): string =>
-  `<item><instancesSet><item><instanceId>${id}</instanceId><instanceState><name>running</name></instanceState>` +
-  `<tagSet><item><key>component</key><value>client</value></item><item><key>Name</key><value>client-${n}</value></item></tagSet>` +
-  '</item></instancesSet></item>';
+const identityXml =
+  '<GetCallerIdentityResponse><GetCallerIdentityResult><Account>123456789012</Account></GetCallerIdentityResult></GetCallerIdentityResponse>';
 
 const refuse = (response: ServerResponse, isJson: boolean, { type, message }: Refusal): void => {
   response.writeHead(400, { 'content-type': isJson ? 'application/x-amz-json-1.1' : 'text/xml' });
@@ -27,8 +26,10 @@ export class FleetDoor {
   readonly ssm = new RunCommand();
   /** By action, throttled ones included. */
   readonly calls = new Map<string, number>();
+  /** The access keys that have signed a call. */
+  readonly keys = new Set<string>();
   readonly denied = new Set<string>();
-  /** If there are any, EC2 lists these and no others, whatever the filters are. */
+  /** If there are any, EC2 lists these and no others, whatever the filters are, and the emulator is not needed. */
   simulated: readonly string[] = [];
   /** Calls a second for each action; more are throttled. */
   rate = Number.POSITIVE_INFINITY;
@@ -56,6 +57,12 @@ export class FleetDoor {
     return door;
   }
 
+  /** So many instances, whose commands all run on one machine. */
+  simulate(count: number, machine: Managed): void {
+    this.simulated = Array.from({ length: count }, (_, n) => `i-${String(n).padStart(17, '0')}`);
+    for (const id of this.simulated) this.ssm.managed.set(id, machine);
+  }
+
   close(): void {
     this.ssm.kill();
     this.#server.closeAllConnections();
@@ -77,7 +84,9 @@ export class FleetDoor {
   #instances(params: URLSearchParams): string {
     const from = Number(params.get('NextToken') ?? 0);
     const end = from + Math.min(1_000, Number(params.get('MaxResults') ?? 1_000));
-    const items = this.simulated.slice(from, end).map((id, n) => instanceXml(id, from + n));
+    const items = this.simulated
+      .slice(from, end)
+      .map((id, n) => instanceXml(id, from + n, this.ssm.managed.get(id)?.isWindows));
     const next = end < this.simulated.length ? `<nextToken>${end}</nextToken>` : '';
     return `<DescribeInstancesResponse><reservationSet>${items.join('')}</reservationSet>${next}</DescribeInstancesResponse>`;
   }
@@ -89,10 +98,12 @@ export class FleetDoor {
     const target = message.headers['x-amz-target'];
     const params = new URLSearchParams(target === undefined ? body : '');
     const action = params.get('Action') ?? String(target).split('.')[1] ?? '';
+    this.keys.add(/Credential=([^/]+)/.exec(message.headers.authorization ?? '')?.[1] ?? '');
     try {
       this.#admit(/\/(\w+)\/aws4_request/.exec(message.headers.authorization ?? '')?.[1] ?? '', action);
       if (action === 'DescribeInstances' && this.simulated.length > 0)
         return void response.end(this.#instances(params));
+      if (action === 'GetCallerIdentity' && this.simulated.length > 0) return void response.end(identityXml);
       const answer = target === undefined ? undefined : this.ssm.answer(action, JSON.parse(body));
       if (action === 'SendCommand' && this.lostAnswers > 0) {
         this.lostAnswers -= 1;

@@ -9,9 +9,10 @@ import { type Operator, openOperator } from './operator.ts';
 export let operator: Operator;
 export let aws: Aws;
 
-export const useOperator = (): void => {
+/** Without moto there are only simulated instances. */
+export const useOperator = ({ moto = true } = {}): void => {
   beforeAll(async () => {
-    aws = await startAws({ mode: 'loopback' });
+    aws = await startAws({ mode: 'loopback', moto });
     operator = await openOperator(aws);
   });
   afterAll(async () => {

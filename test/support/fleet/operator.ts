@@ -1,9 +1,9 @@
 /** An operator's machine: the built `agent`, a home of its own, and AWS at a door. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { Aws } from '../aws/index.ts';
 import type { ExecResult, Host } from '../bed/index.ts';
@@ -22,6 +22,14 @@ export interface Operator {
   agent(...args: readonly string[]): Promise<ExecResult>;
   close(): void;
 }
+
+/** Answers the path of a launcher, which sizes the heap as for a user. It needs its Node beside it. */
+export const installFor = ({ home, program: [node = '', bundle = ''] }: Operator): string => {
+  const folder = join(home, 'installed');
+  cpSync(dirname(bundle), folder, { recursive: true });
+  symlinkSync(node, join(folder, 'node'));
+  return join(folder, 'agent');
+};
 
 /** `hosts` of a bed are managed instances from the beginning. */
 export const openOperator = async (aws: Aws, hosts: readonly Host[] = []): Promise<Operator> => {

@@ -12,6 +12,11 @@ export interface Managed {
   isDeaf?: boolean;
   /** SendCommand refuses it, as one that was terminated a moment ago. */
   isRefused?: boolean;
+  isWindows?: boolean;
+  /** It runs commands, and their ends never reach SSM. */
+  isMute?: boolean;
+  /** It takes no command, and SSM says this of each one: status and detail. */
+  stuckAt?: readonly [string, string] | undefined;
 }
 
 interface Invocation {
@@ -68,6 +73,8 @@ export class RunCommand {
   readonly managed = new Map<string, Managed>();
   /** ms until a host has a command. */
   delayMs = 10;
+  /** The next so many GetCommandInvocation do not know their invocation yet. */
+  unknownOutputs = 0;
   /** Sees each script before it is accepted. */
   onSend: (script: string) => void = () => undefined;
   readonly #commands = new Map<string, ReadonlyMap<string, Invocation>>();
@@ -105,7 +112,9 @@ export class RunCommand {
       return this.#cancel((asked.InstanceIds ?? [...all.keys()]).flatMap((id) => all.get(id) ?? []));
     if (action === 'GetCommandInvocation') {
       const one = all.get(asked.InstanceId ?? '');
-      if (one === undefined) throw new Refusal('InvocationDoesNotExist');
+      const isEarly = this.unknownOutputs > 0;
+      if (isEarly) this.unknownOutputs -= 1;
+      if (one === undefined || isEarly) throw new Refusal('InvocationDoesNotExist');
       return { Status: one.status, StandardOutputContent: one.stdout, StandardErrorContent: one.stderr };
     }
     const { items, NextToken } = pageOf([...all], asked);
@@ -141,6 +150,7 @@ export class RunCommand {
       throw new Refusal('InvalidParameters', 'a parameter of Parameter Store is named');
     if (ids.some((id) => this.managed.get(id)?.isRefused ?? !this.managed.has(id)))
       throw new Refusal('InvalidInstanceId');
+    if (ids.some((id) => this.managed.get(id)?.isWindows)) throw new Refusal('UnsupportedPlatformType');
     this.onSend(script);
     const CommandId = randomUUID();
     const all = new Map(
@@ -173,6 +183,10 @@ export class RunCommand {
     const set = (state: Partial<Invocation>): void => {
       for (const one of invocations.filter(isOpen)) Object.assign(one, state);
     };
+    if (machine.stuckAt !== undefined) {
+      set({ status: machine.stuckAt[0], detail: machine.stuckAt[1] });
+      return;
+    }
     if ((machine.ping ?? 'Online') !== 'Online') set({ status: 'Failed', detail: 'Undeliverable' });
     if (!invocations.some(isOpen)) return;
     const child = machine.spawn(['sh', '-c', runner]);
@@ -198,6 +212,7 @@ export class RunCommand {
     child.once('close', (code) => {
       clearTimeout(timer);
       this.#running.delete(running);
+      if (machine.isMute) return set({ status: 'TimedOut', detail: 'DeliveryTimedOut' });
       const status = code === 0 ? 'Success' : 'Failed';
       set({ ...said, status, detail: status, code: code ?? 137, ...ending });
     });
