@@ -2,7 +2,7 @@
  * Images as their users make them: the real Packer on the templates, over SSH, on a real host. Baked once for each state of
  * the sources; the hosts of clusters boot from them.
  */
-import { mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { socketName } from '../aws/control.ts';
@@ -11,6 +11,7 @@ import type { Aws } from '../aws/index.ts';
 import { clientsAt } from '../aws/world/clients.ts';
 import { type Bed, cached, type Image, withBed } from '../bed/index.ts';
 import { top } from '../bed/paths.ts';
+import { must } from '../bed/run.ts';
 import { digestOf } from '../build.ts';
 import { bakery, type Manifest, manifestOf } from './packer.ts';
 
@@ -83,7 +84,10 @@ const bakeIn = async (bed: Bed, recipe: Recipe, directory: string): Promise<void
   await aws.stop();
   const { layers } = await bed.capture('maker');
   await bed.removeHost('maker');
-  renameSync(layers[0] ?? '', join(directory, 'disk'));
+  // The bed may have a file system of its own.
+  await must(['mv', '--no-target-directory', layers[0] ?? '', join(directory, 'disk')], {
+    timeoutMs: 300_000,
+  });
   writeFileSync(join(directory, 'made.json'), JSON.stringify({ ami, manifest }));
 };
 
