@@ -14,7 +14,11 @@ export interface Transfer {
   readonly because?: string;
 }
 
-export const missed = ({ kind, because }: Miss) => ({ outcome: kind, because });
+/** What Ctrl-C did to the last command says nothing of the file, of which parts may have arrived. */
+export const missed = ({ kind, because }: Miss) => ({
+  outcome: kind,
+  because: kind === 'cancelled' ? 'it was interrupted' : because,
+});
 
 export const hasArrived = ({ outcome }: Transfer): boolean =>
   outcome === 'written' || outcome === 'unchanged';
