@@ -5,7 +5,12 @@ import { numbersOn } from '../../../support/client/client.ts';
 import { strikeAt } from '../../../support/cluster/crashes.ts';
 import { agent, sentenceOf, until } from '../../../support/cluster/look.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
-import { orderOfLeader, streamsFrom, untilTopologyIs } from '../../../support/cluster/standing.ts';
+import {
+  orchestratorApi,
+  orderOfLeader,
+  streamsFrom,
+  untilTopologyIs,
+} from '../../../support/cluster/standing.ts';
 import { timelineOf } from '../../../support/cluster/timeline.ts';
 import type { Loss } from '../../../support/failover/loss.ts';
 import { losses, twoOf } from '../../../support/failover/shared.ts';
@@ -38,9 +43,14 @@ describe('a writer that is terminated while nobody recovers', () => {
 
     const missing = new RegExp(`EC2 does not say that ${before.name} .* is stopped or terminated`);
     const planned = async (): Promise<string> => (await promote(most, '--dry-run')).stdout;
+    // While raft elects a leader, Orchestrator objects to nothing. Afterwards it may still take the writer for alive.
+    const isSeenDead = async (host: Host): Promise<boolean> => {
+      const seen = await orchestratorApi(host, `instance/${before.address}/3306`);
+      return (seen as { IsLastCheckValid: boolean }).IsLastCheckValid === false;
+    };
     await until(
       'only EC2 has not said yet that it is gone',
-      async () => missing.test(await planned()),
+      async () => (await isSeenDead(most)) && (await isSeenDead(less)) && missing.test(await planned()),
       planned,
     );
     expect(await promote(most, '--yes')).toMatchObject({ code: 4, stdout: expect.stringMatching(missing) });
