@@ -4,6 +4,7 @@ import type { Fleet } from '../port.ts';
 import { allEnded, type Miss } from '../remote/dispatch.ts';
 import { runJob, textOf } from '../remote/job.ts';
 import { quoted } from '../text.ts';
+import { checksOf, serverFunctions, titleOf } from './servers.ts';
 
 /** What one question on a host gave. */
 export interface Answer {
@@ -12,7 +13,7 @@ export interface Answer {
   readonly stderr: string;
 }
 
-/** By question: `agent` (the state of its unit), those of `agentQuestions`, `unit COMPONENT` and `server COMPONENT`. */
+/** By question: `agent` (the state of its unit), those of `agentQuestions`, `unit COMPONENT` and the title of each server's check. */
 export type Answers = ReadonlyMap<string, Answer>;
 
 const agentQuestions = {
@@ -44,19 +45,6 @@ export const unitsOf = (component: string, named: Probe['units']): readonly stri
 export const componentsOf = ({ tags }: Host): readonly string[] =>
   (tags.get('component') ?? '').split(/[\s,]+/).filter((word) => word !== '');
 
-/** A bookie is asked for its disk space (BookkeeperProtocol.proto, GET_BOOKIE_INFO); its answer is printed in hex. */
-const servers: ReadonlyMap<string, string> = new Map([
-  ['zookeeper', `2181 ${quoted('printf srvr >&3; cat <&3')}`],
-  [
-    'bookkeeper',
-    `3181 ${quoted(String.raw`printf '\0\0\0\15\12\6\10\3\20\10\30\1\312\6\2\10\3' >&3; head -c 14 <&3 | od -An -tx1`)}`,
-  ],
-  [
-    'broker',
-    `8080 ${quoted(String.raw`printf 'GET /admin/v2/brokers/health HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; head -n 1 <&3`)}`,
-  ],
-]);
-
 /** A shell function that prints the state and name of the first of these units that is active, or else installed. */
 export const unitFunction = `unit() {
   for u; do systemctl is-active -q -- "$u" && { echo "active $u"; return; }; done
@@ -64,15 +52,16 @@ export const unitFunction = `unit() {
   echo "absent $*"
 }`;
 
-/** Each answer is four fields ended by NUL. A server may listen on loopback, or only on the host's address. */
+/** Each answer is four fields ended by NUL. */
 const functions = `${unitFunction}
 ask() { printf '%s\\0' "$1"; shift; { said=$("$@" 2>&1 >&3); code=$?; } 3>&1; printf '\\0%s\\0%s\\0' "$code" "$said"; }
-server() { timeout 20 bash -c "{ exec 3<>/dev/tcp/127.0.0.1/$1 || exec 3<>/dev/tcp/$(hostname -I | cut -d' ' -f1)/$1; } 2>/dev/null && $2"; }`;
+${serverFunctions}`;
 
 const scriptOf = (components: readonly string[], { questions, units }: Probe): string => {
   const bare = components.flatMap((name) => [
-    `ask ${quoted(`unit ${name}`)} unit ${unitsOf(name, units).map(quoted).join(' ')}`,
-    ...(servers.has(name) ? [`ask 'server ${name}' server ${servers.get(name)}`] : []),
+    `units=$(unit ${unitsOf(name, units).map(quoted).join(' ')})`,
+    `ask ${quoted(`unit ${name}`)} printf %s "$units"`,
+    ...checksOf(name).map((check) => `ask ${titleOf(check)} ${check.command}`),
   ]);
   return `${functions}
 if command -v agent >/dev/null && { [ -e /etc/hostkeel/agent.yaml ] || systemctl is-active -q hostkeel.service; }; then

@@ -4,6 +4,7 @@ import type { Host } from '../hosts.ts';
 import { brief } from '../text.ts';
 import { type Answer, type Answers, componentsOf, type Probe, unitsOf } from './probe.ts';
 import { checksIn, complaintIn, statusIn } from './reports.ts';
+import { checksOf, modeIn, titleOf } from './servers.ts';
 
 /** Each includes those before it. */
 export const levels = ['running', 'online', 'active', 'healthy', 'converged'] as const;
@@ -108,13 +109,6 @@ const withAgent = (host: Host, answers: Answers): Standing => {
   };
 };
 
-/** What each server's answer has when it serves. A bookie repeats the question's header, then gives status 0, or 502 for a login. */
-const serving: ReadonlyMap<string, readonly [RegExp, string]> = new Map([
-  ['zookeeper', [/^Mode: (leader|follower|observer|standalone)$/m, 'srvr on port 2181'] as const],
-  ['bookkeeper', [/^( \w\w){4} 0a 06 08 03 10 08 18 01 10 (00|f6)/, 'a client on port 3181'] as const],
-  ['broker', [/^HTTP\/1\.[01] 200/, '/admin/v2/brokers/health on port 8080'] as const],
-]);
-
 const componentLacks = (name: string, answers: Answers): readonly Lack[] => {
   const [state = 'unknown', ...units] = (answers.get(`unit ${name}`)?.stdout ?? '').trim().split(' ');
   if (state === 'absent')
@@ -128,12 +122,11 @@ const componentLacks = (name: string, answers: Answers): readonly Lack[] => {
     return [
       { level: 'active', what: brief(`unit ${units.join()} is ${state}`), isFinal: state === 'failed' },
     ];
-  const [shape, question] = serving.get(name) ?? [];
-  const said = answers.get(`server ${name}`)?.stdout ?? '';
-  if (shape === undefined || shape.test(said)) return [];
-  return [
-    { level: 'healthy', what: `${name} does not serve ${question}: ${brief(said, 100) || 'no answer'}` },
-  ];
+  return checksOf(name).flatMap((check) => {
+    const answer = answers.get(titleOf(check));
+    const fault = answer === undefined ? 'it was not asked' : check.fault(answer.stdout);
+    return fault === undefined ? [] : [{ level: 'healthy', what: `fail ${titleOf(check)}: ${fault}` }];
+  });
 };
 
 const withoutAgent = (host: Host, answers: Answers, units: Probe['units']): Standing => {
@@ -147,7 +140,7 @@ const withoutAgent = (host: Host, answers: Answers, units: Probe['units']): Stan
     level: 'active',
     what: 'it has no configured agent, and no tag component that says what it runs',
   };
-  const mode = /^Mode: (\w+)$/m.exec(answers.get('server zookeeper')?.stdout ?? '')?.[1];
+  const mode = modeIn(answers.get('zookeeper/serving')?.stdout ?? '');
   const lacks = components.length === 0 ? [unknown] : components.flatMap(lacksOf);
   return {
     host,

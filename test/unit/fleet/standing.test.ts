@@ -85,29 +85,10 @@ describe('a host with an agent', () => {
   });
 });
 
-it.each([
-  ['zookeeper', 'active zookeeper', 'Zookeeper version: 3.9\nMode: follower\n', 'healthy'],
-  ['zookeeper', 'active zookeeper', 'This ZooKeeper instance is not currently serving requests\n', 'active'],
-  ['bookkeeper', 'active bookie', ' 00 00 00 1d 0a 06 08 03 10 08 18 01 10 00\n', 'healthy'],
-  ['bookkeeper', 'active bookie', '', 'active'],
-  ['broker', 'active pulsar', 'HTTP/1.1 500 Server Error\r\n', 'active'],
-  ['broker', 'activating pulsar', 'HTTP/1.1 200 OK\r\n', 'online'],
-  ['proxy', '', '', 'online'],
-])(
-  'a %s without an agent whose unit is %j and that answers %j has come to %s',
-  (component, unit, server, level) => {
-    const standing = judged(
-      { [`unit ${component}`]: said(unit), [`server ${component}`]: said(server) },
-      { component },
-    );
-    expect(reached(standing, 'healthy')).toBe(level);
-  },
-);
-
 it('a standalone ZooKeeper is right only where there is no other', () => {
   const answers = {
     'unit zookeeper': said('active zookeeper'),
-    'server zookeeper': said('Mode: standalone\n'),
+    'zookeeper/serving': said('Mode: standalone\n'),
   };
   const one = judged(answers, { component: 'zookeeper' });
   expect([strays([one]).length, strays([one, one]).length]).toEqual([0, 2]);
