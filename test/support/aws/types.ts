@@ -199,6 +199,7 @@ export interface World {
   terminate(instance: string): Promise<void>;
   /** Stopped in EC2; its group still lists it. */
   stop(instance: string): Promise<void>;
+  start(instance: string): Promise<void>;
   /** Detached from its group, still running. */
   detach(instance: string): Promise<void>;
   /** DescribeInstances answers InvalidInstanceID.NotFound for it from now on, as AWS does after an hour, and for a new one at first. */

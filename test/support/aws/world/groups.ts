@@ -13,6 +13,7 @@ import {
   DeleteTagsCommand,
   DescribeTagsCommand,
   RunInstancesCommand,
+  StartInstancesCommand,
   StopInstancesCommand,
   TerminateInstancesCommand,
 } from '@aws-sdk/client-ec2';
@@ -158,6 +159,10 @@ export async function detach({ clients: { autoscaling } }: Maker, id: string): P
 
 export async function stop({ clients: { ec2 } }: Maker, id: string): Promise<void> {
   await ec2.send(new StopInstancesCommand({ InstanceIds: [id] }));
+}
+
+export async function start({ clients: { ec2 } }: Maker, id: string): Promise<void> {
+  await ec2.send(new StartInstancesCommand({ InstanceIds: [id] }));
 }
 
 export async function terminate(maker: Maker, id: string): Promise<void> {
