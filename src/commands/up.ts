@@ -147,6 +147,8 @@ export const command: Command = {
     },
   ],
   run: async (ctx) => {
+    // Without a listener, Node would open its inspector's port.
+    process.on('SIGUSR1', () => undefined);
     const wish = wishOf(ctx);
     if (optionFlag(ctx.options, 'validate')) return sayValid(ctx, wish);
     const prepared = await prepareUp(wish, programVersion);

@@ -36,13 +36,15 @@ const pathIn = (home: string): string => join(home, 'recipe.json');
 export const keyOf = (wish: Wish, version: string): string =>
   JSON.stringify([version, process.geteuid?.(), process.getegid?.(), resolve(wish.file), wish]);
 
-const tracesOf = (home: string, { starts }: Recipe): string =>
-  JSON.stringify(
-    starts.map(({ service }) => [
-      readFileSync(programPath(home, unitNameOf(service)), 'utf8'),
-      existsSync(join(home, 'data', service)),
-    ]),
-  );
+/** With the state, because the engine refuses one that is damaged. It should do that before any program runs. */
+const tracesOf = (home: string, { starts }: Recipe): string => {
+  const state = join(home, 'state', 'state.json');
+  const programs = starts.map(({ service }) => [
+    readFileSync(programPath(home, unitNameOf(service)), 'utf8'),
+    existsSync(join(home, 'data', service)),
+  ]);
+  return JSON.stringify([existsSync(state) ? readFileSync(state, 'utf8') : null, programs]);
+};
 
 /** Only this user may read it, since it holds the text of the configuration. */
 export const keepRecipe = (home: string, kept: Omit<Kept, 'traces'>): void => {

@@ -218,7 +218,7 @@ export const childUnits = (options: ChildrenOptions): ChildUnits => {
 };
 
 /**
- * Passes on the signals that mean nothing to the supervisor. Listening for USR1 also keeps Node from opening its inspector.
+ * Passes on the signals that mean nothing to the supervisor.
  * A terminal sends QUIT and WINCH by itself, and WINCH stops some web servers. So only PID 1 passes these two on.
  */
 export const passSignalsOn = (units: Pick<ChildUnits, 'signalAll'>): void => {

@@ -142,5 +142,8 @@ describe('agent up with a file of plain commands that it has run before', { time
       expect([what, isReplay((await runOnce(here, ...args)).report)]).toEqual([what, false]);
     }
     expect(here.events()).not.toContain('start hand');
+    mkdirSync(join(here.folder, '.hostkeel/state'), { recursive: true, mode: 0o755 });
+    here.write('.hostkeel/state/state.json', '');
+    expect(await here.agent('up', '--only', 'db').ended).toMatchObject({ code: 4, stdout: '' });
   });
 });
