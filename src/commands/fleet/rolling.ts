@@ -86,6 +86,7 @@ export const run = async (ctx: CommandContext): Promise<Exit> => {
   const file = join(home, 'hostkeel', `rolling-${digestOf(key).slice(0, 16)}.json`);
   const before = resumed(ctx, file);
   const hosts = await needHosts(fleet.cloud, selection);
+  const consume = consumerOf(ctx, hosts, screen);
   makeFolder(dirname(file));
   const save = (state: RollState): void => {
     writeFileSync(`${file}.new`, JSON.stringify(state), { flush: true });
@@ -98,7 +99,7 @@ export const run = async (ctx: CommandContext): Promise<Exit> => {
     job: { argv, seconds: Math.ceil(timeoutMs / 1_000), comment: 'hostkeel: fleet rolling' },
     batch: batch?.(hosts.length) ?? 1,
     switchover: !optionFlag(ctx.options, 'no-switchover'),
-    consume: consumerOf(ctx, hosts, screen),
+    consume,
     told: () => undefined,
     say: (line: string) => screen.say(line),
     waiting: roundsOn(screen, 'healthy'),

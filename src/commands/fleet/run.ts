@@ -8,7 +8,7 @@ import { showSize } from '../../lib/quantity.ts';
 import type { Exit } from '../../model/errors.ts';
 import { counted } from '../../report/style.ts';
 import { chosen, countOf, durationOf, openFleet, wrong } from './options.ts';
-import { makeFolder, Screen, sortOut } from './screen.ts';
+import { makeEmptyFolder, makeFolder, Screen, sortOut } from './screen.ts';
 
 /** SSM takes 97 KB for a command, of which our script needs some. */
 const mostArgvBytes = 64 * 1024;
@@ -32,7 +32,9 @@ const keeping: Consume = async (_, result) =>
 
 export const consumerOf = (ctx: CommandContext, hosts: readonly Host[], screen: Screen): Consume => {
   const into = optionText(ctx.options, 'into');
-  if (into !== undefined) return saving(makeFolder(into));
+  // A roll that is resumed adds to its own results.
+  if (into !== undefined)
+    return saving((optionFlag(ctx.options, 'resume') ? makeFolder : makeEmptyFolder)(into));
   if (ctx.format === 'json') return keeping;
   const print = printing(
     ctx,

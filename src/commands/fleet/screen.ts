@@ -1,5 +1,5 @@
 /** What the actions of `agent fleet` write: progress on stderr, which a terminal redraws, and the result on stdout. */
-import { accessSync, constants, mkdirSync } from 'node:fs';
+import { accessSync, constants, mkdirSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { CommandContext } from '../../cli/command.ts';
 import { type Host, unreachable } from '../../fleet/hosts.ts';
@@ -120,4 +120,12 @@ export const makeFolder = (given: string): string => {
   } catch (error) {
     throw wrong(`${given} cannot take the results: ${messageOf(error)}`);
   }
+};
+
+/** For the results of one run, of which a host that is skipped writes none. */
+export const makeEmptyFolder = (given: string): string => {
+  const path = makeFolder(given);
+  if (readdirSync(path).length > 0)
+    throw wrong(`${path} is not empty, and old results would pass for new ones: name another with --into`);
+  return path;
 };

@@ -1,6 +1,6 @@
 /** `agent fleet test`. */
 import { randomUUID } from 'node:crypto';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CommandContext, optionList, optionText } from '../../cli/command.ts';
 import { planPush } from '../../fleet/files/push.ts';
@@ -14,7 +14,7 @@ import { showDuration } from '../../lib/quantity.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
 import { counted } from '../../report/style.ts';
 import { bucketOf, openFleet, wrong } from './options.ts';
-import { makeFolder, Screen, sortOut } from './screen.ts';
+import { makeEmptyFolder, Screen, sortOut } from './screen.ts';
 
 export const run = async (ctx: CommandContext): Promise<Exit> => {
   const [, file, more] = ctx.args;
@@ -37,11 +37,9 @@ export const run = async (ctx: CommandContext): Promise<Exit> => {
       'the test needs all of its hosts, and nothing was run',
       'wait for them with agent fleet wait --for online',
     );
-  const into = makeFolder(
+  const into = makeEmptyFolder(
     optionText(ctx.options, 'into') ?? `results-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}`,
   );
-  if (readdirSync(into).length > 0)
-    throw wrong(`${into} is not empty, and old results would pass for new ones: name another with --into`);
   const say = (line: string): void => screen.say(line);
   const hosts = await runTest(fleet, online, {
     workload,

@@ -15,10 +15,31 @@ export interface Job {
 }
 
 /**
- * The program has a process group of its own, so that its `kill 0` spares our script. SSM ends a command by killing only the
- * script's group. So a watcher in the program's group reads a pipe from the script, and kills that group if it closes without a line.
+ * Kills the session `$1`, in which `timeout` or a shell with job control may have made more process groups. The program's own group
+ * goes first, so that it cannot go on to its next command. A process may fork meanwhile, so /proc is read until it shows no new one.
+ * After the process's name, which may hold any character, `stat` has the state, the parent, the group and the session.
  */
-const watched = `(trap '' HUP INT QUIT TERM USR1 USR2 ALRM; { read -r _ <&5 || kill -s KILL 0; } >/dev/null 2>&1 &); exec "$@" 5<&-`;
+const killSession = `session=$1 seen=' ' before=
+kill -s KILL -- "-$session"
+while [ "$seen" != "$before" ]; do
+  before=$seen
+  for stat in /proc/[0-9]*/stat; do
+    last=
+    while read -r line; do last=$line; done <"$stat"
+    set -- \${last##*) }
+    [ "$4" = "$session" ] || continue
+    kill -s KILL -- "-$3"
+    case $seen in *" $stat "*) ;; *) seen="$seen$stat " ;; esac
+  done
+done`;
+
+/**
+ * The program has a session of its own, so that its `kill 0` spares our script. SSM ends a command by killing only the script's
+ * group. So a watcher outside of both reads a pipe from the script, and kills the program's session if it closes without a line.
+ */
+const watched = `(trap '' HUP INT QUIT TERM USR1 USR2 ALRM
+setsid sh -c ${quoted(`read -r _ && exit\n${killSession}`)} watcher $$ <&5 >/dev/null 2>&1 &)
+exec "$@" 5<&-`;
 
 /**
  * The program writes to pipes, because `>/dev/stderr` would truncate a file. Each `cat` holds its file's lock until its pipe has
@@ -63,7 +84,10 @@ if [ "$(cut -d' ' -f3 told)" -le ${replyBytes} ]; then
   ${job.isReading ? `rm -rf ${folder}` : ''}
 fi`;
 
-/** Kills whichever delivery runs the job, and lets no later one begin it. A held lock proves that the process group is still that one. */
+/**
+ * Kills whichever delivery runs the job, whose watcher then kills the program, and lets no later one begin it. A held lock proves that
+ * the process group is still that one.
+ */
 export const stopScript = (folder: string): string => `mkdir -p ${folder}
 cd ${folder}
 exec 9>lock

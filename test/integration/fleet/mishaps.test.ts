@@ -42,18 +42,33 @@ it.each([
   expect((await run('--shell', '--', `${trap}; sleep 600 & echo done`)).hosts).toMatchObject([ran, ran]);
 });
 
+const isHeld = (name: string): boolean =>
+  spawnSync('flock', ['-n', join(one.srv, name), 'true']).status === 1;
+
+/** `timeout` moves to a process group of its own. Its child outlasts the test's patience. */
+const apart = 'timeout 100 flock /srv/apart sh -c "touch /srv/apart.held; sleep 100"';
+
+it('kills all process groups of a program whose time is over', async () => {
+  operator.door.simulated = [one.id];
+  const { hosts } = await run('--timeout', '2s', '--shell', '--', `${apart}; echo went on`);
+  expect([hosts, existsSync(join(one.srv, 'apart.held'))]).toMatchObject([
+    [{ outcome: 'timed-out', stdout: '' }],
+    true,
+  ]);
+  await expect.poll(() => isHeld('apart'), patiently).toBe(false);
+});
+
 it('kills the children of a program that is cancelled, and spares those of one that has ended', async () => {
-  const isHeld = (name: string): boolean =>
-    spawnSync('flock', ['-n', join(one.srv, name), 'true']).status === 1;
   const hold = (name: string): string =>
     `exec 3>/srv/${name}; flock 3; touch /srv/${name}.held; while [ -e /srv/${name}.held ]; do sleep 1; done >/dev/null 2>&1 &`;
   const onOne = ['fleet', 'run', '--select', 'client-0', '--shell', '--'];
   await operator.agent(...onOne, hold('daemon'));
-  const { child, ended } = operator.start(...onOne, `trap '' TERM; kill 0; ${hold('child')} wait`);
-  await expect.poll(() => existsSync(join(one.srv, 'child.held')), patiently).toBe(true);
+  const { child, ended } = operator.start(...onOne, `trap '' TERM; kill 0; ${hold('child')} ${apart}; wait`);
+  for (const name of ['child', 'apart'])
+    await expect.poll(() => existsSync(join(one.srv, `${name}.held`)), patiently).toBe(true);
   child.kill('SIGINT');
   await ended;
-  await expect.poll(() => isHeld('child'), patiently).toBe(false);
+  await expect.poll(() => isHeld('child') || isHeld('apart'), patiently).toBe(false);
   expect(isHeld('daemon')).toBe(true);
 });
 
@@ -83,6 +98,16 @@ it('keeps the results that it has when AWS denies a call, and sends no more', as
   });
 });
 
+it('runs nothing where old results would pass for new ones', async () => {
+  const into = (...argv: readonly string[]) =>
+    operator.agent('fleet', 'run', '--select', 'all', '--into', 'kept', '--', ...argv);
+  expect((await into('echo', 'old')).code).toBe(0);
+  const refused = { stderr: expect.stringContaining('kept is not empty') };
+  expect(await into('touch', '/srv/ran')).toMatchObject(refused);
+  const old = readFileSync(join(operator.home, 'kept/client-1/stdout'), 'utf8');
+  expect([old, existsSync(join(one.srv, 'ran'))]).toEqual(['old\n', false]);
+});
+
 it('names a Windows host first, and runs on the others', async () => {
   two.isWindows = true;
   expect(await run('--', 'true')).toMatchObject({
@@ -102,6 +127,8 @@ it('resumes a roll without running again what has run and was never reported', a
       '--select',
       'all',
       ...more,
+      '--into',
+      'rolled',
       '--shell',
       '--',
       'run',
@@ -113,10 +140,8 @@ it('resumes a roll without running again what has run and was never reported', a
     'x',
   ]);
   operator.door.ssm.onSend = () => void Object.assign(one, { isMute: false });
-  expect([await roll('--resume'), turns()]).toMatchObject([
-    { code: 0, stdout: expect.stringContaining('client-0 | turned') },
-    'x',
-  ]);
+  expect([await roll('--resume'), turns()]).toMatchObject([{ code: 0 }, 'x']);
+  expect(readFileSync(join(operator.home, 'rolled/client-0/stdout'), 'utf8')).toBe('turned\n');
 });
 
 it('leaves the results of a test on the host if they cannot be collected, and says where', async () => {
