@@ -61,6 +61,19 @@ const weightOf = ({ rank }: Standing): number => (rank === undefined ? 0 : { lea
 const kindOf = (one: Standing): string =>
   JSON.stringify([weightOf(one), one.role ?? '', one.host.zone ?? '']);
 
+const stores: ReadonlySet<string> = new Set([
+  'zookeeper',
+  'bookkeeper',
+  'bookie',
+  'orchestrator',
+  'mysql',
+  'mariadb',
+]);
+
+/** Two of them at once may cost a quorum, or all copies of a write. Without an agent nothing tells which cluster a host is in. */
+const goesAlone = ({ rank, isReplicated, components }: Standing): boolean =>
+  rank !== undefined || isReplicated === true || components.some((name) => stores.has(name));
+
 /** The next hosts: of one role and one zone. Roles are read anew for each step, because a restart may move a lead. */
 export const nextStep = (
   standings: readonly Standing[],
@@ -73,7 +86,8 @@ export const nextStep = (
     .toSorted((a, b) => kindOf(a).localeCompare(kindOf(b)));
   const [first] = due;
   if (first === undefined) return [];
-  return due.filter((one) => kindOf(one) === kindOf(first)).slice(0, first.rank === undefined ? batch : 1);
+  if (goesAlone(first)) return [first];
+  return due.filter((one) => kindOf(one) === kindOf(first) && !goesAlone(one)).slice(0, batch);
 };
 
 export const beginRoll = (hosts: readonly Host[]): RollState => ({

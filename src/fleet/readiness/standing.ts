@@ -27,6 +27,8 @@ export interface Standing {
   /** `leader`: of raft or ZooKeeper. `primary`: it takes the writes. */
   readonly rank?: 'leader' | 'primary';
   readonly hasReplicas?: boolean;
+  /** Its agent runs a member of a quorum or of a replicated store, whatever the service is called. */
+  readonly isReplicated?: boolean;
   /** It has no agent, and a ZooKeeper that belongs to no ensemble. */
   readonly isStandalone?: boolean;
   /** Who paused it or its cluster, and why. */
@@ -105,6 +107,10 @@ const withAgent = (host: Host, answers: Answers): Standing => {
     role: brief(roles.join(', ')),
     ...(rank && { rank }),
     hasReplicas: members.some(({ follows }) => follows !== undefined && follows === self?.instance),
+    // A service that neither votes nor replicates has its name as its role. So has a bookie, which its check tells apart.
+    isReplicated:
+      (self?.parts ?? []).some(({ service, role }) => role !== service) ||
+      (verdicts ?? []).some(({ check }) => check === 'bookies'),
     ...(pause && { pause: brief(`paused by ${pause.by}: ${pause.reason}`) }),
   };
 };
