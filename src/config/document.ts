@@ -161,8 +161,7 @@ class Reader {
   }
 }
 
-/** Never throws. Each error in the text is returned as a problem with its position. */
-export const parseConfigDocument = (source: SourceFile): ConfigDocument => {
+const parseWith = (source: SourceFile, schema: 'core' | 'failsafe'): ConfigDocument => {
   const lines = new LineCounter();
   // The parser accepts neither a lone CR (old Macs) nor a CRLF that was converted twice.
   const text = source.text.replace(/^\ufeff/, '').replaceAll(/\r\r?\n|\r/g, '\n');
@@ -173,6 +172,7 @@ export const parseConfigDocument = (source: SourceFile): ConfigDocument => {
     strict: true,
     merge: false,
     version: '1.2',
+    schema,
     stringKeys: false,
   });
   const reader = new Reader(source.path, text, lines);
@@ -196,6 +196,12 @@ export const parseConfigDocument = (source: SourceFile): ConfigDocument => {
   }
   return { file, value, places, problems, broken };
 };
+
+/** Never throws. Each error in the text is returned as a problem with its position. */
+export const parseConfigDocument = (source: SourceFile): ConfigDocument => parseWith(source, 'core');
+
+/** The same, but every scalar is text as it is written. */
+export const parseTextDocument = (source: SourceFile): ConfigDocument => parseWith(source, 'failsafe');
 
 /** Errors that leave the rest of the file readable. */
 const known: ReadonlySet<string> = new Set(['DUPLICATE_KEY', 'MULTIPLE_DOCS', 'TAG_RESOLVE_FAILED']);

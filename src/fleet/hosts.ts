@@ -33,6 +33,8 @@ const usage = (message: string): OperatorError =>
     'select hosts by TAG=VALUE, by asg=NAME, by a Name tag, instance id or private address, or by the word all',
   );
 
+const isTag = (word: string): boolean => word.includes('=');
+
 /** Values of one tag add up, and different tags must all hold. */
 export const parseSelection = (words: readonly string[]): Selection => {
   const tags = new Map<string, readonly string[]>();
@@ -91,7 +93,7 @@ export const labelled = (instances: readonly Instance[], withIds = false): reado
 
 export interface Found {
   readonly hosts: readonly Host[];
-  /** Names that no living instance has, each with a hint if there is one. */
+  /** Names that no living instance with the selected tags has. `hint` follows the name: those tags, and a name that is near. */
   readonly absent: readonly {
     readonly name: string;
     readonly isTerminated: boolean;
@@ -99,7 +101,7 @@ export interface Found {
   }[];
 }
 
-export const findHosts = async (cloud: Cloud, { filters, names }: Selection): Promise<Found> => {
+export const findHosts = async (cloud: Cloud, { words, filters, names }: Selection): Promise<Found> => {
   // EC2 takes 200 values in the filters of a call.
   const byId =
     names.length > 0 && names.length <= 100 && names.every((name) => /^i-[0-9a-f]{8,17}$/.test(name));
@@ -108,15 +110,19 @@ export const findHosts = async (cloud: Cloud, { filters, names }: Selection): Pr
   const living = all.filter((one) => !isGone(one));
   const hosts = living.filter((one) => wanted.size === 0 || namesOf(one).some((name) => wanted.has(name)));
   const found = new Set(hosts.flatMap(namesOf));
+  // EC2 was asked only for these, so an instance of that name may well exist.
+  const among = filters.length === 0 ? '' : ` among those with ${words.filter(isTag).join(' and ')}`;
   const absent = names
     .filter((name) => !found.has(name))
     .map((name) => ({
       name,
       isTerminated: all.some(({ id }) => id === name),
-      hint: didYouMean(
-        name,
-        living.flatMap(({ tags }) => tags.get('Name') ?? []),
-      ),
+      hint:
+        among +
+        didYouMean(
+          name,
+          living.flatMap(({ tags }) => tags.get('Name') ?? []),
+        ),
     }));
   return {
     hosts: labelled(
@@ -135,10 +141,11 @@ export const needHosts = async (cloud: Cloud, selection: Selection): Promise<rea
     absent.length > 0
       ? some(absent.map(({ name, hint }) => safe(`"${name}"${hint}`)))
       : describeSelection(selection);
+  const isNarrowed = absent.length > 0 && selection.filters.length > 0;
   throw new OperatorError(
     'failed',
     `there is no instance in ${cloud.region} ${absent.length > 0 ? 'named ' : ''}${what}`,
-    'check --region and --profile, and the spelling: tags are case-sensitive',
+    `${isNarrowed ? 'a named host must also have the selected tags: leave them out, or ' : ''}check --region and --profile, and the spelling: tags are case-sensitive`,
   );
 };
 

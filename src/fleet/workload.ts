@@ -1,7 +1,7 @@
 /** Reads the file of `fleet test`: which hosts get which files, what they run, and what is brought back. */
 import { dirname, posix, resolve } from 'node:path';
 import * as z from 'zod';
-import { parseConfigDocument } from '../config/document.ts';
+import { parseTextDocument } from '../config/document.ts';
 import { mergeDocuments, placeOf } from '../config/merge.ts';
 import { showPath } from '../config/path.ts';
 import { ConfigProblems } from '../config/problem.ts';
@@ -9,6 +9,7 @@ import { diskSource, readOne } from '../config/source.ts';
 import { validateTyped } from '../config/typed.ts';
 import { parseDuration } from '../lib/quantity.ts';
 import { docPage } from '../model/remedies.ts';
+import { meansContents } from './files/push.ts';
 
 export interface Workload {
   readonly select: readonly string[];
@@ -26,10 +27,7 @@ export const mostSeconds = 172_800;
 
 const word = z.string().min(1);
 const words = z.union([word.transform((one) => [one]), z.array(word)]);
-const program = z.union([
-  word.transform((script) => ['sh', '-c', script]),
-  z.array(z.union([z.string(), z.number().transform(String)])).min(1),
-]);
+const program = z.union([word.transform((script) => ['sh', '-c', script]), z.array(z.string()).min(1)]);
 
 const isTimeLimit = (text: string): boolean => {
   const ms = parseDuration(text) ?? 0;
@@ -55,7 +53,8 @@ const schema = z.strictObject({
 const kind = { name: 'workload', absent: `write it: ${docPage('fleet')} has an example` };
 
 export const loadWorkload = async (path: string): Promise<Workload> => {
-  const document = parseConfigDocument(await readOne(diskSource, path, kind));
+  // Read as numbers, 1.10 and 0755 would reach the program as 1.1 and 755.
+  const document = parseTextDocument(await readOne(diskSource, path, kind));
   const { raw, places } = mergeDocuments([document]);
   const { output, problems } = validateTyped(schema, raw, {
     base: [],
@@ -72,7 +71,7 @@ export const loadWorkload = async (path: string): Promise<Workload> => {
   if (output === undefined || all.length > 0) throw new ConfigProblems(path, all, remedy, kind.name);
   return {
     select: output.hosts,
-    files: output.files.map((file) => resolve(dirname(path), file)),
+    files: output.files.map((file) => `${resolve(dirname(path), file)}${meansContents(file) ? '/.' : ''}`),
     argv: output.run,
     seconds: Math.ceil((parseDuration(output.timeout) ?? 0) / 1_000),
     collect: output.collect,

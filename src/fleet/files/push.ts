@@ -1,6 +1,6 @@
 /** `fleet push`: local files and directories to a place on the hosts. */
 import { readdir, stat } from 'node:fs/promises';
-import { basename, join, posix, relative, resolve } from 'node:path';
+import { basename, join, posix, relative } from 'node:path';
 import { messageOf } from '../../lib/message.ts';
 import { showSize } from '../../lib/quantity.ts';
 import { Slots } from '../../lib/slots.ts';
@@ -17,9 +17,12 @@ import { type Upload, upload } from './upload.ts';
 const refused = (message: string, remedy: string): OperatorError =>
   new OperatorError('usage', safe(message), remedy);
 
+/** As for cp, `d/.` stands for what is in the directory. So do `.` and `..`. */
+export const meansContents = (source: string): boolean => ['.', '..'].includes(basename(source));
+
 /** Each file with its name below the target. A link to a file counts as that file. */
 const filesIn = async (source: string): Promise<readonly (readonly [file: string, name: string])[]> => {
-  const top = basename(resolve(source));
+  const top = meansContents(source) ? '' : basename(source);
   if (!(await stat(source)).isDirectory()) return [[source, top]];
   const entries = await readdir(source, { recursive: true, withFileTypes: true });
   return entries

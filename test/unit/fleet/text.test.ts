@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseListing } from '../../../src/fleet/files/pull.ts';
 import { progressOf } from '../../../src/fleet/files/transfer.ts';
-import { findHosts, labelled, parseSelection } from '../../../src/fleet/hosts.ts';
+import { findHosts, labelled, needHosts, parseSelection } from '../../../src/fleet/hosts.ts';
 import type { Cloud } from '../../../src/fleet/port.ts';
 import { Prefixer } from '../../../src/fleet/run.ts';
 import { quoted, safe, safeJson } from '../../../src/fleet/text.ts';
@@ -84,6 +84,18 @@ it('a label has the id wherever an instance that is not selected may have the sa
     `web.${alone.id}`,
     `db.${grouped.id}`,
   ]);
+});
+
+it('a named host that lacks a selected tag is not said to be missing from the region', async () => {
+  const instances: Cloud['instances'] = async (filters) =>
+    filters.length > 0 ? [] : [instance(1, { Name: 'web-1' })];
+  const need = (...words: readonly string[]) =>
+    needHosts({ region: 'eu-west-1', instances } as Cloud, parseSelection(words));
+  await expect(need('component=client', 'web-1')).rejects.toMatchObject({
+    message: 'there is no instance in eu-west-1 named "web-1" among those with component=client',
+    remedy: expect.stringContaining('must also have the selected tags'),
+  });
+  await expect(need('database')).rejects.toThrow(/named "database"$/);
 });
 
 it("a host's list of files never leads out of its folder", () => {
