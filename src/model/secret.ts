@@ -92,6 +92,9 @@ export const scramVerifiers = (secret: Secret, salt: Buffer): readonly Secret[] 
 /** Tests the value for a form that its reader would misunderstand. Only the answer is revealed. */
 export const secretMatches = (secret: Secret, form: RegExp): boolean => form.test(openSecret(secret));
 
+/** For a protocol that sends the length before the value. */
+export const secretBytes = (secret: Secret): number => Buffer.byteLength(openSecret(secret));
+
 /** Text with secrets in it. The parts are joined without a separator when it is finally revealed. */
 export type Text = readonly (string | Secret)[];
 

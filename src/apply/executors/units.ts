@@ -1,6 +1,8 @@
 /** Executors for systemd units. They wait for each job's result, and record what a start or reload has loaded. */
 import type { Clock } from '../../host/clock/port.ts';
+import type { Files } from '../../host/files/port.ts';
 import type { JobResult, Units } from '../../host/units/port.ts';
+import { changedKeys } from '../../lib/changed-keys.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { AgentState, LoadedRecord } from '../../model/state.ts';
 import type { UnitState } from '../../model/units.ts';
@@ -20,6 +22,7 @@ const MANAGER_MS = 30_000;
 
 interface Deps {
   readonly units: Units;
+  readonly files: Pick<Files, 'kept' | 'text'>;
   readonly clock: Clock;
   readonly times: UnitTimes;
 }
@@ -103,13 +106,26 @@ const reloading =
     return { changed: true, record: remember(unit, { cold, hot, invocation: after.invocation }) };
   };
 
+const MOST_KEYS = 8;
+
+/** Only names: a value may be a secret. */
+const keysChangedIn = async (files: Deps['files'], path: string): Promise<readonly string[]> => {
+  const [before, now] = await Promise.all([files.kept(path), files.text(path)]).catch(() => []);
+  return before === undefined || now === undefined ? [] : changedKeys(before, now);
+};
+
 const rejecting =
-  ({ units }: Deps): Executor<'files.reject'> =>
+  ({ units, files }: Deps): Executor<'files.reject'> =>
   async ({ record, ask }, context) => {
     const said = await Promise.all(
       ask.map(async (unit) => lastWords(unit, await units.journal(unit, 15, within(context, MANAGER_MS)))),
     );
-    const rejected = { ...record, because: [record.because, ...said].join('; ') };
+    const keys = await Promise.all(record.changed.map((path) => keysChangedIn(files, path)));
+    const named =
+      keys.flat().length === 0 || ask.length === 0
+        ? []
+        : [`changed: ${keys.flat().slice(0, MOST_KEYS).join(', ')}`];
+    const rejected = { ...record, because: [...named, record.because, ...said].join('; ') };
     return {
       changed: false,
       record: (state) => ({ ...state, rejected: { ...state.rejected, [context.stage]: rejected } }),

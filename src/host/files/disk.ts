@@ -1,6 +1,6 @@
 /** The `Files` adapter for this machine's disk, below a root directory. */
 import { constants, type Dirent } from 'node:fs';
-import { chmod, lstat, mkdir, open, readdir, stat, statfs } from 'node:fs/promises';
+import { chmod, lstat, mkdir, open, readdir, readFile, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
 import { reveal } from '../reveal.ts';
@@ -145,6 +145,7 @@ export const diskFiles = (options: DiskOptions): DiskFiles => {
     remove: (path) => explained('remove', path, async () => ({ removed: await remove(await locate(path)) })),
     ensureDirectory: directoryMaker(locate, owners),
     read: (path) => explained('read', path, async () => readWhole(path, await locate(path))),
+    bytes: (path) => explained('read', path, async () => readFile(await locate(path))),
     text: (path) => explained('read', path, async () => textAt(await locate(path))),
     list: (path) =>
       explained('list', path, async () => (await entriesOf(await locate(path))).map(({ name }) => name)),

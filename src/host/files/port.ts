@@ -44,6 +44,8 @@ export interface Files {
   read(path: string): Promise<string | undefined>;
   /** Text of a regular file up to 4 MiB; undefined if absent or binary. Faster than `inspect`, which hashes. */
   text(path: string): Promise<string | undefined>;
+  /** Whole content of a file of an installed program, also through a link. Rejects when it is absent. */
+  bytes(path: string): Promise<Buffer>;
   list(path: string): Promise<readonly string[]>;
   /** Like `list`, with the type of each entry. The entries themselves are not read. */
   entries(path: string): Promise<readonly Entry[]>;

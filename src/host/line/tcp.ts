@@ -19,6 +19,8 @@ const codeOf = (error: Error): string => ('code' in error ? String(error.code) :
 class Received {
   readonly #chunks: Buffer[] = [];
   readonly #encoding: 'utf8' | 'latin1';
+  /** Where the packets end that have been handed out. */
+  #taken = 0;
   size = 0;
 
   constructor(encoding: 'utf8' | 'latin1') {
@@ -33,6 +35,15 @@ class Received {
   /** True once as many bytes have arrived as the four-byte prefix announces. */
   get isPacket(): boolean {
     return this.size >= 4 && this.size >= 4 + Buffer.concat(this.#chunks).readUInt32BE(0);
+  }
+
+  /** The next whole packet, without its prefix. */
+  take(): Buffer | undefined {
+    const rest = Buffer.concat(this.#chunks).subarray(this.#taken);
+    const end = rest.length < 4 ? Number.POSITIVE_INFINITY : 4 + rest.readUInt32BE(0);
+    if (end > rest.length) return undefined;
+    this.#taken += end;
+    return rest.subarray(4, end);
   }
 
   text(maxBytes = this.size): string {
@@ -61,13 +72,23 @@ const bytesOf = ({ login = [], line, encoding = 'utf8' }: LineQuestion): Buffer 
     ),
   );
 
+/** Replies to each new packet. Returns whether the dialogue is over. */
+const isOver = (socket: Socket, received: Received, reply: NonNullable<LineQuestion['reply']>): boolean => {
+  for (let packet = received.take(); packet !== undefined; packet = received.take()) {
+    const next = reply(packet);
+    if (next === undefined) return true;
+    if (next.length > 0) socket.write(next);
+  }
+  return false;
+};
+
 const converse = (
   socket: Socket,
   question: LineQuestion,
   deadlineMs: number,
   answer: (answer: LineAnswer) => void,
 ): (() => void) => {
-  const { maxBytes = defaultMaxBytes, encoding = 'utf8', packet, until } = question;
+  const { maxBytes = defaultMaxBytes, encoding = 'utf8', packet, until, reply } = question;
   const received = new Received(encoding);
   let connected = false;
   const timer = setTimeout(() => answer(late(deadlineMs, connected, received)), Math.max(0, deadlineMs));
@@ -82,6 +103,7 @@ const converse = (
     if (received.size > maxBytes) answer({ kind: 'too-long', maxBytes, text: received.text(maxBytes) });
     else if (
       (packet === true && received.isPacket) ||
+      (reply !== undefined && isOver(socket, received, reply)) ||
       (until !== undefined && received.text().includes(until))
     )
       answer({ kind: 'answer', text: received.text() });
@@ -97,7 +119,7 @@ const converse = (
 const ask = async (question: LineQuestion, ctx: CallContext): Promise<LineAnswer> => {
   ctx.signal.throwIfAborted();
   const { promise, resolve, reject } = Promise.withResolvers<LineAnswer>();
-  const socket = connect({ host: question.host, port: question.port });
+  const socket = connect({ host: question.host, port: question.port, noDelay: true });
   const onAbort = (): void => reject(ctx.signal.reason);
   ctx.signal.addEventListener('abort', onAbort, { once: true });
   const end = converse(socket, question, ctx.deadlineMs, resolve);

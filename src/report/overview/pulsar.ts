@@ -33,7 +33,7 @@ interface Seat {
 const seatsOf = ({ profiles }: OverviewInput, hosts: readonly Host[], profile: string): readonly Seat[] =>
   hosts.flatMap((host) =>
     Object.entries(host.services).flatMap(([service, told]) =>
-      profiles[service] === profile ? [{ host, service, told }] : [],
+      profiles[service] === profile && told['drained'] !== true ? [{ host, service, told }] : [],
     ),
   );
 
@@ -89,7 +89,11 @@ const bookieTier = (seats: readonly Seat[], brokers: readonly Seat[], strangers:
   const untold = seats.filter((seat) => isUntold(seat, 'state')).length + strangers.all;
   const storage = brokers.flatMap((seat) => checksOf(seat) ?? []).filter(({ check }) => check === 'storage');
   const late = seats.filter((seat) => isLate(seat, 'state')).length + strangers.starting;
-  const spare = storage.every(({ outcome }) => outcome === 'unknown') && enough(up, late, 2);
+  // Brokers count the bookies that ZooKeeper lists, and those that store nothing are among them.
+  const isStalled = seats.some((seat) =>
+    checksOf(seat)?.some(({ check, outcome }) => check === 'store' && outcome === 'fail'),
+  );
+  const spare = !isStalled && storage.every(({ outcome }) => outcome === 'unknown') && enough(up, late, 2);
   const uncounted = brokers.length > 0 && brokers.every((seat) => isUntold(seat, 'storage'));
   return {
     text: `${up} of ${seats.length} bookies take writes`,
@@ -104,9 +108,12 @@ const brokerTier = (seats: readonly Seat[], strangers: Strangers): Tier => {
   const up = seats.filter((seat) => works(seat, 'health')).length;
   const untold = seats.filter((seat) => isUntold(seat, 'health')).length + strangers.all;
   const late = seats.filter((seat) => isLate(seat, 'health')).length + strangers.starting;
+  const isOrphaned = seats.some((seat) =>
+    checksOf(seat)?.some(({ check, outcome }) => check === 'namespaces' && outcome === 'fail'),
+  );
   return {
-    text: `${up} of ${seats.length} brokers write and read a message`,
-    serves: enough(up, untold, 1),
+    text: `${up} of ${seats.length} brokers write and read a message${isOrphaned ? ', and public/default has lost its policies' : ''}`,
+    serves: !isOrphaned && enough(up, untold, 1),
     survives: enough(up, late, 2),
     brittle: 'no broker would be left',
     untold: 'whether a second broker works',

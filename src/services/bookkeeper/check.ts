@@ -1,18 +1,22 @@
 /** The bookie's health checks: queries this host's bookie and its ZooKeeper, and evaluates the answers. */
 import { clusterPause, pauseWords } from '../../failover/recovery/pause.ts';
-import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
-import { type Judgement, timed } from '../common/judgement.ts';
+import { type Judgement, judge, timed } from '../common/judgement.ts';
+import { judgeHosts } from '../common/verdict-hosts.ts';
 import { judgeProcess } from '../common/verdicts.ts';
 import { judgeVersions } from '../common/versions.ts';
-import type { BaseFacts, Check, ProfileInput, ServicePorts } from '../profile.ts';
+import { checkSettings } from '../java/settings.ts';
+import type { BaseFacts, Check, ProfileInput } from '../profile.ts';
+import { readMore } from '../zookeeper/reach.ts';
 import { judgeZookeeper } from '../zookeeper/verdict-reach.ts';
-import { askInfo, judgeClientPort } from './client-port.ts';
+import { storeCanaries } from './canary.ts';
+import { isDrained } from './desired-drain.ts';
 import { bookieOn } from './identity.ts';
+import { askPort, lookAtData } from './look-data.ts';
 import { observe, processOf } from './observe.ts';
 import type { Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
-import { unitName } from './places.ts';
+import { keysIn, placesOf, unitName } from './places.ts';
 import { registryOf } from './registry.ts';
 import { fullFrom } from './space.ts';
 import {
@@ -24,11 +28,9 @@ import {
   judgeState,
   judgeVolumes,
 } from './verdicts.ts';
+import { judgeLedgers, judgeStore, judgeStores } from './verdicts-data.ts';
 
 type Input = ProfileInput<BookkeeperOptions>;
-
-/** Timeout, ms. A healthy bookie answers within a few ms. */
-const clientMs = 900;
 
 /** The cluster-wide checks, which are the same on every host. Pure. */
 export const judgeCluster = (
@@ -49,8 +51,13 @@ export const judgeCluster = (
   ];
 };
 
-/** The verdicts on one observation. Pure. */
-export const judgeAll = (input: Input, base: BaseFacts, observed: Observed): readonly Judgement[] => {
+/** The verdicts on one observation. `readOnly`: the directories that are mounted so. Pure. */
+export const judgeAll = (
+  input: Input,
+  base: BaseFacts,
+  observed: Observed,
+  readOnly: readonly string[] = [],
+): readonly Judgement[] => {
   const { unit, volumes, state, zookeeper, ended } = observed;
   const id = bookieOn(lastKnown(volumes)?.value ?? []);
   const registry = zookeeper.nodes === undefined ? undefined : registryOf(zookeeper.nodes, id);
@@ -58,7 +65,7 @@ export const judgeAll = (input: Input, base: BaseFacts, observed: Observed): rea
     judgeProcess(unit, unitName),
     judgeState(state, ended),
     judgeIdentity(id, volumes),
-    judgeDisk(volumes, fullFrom(input.options)),
+    judgeDisk(volumes, fullFrom(input.options), readOnly),
     judgeVolumes(volumes),
     judgeRegistered(id, registry, zookeeper),
     judgeZookeeper(zookeeper),
@@ -66,29 +73,58 @@ export const judgeAll = (input: Input, base: BaseFacts, observed: Observed): rea
   ];
 };
 
-/** Probes the bookie's client port. Only the checks do this. */
-const clientPort = async (
-  port: number,
-  { identity }: BaseFacts,
-  { lines }: ServicePorts,
-  ctx: CallContext,
-): Promise<Judgement> => {
-  const host = lastKnown(identity)?.value.address;
-  if (host === undefined)
-    return judgeClientPort({ kind: 'unreachable', because: 'this host has no address yet' }, port);
-  const brief = { signal: ctx.signal, deadlineMs: Math.min(clientMs, ctx.deadlineMs) };
-  return judgeClientPort(await lines.ask({ host, port, ...askInfo() }, brief), port);
-};
+/** All that is said of a bookie that was stopped after its drain. */
+const judgeDrained = (): Judgement =>
+  judge(
+    'drained',
+    'self',
+    'the other bookies have all that it held',
+    'that its host may go: agent drain tells',
+  )('pass', 'out of service', 'to use this host for a new bookie, move its data away');
 
 export const check: Check<BookkeeperOptions> = (input, base, ports, ctx) =>
   timed(input.service, async () => {
     const started = processOf(input, base, ports, ctx);
-    const [observed, answers] = await Promise.all([
-      observe(input, base, ports, ctx, started),
-      started.then(({ listens }) => clientPort(listens.port, base, ports, ctx)),
+    const seen = observe(input, base, ports, ctx, started, false);
+    const [observed, data, { listen, canary }, settings] = await Promise.all([
+      seen,
+      seen.then((observed) => lookAtData(input.options, base, observed, ports, ctx)),
+      started.then(({ listens }) => askPort(listens.port, base, ports, ctx)),
+      checkSettings(ports.files, placesOf(input.options), keysIn, input.options.settings),
     ]);
-    return [...judgeAll(input, base, observed), answers];
+    if (isDrained(base, observed))
+      return [judgeDrained(), judgeZookeeper(observed.zookeeper), ...judgeCluster(input, base, observed)];
+    return [
+      ...judgeAll(input, base, observed, data.readOnly),
+      listen,
+      judgeStore(canary, input.options.journal, listen.outcome === 'pass'),
+      judgeLedgers(data.sample, data.lacksLogs),
+      ...settings,
+    ];
   });
 
+/** Tries every writable bookie from this host. */
 export const cluster: Check<BookkeeperOptions> = (input, base, ports, ctx) =>
-  timed(input.service, async () => judgeCluster(input, base, await observe(input, base, ports, ctx)));
+  timed(input.service, async () => {
+    const { service, options } = input;
+    const { lines } = ports;
+    const observed = await observe(input, base, ports, ctx, undefined, false);
+    const { zookeeper, volumes, unit } = observed;
+    const writable = zookeeper.nodes && registryOf(zookeeper.nodes).writable;
+    const [stored, data] = await Promise.all([
+      writable &&
+        storeCanaries({ lines, read: readMore(lines, zookeeper, ctx) }, writable, base.at.wall, ctx),
+      lastKnown(unit)?.value.active === 'active'
+        ? lookAtData(options, base, observed, ports, ctx)
+        : undefined,
+    ]);
+    const own = data && [
+      judgeDisk(volumes, fullFrom(options), data.readOnly),
+      judgeLedgers(data.sample, data.lacksLogs),
+    ];
+    return [
+      ...judgeCluster(input, base, observed),
+      judgeStores(stored),
+      judgeHosts(service, ['disk', 'ledgers'], base, own ?? []),
+    ];
+  });

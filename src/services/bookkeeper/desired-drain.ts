@@ -2,16 +2,19 @@
  * Drains a bookie that leaves: makes it read-only, copies all its ledgers to the others, decommissions it, and stops it. Its
  * data stays on its disks. Pure.
  */
+import { leavingBecause } from '../../membership/leaving.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DoWant, Want } from '../../model/want.ts';
 import { waitFor } from '../common/desired-steps.ts';
 import type { ProfileInput } from '../profile.ts';
 import { copyingWants } from './desired-copying.ts';
+import { bookieOn } from './identity.ts';
 import type { BookieVolume, Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
 import { apiUrl, copyingUnit, type Listens } from './places.ts';
 import type { Registry } from './registry.ts';
+import { registryOf } from './registry.ts';
 import { fullFrom, usedShare } from './space.ts';
 
 type Input = ProfileInput<BookkeeperOptions>;
@@ -38,6 +41,17 @@ export const drainedBecause = (
   if (!isOutOfService(volumes, registry)) return undefined;
   const held = volumes.some((volume) => volume.cookie !== undefined);
   return leaving ?? (held && drain !== undefined ? `${drain.by} drained it: ${drain.reason}` : undefined);
+};
+
+/** It has left the cluster for good, so that it does not run is as it should be. */
+export const isDrained = (
+  facts: Pick<Facts, 'at' | 'identity' | 'members' | 'state'>,
+  { volumes, zookeeper: { nodes } }: Observed,
+): boolean => {
+  const [self, all = []] = [lastKnown(facts.identity)?.value, lastKnown(volumes)?.value];
+  const id = bookieOn(all);
+  if (self === undefined || id === undefined || nodes === undefined) return false;
+  return drainedBecause(facts, leavingBecause(facts, self), all, registryOf(nodes, id)) !== undefined;
 };
 
 const readOnly = (service: string, listens: Listens, closed: boolean, because: string): DoWant => ({

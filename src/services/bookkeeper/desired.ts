@@ -5,6 +5,7 @@ import type { Identity } from '../../model/membership.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Specimen } from '../../model/specimen.ts';
 import type { DesiredStage, FileWant, Want } from '../../model/want.ts';
+import { servedStages, untilServing } from '../common/desired-canary.ts';
 import { groundwork } from '../common/desired-ground.ts';
 import { againWhenHung, type Hang, hangOf, hungStages } from '../common/desired-hung.ts';
 import { listensStages } from '../common/desired-listens.ts';
@@ -50,13 +51,17 @@ interface Known {
   readonly marker: Marker;
 }
 
-/** After the start: waits until the bookie answers, then until it is registered in ZooKeeper. */
-const afterStart = ({ state, listens, ended }: Observed, id: string, registry: Registry): readonly Want[] => {
+/** After the start: waits until the bookie answers, is registered in ZooKeeper, and stores. */
+const afterStart = (
+  { state, listens, ended, canary }: Observed,
+  id: string,
+  registry: Registry,
+): readonly Want[] => {
   if (state.kind === 'unknown') {
     const because = ended === undefined ? state.because : `it ended: ${ended}`;
     return [waitFor('local', `the bookie answers on port ${listens.http_port}`, [unitName], because)];
   }
-  if (isRegistered(id, registry)) return [];
+  if (isRegistered(id, registry)) return untilServing('the bookie stores an entry', unitName, canary);
   const because = 'it runs; after a crash its last registration has to expire first';
   return [waitFor('local', `${id} is registered in ZooKeeper`, [unitName], because)];
 };
@@ -159,11 +164,12 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   return [...ground, ...withIdentity(input, facts, observed, { self, volumes, marker: turn.marker })];
 };
 
-/** `<service>` is ready when clients find its bookie. */
+/** `<service>` is ready when clients find its bookie, and it has stored an entry since its start. */
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => [
   stageOf(input, facts, observed.missing, wantsOf(input, facts, observed)),
   ...hungStages(hangIn(input, observed), facts),
   ...listensStages(input.service, facts.state, observed.unit, observed.listens, observed.state),
+  ...servedStages(input.service, observed.unit, observed.canary),
   ...recoveryStages(input, facts, observed),
   ...lostStages(input, facts, observed),
   ...mountStages(input.service, facts, observed.volumes),

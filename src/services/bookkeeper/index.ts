@@ -3,7 +3,7 @@ import { known, lastKnown, unknown } from '../../model/reading.ts';
 import type { Profile } from '../profile.ts';
 import { check, cluster } from './check.ts';
 import { desired, render } from './desired.ts';
-import { isOutOfService } from './desired-drain.ts';
+import { isDrained, isOutOfService } from './desired-drain.ts';
 import { bookieOn } from './identity.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
@@ -19,10 +19,11 @@ export const bookkeeperProfile: Profile<BookkeeperOptions, Observed> = {
   listens: ({ options }) => [options.port, options.http_port],
   observe,
   desired,
-  publish: (_input, { volumes, version }) => ({
-    bookie: bookieOn(lastKnown(volumes)?.value ?? []) ?? null,
-    holds: lastKnown(volumes)?.value.some(({ cookie }) => cookie !== undefined) ?? null,
-    version: lastKnown(version)?.value ?? null,
+  publish: (_input, observed, facts) => ({
+    bookie: bookieOn(lastKnown(observed.volumes)?.value ?? []) ?? null,
+    holds: lastKnown(observed.volumes)?.value.some(({ cookie }) => cookie !== undefined) ?? null,
+    version: lastKnown(observed.version)?.value ?? null,
+    ...(isDrained(facts, observed) && { drained: true }),
   }),
   check,
   cluster,

@@ -3,6 +3,7 @@ import type { Files } from '../../host/files/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown, type Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
+import { isUnproven, startCanaryMs } from '../common/desired-canary.ts';
 import {
   askItself,
   attempt,
@@ -18,6 +19,7 @@ import { versionOf } from '../java/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';
+import { storeCanary } from './canary.ts';
 import { parseCookie } from './cookie.ts';
 import { endingOf } from './ending.ts';
 import { bookieOn } from './identity.ts';
@@ -96,13 +98,14 @@ export const processOf = (
   return lookAtProcess({ service, unitName, path, names: listensNames, listens }, base, ports, ctx);
 };
 
-/** Never throws, unless the caller aborts. `started`: lets a caller share its own look at the process. */
+/** Never throws, unless the caller aborts. `started`: lets a caller share its own look at the process. A check runs the canary itself. */
 export const observe = async (
   input: Input,
   base: BaseFacts,
   ports: ServicePorts,
   ctx: CallContext,
   started = processOf(input, base, ports, ctx),
+  withCanary = true,
 ): Promise<Observed> => {
   const { options, config } = input;
   // The volumes come first: only they give the bookie id to look up in ZooKeeper.
@@ -116,7 +119,8 @@ export const observe = async (
   const lastEnd = async ({ unitName: name }: UnitPlaces) =>
     endedBecause(await attempt(base.at, () => unitOf(ports.units, name, ctx)), ports, ctx);
   const places = placesOf(options);
-  const [missing, version, { said: state, silent }, zookeeper, ended, copyingEnded, recoveringEnded] =
+  const host = lastKnown(base.identity)?.value.address;
+  const [missing, version, { said: state, silent }, zookeeper, ended, copyingEnded, recoveringEnded, canary] =
     await Promise.all([
       missingOf(ports.files, [options.java, places.libraries]),
       attempt(base.at, () => versionOf(ports.files, places, 'bookkeeper-server')),
@@ -125,6 +129,12 @@ export const observe = async (
       endedBecause(unit, ports, ctx),
       lastEnd(copyingUnit),
       lastEnd(lostUnit),
+      withCanary && host !== undefined && isUnproven(input.service, base.state, unit)
+        ? storeCanary(ports.lines, { host, port: listens.port }, base.at.wall, {
+            ...ctx,
+            deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs),
+          })
+        : undefined,
     ]);
   return {
     missing,
@@ -134,6 +144,7 @@ export const observe = async (
     written,
     volumes,
     state,
+    ...(canary && { canary }),
     ...(silent ? { silent } : {}),
     zookeeper,
     ...(ended === undefined ? {} : { ended }),

@@ -1,6 +1,7 @@
 /** The result of observing this host's bookie. Anything that could not be read is unknown, with the reason. */
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
+import type { Canary } from '../common/canary.ts';
 import type { Volume } from '../common/desired-volumes.ts';
 import type { Reached } from '../zookeeper/reach.ts';
 import type { Server } from '../zookeeper/servers.ts';
@@ -37,6 +38,8 @@ export interface Observed {
   /** In the order of `volumesOf`. */
   readonly volumes: Reading<readonly BookieVolume[]>;
   readonly state: Reading<BookieState>;
+  /** Absent once this start has passed it. */
+  readonly canary?: Canary;
   /** The bookie's port is open, or its backlog is full, but it does not answer. */
   readonly silent?: true;
   /** The state of its ZooKeeper, and the znodes read, including this bookie's cookie. */

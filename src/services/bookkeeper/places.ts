@@ -1,7 +1,7 @@
 /** The paths and unit names of a bookie, depending on the layout of its distribution. */
 import type { Names } from '../common/desired-listens.ts';
 import { type UnitPlaces, unitPlaces } from '../common/places.ts';
-import { type Distribution, distributionOf } from '../java/places.ts';
+import { type Distribution, distributionOf, type KeysIn } from '../java/places.ts';
 import type { BookkeeperOptions } from './options.ts';
 
 export const unit = unitPlaces('bookkeeper');
@@ -49,3 +49,13 @@ export const volumesOf = ({ ledgers, journal }: BookkeeperOptions): readonly str
   ...ledgers,
   journal,
 ];
+
+export const keysIn: KeysIn = {
+  jar: 'bookkeeper-server',
+  classes: [
+    ...['Abstract', 'Client', 'Server'].map((kind) => `org/apache/bookkeeper/conf/${kind}Configuration`),
+    ...['DbLedgerStorage', 'KeyValueStorageRocksDB'].map(
+      (name) => `org/apache/bookkeeper/bookie/storage/ldb/${name}`,
+    ),
+  ],
+};

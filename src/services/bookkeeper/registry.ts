@@ -2,7 +2,7 @@
 import { nameOfServer, type Server } from '../zookeeper/servers.ts';
 import type { ZnodePaths, Znodes } from '../zookeeper/znodes.ts';
 
-const root = '/ledgers';
+export const root = '/ledgers';
 const available = `${root}/available`;
 const readOnly = `${available}/readonly`;
 const cookies = `${root}/cookies`;
@@ -13,6 +13,8 @@ const disabled = `${root}/underreplication/disable`;
 /** BookKeeper separates the servers with a semicolon, where ZooKeeper's own clients use a comma. */
 export const metadataUri = (servers: readonly Server[]): string =>
   `zk+hierarchical://${servers.map(nameOfServer).join(';')}${root}`;
+
+export const writablePath = (id: string): string => `${available}/${id}`;
 
 /** `id`: the bookie whose cookie is wanted. */
 export const registryPaths = (id?: string): ZnodePaths => ({

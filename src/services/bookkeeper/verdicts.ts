@@ -43,12 +43,22 @@ export const judgeIdentity = (
   return say('pass', id, `${volumes.value.length} directories say so`);
 };
 
-/** `full`: the used share of a disk at which a bookie becomes read-only. */
-export const judgeDisk = (volumes: Reading<readonly BookieVolume[]>, full: number): Judgement => {
+/** `full`: the used share of a disk at which a bookie becomes read-only. `readOnly`: the directories that are mounted so. */
+export const judgeDisk = (
+  volumes: Reading<readonly BookieVolume[]>,
+  full: number,
+  readOnly: readonly string[] = [],
+): Judgement => {
   const warn = full - 0.05;
-  const expected = `each volume is less than ${Math.round(warn * 100)} % full`;
+  const expected = `each volume is writable, and less than ${Math.round(warn * 100)} % full`;
   const say = judge('disk', 'self', expected, 'that the disk is quick enough');
   if (volumes.kind === 'unknown') return say('unknown', 'not seen', volumes.because);
+  if (readOnly.length > 0)
+    return say(
+      'fail',
+      'mounted read-only',
+      `${readOnly.join(', ')}: the bookie acknowledges what it cannot keep there; dmesg may say why`,
+    );
   const worst = volumes.value.reduce((a, b) => (usedShare(b) > usedShare(a) ? b : a));
   const used = usedShare(worst);
   const found = `${Math.floor(used * 100)} % full`;

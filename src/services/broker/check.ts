@@ -3,35 +3,49 @@
  */
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { type Stored, storeCanaries } from '../bookkeeper/canary.ts';
+import type { Canary } from '../common/canary.ts';
 import { type Judgement, timed } from '../common/judgement.ts';
 import { judgeProcess } from '../common/verdicts.ts';
 import { judgeVersions } from '../common/versions.ts';
+import { checkSettings } from '../java/settings.ts';
 import type { BaseFacts, Check, ProfileInput, ServicePorts } from '../profile.ts';
+import { readMore } from '../zookeeper/reach.ts';
 import { judgeZookeeper } from '../zookeeper/verdict-reach.ts';
-import { type Health, HealthProbe } from './health.ts';
-import { observe, processOf, webUrl } from './observe.ts';
-import { metadataOf, type Observed } from './observed.ts';
+import { messageCanary } from './canary.ts';
+import { allOrphaned } from './namespaces.ts';
+import { look, ownCanary } from './observe.ts';
+import { brokerIn, brokerPath, metadataOf, type Observed } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
-import { unitName } from './places.ts';
-import { agentToken, barredBecause, isBarred, showing } from './token.ts';
+import { keysIn, placesOf, unitName } from './places.ts';
+import { agentToken, barredBecause } from './token.ts';
 import { type AskedBroker, answersOf, brokerHosts, judgeMessages } from './verdict-messages.ts';
-import { judgeHealth, judgeMetadata, judgeStorage } from './verdicts.ts';
+import {
+  elsewhere,
+  type Ground,
+  judgeHealth,
+  judgeMetadata,
+  judgeNamespaces,
+  judgeStorage,
+} from './verdicts.ts';
 
 type Input = ProfileInput<BrokerOptions>;
 
-/** One instance for the whole process, because it remembers which probes are still running. */
-const probe = new HealthProbe();
+const groundOf = (input: Input, { zookeeper }: Observed, stored: Stored): Ground => ({
+  metadata: metadataOf(zookeeper, clusterOf(input)),
+  stored,
+  ensemble: input.options.ensemble,
+});
 
-const healthOf = async (
-  url: string,
-  base: BaseFacts,
-  { http }: ServicePorts,
+const tryBookies = (
+  input: Input,
+  { at }: BaseFacts,
+  { zookeeper }: Observed,
+  { lines }: ServicePorts,
   ctx: CallContext,
-): Promise<Health> => {
-  const health = await probe.ask(showing(agentToken(base), http), url, base.at, ctx);
-  return health.kind === 'answer' && isBarred(health.status)
-    ? { kind: 'barred', because: barredBecause(base) }
-    : health;
+): Promise<Stored> => {
+  const writable = metadataOf(zookeeper, clusterOf(input))?.bookies.writable ?? [];
+  return storeCanaries({ lines, read: readMore(lines, zookeeper, ctx) }, writable, at.wall, ctx);
 };
 
 const versionsOf = ({ service }: Input, base: BaseFacts, { version }: Observed): Judgement =>
@@ -42,47 +56,65 @@ export const judgeAll = (
   input: Input,
   base: BaseFacts,
   observed: Observed,
-  health: Health,
+  canary: Canary,
+  stored: Stored = new Map(),
 ): readonly Judgement[] => {
-  const { ensemble } = input.options;
-  const metadata = metadataOf(observed.zookeeper, clusterOf(input));
+  const ground = groundOf(input, observed, stored);
   return [
     judgeProcess(observed.unit, unitName),
-    judgeHealth(health, metadata, ensemble),
+    judgeHealth(canary, ground, barredBecause(base)),
     judgeZookeeper(observed.zookeeper),
-    judgeMetadata(metadata, clusterOf(input)),
-    judgeStorage(metadata, ensemble),
+    judgeMetadata(ground.metadata, clusterOf(input)),
+    judgeNamespaces(ground.metadata?.orphaned, 'public/default, if it has topics,'),
+    judgeStorage(ground),
     versionsOf(input, base, observed),
   ];
 };
 
+/** The bookies are tried only to find out whose fault a failed canary is. */
 export const check: Check<BrokerOptions> = (input, base, ports, ctx) =>
   timed(input.service, async () => {
-    const started = processOf(input, base, ports, ctx);
-    const [observed, health] = await Promise.all([
-      observe(input, base, ports, ctx, started),
-      started.then(({ listens }) => healthOf(webUrl(listens, 'brokers/health'), base, ports, ctx)),
+    const [observed, settings] = await Promise.all([
+      look(input, base, ports, ctx),
+      checkSettings(ports.files, placesOf(input.options), keysIn, input.options.settings),
     ]);
-    return judgeAll(input, base, observed, health);
+    const canary = await ownCanary(input, base, observed, ports, ctx);
+    const isHeldUp = canary.kind === 'hangs' || canary.kind === 'refused';
+    const stored = isHeldUp ? await tryBookies(input, base, observed, ports, ctx) : undefined;
+    return [...judgeAll(input, base, observed, canary, stored), ...settings];
   });
 
-/** Probes every registered broker from this host. A broker that is healthy on its own host may still be unreachable. */
+/** Tries every registered broker from this host. A broker that is healthy on its own host may still be unreachable. */
 export const cluster: Check<BrokerOptions> = (input, base, ports, ctx) =>
   timed(input.service, async () => {
-    const { service, options } = input;
-    const observed = await observe(input, base, ports, ctx);
-    const metadata = metadataOf(observed.zookeeper, clusterOf(input));
-    const hosts = brokerHosts(service, base, observed);
-    const asked = (metadata?.brokers ?? []).map(async (name): Promise<AskedBroker> => {
-      const health = await healthOf(`http://${name}/admin/v2/brokers/health`, base, ports, ctx);
-      return { name, health, answers: answersOf(hosts, name) };
+    const observed = await look(input, base, ports, ctx);
+    const read = readMore(ports.lines, observed.zookeeper, ctx);
+    const names = metadataOf(observed.zookeeper, clusterOf(input))?.brokers ?? [];
+    const hosts = brokerHosts(input.service, base, observed);
+    const nodes = await read({ data: names.map(brokerPath) });
+    const asked = names.map(async (name): Promise<AskedBroker> => {
+      const broker = brokerIn(nodes, name);
+      const canary: Canary =
+        broker === undefined
+          ? { kind: 'none', because: 'ZooKeeper does not tell its address' }
+          : await messageCanary(ports.lines, broker, { wall: base.at.wall, token: agentToken(base) }, ctx);
+      return { name, canary, answers: answersOf(hosts, name) };
     });
-    const brokers = await Promise.all(asked);
+    const [brokers, stored, orphaned] = await Promise.all([
+      Promise.all(asked),
+      tryBookies(input, base, observed, ports, ctx),
+      allOrphaned(read),
+    ]);
+    const ground = groundOf(input, observed, stored);
     return [
       judgeZookeeper(observed.zookeeper),
-      judgeMetadata(metadata, clusterOf(input)),
-      judgeStorage(metadata, options.ensemble),
-      judgeMessages(metadata && brokers, hosts),
+      judgeMetadata(ground.metadata, clusterOf(input)),
+      judgeNamespaces(orphaned, 'each namespace with topics'),
+      judgeStorage(ground),
+      judgeMessages(ground.metadata && brokers, hosts, {
+        barred: barredBecause(base),
+        cause: elsewhere(ground),
+      }),
       versionsOf(input, base, observed),
     ];
   });

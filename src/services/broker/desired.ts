@@ -5,6 +5,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Specimen } from '../../model/specimen.ts';
 import type { DesiredStage, FileWant, UnitWant, Want } from '../../model/want.ts';
 import type { Registry } from '../bookkeeper/registry.ts';
+import { servedStages, untilServing } from '../common/desired-canary.ts';
 import { groundwork } from '../common/desired-ground.ts';
 import { againWhenHung, type Hang, hangOf, hungStages } from '../common/desired-hung.ts';
 import { listensStages } from '../common/desired-listens.ts';
@@ -101,20 +102,22 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   }
   const before = beforeStart(input, facts, self, servers, metadata);
   if (before.length > 0) return [...base, ...before];
-  const { version, listens } = observed;
+  const { version, listens, canary } = observed;
   const until = `the broker answers on port ${listens.web_port}`;
   return [
     ...base,
     ...(runs ? [] : [unit]),
     ...(version.kind === 'known' ? [] : [waitFor('local', until, [unitName], version.because)]),
+    ...untilServing('the broker takes and delivers a message', unitName, canary),
   ];
 };
 
-/** `<service>` is ready when its broker answers and has enough writable bookies. */
+/** `<service>` is ready when its broker answers, has enough writable bookies, and has delivered a message since its start. */
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => [
   stageOf(input, facts, observed.missing, wantsOf(input, facts, observed)),
   ...hungStages(hangIn(input, facts, observed), facts),
   ...listensStages(input.service, facts.state, observed.unit, observed.listens, observed.version),
+  ...servedStages(input.service, observed.unit, observed.canary),
 ];
 
 /** Renders the broker's files for a sample host. */

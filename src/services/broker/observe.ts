@@ -1,11 +1,15 @@
 /** Observes this host's broker, its ZooKeeper and the bookies that are registered there. */
 import type { CallContext } from '../../model/call.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { Canary } from '../common/canary.ts';
+import { isUnproven, startCanaryMs } from '../common/desired-canary.ts';
 import { askItself, lookAtProcess, missingOf, type Started } from '../common/look.ts';
 import { versionOf as installedVersion } from '../java/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';
-import { type Observed, pathsFor } from './observed.ts';
+import { messageCanary } from './canary.ts';
+import { brokerIn, type Observed, pathsFor } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
 import { type Listens, listensNames, placesOf, unitName } from './places.ts';
 import { agentToken, isBarred, showing } from './token.ts';
@@ -15,10 +19,10 @@ type Input = ProfileInput<BrokerOptions>;
 /** Timeout, ms. Shorter than the profile's own, so that a hung broker does not hide the other observations. */
 const answerMs = 900;
 
-export const webUrl = ({ web_port }: Listens, path: string): string =>
+const webUrl = ({ web_port }: Listens, path: string): string =>
   `http://127.0.0.1:${web_port}/admin/v2/${path}`;
 
-export const processOf = (
+const processOf = (
   { service, options }: Input,
   base: BaseFacts,
   ports: ServicePorts,
@@ -47,22 +51,54 @@ const versionOf = async (
   return body.trim();
 };
 
-/** Never throws, unless the caller aborts. `started`: lets a caller share its own look at the process. */
-export const observe = async (
+const nameOf = ({ identity }: BaseFacts, { web_port }: Listens): string | undefined => {
+  const address = lastKnown(identity)?.value.address;
+  return address && `${address}:${web_port}`;
+};
+
+/** Clients that are connected go on without ZooKeeper, so the broker is then tried at this host's address. */
+export const ownCanary = async (
+  { options }: Input,
+  base: BaseFacts,
+  { zookeeper, listens }: Pick<Observed, 'zookeeper' | 'listens'>,
+  { lines }: ServicePorts,
+  ctx: CallContext,
+): Promise<Canary> => {
+  const [name, host] = [nameOf(base, listens), lastKnown(base.identity)?.value.address];
+  if (name === undefined || host === undefined)
+    return { kind: 'none', because: 'this host has no address yet' };
+  const broker = brokerIn(zookeeper.nodes, name) ?? { name, host, port: options.port };
+  return messageCanary(lines, broker, { wall: base.at.wall, token: agentToken(base) }, ctx);
+};
+
+/** Never throws, unless the caller aborts. */
+export const look = async (
   input: Input,
   base: BaseFacts,
   ports: ServicePorts,
   ctx: CallContext,
-  started = processOf(input, base, ports, ctx),
 ): Promise<Observed> => {
   const { options, config } = input;
-  const { unit, settings, listens } = await started;
+  const { unit, settings, listens } = await processOf(input, base, ports, ctx);
   const written = serversIn(settings);
   const { servers } = serversOf(options.zookeeper, config, base, written);
   const [missing, { said: version, silent }, zookeeper] = await Promise.all([
     missingOf(ports.files, [options.java, placesOf(options).libraries]),
     askItself(base.at, () => versionOf(input, listens, base, ports, ctx)),
-    reach(ports.lines, servers, pathsFor(clusterOf(input)), ctx),
+    reach(ports.lines, servers, pathsFor(clusterOf(input), nameOf(base, listens)), ctx),
   ]);
   return { missing, unit, listens, written, version, ...(silent ? { silent } : {}), zookeeper };
+};
+
+/** As `look`, and tries a process that has not passed its canary yet. */
+export const observe = async (
+  input: Input,
+  base: BaseFacts,
+  ports: ServicePorts,
+  ctx: CallContext,
+): Promise<Observed> => {
+  const seen = await look(input, base, ports, ctx);
+  if (seen.version.kind === 'unknown' || !isUnproven(input.service, base.state, seen.unit)) return seen;
+  const brief = { signal: ctx.signal, deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs) };
+  return { ...seen, canary: await ownCanary(input, base, seen, ports, brief) };
 };

@@ -1,10 +1,14 @@
 /** The result of observing this host's broker, and the metadata that the broker depends on. */
+import { isFields, parseJson } from '../../lib/json.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import { type Registry, registryOf, registryPaths } from '../bookkeeper/registry.ts';
+import type { Canary } from '../common/canary.ts';
 import type { Reached } from '../zookeeper/reach.ts';
 import type { Server } from '../zookeeper/servers.ts';
-import type { ZnodePaths } from '../zookeeper/znodes.ts';
+import type { ZnodePaths, Znodes } from '../zookeeper/znodes.ts';
+import type { Broker } from './canary.ts';
+import { orphanedPreset, presetPaths } from './namespaces.ts';
 import type { Listens } from './places.ts';
 
 export interface Observed {
@@ -20,6 +24,8 @@ export interface Observed {
   /** The broker's port is open, or its backlog is full, but it does not answer. */
   readonly silent?: true;
   readonly zookeeper: Reached;
+  /** Absent once this start has passed it. */
+  readonly canary?: Canary;
 }
 
 /** The first and the last znode that an initialisation creates. */
@@ -30,15 +36,32 @@ const marks = (cluster: string): readonly string[] => [
 
 const brokers = '/loadbalance/brokers';
 
-export const pathsFor = (cluster: string): ZnodePaths => {
+export const brokerPath = (name: string): string => `${brokers}/${name}`;
+
+/** At the address that lookups give to clients. Undefined if ZooKeeper does not tell it. */
+export const brokerIn = (nodes: Znodes | undefined, name: string): Broker | undefined => {
+  const report = parseJson(nodes?.data[brokerPath(name)] ?? '');
+  const url = isFields(report) ? URL.parse(String(report['pulsarServiceUrl'])) : null;
+  return url === null || url.port === ''
+    ? undefined
+    : { name, host: url.hostname.replace(/^\[(.*)]$/, '$1'), port: Number(url.port) };
+};
+
+/** `own`: the name of this host's broker. */
+export const pathsFor = (cluster: string, own?: string): ZnodePaths => {
   const { data, children } = registryPaths();
-  return { data: [...data, ...marks(cluster)], children: [...children, brokers] };
+  return {
+    data: [...data, ...marks(cluster), ...presetPaths, ...(own === undefined ? [] : [brokerPath(own)])],
+    children: [...children, brokers],
+  };
 };
 
 export interface Metadata {
   readonly bookies: Registry;
   /** This Pulsar cluster's metadata is complete. */
   readonly initialised: boolean;
+  /** `public/default`, if it has topics and no policies. */
+  readonly orphaned: readonly string[];
   /** Brokers that clients are sent to: "10.0.0.1:8080". */
   readonly brokers: readonly string[];
 }
@@ -50,5 +73,6 @@ export const metadataOf = ({ nodes }: Reached, cluster: string): Metadata | unde
     : {
         bookies: registryOf(nodes),
         initialised: marks(cluster).every((path) => nodes.data[path] !== undefined),
+        orphaned: orphanedPreset(nodes),
         brokers: (nodes.children[brokers] ?? []).toSorted(),
       };

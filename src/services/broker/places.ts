@@ -1,7 +1,7 @@
 /** The paths and unit name of a broker. */
 import type { Names } from '../common/desired-listens.ts';
 import { unitPlaces } from '../common/places.ts';
-import { type Distribution, distributionOf } from '../java/places.ts';
+import { type Distribution, distributionOf, type KeysIn } from '../java/places.ts';
 import type { BrokerOptions } from './options.ts';
 
 export const unit = unitPlaces('broker');
@@ -20,3 +20,8 @@ export const placesOf = ({ home, user }: BrokerOptions): Places => ({
   ...distributionOf({ layout: 'pulsar', home, user }, 'pulsar'),
   config: `${home}/conf/broker.conf`,
 });
+
+export const keysIn: KeysIn = {
+  jar: 'pulsar-broker-common',
+  classes: ['org/apache/pulsar/broker/ServiceConfiguration'],
+};

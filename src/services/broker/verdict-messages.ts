@@ -1,15 +1,15 @@
 /** Checks that the cluster's clients can find a broker that accepts and delivers their messages. Pure. */
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
+import type { Canary } from '../common/canary.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
-import type { Health } from './health.ts';
 import type { Observed } from './observed.ts';
 
 /** One broker as this host reaches it, and as its own agent sees it. */
 export interface AskedBroker {
   /** The broker's name in ZooKeeper: "10.0.0.1:8080". */
   readonly name: string;
-  readonly health: Health;
+  readonly canary: Canary;
   /** Whether the broker answers on its own host; undefined if its agent does not report. */
   readonly answers: boolean | undefined;
 }
@@ -48,27 +48,27 @@ const unlisted = (hosts: readonly BrokerHost[], brokers: readonly AskedBroker[])
     .filter(({ address }) => !brokers.some(({ name }) => isAt(name, address)))
     .map(({ instance }) => `${instance}: ZooKeeper does not list its broker`);
 
-const isGood = ({ health }: AskedBroker): boolean => health.kind === 'answer' && health.status === 200;
+const isGood = ({ canary }: AskedBroker): boolean => canary.kind === 'done';
 
 /**
  * Whether the probe is inconclusive. A broker that is not reached from here may be behind a network fault, unless its own
  * agent says that it is down. A broker that hangs while its agent reports counts as reached. A broker that denies the agent
  * access shows nothing about messages.
  */
-const isUnheard = ({ health, answers }: AskedBroker): boolean =>
-  health.kind === 'none'
-    ? answers !== false
-    : health.kind === 'barred' || (health.kind === 'hangs' && answers === undefined);
+const isUnheard = ({ canary: { kind }, answers }: AskedBroker): boolean =>
+  kind === 'none' ? answers !== false : kind === 'barred' || (kind === 'hangs' && answers === undefined);
 
-const troubleOf = ({ name, health }: AskedBroker): string => {
-  if (health.kind === 'hangs') return `${name}: no end for ${Math.round(health.forMs / 1000)} s`;
-  return `${name}: ${health.kind === 'answer' ? `HTTP ${health.status}: ${health.text}` : health.because}`;
-};
+const troubleOf = ({ name, canary }: AskedBroker, barred: string): string =>
+  `${name}: ${'because' in canary ? canary.because : barred}`;
 
-/** `brokers` is undefined if ZooKeeper did not return the list. */
+/**
+ * `brokers` is undefined if ZooKeeper did not return the list. `barred`: why one would not let the agent in. `cause`: a fault of
+ * another service that holds them up.
+ */
 export const judgeMessages = (
   brokers: readonly AskedBroker[] | undefined,
   hosts: readonly BrokerHost[],
+  { barred, cause }: { readonly barred: string; readonly cause?: string | undefined },
 ): Judgement => {
   const say = judge(
     'messages',
@@ -80,7 +80,11 @@ export const judgeMessages = (
   const away = unlisted(hosts, brokers);
   const good = brokers.filter(isGood);
   const found = `${good.length} of ${brokers.length + away.length} do`;
-  const troubles = [...brokers.filter((broker) => !isGood(broker)).map(troubleOf), ...away];
+  const troubles = [
+    ...brokers.filter((broker) => !isGood(broker)).map((broker) => troubleOf(broker, barred)),
+    ...away,
+  ];
+  if (troubles.length > 0 && cause !== undefined) troubles.unshift(cause);
   if (troubles.length === 0 && good.length > 0) return say('pass', found, 'each was asked from this host');
   if (good.length > 0) return say('degraded', found, troubles.join('; '));
   if (brokers.some(isUnheard)) return say('unknown', found, troubles.join('; '));

@@ -2,35 +2,59 @@
  * Turns a broker's observations into check results. A fault of another service is named as such, because a broker restart
  * would not fix it. Pure.
  */
+import { notStoring, type Stored } from '../bookkeeper/canary.ts';
+import type { Canary } from '../common/canary.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
-import type { Health } from './health.ts';
 import type { Metadata } from './observed.ts';
 
-/** The fault in another service that explains a failed probe; undefined if there is none. */
-const elsewhere = (metadata: Metadata | undefined, ensemble: number): string | undefined => {
+/** What a broker stands on. */
+export interface Ground {
+  readonly metadata: Metadata | undefined;
+  /** Empty unless the bookies were tried. */
+  readonly stored: Stored;
+  readonly ensemble: number;
+}
+
+/** The fault in another service that explains a failed canary; undefined if there is none. */
+export const elsewhere = ({ metadata, stored, ensemble }: Ground): string | undefined => {
   if (metadata === undefined) return 'ZooKeeper does not serve';
   if (!metadata.initialised) return 'the metadata of the cluster is not there';
   const { writable } = metadata.bookies;
-  return writable.length < ensemble
-    ? `${writable.length} bookies take writes, and a topic needs ${ensemble}`
-    : undefined;
+  if (writable.length < ensemble)
+    return `${writable.length} bookies take writes, and a topic needs ${ensemble}`;
+  return notStoring(stored).join('; ') || undefined;
 };
 
-export const judgeHealth = (health: Health, metadata: Metadata | undefined, ensemble: number): Judgement => {
+/** `barred`: why a broker would not let the agent in. */
+export const judgeHealth = (canary: Canary, ground: Ground, barred: string): Judgement => {
   const say = judge(
     'health',
     'write',
-    'a message is written and read back',
-    'that any other topic can be reached: the probe needs neither ZooKeeper nor the metadata for its own',
+    'a message is taken and delivered at the address that clients get',
+    'that any other topic can be reached: its own needs neither ZooKeeper nor policies',
   );
-  if (health.kind === 'none') return say('fail', 'no answer', health.because);
-  if (health.kind === 'barred') return say('unknown', 'not let in', health.because);
-  if (health.kind === 'answer' && health.status === 200) return say('pass', 'done', 'the broker did it');
-  const cause = elsewhere(metadata, ensemble);
-  const mends = cause === undefined ? '' : `${cause}: a restart of the broker would mend nothing`;
-  if (health.kind === 'answer') return say('fail', `HTTP ${health.status}`, mends || health.text);
-  const since = `no end for ${Math.round(health.forMs / 1000)} s`;
-  return say('fail', 'hangs', `${since}; ${mends || 'ZooKeeper and the bookies are there'}`);
+  if (canary.kind === 'done') return say('pass', 'done', 'the broker did it');
+  if (!('because' in canary)) return say('unknown', 'not let in', barred);
+  if (canary.kind === 'none') return say('fail', 'no answer', canary.because);
+  const cause = elsewhere(ground);
+  return cause === undefined
+    ? say('fail', canary.kind, `${canary.because}; ZooKeeper and the bookies are there`)
+    : say(
+        'unknown',
+        'held up by others',
+        `${cause}: a restart of the broker would mend nothing (${canary.because})`,
+      );
+};
+
+/** `orphaned` is undefined if ZooKeeper did not tell. */
+export const judgeNamespaces = (orphaned: readonly string[] | undefined, which: string): Judgement => {
+  const say = judge('namespaces', 'quorum', `${which} has its policies`, 'that they let a client in');
+  if (orphaned === undefined) return say('unknown', 'not told', 'see the check zookeeper');
+  if (orphaned.length === 0) return say('pass', 'there', 'ZooKeeper has them');
+  const more = orphaned.length > 5 ? ` and ${orphaned.length - 5} more` : '';
+  const because =
+    'their topics are there, and clients get TopicNotFound; pulsar-admin namespaces create NAME makes new policies';
+  return say('fail', 'lost', `${orphaned.slice(0, 5).join(', ')}${more}: ${because}`);
 };
 
 export const judgeMetadata = (metadata: Metadata | undefined, cluster: string): Judgement => {
@@ -41,12 +65,15 @@ export const judgeMetadata = (metadata: Metadata | undefined, cluster: string): 
     : say('fail', 'not there', 'a broker starts without it, and serves nobody');
 };
 
-export const judgeStorage = (metadata: Metadata | undefined, ensemble: number): Judgement => {
+export const judgeStorage = ({ metadata, stored, ensemble }: Ground): Judgement => {
   const expected = `more than ${ensemble} bookies take writes`;
   const say = judge('storage', 'quorum', expected, 'that they have room for long');
   if (metadata === undefined) return say('unknown', 'not told', 'see the check zookeeper');
-  const count = metadata.bookies.writable.length;
-  if (count < ensemble) return say('fail', `${count} do`, `a topic is spread over ${ensemble}`);
+  const ill = notStoring(stored);
+  const count = metadata.bookies.writable.length - ill.length;
+  const because = (words: string): string => [words, ...ill].join('; ');
+  if (count < ensemble) return say('fail', `${count} do`, because(`a topic is spread over ${ensemble}`));
+  if (count > ensemble && ill.length > 0) return say('degraded', `${count} do`, ill.join('; '));
   if (count > ensemble) return say('pass', `${count} do`, 'ZooKeeper lists them');
-  return say('degraded', `${count} do`, 'with one less no topic could be written to');
+  return say('degraded', `${count} do`, because('with one less no topic could be written to'));
 };

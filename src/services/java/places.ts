@@ -10,6 +10,13 @@ export interface Distribution {
   readonly libraries: string;
 }
 
+/** Where a server has the names of its settings. */
+export interface KeysIn {
+  /** As for `jarOf`. */
+  readonly jar: string;
+  readonly classes: readonly string[];
+}
+
 interface Given {
   readonly layout: Layout;
   readonly home?: string | undefined;

@@ -1,6 +1,7 @@
 /** The ZooKeeper health checks: queries this host's server, and evaluates the answers. */
-import { known, lastKnown, type Reading } from '../../model/reading.ts';
+import { lastKnown } from '../../model/reading.ts';
 import { type Judgement, timed } from '../common/judgement.ts';
+import { judgeHosts } from '../common/verdict-hosts.ts';
 import { judgeProcess } from '../common/verdicts.ts';
 import { judgeVersions } from '../common/versions.ts';
 import type { BaseFacts, Check, ProfileInput } from '../profile.ts';
@@ -33,8 +34,8 @@ const identityOf = (
   return { slot: own.slot, data: options.data, peers };
 };
 
-const spaceOf = ({ data }: Observed): Reading<{ freeBytes: number; totalBytes: number }> =>
-  data.kind === 'unknown' ? data : known(data.value, data.at);
+const diskOf = ({ options }: Input, { data }: Observed): Judgement =>
+  judgeDisk(data, lastKnown(data)?.value.fullest ?? options.data);
 
 /** The ensemble-wide checks, which are the same on every host. Pure. */
 export const judgeCluster = (
@@ -56,7 +57,7 @@ export const judgeAll = (input: Input, base: BaseFacts, observed: Observed): rea
     judgeProcess(observed.unit, unitName),
     judgeListen(observed.srvr, observed.ports.client_port),
     judgeIdentity(observed.conf, identityOf(input, base, inForce(service, base, observed))),
-    judgeDisk(spaceOf(observed), input.options.data),
+    diskOf(input, observed),
     judgeServing(observed.srvr),
     judgeFollowers(inQuorum(service, base, observed)),
     ...judgeCluster(input, base, observed),
@@ -76,4 +77,8 @@ export const check: Check<ZookeeperOptions> = (input, base, ports, ctx) =>
   });
 
 export const cluster: Check<ZookeeperOptions> = (input, base, ports, ctx) =>
-  timed(input.service, async () => judgeCluster(input, base, await observe(input, base, ports, ctx)));
+  timed(input.service, async () => {
+    const observed = await observe(input, base, ports, ctx);
+    const own = lastKnown(observed.unit)?.value.load === 'loaded' ? [diskOf(input, observed)] : [];
+    return [...judgeCluster(input, base, observed), judgeHosts(input.service, ['disk'], base, own)];
+  });

@@ -49,6 +49,7 @@ const observeData = async (files: Files, places: Places): Promise<DataState> => 
     ...(currentEpoch === undefined ? {} : { currentEpoch }),
     freeBytes: space?.freeBytes ?? 0,
     totalBytes: space?.totalBytes ?? 0,
+    ...(apart && space === spaces[1] && { fullest: places.log }),
   };
 };
 

@@ -23,6 +23,8 @@ export interface DataState {
   /** The space on whichever of its volumes has the smaller free share. */
   readonly freeBytes: number;
   readonly totalBytes: number;
+  /** The directory that these two are of, if it is not that of the data. */
+  readonly fullest?: string;
 }
 
 export interface Observed {

@@ -8,6 +8,8 @@ import { askZnodes, readZnodes, type ZnodePaths, type Znodes } from './znodes.ts
 
 /** Timeout for each request. There are up to three in a row, and observing a service may take 2 s in all. */
 const questionMs = 600;
+/** Only checks read more, and they have more time. */
+const laterMs = 1_500;
 /** How many servers are tried. If one answers commands but not znode reads, the others may still be fine. */
 const triedForTree = 2;
 const maxBytes = 4 * 1024 * 1024;
@@ -15,6 +17,8 @@ const maxBytes = 4 * 1024 * 1024;
 export interface Reached {
   /** The znodes that were read; absent if no server returned them. */
   readonly nodes?: Znodes;
+  /** The server that returned them. */
+  readonly from?: Server;
   /** Why each failing server does not serve: "10.0.0.1:2181: refused". */
   readonly troubles: readonly string[];
   /** So many are certainly down that the rest are no quorum. A server unreachable from here may still serve others. */
@@ -44,6 +48,20 @@ const troubleOf = (said: Said<Srvr>, count: number): string | undefined => {
 const isSure = ({ kind }: Said<Srvr>): boolean =>
   kind === 'said' || kind === 'not-serving' || kind === 'refused' || kind === 'strange';
 
+/** Reads znodes whose names only an earlier reading told. Undefined if the server does not return them. */
+export type ReadMore = (paths: Partial<ZnodePaths>) => Promise<Znodes | undefined>;
+
+export const readMore =
+  (lines: Lines, { from }: Pick<Reached, 'from'>, ctx: CallContext): ReadMore =>
+  async (some) => {
+    const paths = { data: [], children: [], ...some };
+    if (paths.data.length + paths.children.length === 0) return { data: {}, children: {} };
+    if (from === undefined) return undefined;
+    const brief = { signal: ctx.signal, deadlineMs: Math.min(laterMs, ctx.deadlineMs) };
+    const answer = readZnodes(await lines.ask({ ...from, ...askZnodes(paths), maxBytes }, brief), paths);
+    return answer.kind === 'read' ? answer.nodes : undefined;
+  };
+
 /** Never throws, unless the caller aborts. A serving server proves a quorum; a port that merely answers does not. */
 export const reach = async (
   lines: Lines,
@@ -69,7 +87,7 @@ export const reach = async (
   }
   for (const { server } of serving.slice(0, triedForTree)) {
     const answer = readZnodes(await lines.ask({ ...server, ...askZnodes(paths), maxBytes }, brief), paths);
-    if (answer.kind === 'read') return { nodes: answer.nodes, troubles };
+    if (answer.kind === 'read') return { nodes: answer.nodes, from: server, troubles };
     troubles.push(`${nameOfServer(server)}: ${answer.because}`);
   }
   return { troubles };

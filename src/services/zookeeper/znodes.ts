@@ -6,6 +6,8 @@ import { askSession, field, int, readSession, sized } from './session.ts';
 export interface ZnodePaths {
   readonly data: readonly string[];
   readonly children: readonly string[];
+  /** The data is binary, and each character of it is one byte. */
+  readonly binary?: true;
 }
 
 /** The results by path. A znode that does not exist is left out. */
@@ -40,7 +42,7 @@ const namesIn = (bytes: Buffer): readonly string[] => {
   return names;
 };
 
-export const readZnodes = (answer: LineAnswer, { data, children }: ZnodePaths): ZnodesAnswer => {
+export const readZnodes = (answer: LineAnswer, { data, children, binary }: ZnodePaths): ZnodesAnswer => {
   const read = readSession(answer, (replyTo): Znodes => {
     const bodyOf = (number: number): Buffer | undefined => {
       const { error, body } = replyTo(number);
@@ -55,7 +57,7 @@ export const readZnodes = (answer: LineAnswer, { data, children }: ZnodePaths): 
         }),
       );
     return {
-      data: each(data, 0, (body) => field(body, 0).toString()),
+      data: each(data, 0, (body) => field(body, 0).toString(binary ? 'latin1' : 'utf8')),
       children: each(children, data.length, namesIn),
     };
   });

@@ -15,7 +15,8 @@ linesSuite('fake', async () => {
     .on('10.0.0.4:2181', 'silent')
     .on('10.0.0.5:2181', 'drip')
     .on('10.0.0.6:2181', 'dropping')
-    .on('10.0.0.7:2181', { says: () => packet, stays: true });
+    .on('10.0.0.7:2181', { says: () => packet, stays: true })
+    .on('10.0.0.8:2181', { says: () => packet + packet, stays: true });
   const at = {
     echo: place(1),
     refused: place(2),
@@ -24,6 +25,7 @@ linesSuite('fake', async () => {
     drip: place(5),
     dropping: place(6),
     staying: place(7),
+    talking: place(8),
   };
   return { lines, at, stop: async () => {} };
 });

@@ -19,6 +19,8 @@ export interface Services {
   readonly dropping: Place;
   /** Says `packet`, and stays. */
   readonly staying: Place;
+  /** Says `packet` twice to whatever it hears, and stays. */
+  readonly talking: Place;
 }
 
 /** Two bytes, and how many they are. */
@@ -73,6 +75,20 @@ export const linesSuite = (name: string, make: () => Promise<LinesHarness>): voi
       expect(ms).toBeLessThan(1_000);
       const waits = { kind: 'unfinished', afterMs: 300, text: packet };
       expect(await h.lines.ask(question, within(300))).toEqual(waits);
+    });
+
+    it('goes on with a dialogue until the caller has heard enough, or its time is over', async () => {
+      const talk = async (replies: readonly string[], deadlineMs: number) => {
+        const heard: string[] = [];
+        const reply = (one: Buffer): Buffer | undefined => {
+          const next = replies[heard.push(one.toString()) - 1];
+          return next === undefined ? undefined : Buffer.from(next);
+        };
+        const { kind } = await h.lines.ask({ ...h.at.talking, line: 'hello', reply }, within(deadlineMs));
+        return [kind, ...heard];
+      };
+      expect(await talk(['', 'more'], 5_000)).toEqual(['answer', 'hi', 'hi', 'hi']);
+      expect(await talk(['', ''], 500)).toEqual(['unfinished', 'hi', 'hi']);
     });
 
     it('says that nothing listens', async () => {

@@ -29,6 +29,14 @@ const services = {
       socket.write(packet.slice(0, 5));
       setTimeout(() => socket.write(packet.slice(5)), 20);
     }),
+  talking: () =>
+    createServer((socket) => {
+      socket.on('error', () => undefined);
+      socket.on('data', () => {
+        socket.write(packet + packet.slice(0, 3));
+        setTimeout(() => socket.write(packet.slice(3)), 20);
+      });
+    }),
   dropping: () =>
     on((socket) => {
       socket.write('half an');
@@ -48,6 +56,7 @@ const harness = async () => {
   const drip = await start(services.drip());
   const dropping = await start(services.dropping());
   const staying = await start(services.staying());
+  const talking = await start(services.talking());
   const gone = await start(createServer());
   await new Promise((resolve) => gone.server.close(resolve));
   const full = await fullListener();
@@ -59,10 +68,11 @@ const harness = async () => {
     drip: drip.place,
     dropping: dropping.place,
     staying: staying.place,
+    talking: talking.place,
   };
   const stop = async (): Promise<void> => {
     for (const socket of sockets) socket.destroy();
-    for (const { server } of [echo, silent, drip, dropping, staying]) server.close();
+    for (const { server } of [echo, silent, drip, dropping, staying, talking]) server.close();
     await full.stop();
   };
   return { lines: tcpLines(), at, stop };

@@ -148,7 +148,7 @@ describe('a bookie', () => {
     });
   }, 160_000);
 
-  // By default: unit/services/bookkeeper/verdicts, and the bookie that is closed for "a broker hangs".
+  // By default: unit/services/bookkeeper/verdicts, and the bookie that is closed for "a broker is not blamed".
   variation(
     'with a full disk is read from, and weaker questions are content',
     async () => {
@@ -253,10 +253,13 @@ describe('a host that is drained', () => {
   }, 560_000);
 });
 
-it('a broker hangs when too few bookies take writes', async () => {
+it('a broker is not blamed when too few bookies take writes', async () => {
   await closeBookie(first);
   const storage = 'fail: 1 do';
-  await broker('fewer bookies take writes than a topic needs', { health: 'fail: hangs', storage });
+  await broker('fewer bookies take writes than a topic needs', {
+    health: 'unknown: held up by others',
+    storage,
+  });
   await cluster('fewer bookies take writes than a topic needs', { messages: 'fail: 0 of 1 do', storage });
 }, 280_000);
 

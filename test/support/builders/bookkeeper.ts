@@ -1,4 +1,5 @@
 /** Three bookies beside an ensemble of three, by hand: everything well unless said otherwise. */
+import { encodeMessage } from '../../../src/lib/protobuf.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { known } from '../../../src/model/reading.ts';
@@ -110,7 +111,8 @@ export const initialised = (): FakeTree =>
 export const register = (tree: FakeTree, ...numbers: readonly number[]): FakeTree => {
   for (const number of numbers) {
     tree.put(`/ledgers/cookies/${idOf(number)}`, cookieText(cookie(number)));
-    tree.put(`/ledgers/available/${idOf(number)}`);
+    const endpoint = encodeMessage([1, 'bookie'], [2, 3181], [3, `10.0.0.${number}`], [4, 'bookie-rpc']);
+    tree.put(`/ledgers/available/${idOf(number)}`, encodeMessage([6, endpoint]));
   }
   return tree;
 };

@@ -124,6 +124,12 @@ export class FakeFiles implements Files {
     return this.tree.get(path)?.content;
   }
 
+  async bytes(path: string): Promise<Buffer> {
+    const content = this.tree.get(path)?.content;
+    if (content === undefined) throw new Error(`cannot read ${path}`);
+    return Buffer.from(content);
+  }
+
   async list(path: string): Promise<readonly string[]> {
     const prefix = path.endsWith('/') ? path : `${path}/`;
     const below = [...this.tree.keys()].filter((one) => one.startsWith(prefix));

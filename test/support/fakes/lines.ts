@@ -45,6 +45,7 @@ export class FakeLines implements Lines {
     if (service === undefined) return { kind: 'refused' };
     if (typeof service === 'object') {
       const text = service.says(reveal([...(question.login ?? []), question.line]));
+      if (question.reply !== undefined) return this.#converse(service.says, text, question.reply, ctx);
       return service.stays === true && question.packet !== true
         ? this.#wait('drip', ctx, text)
         : this.#say(text, question);
@@ -59,6 +60,26 @@ export class FakeLines implements Lines {
       default:
         return this.#wait(service, ctx);
     }
+  }
+
+  /** Such a service stays, and says whole packets. */
+  async #converse(
+    says: (line: string) => string,
+    first: string,
+    reply: NonNullable<LineQuestion['reply']>,
+    ctx: CallContext,
+  ): Promise<LineAnswer> {
+    let text = first;
+    for (let at = 0; at + 4 <= text.length; ) {
+      const rest = Buffer.from(text.slice(at), 'latin1');
+      const end = 4 + rest.readUInt32BE(0);
+      if (end > rest.length) break;
+      at += end;
+      const next = reply(rest.subarray(4, end));
+      if (next === undefined) return { kind: 'answer', text };
+      if (next.length > 0) text += says(next.toString('latin1'));
+    }
+    return this.#wait(text === '' ? 'silent' : 'drip', ctx, text);
   }
 
   #say(text: string, { maxBytes = defaultMaxBytes }: LineQuestion): LineAnswer {

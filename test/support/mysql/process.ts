@@ -38,6 +38,7 @@ export class ServerProcess {
       invocation: this.#starts === 0 ? '' : `start-${this.#starts}`,
       result: 'success',
       restarts: 0,
+      ...(this.running && this.#child?.pid !== undefined && { mainPid: this.#child.pid }),
     };
   }
 

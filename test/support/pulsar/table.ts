@@ -31,6 +31,7 @@ const page = join(import.meta.dirname, '../../../docs/pulsar.md');
 const cell = (said: string | undefined): string =>
   (said ?? '')
     .replace(/, epoch \d+$/, '')
+    .replace(/^pass: \d+ % full$/, 'pass')
     .replace(/server \d$/, 'itself')
     .replace(/^pass: bookie-\w+/, 'pass: itself')
     .replace(/bookie-\w+/, 'another');

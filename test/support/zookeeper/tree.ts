@@ -7,7 +7,7 @@ const int = (value: number): Buffer => {
 };
 
 const sized = (bytes: Buffer): Buffer => Buffer.concat([int(bytes.length), bytes]);
-const text = (value: string): Buffer => sized(Buffer.from(value));
+const text = (value: string | Buffer): Buffer => sized(Buffer.from(value));
 
 const packetsIn = (bytes: Buffer): readonly Buffer[] => {
   const length = bytes.length === 0 ? 0 : bytes.readInt32BE(0);
@@ -15,12 +15,12 @@ const packetsIn = (bytes: Buffer): readonly Buffer[] => {
 };
 
 export class FakeTree {
-  readonly #nodes = new Map<string, string>([['/', '']]);
+  readonly #nodes = new Map<string, string | Buffer>([['/', '']]);
   /** Answered to each question instead of a node: the server's own number of an error. */
   error = 0;
 
   /** Makes the nodes above it as well. */
-  put(path: string, data = ''): this {
+  put(path: string, data: string | Buffer = ''): this {
     const above = path.slice(0, path.lastIndexOf('/'));
     if (above !== '' && !this.#nodes.has(above)) this.put(above);
     this.#nodes.set(path, data);

@@ -10,15 +10,16 @@ import { facts } from '../../../support/builders/zookeeper.ts';
 import { within } from '../../../support/contract/limits.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';
 import { FakeFiles } from '../../../support/fakes/files.ts';
-import { FakeHttp, type FakeRoute } from '../../../support/fakes/http.ts';
+import { FakeHttp } from '../../../support/fakes/http.ts';
 import { FakeLines, type FakeService } from '../../../support/fakes/lines.ts';
 import { FakeSql } from '../../../support/fakes/machine.ts';
 import { noProcesses } from '../../../support/fakes/processes.ts';
 import { FakeUnits } from '../../../support/fakes/units.ts';
+import { fakeBookie, fakeBroker } from '../../../support/pulsar/talkers.ts';
 import type { FakeTree } from '../../../support/zookeeper/tree.ts';
 
 const srvr = 'Zookeeper version: 3.9.4-x, built\nZxid: 0x1\nMode: follower\n';
-const good: FakeRoute = { body: 'ok' };
+const [good, bad] = [fakeBroker(), fakeBroker({ send: 'refuses' })];
 
 /** With brokers on hosts 2 and 3, as their agents tell; `said` is what each answers to host 1. */
 const seen = (answers: readonly (boolean | undefined)[]): Facts => {
@@ -34,27 +35,34 @@ const seen = (answers: readonly (boolean | undefined)[]): Facts => {
 };
 
 interface World {
-  readonly said?: readonly FakeRoute[];
+  readonly said?: readonly FakeService[];
+  /** The numbers of the bookies whose journals stand still. */
+  readonly stalled?: readonly number[];
   readonly answers?: readonly (boolean | undefined)[];
   readonly tree?: FakeTree;
   readonly zookeeper?: FakeService | 'refused';
 }
 
 const withBrokers = (tree: FakeTree, ...numbers: readonly number[]): FakeTree => {
-  for (const number of numbers) tree.put(`/loadbalance/brokers/10.0.0.${number}:8080`);
+  for (const number of numbers)
+    tree.put(
+      `/loadbalance/brokers/10.0.0.${number}:8080`,
+      JSON.stringify({ pulsarServiceUrl: `pulsar://10.0.0.${number}:6651` }),
+    );
   return tree;
 };
 
 const verdicts = async ({
   said = [good, good],
+  stalled = [],
   answers = [true, true],
   tree = withBrokers(by.tree(1, 2, 3), 2, 3),
   zookeeper = { says: (line) => (line === 'srvr' ? srvr : tree.says(line)) },
 }: World) => {
-  const http = new FakeHttp();
-  for (const [i, answer] of said.entries())
-    http.on(`GET http://10.0.0.${i + 2}:8080/admin/v2/brokers/health`, answer);
-  const lines = new FakeLines();
+  const [http, lines] = [new FakeHttp(), new FakeLines()];
+  for (const [i, broker] of said.entries()) lines.on(`10.0.0.${i + 2}:6651`, broker);
+  for (const number of [1, 2, 3])
+    lines.on(`10.0.0.${number}:3181`, stalled.includes(number) ? 'silent' : fakeBookie());
   if (zookeeper !== 'refused') for (const number of [1, 2, 3]) lines.on(`10.0.0.${number}:2181`, zookeeper);
   const clock = new FakeClock();
   const ports = {
@@ -65,7 +73,7 @@ const verdicts = async ({
     processes: noProcesses,
     sql: new FakeSql(),
   };
-  const found = (await brokerProfile.cluster?.(by.input(), seen(answers), ports, within(3_000))) ?? [];
+  const found = (await brokerProfile.cluster?.(by.input(), seen(answers), ports, within(200))) ?? [];
   return Object.fromEntries(found.map((v) => [v.check, `${v.outcome}: ${v.found}`]));
 };
 
@@ -74,6 +82,7 @@ describe('a cluster', () => {
     expect(await verdicts({})).toEqual({
       zookeeper: 'pass: all serve',
       metadata: 'pass: there',
+      namespaces: 'pass: there',
       storage: 'pass: 3 do',
       messages: 'pass: 2 of 2 do',
       versions: 'pass: 4.0.8',
@@ -81,8 +90,8 @@ describe('a cluster', () => {
   });
 
   it.each<[string, World, string]>([
-    ['one broker cannot store', { said: [good, { status: 500 }] }, 'degraded: 1 of 2 do'],
-    ['none can', { said: [{ status: 500 }, { status: 500 }] }, 'fail: 0 of 2 do'],
+    ['one broker cannot store', { said: [good, bad] }, 'degraded: 1 of 2 do'],
+    ['none can', { said: [bad, bad] }, 'fail: 0 of 2 do'],
     ['none is reached, and nobody says that they are down', { said: [] }, 'unknown: 0 of 2 do'],
     [
       'none is reached, and one agent is silent',
@@ -100,13 +109,31 @@ describe('a cluster', () => {
     [true, 'fail'],
     [undefined, 'unknown'],
   ] as const)('whose only broker hangs, while its agent says %s: %s', (answers, outcome) => {
-    const broker = { name: '10.0.0.2:8080', health: { kind: 'hangs', forMs: 3_000 }, answers } as const;
-    expect(judgeMessages([broker], [])).toMatchObject({ outcome, because: '10.0.0.2:8080: no end for 3 s' });
+    const broker = { name: '10.0.0.2:8080', canary: { kind: 'hangs', because: 'no end' }, answers } as const;
+    expect(judgeMessages([broker], [], { barred: '' })).toMatchObject({
+      outcome,
+      because: '10.0.0.2:8080: no end',
+    });
   });
 
   it('fails when too few bookies take writes, or the metadata is not there', async () => {
     const tree = withBrokers(register(initialised(), 1), 2, 3);
     expect(await verdicts({ tree })).toMatchObject({ metadata: 'fail: not there', storage: 'fail: 1 do' });
+  });
+
+  it('does not count bookies that are listed and store nothing', async () => {
+    expect((await verdicts({ stalled: [3] }))['storage']).toBe('degraded: 2 do');
+    expect((await verdicts({ stalled: [2, 3] }))['storage']).toBe('fail: 1 do');
+  });
+
+  it('fails when a namespace with topics has lost its policies', async () => {
+    const tree = withBrokers(by.tree(1, 2, 3), 2, 3)
+      .put('/managed-ledgers/pulsar/10.0.0.2:8080/persistent/hostkeel')
+      .put('/managed-ledgers/shop/orders/persistent/paid');
+    expect((await verdicts({ tree }))['namespaces']).toBe('fail: lost');
+    expect((await verdicts({ tree: tree.put('/admin/policies/shop/orders') }))['namespaces']).toBe(
+      'pass: there',
+    );
   });
 
   it('is unknown where ZooKeeper is not reached, and fails where it surely serves nobody', async () => {

@@ -18,6 +18,7 @@ import { FakeSql } from '../../../support/fakes/machine.ts';
 import { noProcesses } from '../../../support/fakes/processes.ts';
 import { FakeUnits } from '../../../support/fakes/units.ts';
 import { instant } from '../../../support/membership/build.ts';
+import { fakeBroker } from '../../../support/pulsar/talkers.ts';
 
 const api = 'GET http://127.0.0.1:8080/admin/v2/brokers';
 
@@ -30,11 +31,12 @@ const ask = async (good: readonly string[], keys: readonly string[]) => {
     .put('/opt/pulsar/lib/org.apache.pulsar-pulsar-broker-4.0.8.jar', '');
   const answer = (body: string) => (request: HttpRequest) =>
     good.some((key) => describeText(request.bearer ?? []).includes(`/${key} `)) ? { body } : { status: 401 };
-  const http = new FakeHttp().on(`${api}/version`, answer('4.0.7')).on(`${api}/health`, answer('ok'));
+  const http = new FakeHttp().on(`${api}/version`, answer('4.0.7'));
+  const lines = new FakeLines().on('10.0.0.1:6650', fakeBroker({ tokens: good }));
   const units = new FakeUnits(clock).put('hostkeel-broker.service', { active: 'active' });
-  const ports = { files, units, http, lines: new FakeLines(), processes: noProcesses, sql: new FakeSql() };
+  const ports = { files, units, http, lines, processes: noProcesses, sql: new FakeSql() };
   const credentials = Object.fromEntries(
-    keys.map((key) => [key, { username: key, password: new Secret(`orders/${key}`, '1', 't0ken') }]),
+    keys.map((key) => [key, { username: key, password: new Secret(`orders/${key}`, '1', key) }]),
   );
   const base = facts(1, { secrets: known({ name: 'orders', version: '1', credentials }, instant(0)) });
   const verdicts = await brokerProfile.check(by.input(), base, ports, within(2_000));
@@ -69,9 +71,11 @@ describe('a broker that asks for a token', () => {
   });
 
   it('is not down for the cluster either', () => {
-    const health = { kind: 'barred', because: 'it asks for a token' } as const;
-    const broker = { name: '10.0.0.2:8080', health, answers: true };
+    const broker = { name: '10.0.0.2:8080', canary: { kind: 'barred' }, answers: true } as const;
     const because = '10.0.0.2:8080: it asks for a token';
-    expect(judgeMessages([broker], [])).toMatchObject({ outcome: 'unknown', because });
+    expect(judgeMessages([broker], [], { barred: 'it asks for a token' })).toMatchObject({
+      outcome: 'unknown',
+      because,
+    });
   });
 });

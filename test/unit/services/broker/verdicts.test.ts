@@ -2,20 +2,20 @@
 import { describe, expect, it } from 'vitest';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import { judgeAll } from '../../../../src/services/broker/check.ts';
-import type { Health } from '../../../../src/services/broker/health.ts';
 import type { Observed } from '../../../../src/services/broker/observed.ts';
+import type { Canary } from '../../../../src/services/common/canary.ts';
 import { initialised, register } from '../../../support/builders/bookkeeper.ts';
 import * as by from '../../../support/builders/broker.ts';
 import { facts } from '../../../support/builders/zookeeper.ts';
 import { instant } from '../../../support/membership/build.ts';
 
-const good: Health = { kind: 'answer', status: 200, text: '' };
-const hangs: Health = { kind: 'hangs', forMs: 3_000 };
-const judged = (more: Partial<Observed> = {}, health: Health = good) =>
+const good: Canary = { kind: 'done' };
+const hangs: Canary = { kind: 'hangs', because: 'no receipt' };
+const judged = (more: Partial<Observed> = {}, health: Canary = good) =>
   judgeAll(by.input(), facts(), by.observed(more), health);
-const verdicts = (more: Partial<Observed> = {}, health: Health = good) =>
+const verdicts = (more: Partial<Observed> = {}, health: Canary = good) =>
   Object.fromEntries(judged(more, health).map((j) => [j.check, `${j.outcome}: ${j.found}`]));
-const because = (more: Partial<Observed>, health: Health) =>
+const because = (more: Partial<Observed>, health: Canary) =>
   judged(more, health).find((j) => j.check === 'health')?.because;
 
 describe('a broker', () => {
@@ -25,6 +25,7 @@ describe('a broker', () => {
       health: 'pass: done',
       zookeeper: 'pass: all serve',
       metadata: 'pass: there',
+      namespaces: 'pass: there',
       storage: 'pass: 3 do',
       versions: 'pass: 4.0.8',
     });
@@ -48,14 +49,33 @@ describe('a broker', () => {
       { zookeeper: by.seen(register(initialised(), 1, 2, 3)) },
       'the metadata of the cluster is not there: a restart',
     ],
-    [{}, 'ZooKeeper and the bookies are there'],
-  ])('that hangs names who lacks what: %#', (more, words) => {
-    expect(because(more, hangs)).toContain(`no end for 3 s; ${words}`);
-    expect(verdicts(more, hangs)['health']).toBe('fail: hangs');
+  ])('that hangs is not blamed, and names who lacks what: %#', (more, words) => {
+    expect(because(more, hangs)).toContain(words);
+    expect(verdicts(more, hangs)['health']).toBe('unknown: held up by others');
+  });
+
+  it('that hangs is blamed only if the bookies store', () => {
+    expect(verdicts({}, hangs)['health']).toBe('fail: hangs');
+    const stored = new Map<string, Canary>([
+      ['bookie-1', { kind: 'hangs', because: 'no acknowledgement' }],
+      ['bookie-2', good],
+    ]);
+    expect(judgeAll(by.input(), facts(), by.observed(), hangs, stored)[1]).toMatchObject({
+      outcome: 'unknown',
+      because: 'bookie-1: no acknowledgement: a restart of the broker would mend nothing (no receipt)',
+    });
+  });
+
+  it('fails where public/default has topics and no policies', () => {
+    const tree = by.tree(1, 2, 3).put('/managed-ledgers/public/default/persistent/a');
+    expect(verdicts({ zookeeper: by.seen(tree) })['namespaces']).toBe('fail: lost');
+    expect(verdicts({ zookeeper: by.seen(tree.put('/admin/policies/public/default')) })['namespaces']).toBe(
+      'pass: there',
+    );
   });
 
   it('that answers with an error says it in its own words', () => {
-    expect(because({}, { kind: 'answer', status: 500, text: 'no ledger' })).toBe('no ledger');
+    expect(because({}, { kind: 'refused', because: 'no ledger' })).toMatch(/^no ledger; /);
     expect(verdicts({}, { kind: 'none', because: 'refused' })['health']).toBe('fail: no answer');
   });
 

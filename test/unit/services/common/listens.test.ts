@@ -19,6 +19,7 @@ import { FakeLines } from '../../../support/fakes/lines.ts';
 import { FakeSql } from '../../../support/fakes/machine.ts';
 import { noProcesses } from '../../../support/fakes/processes.ts';
 import { FakeUnits } from '../../../support/fakes/units.ts';
+import { fakeBookie, fakeBroker } from '../../../support/pulsar/talkers.ts';
 
 const srvr = 'Zookeeper version: 3.9.4-x, built\nZxid: 0x1\nMode: follower\n';
 const tree = broker.tree(1, 2, 3);
@@ -47,6 +48,7 @@ class World {
     }
     const says = (line: string) => (line === 'srvr' ? srvr : tree.says(line));
     for (const number of [1, 2, 3]) this.#lines.on(`10.0.0.${number}:2181`, { says });
+    this.#lines.on('10.0.0.1:3181', fakeBookie()).on('10.0.0.1:6650', fakeBroker());
   }
 
   /** The process has a new one, and nothing listens at the old. */

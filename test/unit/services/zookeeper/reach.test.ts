@@ -87,6 +87,7 @@ describe('a look', () => {
     const alone = says('This ZooKeeper instance is not currently serving requests\n');
     expect(await look(alone, server('follower'), undefined)).toEqual({
       nodes: { data: { '/ledgers/LAYOUT': 'x' }, children: {} },
+      from: { host: '10.0.0.2', port: 2181 },
       troubles: ['10.0.0.1:2181: it has no quorum', '10.0.0.3:2181: nothing listens'],
     });
   });

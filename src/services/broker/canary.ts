@@ -1,0 +1,164 @@
+/**
+ * Has a broker take a message and deliver it, in the protocol of its clients (PulsarApi.proto). The topic is in the broker's
+ * heartbeat namespace, which no other broker ever owns. The subscription is not durable, so nothing is retained.
+ */
+import type { Lines } from '../../host/line/port.ts';
+import { decodeMessage, encodeMessage, type Field, type Message, sizedHead } from '../../lib/protobuf.ts';
+import type { CallContext } from '../../model/call.ts';
+import { type Secret, secretBytes, type Text, withoutSecrets } from '../../model/secret.ts';
+import { type Canary, packetOf, runCanary, type Turn } from '../common/canary.ts';
+import type { Server } from '../zookeeper/servers.ts';
+
+/** A command's type is also the number of its field in BaseCommand. */
+const types = {
+  connect: 2,
+  connected: 3,
+  subscribe: 4,
+  producer: 5,
+  send: 6,
+  sendReceipt: 7,
+  sendError: 8,
+  message: 9,
+  flow: 11,
+  success: 13,
+  error: 14,
+  closeProducer: 15,
+  closeConsumer: 16,
+  producerSuccess: 17,
+} as const;
+
+/** Of ServerError: AuthenticationError and AuthorizationError. */
+const barring = [3n, 4n];
+/** Brokers send a client of this version nothing that it has to understand besides. */
+const protocolVersion = 12;
+/** As much as a small message of an application. */
+const payloadBytes = 1_024;
+/** Other agents' messages may arrive first. */
+const permits = 32;
+
+const commandOf = (type: number, fields: readonly Field[], ...after: readonly Buffer[]): Buffer =>
+  packetOf(packetOf(encodeMessage([1, type], [type, encodeMessage(...fields)])), ...after);
+
+/** The token is the last field of its packet, so that it stays a secret until it is sent. */
+const connectWith = (token: Secret | undefined): Text => {
+  const own: readonly Field[] = [
+    [1, 'hostkeel'],
+    [4, protocolVersion],
+  ];
+  if (token === undefined) return [commandOf(types.connect, own).toString('latin1')];
+  const length = secretBytes(token);
+  const connect = Buffer.concat([encodeMessage(...own, [5, 'token']), sizedHead(3, length)]);
+  const head = [
+    encodeMessage([1, types.connect]),
+    sizedHead(types.connect, connect.length + length),
+    connect,
+  ];
+  return [
+    packetOf(packetOf(...head, Buffer.alloc(length)))
+      .toString('latin1')
+      .slice(0, -length || undefined),
+    token,
+  ];
+};
+
+const errorOf = (command: Message, codeField: number, token: Secret | undefined): Canary => {
+  if (barring.includes(command.integer(codeField) ?? 0n)) return { kind: 'barred' };
+  const words = command
+    .bytes(codeField + 1)
+    .toString()
+    .slice(0, 200);
+  return { kind: 'refused', because: withoutSecrets(words, token === undefined ? [] : [token]) };
+};
+
+export interface Broker extends Server {
+  /** Its name in ZooKeeper: "10.0.0.1:8080". */
+  readonly name: string;
+}
+
+const dialogue = (topic: string, wall: number, token: Secret | undefined): ((packet: Buffer) => Turn) => {
+  // The broker gives each producer a name of its own.
+  let producer = '';
+  const payload = (): Buffer => Buffer.alloc(payloadBytes, `${producer} `);
+  const open = new Set(['receipt for a message', 'delivery of a message']);
+  const waiting = (had?: string): Turn => {
+    open.delete(had ?? '');
+    const [awaits] = open;
+    return awaits === undefined ? { kind: 'done' } : { send: Buffer.alloc(0), awaits };
+  };
+  return (packet) => {
+    const end = 4 + packet.readUInt32BE(0);
+    const base = decodeMessage(packet.subarray(4, end));
+    const type = Number(base.integer(1));
+    const command = decodeMessage(base.bytes(type));
+    switch (type) {
+      case types.connected:
+        return {
+          send: commandOf(types.producer, [
+            [1, topic],
+            [2, 0],
+            [3, 1],
+          ]),
+          awaits: 'producer',
+        };
+      case types.producerSuccess: {
+        producer = command.bytes(2).toString();
+        const notDurable: Field = [8, 0];
+        const fields: readonly Field[] = [
+          [1, topic],
+          [2, `hostkeel-${producer}`],
+          [3, 0],
+          [4, 0],
+          [5, 2],
+          notDurable,
+        ];
+        return { send: commandOf(types.subscribe, fields), awaits: 'subscription' };
+      }
+      case types.success: {
+        const metadata = packetOf(encodeMessage([1, producer], [2, 0], [3, wall]));
+        const flow = commandOf(types.flow, [
+          [1, 0],
+          [2, permits],
+        ]);
+        const send = commandOf(
+          types.send,
+          [
+            [1, 0],
+            [2, 0],
+          ],
+          metadata,
+          payload(),
+        );
+        return { send: Buffer.concat([flow, send]), awaits: 'receipt for a message' };
+      }
+      case types.sendReceipt:
+        return waiting('receipt for a message');
+      case types.message:
+        return waiting(
+          packet.subarray(-payloadBytes).equals(payload()) ? 'delivery of a message' : undefined,
+        );
+      case types.error:
+        return errorOf(command, 2, token);
+      case types.sendError:
+        return errorOf(command, 3, token);
+      case types.closeProducer:
+      case types.closeConsumer:
+        return { kind: 'refused', because: 'it has closed the topic' };
+      default:
+        return waiting();
+    }
+  };
+};
+
+export const messageCanary = (
+  lines: Lines,
+  { name, ...place }: Broker,
+  { wall, token }: { readonly wall: number; readonly token: Secret | undefined },
+  ctx: CallContext,
+): Promise<Canary> => {
+  const hear = dialogue(`persistent://pulsar/${name}/hostkeel`, wall, token);
+  return runCanary(
+    lines,
+    { ...place, login: connectWith(token), send: Buffer.alloc(0), awaits: 'greeting', hear },
+    ctx,
+  );
+};

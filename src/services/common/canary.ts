@@ -1,0 +1,86 @@
+/**
+ * A canary writes something of the agent's own to a server and reads it back, as a client would. Checks run it each time. A
+ * start counts as done once it has passed.
+ */
+import type { LineAnswer, LineQuestion, Lines } from '../../host/line/port.ts';
+import type { CallContext } from '../../model/call.ts';
+
+export type Canary =
+  | { readonly kind: 'done' }
+  /** The server takes no writes, and says so. */
+  | { readonly kind: 'read-only' }
+  /** The server does not let the agent in, and may well be healthy. */
+  | { readonly kind: 'barred' }
+  | { readonly kind: 'refused'; readonly because: string }
+  /** It has the connection, and does not finish. `because` says at which step. */
+  | { readonly kind: 'hangs'; readonly because: string }
+  | { readonly kind: 'none'; readonly because: string };
+
+/** The next packet to send and what is waited for then, or the result. */
+export type Turn = { readonly send: Buffer; readonly awaits: string } | Canary;
+
+export interface Dialogue extends Pick<LineQuestion, 'host' | 'port' | 'login'> {
+  readonly send: Buffer;
+  readonly awaits: string;
+  /** Throws a RangeError for a packet of another protocol. */
+  readonly hear: (packet: Buffer) => Turn;
+}
+
+/** As long as clients wait for a slow disk without a word, ms. */
+export const canaryMs = 3_000;
+
+const stranger: Canary = { kind: 'refused', because: 'another service listens on its port' };
+
+const silenceOf = (answer: LineAnswer, awaits: string): Canary => {
+  switch (answer.kind) {
+    case 'silent':
+    case 'unfinished':
+      return { kind: 'hangs', because: `no ${awaits} within ${answer.afterMs / 1000} s` };
+    case 'refused':
+      return { kind: 'none', because: 'nothing listens' };
+    case 'unconnected':
+      return { kind: 'none', because: 'no connection comes about' };
+    case 'unreachable':
+      return { kind: 'none', because: answer.because };
+    case 'too-long':
+      return stranger;
+    default:
+      return { kind: 'refused', because: `it hangs up before the ${awaits}` };
+  }
+};
+
+/** Never throws, unless the caller aborts. */
+export const runCanary = async (
+  lines: Lines,
+  { send, hear, awaits: first, ...place }: Dialogue,
+  ctx: CallContext,
+): Promise<Canary> => {
+  let awaits = first;
+  let result: Canary | undefined;
+  const heard = (packet: Buffer): Turn => {
+    try {
+      return hear(packet);
+    } catch {
+      return stranger;
+    }
+  };
+  const reply = (packet: Buffer): Buffer | undefined => {
+    const turn = result ?? heard(packet);
+    if ('kind' in turn) result = turn;
+    else awaits = turn.awaits;
+    return 'kind' in turn ? undefined : turn.send;
+  };
+  const brief = { signal: ctx.signal, deadlineMs: Math.min(canaryMs, ctx.deadlineMs) };
+  const answer = await lines.ask(
+    { ...place, line: send.toString('latin1'), encoding: 'latin1', reply },
+    brief,
+  );
+  return result ?? silenceOf(answer, awaits);
+};
+
+/** The bytes with their number in front. */
+export const packetOf = (...parts: readonly Buffer[]): Buffer => {
+  const packet = Buffer.concat([Buffer.alloc(4), ...parts]);
+  packet.writeUInt32BE(packet.length - 4);
+  return packet;
+};

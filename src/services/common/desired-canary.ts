@@ -1,0 +1,41 @@
+/**
+ * Holds a stage until the process that was just started has passed its canary. The host keeps its turn meanwhile, and after the
+ * stage's timeout the previous files come back. A later failure is left to the checks: a restart would not mend it. Pure.
+ */
+import type { Reading } from '../../model/reading.ts';
+import type { AgentState } from '../../model/state.ts';
+import type { UnitState } from '../../model/units.ts';
+import type { DesiredStage, Want } from '../../model/want.ts';
+import type { Canary } from './canary.ts';
+import { noteStage } from './desired-stage.ts';
+import { waitFor } from './wants.ts';
+
+/** It is part of an observation, which has 2 s in all. */
+export const startCanaryMs = 1_200;
+
+const keyOf = (service: string): string => `${service}.served`;
+
+export const isUnproven = (
+  service: string,
+  { notes }: Pick<AgentState, 'notes'>,
+  unit: Reading<UnitState>,
+): boolean =>
+  unit.kind === 'known' &&
+  unit.value.active === 'active' &&
+  notes[keyOf(service)]?.['invocation'] !== unit.value.invocation;
+
+/** `canary` is absent once this start has passed. A server that cannot be tried is not held against its settings. */
+export const untilServing = (until: string, unitName: string, canary: Canary | undefined): readonly Want[] =>
+  canary !== undefined && 'because' in canary ? [waitFor('local', until, [unitName], canary.because)] : [];
+
+export const servedStages = (
+  service: string,
+  unit: Reading<UnitState>,
+  canary: Canary | undefined,
+): readonly DesiredStage[] => {
+  if (unit.kind === 'unknown' || canary === undefined || 'because' in canary) return [];
+  const { invocation } = unit.value;
+  return [
+    noteStage(service, 'served', { [keyOf(service)]: { invocation } }, 'this start has passed its canary'),
+  ];
+};

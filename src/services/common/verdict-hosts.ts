@@ -1,0 +1,33 @@
+/** Brings checks that only a host itself can make into the check of the cluster. Pure. */
+import type { Facts } from '../../model/facts.ts';
+import { type Judgement, judge } from './judgement.ts';
+
+/** `own`: the results of this host, if it runs the service. The others' are as old as their last cycle. */
+export const judgeHosts = (
+  service: string,
+  checks: readonly string[],
+  { peers }: Pick<Facts, 'peers'>,
+  own: readonly Judgement[],
+): Judgement => {
+  const expected = `no host reports trouble with ${checks.join(' or ')}`;
+  const say = judge(
+    'disks',
+    'quorum',
+    expected,
+    'anything of hosts that did not answer, or are in another group',
+  );
+  const isIll = ({ check, outcome }: { readonly check: string; readonly outcome: string }): boolean =>
+    checks.includes(check) && (outcome === 'fail' || outcome === 'degraded');
+  const here = own.filter(isIll).map(({ check, found, because }) => `${check} ${found} (${because})`);
+  const elsewhere = peers.flatMap(({ status }) => {
+    const ill = status?.about?.checks.filter((one) => one.service === service && isIll(one)) ?? [];
+    const words = ill.map(({ check, outcome }) => `${check} ${outcome === 'fail' ? 'fails' : 'is degraded'}`);
+    return ill.length === 0
+      ? []
+      : [`${status?.about?.hostname}: ${words.join(', ')} (agent check there says why)`];
+  });
+  const all = [...(here.length === 0 ? [] : [`this host: ${here.join(', ')}`]), ...elsewhere];
+  return all.length === 0
+    ? say('pass', 'none does', 'their agents say so')
+    : say('degraded', all.length === 1 ? '1 does' : `${all.length} do`, all.join('; '));
+};

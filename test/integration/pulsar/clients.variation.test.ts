@@ -1,0 +1,221 @@
+/**
+ * Disks and metadata are broken under a real cluster. What Pulsar's own client experiences stands beside each verdict.
+ * By default: the same verdicts in unit/services/{bookkeeper,broker}/canary, and the canaries in pulsar/cluster.
+ */
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createHttp } from '../../../src/host/http/node.ts';
+import { within } from '../../support/contract/limits.ts';
+import { pulsarClient, startCluster, wellAt } from '../../support/pulsar/cluster.ts';
+import { type Disk, mountDisk } from '../../support/pulsar/disks.ts';
+import { pulsarHome } from '../../support/pulsar/distribution.ts';
+import { type Asked, eventually, note } from '../../support/pulsar/forced.ts';
+import { brokerSettings } from '../../support/pulsar/frugal.ts';
+import type { LabHost } from '../../support/pulsar/host.ts';
+import type { Lab } from '../../support/pulsar/lab.ts';
+import { expectTable, type Row, type Said } from '../../support/pulsar/table.ts';
+import { client } from '../../support/zookeeper/client.ts';
+import { installZookeeper } from '../../support/zookeeper/lab.ts';
+
+let distribution: string;
+let lab: Lab;
+/** It has the broker, and its bookie and ZooKeeper server are those that things are forced on. */
+let first: LabHost;
+const disks = new Map<string, Disk>();
+const disk = (number: number, name: string): Disk => disks.get(`i-${number}/${name}`) as Disk;
+
+beforeAll(async () => {
+  await installZookeeper();
+  distribution = await pulsarHome();
+  lab = startCluster(distribution, [1]);
+  first = lab.host(1);
+  for (const host of lab.hosts) {
+    const settings = host.config.services['bookkeeper']?.options['settings'] as object;
+    host.configure('bookkeeper', { settings: { ...settings, flushInterval: 1_000 } });
+    for (const name of host === first ? ['journal', 'ledgers', 'data'] : ['journal', 'ledgers'])
+      disks.set(`${host.id}/${name}`, await mountDisk(join(host.dir, name), '2G'));
+  }
+  await wellAt(lab);
+}, 600_000);
+
+afterAll(async () => {
+  await Promise.all([...disks.values()].map((one) => one.freeze(false)));
+  await Promise.all(lab.hosts.flatMap((host) => host.services.map((service) => service.kill())));
+  await Promise.all([...disks.values()].map((one) => one.remove()));
+  await lab.stop();
+});
+
+const admin = async (method: 'PUT', path: string): Promise<void> => {
+  const url = `http://127.0.0.1:${first.config.services['broker']?.options['web_port']}/admin/v2/${path}`;
+  const { status, body } = await createHttp().request({ method, url }, within(30_000));
+  if (status >= 300) throw new Error(`${path}: HTTP ${status}: ${body}`);
+};
+
+let topics = 0;
+/** On a new topic of public/default. */
+const experience = async (): Promise<readonly string[]> => {
+  topics += 1;
+  const run = (...command: readonly string[]) =>
+    pulsarClient(distribution, first, ...command, `topic-${topics}`);
+  try {
+    await run('produce', '-m', 'hello');
+    expect(await run('consume', '-s', 'test', '-p', 'Earliest')).toContain('content:hello');
+    return ['writes and reads'];
+  } catch {
+    return ['**fails**'];
+  }
+};
+
+const clients: Asked = {
+  ask: async (host) => {
+    await lab.look();
+    const [own, whole] = await Promise.all([host.check(), host.checkCluster()]);
+    const named = [...own, ...whole.map((one) => ({ ...one, service: `--cluster ${one.service}` }))];
+    return named.map((one) => ({ ...one, check: `${one.service}/${one.check}` }));
+  },
+  table: {
+    name: 'clients',
+    about: 'forced',
+    weaker: ['a client'],
+    checks: [
+      ...['store', 'disk', 'ledgers'].map((check) => `bookkeeper/${check}`),
+      'broker/health',
+      ...[
+        'bookkeeper/stores',
+        'bookkeeper/disks',
+        'zookeeper/disks',
+        'broker/storage',
+        'broker/namespaces',
+      ].map((check) => `--cluster ${check}`),
+    ],
+  },
+  well: {
+    'bookkeeper/store': 'pass: done',
+    'bookkeeper/disk': expect.stringMatching(/^pass: /),
+    'bookkeeper/ledgers': 'pass: none lost',
+    'broker/health': 'pass: done',
+    '--cluster bookkeeper/stores': 'pass: 3 of 3 do',
+    '--cluster bookkeeper/disks': 'pass: none does',
+    '--cluster zookeeper/disks': 'pass: none does',
+    '--cluster broker/storage': 'pass: 3 do',
+    '--cluster broker/namespaces': 'pass: there',
+  },
+  weaker: experience,
+};
+
+const rows: Row[] = [];
+const row = async (forced: string, client: 'works' | 'fails', but: Said = {}): Promise<void> => {
+  await note(rows, first, clients, forced, but);
+  expect(rows.at(-1)?.weaker).toEqual([client === 'works' ? 'writes and reads' : '**fails**']);
+};
+const becauseOf = async (check: string): Promise<string | undefined> =>
+  (await clients.ask(first)).find((one) => one.check === check)?.because;
+
+const restartBookie = async (between: () => Promise<void> | void = () => undefined): Promise<void> => {
+  await first.service('bookkeeper').kill();
+  await between();
+  first.service('bookkeeper').start();
+};
+
+it('all is well', () => row('nothing', 'works'));
+
+it('finds no key of the distribution misspelt, and names one that is', async () => {
+  for (const [service, file, slip, meant] of [
+    ['broker', 'broker.conf', 'managedLedgerMaxEntriesPerLedgr', 'managedLedgerMaxEntriesPerLedger'],
+    ['bookkeeper', 'bookkeeper.conf', 'journalSyncdata', 'journalSyncData'],
+  ] as const) {
+    const { config } = first;
+    const keys = [
+      ...readFileSync(join(distribution, 'conf', file), 'utf8').matchAll(/^#? ?([a-z][\w.]+)=/gm),
+    ].map(([, key = '']) => key);
+    expect(keys.length).toBeGreaterThan(100);
+    first.configure(service, { settings: Object.fromEntries([...keys, slip].map((key) => [key, 1])) });
+    const { settings } = await lab.verdicts(1, service);
+    first.configure(service, config.services[service]?.options ?? {});
+    expect(settings).toMatchObject({
+      outcome: 'degraded',
+      found: slip,
+      because: expect.stringContaining(`did you mean ${meant}?`),
+    });
+  }
+});
+
+it('blames the bookies whose journals stand still, and not the broker', async () => {
+  const hangs = { 'bookkeeper/store': 'fail: hangs' };
+  await disk(1, 'journal').freeze(true);
+  await row('its journal stands still', 'works', {
+    ...hangs,
+    '--cluster bookkeeper/stores': 'degraded: 2 of 3 do',
+    '--cluster broker/storage': 'degraded: 2 do',
+  });
+  await disk(2, 'journal').freeze(true);
+  await row('two of three journals stand still', 'fails', {
+    ...hangs,
+    'broker/health': 'unknown: held up by others',
+    '--cluster bookkeeper/stores': 'degraded: 1 of 3 do',
+    '--cluster broker/storage': 'fail: 1 do',
+  });
+  expect(await becauseOf('broker/health')).toMatch(
+    /^bookie-\w+: no acknowledgement of a write within 3 s; bookie-/,
+  );
+  for (const number of [1, 2]) await disk(number, 'journal').freeze(false);
+  await eventually(first, clients);
+}, 600_000);
+
+it('finds a namespace that has lost its policies, and the remedy brings it back', async () => {
+  await client(first, 'delete', '/admin/policies/public/default');
+  await row('the policies of public/default are deleted', 'fails', {
+    '--cluster broker/namespaces': 'fail: lost',
+  });
+  expect((await lab.verdicts(1, 'broker'))['namespaces']?.outcome).toBe('fail');
+  await admin('PUT', 'namespaces/public/default');
+  await eventually(first, clients);
+});
+
+it("tells of ZooKeeper's full disk before the outage", async () => {
+  const makeRoom = await disk(1, 'data').fill(0.06);
+  await row("ZooKeeper's disk is nearly full", 'works', { '--cluster zookeeper/disks': 'degraded: 1 does' });
+  makeRoom();
+});
+
+it('sees a ledger volume that has become read-only', async () => {
+  disk(1, 'ledgers').fail();
+  const ill = {
+    'bookkeeper/disk': 'fail: mounted read-only',
+    '--cluster bookkeeper/disks': 'degraded: 1 does',
+  };
+  await row('its ledger volume becomes read-only', 'works', ill);
+  await restartBookie(() => disk(1, 'ledgers').repair());
+  await eventually(first, clients);
+}, 400_000);
+
+it('finds lost copies by asking for them', async () => {
+  const current = join(first.dir, 'ledgers/current');
+  const logs = (): readonly string[] => readdirSync(current).filter((name) => name.endsWith('.log'));
+  const reported = { '--cluster bookkeeper/disks': 'degraded: 1 does' };
+  for (const log of logs()) rmSync(join(current, log));
+  await row('its entry logs are deleted', 'works', {
+    ...reported,
+    'bookkeeper/ledgers': 'fail: no entry logs',
+  });
+  await restartBookie();
+  await row('it has restarted without them', 'works', {
+    ...reported,
+    'bookkeeper/ledgers': 'fail: copies lost',
+  });
+}, 400_000);
+
+it('is what the page says', () => expectTable(clients.table, rows));
+
+it('does not take a broker for started that answers and takes no message', async () => {
+  first.configure('broker', { settings: { ...brokerSettings, enablePersistentTopics: false } });
+  first.mayRestart = true;
+  const until = async () =>
+    (await first.pass()).map((want) => want.kind === 'wait' && `${want.until}: ${want.because}`);
+  await expect
+    .poll(until, { timeout: 120_000, interval: 1_000 })
+    .toEqual([expect.stringMatching(/^the broker takes and delivers a message: it /)]);
+  first.configure('broker', { settings: brokerSettings });
+  await expect.poll(until, { timeout: 120_000, interval: 1_000 }).toEqual([]);
+});

@@ -1,0 +1,69 @@
+/** The message that a broker has to take and deliver, and the start that waits for it. */
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { known } from '../../../../src/model/reading.ts';
+import { describeText, Secret } from '../../../../src/model/secret.ts';
+import { emptyState } from '../../../../src/model/state.ts';
+import { messageCanary } from '../../../../src/services/broker/canary.ts';
+import { desired } from '../../../../src/services/broker/desired.ts';
+import { type Canary, packetOf } from '../../../../src/services/common/canary.ts';
+import { isUnproven } from '../../../../src/services/common/desired-canary.ts';
+import * as by from '../../../support/builders/broker.ts';
+import { facts } from '../../../support/builders/zookeeper.ts';
+import { within } from '../../../support/contract/limits.ts';
+import { FakeLines, type FakeService } from '../../../support/fakes/lines.ts';
+import { instant } from '../../../support/membership/build.ts';
+import { fakeBroker } from '../../../support/pulsar/talkers.ts';
+
+const tried = async (service: FakeService, token?: Secret, deadlineMs = 20) => {
+  const lines = new FakeLines().on('10.0.0.1:6650', service);
+  const broker = { name: '10.0.0.1:8080', host: '10.0.0.1', port: 6650 };
+  return { canary: await messageCanary(lines, broker, { wall: 1e12, token }, within(deadlineMs)), lines };
+};
+
+it.each([
+  ['delivers', { kind: 'done' }],
+  ['refuses', { kind: 'refused', because: 'no ledger' }],
+  ['holds', { kind: 'hangs', because: 'no receipt for a message within 0.02 s' }],
+  ['only receipts', { kind: 'hangs', because: 'no delivery of a message within 0.02 s' }],
+  ['delivers another', { kind: 'hangs', because: 'no delivery of a message within 0.02 s' }],
+] as const)('a broker that %s', async (send, canary) => {
+  expect((await tried(fakeBroker({ send }))).canary).toEqual(canary);
+});
+
+it('shows a token of any length, which stays a secret until it is sent', async () => {
+  for (const length of [1, 100, 128, 20_000]) {
+    const value = 'Z'.repeat(length);
+    const { canary, lines } = await tried(fakeBroker({ tokens: [value] }), new Secret('token', '1', value));
+    expect(canary).toEqual({ kind: 'done' });
+    expect(describeText(lines.calls[0]?.login ?? [])).not.toContain('Z');
+  }
+  expect((await tried(fakeBroker({ tokens: [] }))).canary).toEqual({ kind: 'barred' });
+});
+
+it('takes no noise for a message that came back', async () => {
+  const noise = fc
+    .uint8Array({ maxLength: 40 })
+    .map((bytes) => packetOf(packetOf(Buffer.from(bytes))).toString('latin1'));
+  await fc.assert(
+    fc.asyncProperty(noise, async (text) => {
+      const said = [text];
+      expect((await tried({ says: () => said.pop() ?? '' }, undefined, 1)).canary.kind).not.toBe('done');
+    }),
+  );
+});
+
+it('holds a start until its canary has passed, and asks for none once that is noted', () => {
+  const stages = (canary: Canary) =>
+    desired(by.input({ zookeeper: ['zk:2181'] }, []), facts(), by.observed({ canary }));
+  const waiting = stages({ kind: 'refused', because: 'no ledger' });
+  expect(waiting[0]?.wants.at(-1)).toMatchObject({ kind: 'wait', scope: 'local', because: 'no ledger' });
+  expect(waiting.map(({ name }) => name)).not.toContain('broker/served');
+  const done = stages({ kind: 'done' });
+  expect(done[0]?.wants.at(-1)?.kind).toBe('unit');
+  const [note] = done.find(({ name }) => name === 'broker/served')?.wants ?? [];
+  const notes = note?.kind === 'do' && note.step.kind === 'state.note' ? note.step.notes : undefined;
+  const state = { ...emptyState, notes: notes ?? {} };
+  const isOpen = (more = {}) => isUnproven('broker', state, known(by.unit(more), instant(0)));
+  expect([isOpen(), isOpen({ invocation: 'a later start' })]).toEqual([false, true]);
+});
