@@ -19,6 +19,7 @@ import type { BookkeeperOptions } from './options.ts';
 import { keysIn, placesOf, unitName } from './places.ts';
 import { registryOf } from './registry.ts';
 import { fullFrom } from './space.ts';
+import { judgeZones } from './verdict-zones.ts';
 import {
   judgeBookies,
   judgeCopies,
@@ -34,13 +35,20 @@ type Input = ProfileInput<BookkeeperOptions>;
 
 /** The cluster-wide checks, which are the same on every host. Pure. */
 export const judgeCluster = (
-  { service }: Input,
+  { service, options, config }: Input,
   base: BaseFacts,
   { version, zookeeper }: Observed,
 ): readonly Judgement[] => {
   const registry = zookeeper.nodes === undefined ? undefined : registryOf(zookeeper.nodes);
   const pause = clusterPause(base.roles, base.at);
+  const hasZookeeper =
+    options.zookeeper === undefined &&
+    Object.values(config.services).some(({ profile }) => profile === 'zookeeper');
+  const servers = (lastKnown(base.members)?.value.members ?? []).filter(
+    ({ lifecycle }) => hasZookeeper && lifecycle === 'active',
+  );
   return [
+    ...(options.racks === undefined ? [] : [judgeZones(zookeeper.nodes, servers)]),
     judgeBookies(registry),
     judgeCopies(registry, pause && pauseWords(pause)),
     judgeVersions(service, base, lastKnown(version)?.value, {

@@ -111,11 +111,11 @@ export const renderFiles = (input: FilesInput): readonly FileWant[] => {
   ];
 };
 
-/** A BookieShell command that uses this bookie's configuration. */
-const shellCommand = (
+/** A class of the distribution, and its arguments. */
+const toolCommand = (
   options: BookkeeperOptions,
   memory: readonly string[],
-  ...command: readonly string[]
+  main: readonly string[],
 ): readonly string[] => {
   const places = placesOf(options);
   return [
@@ -125,12 +125,30 @@ const shellCommand = (
     ...(options.layout === 'pulsar' ? onceLogging(places.home) : []),
     '-cp',
     `${places.home}/conf:${places.libraries}/*`,
-    'org.apache.bookkeeper.bookie.BookieShell',
-    '-conf',
-    places.config,
-    ...command,
+    ...main,
   ];
 };
+
+/** A BookieShell command that uses this bookie's configuration. */
+const shellCommand = (
+  options: BookkeeperOptions,
+  memory: readonly string[],
+  ...command: readonly string[]
+): readonly string[] =>
+  toolCommand(options, memory, [
+    'org.apache.bookkeeper.bookie.BookieShell',
+    '-conf',
+    placesOf(options).config,
+    ...command,
+  ]);
+
+/** One command of ZooKeeper's shell. */
+export const zookeeperCommand = (
+  options: BookkeeperOptions,
+  server: string,
+  command: readonly string[],
+): readonly string[] =>
+  toolCommand(options, shortLived, ['org.apache.zookeeper.ZooKeeperMain', '-server', server, ...command]);
 
 /** Creates the metadata of a new BookKeeper cluster. Fails if metadata exists. */
 export const initialiseCommand = (options: BookkeeperOptions): readonly string[] =>

@@ -22,6 +22,7 @@ import { completeCommand, initialiseCommand, renderFiles } from './desired-files
 import { holderWants, lostStages } from './desired-lost.ts';
 import { metadataObjection } from './desired-metadata.ts';
 import { mountRefusal, mountStages } from './desired-mounts.ts';
+import { rackStages } from './desired-rack.ts';
 import { recoveryStages } from './desired-recovery.ts';
 import { unitWant } from './desired-unit.ts';
 import { bookieIdOf, bookieOn } from './identity.ts';
@@ -171,6 +172,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
   ...listensStages(input.service, facts.state, observed.unit, observed.listens, observed.state),
   ...servedStages(input.service, observed.unit, observed.canary),
   ...recoveryStages(input, facts, observed),
+  ...rackStages(input, facts, observed),
   ...lostStages(input, facts, observed),
   ...mountStages(input.service, facts, observed.volumes),
 ];

@@ -35,6 +35,7 @@ import {
   unitName,
   volumesOf,
 } from './places.ts';
+import { withRacks } from './racks.ts';
 import { registryPaths } from './registry.ts';
 
 type Input = ProfileInput<BookkeeperOptions>;
@@ -125,7 +126,12 @@ export const observe = async (
       missingOf(ports.files, [options.java, places.libraries]),
       attempt(base.at, () => versionOf(ports.files, places, 'bookkeeper-server')),
       askItself(base.at, () => stateOf(listens, ports, ctx)),
-      reach(ports.lines, servers, registryPaths(id), ctx),
+      reach(
+        ports.lines,
+        servers,
+        options.racks === undefined ? registryPaths(id) : withRacks(registryPaths(id)),
+        ctx,
+      ),
       endedBecause(unit, ports, ctx),
       lastEnd(copyingUnit),
       lastEnd(lostUnit),

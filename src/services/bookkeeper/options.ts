@@ -27,6 +27,10 @@ export const optionsSchema = z.strictObject({
     .describe('whoever reaches it may also change the bookie'),
   heap: memory(64, "an eighth of the host's memory, from 256 MiB to 8 GiB,"),
   direct_memory: memory(64, "half of it for the caches; a quarter of the host's memory, from 256 MiB,"),
+  racks: z
+    .literal('zone')
+    .optional()
+    .describe("puts the copies of a message into different zones, by each instance's zone"),
   restart_hung: restartHung,
   settings: settings.describe('further lines of bookkeeper.conf'),
 });
@@ -54,11 +58,14 @@ const delayProblems = ({ settings }: BookkeeperOptions): readonly string[] => {
 };
 
 export const problemsOf = (input: ProfileInput<BookkeeperOptions>): readonly string[] => {
-  const { zookeeper, port, http_port } = input.options;
+  const { zookeeper, port, http_port, racks, layout } = input.options;
   return [
     ...serversProblems(zookeeper, input.config),
     ...commonProblems(input, { port, http_port }, reservedBecause),
     ...directoryProblems(input.options),
+    ...(racks !== undefined && layout !== 'pulsar'
+      ? ["racks: needs the layout pulsar: only Pulsar's distribution reads racks from ZooKeeper"]
+      : []),
     ...delayProblems(input.options),
     ...boundProblems(input.options.settings),
   ];

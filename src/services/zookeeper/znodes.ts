@@ -8,12 +8,15 @@ export interface ZnodePaths {
   readonly children: readonly string[];
   /** The data is binary, and each character of it is one byte. */
   readonly binary?: true;
+  /** The versions of the data are wanted too. */
+  readonly versions?: true;
 }
 
 /** The results by path. A znode that does not exist is left out. */
 export interface Znodes {
   readonly data: { readonly [path: string]: string };
   readonly children: { readonly [path: string]: readonly string[] };
+  readonly versions?: { readonly [path: string]: number };
 }
 
 export type ZnodesAnswer =
@@ -42,7 +45,13 @@ const namesIn = (bytes: Buffer): readonly string[] => {
   return names;
 };
 
-export const readZnodes = (answer: LineAnswer, { data, children, binary }: ZnodePaths): ZnodesAnswer => {
+/** The stat follows the data. Two zxids and two times come before the version. */
+const versionIn = (body: Buffer): number => body.readInt32BE(4 + field(body, 0).length + 32);
+
+export const readZnodes = (
+  answer: LineAnswer,
+  { data, children, binary, versions }: ZnodePaths,
+): ZnodesAnswer => {
   const read = readSession(answer, (replyTo): Znodes => {
     const bodyOf = (number: number): Buffer | undefined => {
       const { error, body } = replyTo(number);
@@ -59,6 +68,7 @@ export const readZnodes = (answer: LineAnswer, { data, children, binary }: Znode
     return {
       data: each(data, 0, (body) => field(body, 0).toString(binary ? 'latin1' : 'utf8')),
       children: each(children, data.length, namesIn),
+      ...(versions && { versions: each(data, 0, versionIn) }),
     };
   });
   return read.kind === 'read' ? { kind: 'read', nodes: read.value } : read;

@@ -215,7 +215,7 @@ it('does not take a broker for started that answers and takes no message', async
     (await first.pass()).map((want) => want.kind === 'wait' && `${want.until}: ${want.because}`);
   await expect
     .poll(until, { timeout: 120_000, interval: 1_000 })
-    .toEqual([expect.stringMatching(/^the broker takes and delivers a message: it /)]);
+    .toEqual(['the broker takes and delivers a message: Broker is unable to load persistent topic']);
   first.configure('broker', { settings: brokerSettings });
   await expect.poll(until, { timeout: 120_000, interval: 1_000 }).toEqual([]);
 });

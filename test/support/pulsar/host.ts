@@ -124,6 +124,7 @@ export class LabHost {
   base(): BaseFacts {
     const at = clock.now();
     const { members, store, published } = this.#world;
+    const zone = members.members.find(({ id }) => id === this.id)?.zone;
     const distribution = { id: 'debian', version: '12' };
     return {
       at,
@@ -135,7 +136,10 @@ export class LabHost {
         cpus: 1,
         distribution,
       },
-      identity: known({ instance: this.id, address: this.address, hostname: this.id, tags: {} }, at),
+      identity: known(
+        { instance: this.id, address: this.address, hostname: this.id, tags: {}, ...(zone && { zone }) },
+        at,
+      ),
       members: known(members, at),
       stability: { digest: digest(members), stableForMs: 3_600_000 },
       peers: members.members.flatMap((m) => {

@@ -54,3 +54,10 @@ export const closeBookie = async (host: LabHost): Promise<void> => {
   const url = `http://127.0.0.1:${optionOf(host, 'bookkeeper', 'http_port')}/api/v1/bookie/state/readonly`;
   await createHttp().request({ method: 'PUT', url, body: '{"readOnly":true}' }, within(10_000));
 };
+
+/** A new topic opens its first ledger at once. */
+export const makeLedger = async (host: LabHost, topic: string): Promise<void> => {
+  const url = `http://127.0.0.1:${optionOf(host, 'broker', 'web_port')}/admin/v2/persistent/public/default/${topic}`;
+  const { status, body } = await createHttp().request({ method: 'PUT', url }, within(60_000));
+  if (status !== 204) throw new Error(`${url}: HTTP ${status}: ${body}`);
+};

@@ -1,0 +1,49 @@
+/** Says whether a cluster with `racks: zone` is spread so that it can lose a zone. Pure. */
+import { quorumOf } from '../../membership/digest.ts';
+import type { Member } from '../../model/membership.ts';
+import { type Judgement, judge } from '../common/judgement.ts';
+import type { Znodes } from '../zookeeper/znodes.ts';
+import { rackOf, racksIn } from './racks.ts';
+import { registryOf } from './registry.ts';
+
+const countsOf = (
+  zones: readonly (string | undefined)[],
+): readonly (readonly [zone: string, count: number])[] =>
+  [...Map.groupBy(zones.flatMap((zone) => zone ?? []).toSorted(), (zone) => zone)].map(([zone, all]) => [
+    zone,
+    all.length,
+  ]);
+
+/** With one bookie, a message would have no second copy. */
+const leastBookies = 2;
+
+/** `servers`: the members that run ZooKeeper. Empty if another cluster does. */
+export const judgeZones = (
+  nodes: Znodes | undefined,
+  servers: readonly Pick<Member, 'zone'>[],
+): Judgement => {
+  const say = judge(
+    'zones',
+    'quorum',
+    'the loss of any one zone leaves two bookies and a quorum of ZooKeeper',
+    'that ledgers from before the racks were set are spread',
+  );
+  const racks = nodes && racksIn(nodes);
+  if (nodes === undefined || racks === undefined)
+    return say('unknown', 'not told', 'see the check zookeeper');
+  const { writable } = registryOf(nodes);
+  const bookies = countsOf(writable.map((id) => rackOf(racks, id)));
+  const troubles = [
+    ...writable.filter((id) => rackOf(racks, id) === undefined).map((id) => `${id} has no rack`),
+    ...bookies
+      .filter(([, count]) => writable.length - count < leastBookies)
+      .map(([zone, count]) => `${count} of ${writable.length} bookies are in ${zone}`),
+    ...countsOf(servers.map(({ zone }) => zone))
+      .filter(([, count]) => servers.length - count < quorumOf(servers.length))
+      .map(([zone, count]) => `${count} of ${servers.length} ZooKeeper servers are in ${zone}`),
+  ];
+  const found = bookies.length === 1 ? '1 zone' : `${bookies.length} zones`;
+  return troubles.length === 0
+    ? say('pass', found, bookies.map(([zone, count]) => `${count} in ${zone}`).join(', '))
+    : say('degraded', found, troubles.join('; '));
+};
