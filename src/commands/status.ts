@@ -33,7 +33,7 @@ const show = async (ctx: CommandContext): Promise<Exit> => {
   }
   const { schema: _, ...cluster } = overview;
   const details = optionFlag(ctx.options, 'verbose')
-    ? `\n${statusText({ ...host, sentence: besideHealth(host.sentence, overview) }, style, Date.now(), overview.alone)}`
+    ? `\n${statusText({ ...host, sentence: besideHealth(host.sentence, overview) }, style, Date.now(), overview)}`
     : '';
   const report = { ...host, cluster };
   emit(ctx, report, () => glanceText(overview, host, style) + details);

@@ -73,6 +73,8 @@ export interface Overview {
   readonly cluster: string;
   /** The host has no peers. `members` is then only itself, and the outcome is that of its services. */
   readonly alone?: true;
+  /** No server of this cluster is ever a primary, as with Pulsar. */
+  readonly writerless?: true;
   /**
    * `pass`: all is well. `survives` is then false only if the configuration asks for no more. `degraded`: clients are
    * served, but something is wrong. `fail`: clients are not served. `unknown`: this host cannot tell.

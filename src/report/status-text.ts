@@ -122,7 +122,12 @@ export const glanceText = (
 };
 
 /** This host in full detail. `now`: Unix time in ms, to say how long ago the cycle was. */
-export const statusText = (report: StatusReport, style: Style, now: number, alone = false): string => {
+export const statusText = (
+  report: StatusReport,
+  style: Style,
+  now: number,
+  { alone = false, writerless = alone }: { readonly alone?: boolean; readonly writerless?: boolean } = {},
+): string => {
   const ago = showDuration(now - report.at);
   const word = report.converged ? style.good('as configured') : style.warn('not as configured yet');
   const secret =
@@ -139,7 +144,7 @@ export const statusText = (report: StatusReport, style: Style, now: number, alon
     ...imageLines(report, style),
     ...(alone ? [] : memberLines(report)),
     ...(report.peers.length === 0 ? [] : peersLines(report, style)),
-    ...(alone ? [] : roleLines(report, style)),
+    ...(writerless ? [] : roleLines(report, style)),
     `secrets: ${secret}${freshnessText(report.secrets)}`,
     ...checkLines(report, style),
     `stages: ${counted(report.stages.length, 'stage')}`,

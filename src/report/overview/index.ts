@@ -182,6 +182,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ...(epoch === undefined ? {} : { epoch }),
     ...(survives === undefined ? {} : { survives }),
     ...(moving && { moving }),
+    ...(judged.writerless && { writerless: true }),
     members: seen.map(({ host, ailments }) =>
       rowOf(host, ailments, { ...judged, problems: [...judged.problems, ...local] }, names),
     ),

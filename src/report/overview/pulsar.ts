@@ -165,7 +165,7 @@ export const judgePulsar = (input: OverviewInput, hosts: readonly Host[]): Judge
     ...(has('broker') ? [brokerTier(brokers, strangers)] : []),
   ];
   const counts = tiers.map(({ text }) => text).join(', ');
-  const common = { rows: new Map(), problems: [] };
+  const common = { rows: new Map(), problems: [], writerless: true } as const;
   if (tiers.some(({ serves }) => serves === false))
     return { ...common, serves: false, survives: false, sentence: `Clients are not served: ${counts}.` };
   if (tiers.some(({ serves }) => serves === undefined))

@@ -97,6 +97,39 @@ describe('a broker that stops', () => {
   }, 200_000);
 });
 
+describe('a setting with which a broker starts and serves nobody', () => {
+  it('stops at the first broker, which gets its previous files back and says why', async () => {
+    const [broker, brokers] = ['hostkeel-broker.service', [first, second]];
+    const change = async (text: string): Promise<void> => {
+      for (const host of brokers) {
+        await host.writeFile('/etc/hostkeel/agent.yaml', text);
+        await host.run(['systemctl', 'reload', 'hostkeel']);
+      }
+    };
+    const before = await Promise.all(brokers.map((host) => startsOf(host, broker)));
+    const says = async () =>
+      (await Promise.all(brokers.map((host) => agent(host, 'status', '--verbose'))))
+        .map(({ stdout }) => stdout)
+        .join('');
+    await change(
+      yaml
+        .replace('profile: broker', 'profile: broker\n    stage: { timeout: 90s }')
+        .replace('webSocketServiceEnabled: true', '$&\n        enablePersistentTopics: false'),
+    );
+    const why =
+      /did not come up with the new \S+broker\.conf, .*changed: enablePersistentTopics; .*unable to load persistent topic/;
+    await until('one says why it keeps its files', async () => why.test(await says()), says, 300_000, 2_000);
+    await untilWell(brokers);
+    const starts = await Promise.all(
+      brokers.map(async (host, at) => (await startsOf(host, broker)) - (before[at] ?? 0)),
+    );
+    expect(starts.toSorted()).toEqual([0, 2]);
+    expect(await says()).not.toContain('writer');
+    await change(yaml);
+    await untilConverged(brokers, 300_000);
+  }, 700_000);
+});
+
 describe('agent pause --cluster', () => {
   it('holds the autorecovery of all bookies, and any other host ends it', async () => {
     const off = 'bookkeeper/copies: none, and nobody makes them';
@@ -181,6 +214,7 @@ describe('a host that loses its power for good', () => {
     );
     expect(await agent(heir, 'drain')).toMatchObject({ code: 0 });
     expect(await propertyOf(heir, bookie, 'ActiveState')).toBe('inactive');
+    expect((await ailing(heir)).filter((check) => check.startsWith('bookkeeper/'))).toEqual([]);
     // Of each kind two are left, and a topic is spread over both bookies.
     await untilWell([first, second], ['broker/storage: 2 do', 'zookeeper/ensemble: 2 of 3 serve']);
   }, 400_000);
