@@ -3,6 +3,7 @@ import { type AnyProfile, binder } from './bind.ts';
 import { bookkeeperProfile } from './bookkeeper/index.ts';
 import { brokerProfile } from './broker/index.ts';
 import { describedProfile } from './described/index.ts';
+import { versioned } from './java/versioned.ts';
 import { mysqlProfile } from './mysql/index.ts';
 import { orchestratorProfile } from './orchestrator/index.ts';
 import { postgresqlProfile } from './postgresql/index.ts';
@@ -13,9 +14,9 @@ export const profiles: readonly AnyProfile[] = [
   binder(mysqlProfile),
   binder(orchestratorProfile),
   binder(postgresqlProfile),
-  binder(zookeeperProfile),
-  binder(bookkeeperProfile),
-  binder(brokerProfile),
+  binder(versioned(zookeeperProfile)),
+  binder(versioned(bookkeeperProfile)),
+  binder(versioned(brokerProfile)),
   binder(pulsarClientProfile),
   binder(describedProfile),
 ];

@@ -54,11 +54,12 @@ const lacksLogs = async (files: Files, { ledgers }: BookkeeperOptions): Promise<
   );
 };
 
-/** In the bookie's own view, since its unit has mounts of its own. */
+/** In the bookie's own view, since its unit has mounts of its own. Where that is hidden, in this process's. */
 const readOnlyOf = async (files: Files, { unit, volumes }: Observed): Promise<readonly string[]> => {
   const pid = lastKnown(unit)?.value.mainPid;
-  const mountinfo =
-    pid === undefined ? undefined : await files.read(`/proc/${pid}/mountinfo`).catch(() => undefined);
+  const mountsOf = (process: number | 'self') =>
+    files.read(`/proc/${process}/mountinfo`).catch(() => undefined);
+  const mountinfo = (pid === undefined ? undefined : await mountsOf(pid)) ?? (await mountsOf('self'));
   return (lastKnown(volumes)?.value ?? [])
     .filter((volume) => isMountedReadOnly(mountinfo ?? '', volume))
     .map(({ path }) => path);

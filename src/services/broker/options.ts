@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { needProblems } from '../common/bounds.ts';
 import { absolute, memory, port, restartHung, settings, user } from '../common/options.ts';
-import { commonProblems, java } from '../java/options.ts';
+import { commonProblems, java, version } from '../java/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { serversOption, serversProblems } from '../zookeeper/servers.ts';
 import { reservedBecause } from './reserved.ts';
@@ -12,6 +12,7 @@ const copies = () => z.int().min(1).max(9).default(2);
 export const optionsSchema = z.strictObject({
   home: absolute.default('/opt/pulsar').describe("where Pulsar's distribution is unpacked"),
   java: java(17),
+  version,
   user: user.default('pulsar').describe('whom it runs as'),
   zookeeper: serversOption,
   cluster: z

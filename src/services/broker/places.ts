@@ -16,9 +16,9 @@ export interface Places extends Distribution {
   readonly config: string;
 }
 
-export const placesOf = ({ home, user }: BrokerOptions): Places => ({
-  ...distributionOf({ layout: 'pulsar', home, user }, 'pulsar'),
-  config: `${home}/conf/broker.conf`,
+export const placesOf = (options: BrokerOptions): Places => ({
+  ...distributionOf({ ...options, layout: 'pulsar' }, 'pulsar'),
+  config: `${options.home}/conf/broker.conf`,
 });
 
 export const keysIn: KeysIn = {

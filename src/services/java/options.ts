@@ -13,6 +13,18 @@ import type { ProfileInput } from '../profile.ts';
 
 export const java = (least: number) => absolute.default('/usr/bin/java').describe(`Java ${least} or later`);
 
+export const version = z
+  .strictObject({
+    url: z
+      .string()
+      .regex(/^(https?|file):\/\/\S+$/, 'an address that begins with https://, http:// or file://'),
+    sha256: z.string().regex(/^[\da-f]{64}$/, 'the 64 digits that sha256sum prints'),
+  })
+  .optional()
+  .describe(
+    "Pulsar's archive to run in place of the image's; each host downloads it, and the servers change in order",
+  );
+
 /** The options of a service that ships both in Pulsar's distribution and in its own. */
 export const distribution = (name: 'ZooKeeper' | 'BookKeeper', leastJava: number) => {
   const own = name.toLowerCase();
@@ -23,6 +35,7 @@ export const distribution = (name: 'ZooKeeper' | 'BookKeeper', leastJava: number
       .describe(`whose distribution it is: Pulsar's, or ${name}'s own`),
     home: absolute.optional().describe(`where it is unpacked; /opt/pulsar or /opt/${own} when absent`),
     java: java(leastJava),
+    version,
     user: user.describe(`whom it runs as; pulsar or ${own} when absent`),
   };
 };

@@ -21,11 +21,13 @@ interface Given {
   readonly layout: Layout;
   readonly home?: string | undefined;
   readonly user?: string | undefined;
+  /** No option: `versioned` sets it for a server that runs another distribution than the image's. */
+  readonly libraries?: string | undefined;
 }
 
 /** `own`: the name of the service's own distribution. */
-export const distributionOf = ({ layout, home, user }: Given, own: string): Distribution => {
+export const distributionOf = ({ layout, home, user, libraries }: Given, own: string): Distribution => {
   const name = layout === 'pulsar' ? 'pulsar' : own;
   const top = home ?? `/opt/${name}`;
-  return { home: top, user: user ?? name, libraries: `${top}/lib` };
+  return { home: top, user: user ?? name, libraries: libraries ?? `${top}/lib` };
 };

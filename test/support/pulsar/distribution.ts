@@ -5,9 +5,12 @@ import { cached } from '../bed/cache.ts';
 import { must } from '../bed/run.ts';
 
 /** ZooKeeper 3.9.4 and BookKeeper 4.17.2 are in it. */
-const artifact = 'org.apache.pulsar:pulsar-server-distribution:4.0.8:tar.gz:bin';
+const tested = '4.0.8';
 
-const fetch = (directory: string): readonly string[] => [
+const artifactOf = (version: string): string =>
+  `org.apache.pulsar:pulsar-server-distribution:${version}:tar.gz:bin`;
+
+const fetch = (artifact: string, directory: string): readonly string[] => [
   'mvn',
   '-B',
   '-ntp',
@@ -18,16 +21,17 @@ const fetch = (directory: string): readonly string[] => [
 ];
 
 /** The archive as it is published: the one whose checksum stands in the specifications of images. */
-export const pulsarArchive = async (): Promise<string> => {
+export const pulsarArchive = async (version: string = tested): Promise<string> => {
+  const artifact = artifactOf(version);
   const folder = await cached({
     name: 'pulsar-archive',
     inputs: artifact,
     build: async (draft) => {
       await ensurePackages([['maven', '/usr/bin/mvn']]);
-      await must(fetch(draft), { timeoutMs: 600_000 });
+      await must(fetch(artifact, draft), { timeoutMs: 600_000 });
     },
   });
-  return join(folder, 'pulsar-server-distribution-4.0.8-bin.tar.gz');
+  return join(folder, `pulsar-server-distribution-${version}-bin.tar.gz`);
 };
 
 /** The directory in which it is unpacked; `bin/pulsar` is in it. */
@@ -35,7 +39,7 @@ export const pulsarHome = async (): Promise<string> => {
   await ensurePackages([['default-jre-headless', '/usr/bin/java']]);
   return cached({
     name: 'pulsar',
-    inputs: artifact,
+    inputs: artifactOf(tested),
     build: async (draft) => {
       const argv = ['tar', '-xzf', await pulsarArchive(), '--strip-components=1', '-C', draft];
       await must(argv, { timeoutMs: 300_000 });

@@ -1,0 +1,159 @@
+/**
+ * Decides which distribution a server's unit names: the wanted one only when it is unpacked, Pulsar allows the step, and the
+ * services before it run it on every host. From there on it is a change of settings like any other. Pure.
+ */
+
+import { isFields } from '../../lib/json.ts';
+import type { Facts } from '../../model/facts.ts';
+import type { Archive } from '../../model/image.ts';
+import type { JsonObject } from '../../model/json.ts';
+import type { DesiredStage, Want } from '../../model/want.ts';
+import { sideStage } from '../common/desired-stage.ts';
+import { refuse, waitFor } from '../common/wants.ts';
+import type { ProfileInput } from '../profile.ts';
+
+/** As Pulsar's upgrade guide has them. */
+const order = ['zookeeper', 'bookkeeper', 'broker'];
+
+/** A distribution on this host. */
+export interface Release {
+  readonly libraries: string;
+  /** Pulsar's. Undefined if it is not unpacked. */
+  readonly version?: string | undefined;
+}
+
+export interface Releases {
+  readonly wanted: Release;
+  /** Absent if that is the image's. */
+  readonly archive?: Archive | undefined;
+  /** The one that the unit names. Absent before there is a unit. */
+  readonly written?: Release | undefined;
+}
+
+/** Pulsar's release policy: within a major version, or between one and the first release of the next. Not back to 2.x. */
+export const obstacleOf = (from: string, to: string): string | undefined => {
+  const [[fromMajor = 0, fromMinor = 0], [toMajor = 0, toMinor = 0]] = [
+    from.split('.').map(Number),
+    to.split('.').map(Number),
+  ];
+  if (fromMajor === toMajor) return undefined;
+  if (toMajor < fromMajor && toMajor < 3) return 'its bookies could not read what later ones have written';
+  const isNext =
+    toMajor > fromMajor
+      ? toMajor === fromMajor + 1 && toMinor === 0
+      : fromMajor === toMajor + 1 && fromMinor === 0;
+  return isNext
+    ? undefined
+    : `Pulsar supports that only by way of ${toMajor > fromMajor ? fromMajor + 1 : fromMajor - (fromMinor === 0 ? 1 : 0)}.0`;
+};
+
+const checksumIn = (options: JsonObject): unknown =>
+  isFields(options['version']) ? options['version']['sha256'] : undefined;
+
+/** In their order, the services that are to run the same distribution as this one. */
+const alike = ({ service, config }: ProfileInput<unknown>): readonly string[] => {
+  const own = checksumIn(config.services[service]?.options ?? {});
+  return order.flatMap((profile) =>
+    Object.entries(config.services).flatMap(([name, one]) =>
+      one.profile === profile && checksumIn(one.options) === own ? [name] : [],
+    ),
+  );
+};
+
+/** What other agents learn: the distribution that it runs, once that is the wanted one and has served. */
+export const toldOf = (
+  service: string,
+  { wanted, written, archive }: Releases,
+  { state }: Pick<Facts, 'state'>,
+): JsonObject => {
+  const stage = state.stages[service];
+  const isTakenUp = stage?.result === 'completed' && stage.changed.length === 0;
+  const runs = written?.libraries === wanted.libraries && isTakenUp;
+  return { release: runs ? (archive?.sha256 ?? 'image') : null };
+};
+
+/** The servers that have to change before this one. A host that does not answer may have any. */
+const behind = (
+  input: ProfileInput<unknown>,
+  { peers, published }: Facts,
+  { archive }: Releases,
+): readonly string[] => {
+  const all = alike(input);
+  const before = all.slice(0, all.indexOf(input.service));
+  const hosts = [
+    { instance: 'this host', services: published },
+    ...peers.map(({ instance, status }) => ({ instance, services: status?.services })),
+  ];
+  return hosts.flatMap(({ instance, services }) =>
+    before.flatMap((name) => {
+      const told = services?.[name];
+      const isDone =
+        services !== undefined &&
+        (told === undefined || told['drained'] === true || told['release'] === (archive?.sha256 ?? 'image'));
+      return isDone ? [] : [`${name} on ${instance}`];
+    }),
+  );
+};
+
+/** Why the unit cannot name the wanted distribution yet. */
+const holdOf = (input: ProfileInput<unknown>, facts: Facts, releases: Releases): Want | undefined => {
+  const { wanted, written, archive } = releases;
+  if (wanted.libraries === written?.libraries || (archive === undefined && written === undefined))
+    return undefined;
+  // These waits delay no restart: the others' restarts are what ends them.
+  const idle = (until: string, whom: readonly string[], because: string): Want => ({
+    ...waitFor('barrier', until, whom, because),
+    idle: true,
+  });
+  if (wanted.version === undefined)
+    return idle(
+      `${wanted.libraries} has Pulsar's libraries`,
+      ['the download'],
+      `they come from ${archive?.url ?? 'the image'}`,
+    );
+  if (written === undefined) return undefined;
+  const obstacle = written.version && obstacleOf(written.version, wanted.version);
+  if (obstacle)
+    return refuse(
+      `${input.service} stays at Pulsar ${written.version}, and does not go to ${wanted.version}: ${obstacle}`,
+      'name another archive in the option version',
+    );
+  const whom = behind(input, facts, releases);
+  return whom.length === 0
+    ? undefined
+    : idle(
+        `the services before it run Pulsar ${wanted.version}`,
+        whom,
+        'ZooKeeper goes first, then the bookies, then the brokers',
+      );
+};
+
+export interface Choice {
+  /** Undefined: there is no unit yet, and none may be made. */
+  readonly libraries: string | undefined;
+  readonly hold: Want | undefined;
+  /** `<service>/version`, while there is something to download or to wait for. */
+  readonly stages: readonly DesiredStage[];
+}
+
+export const chooseRelease = (input: ProfileInput<unknown>, facts: Facts, releases: Releases): Choice => {
+  const { service } = input;
+  const { wanted, written, archive } = releases;
+  const hold = holdOf(input, facts, releases);
+  const fetches =
+    archive !== undefined &&
+    wanted.version === undefined &&
+    alike(input).find((name) => name in facts.observed) === service;
+  const wants: readonly Want[] = [
+    ...(fetches ? [{ kind: 'archive', ...archive, because: 'the option version names it' } as const] : []),
+    ...(hold === undefined ? [] : [hold]),
+  ];
+  return {
+    libraries: (hold === undefined ? wanted : written)?.libraries,
+    hold,
+    stages:
+      wants.length === 0
+        ? []
+        : [sideStage({ service, name: `${service}/version`, timeoutMs: 900_000 }, wants)],
+  };
+};

@@ -1,0 +1,105 @@
+/** Which distribution a unit names while a cluster changes its version. */
+import { expect, it } from 'vitest';
+import type { Facts } from '../../../../src/model/facts.ts';
+import type { JsonObject } from '../../../../src/model/json.ts';
+import { emptyState } from '../../../../src/model/state.ts';
+import {
+  chooseRelease,
+  obstacleOf,
+  type Releases,
+  toldOf,
+} from '../../../../src/services/java/desired-version.ts';
+import { configOf } from '../../../support/builders/bookkeeper.ts';
+import { facts } from '../../../support/builders/zookeeper.ts';
+
+it.each([
+  ['3.0.9', '4.0.8', undefined],
+  ['3.3.6', '4.0.8', undefined],
+  ['4.0.8', '4.1.2', undefined],
+  ['4.0.8', '3.0.9', undefined],
+  ['2.11.4', '3.0.9', undefined],
+  ['3.0.9', '4.1.2', 'by way of 4.0'],
+  ['4.1.2', '3.0.9', 'by way of 4.0'],
+  ['5.0.0', '3.0.9', 'by way of 4.0'],
+  ['2.11.4', '4.0.8', 'by way of 3.0'],
+  ['3.0.9', '2.11.4', 'could not read'],
+])('from %s to %s: %s', (from, to, words) => {
+  expect(obstacleOf(from, to)).toEqual(words && expect.stringContaining(words));
+});
+
+const archive = { url: 'https://example.com/pulsar.tar.gz', sha256: 'a'.repeat(64), path: '/new' };
+const version = { url: archive.url, sha256: archive.sha256 };
+const base = configOf('bookkeeper', { version }, ['zookeeper']);
+const config = {
+  ...base,
+  services: Object.fromEntries(
+    Object.entries(base.services).map(([name, one]) => [name, { ...one, options: { version } }]),
+  ),
+};
+const ready: Releases = {
+  archive,
+  wanted: { libraries: '/new/lib', version: '4.0.8' },
+  written: { libraries: '/old/lib', version: '3.0.9' },
+};
+
+/** What the ZooKeeper of this host and of the two others tells; undefined: its agent is silent. */
+const seen = ([own, ...others]: readonly (JsonObject | undefined)[]): Facts => {
+  const { peers, ...rest } = facts();
+  return {
+    ...rest,
+    observed: { zookeeper: {}, bookkeeper: {} },
+    published: { zookeeper: own ?? {} },
+    peers: peers.map(({ status, ...place }, at) => {
+      const told = others[at];
+      return status === undefined || told === undefined
+        ? place
+        : { ...place, status: { ...status, services: { zookeeper: told } } };
+    }),
+  };
+};
+const [done, notYet] = [{ release: archive.sha256 }, { release: null }];
+const choose = (
+  service: string,
+  releases: Releases,
+  told: readonly (JsonObject | undefined)[] = [done, done, done],
+) => chooseRelease({ service, options: {}, config }, seen(told), releases);
+
+it('keeps the old one until it is downloaded, by one service of the host', () => {
+  const lacking = { ...ready, wanted: { libraries: '/new/lib' } };
+  const kinds = (service: string) =>
+    choose(service, lacking).stages.flatMap(({ wants }) => wants.map(({ kind }) => kind));
+  expect([kinds('zookeeper'), kinds('bookkeeper')]).toEqual([['archive', 'wait'], ['wait']]);
+  expect(choose('zookeeper', lacking).libraries).toBe('/old/lib');
+  expect(choose('zookeeper', { ...lacking, written: undefined }).libraries).toBeUndefined();
+});
+
+it('lets bookies follow only when every ZooKeeper server is known to run it, and holds up no restart meanwhile', () => {
+  expect(choose('zookeeper', ready, [notYet, notYet, notYet])).toMatchObject({
+    libraries: '/new/lib',
+    stages: [],
+  });
+  expect(choose('bookkeeper', ready)).toMatchObject({ libraries: '/new/lib', stages: [] });
+  for (const told of [
+    [notYet, done, done],
+    [done, {}, done],
+    [done, done, undefined],
+  ])
+    expect(choose('bookkeeper', ready, told)).toMatchObject({
+      libraries: '/old/lib',
+      hold: { kind: 'wait', idle: true, for: [expect.any(String)] },
+    });
+  expect(choose('bookkeeper', { ...ready, written: undefined }, [notYet]).libraries).toBe('/new/lib');
+});
+
+it('refuses a step that Pulsar does not support, and the server stays as it is', () => {
+  const far = { ...ready, wanted: { ...ready.wanted, version: '4.1.2' } };
+  expect(choose('zookeeper', far)).toMatchObject({ libraries: '/old/lib', hold: { kind: 'refuse' } });
+});
+
+it('tells a release only once the restart with it is over', () => {
+  const told = (changed: readonly string[]) => {
+    const stages = { zookeeper: { result: 'completed', reason: '', at: 0, failures: 0, changed } } as const;
+    return toldOf('zookeeper', { ...ready, written: ready.wanted }, { state: { ...emptyState, stages } });
+  };
+  expect([told(['its unit']), told([])]).toEqual([notYet, done]);
+});
