@@ -56,8 +56,9 @@ class Judge {
   /** `lenient`: ignores errors on placeholders. The real value may be valid, and is checked once it is known. */
   part<T>(schema: z.ZodType<T>, value: Json | undefined, base: Path, lenient = false) {
     const typed = validateTyped(schema, value, { base, whole: this.#whole, offline: this.#offline });
-    const forgiven = (path: Path): boolean => lenient && this.#offline && this.#referring.has(showPath(path));
-    this.findings.push(...typed.problems.filter((p) => !forgiven(p.path)));
+    const forgiven = ({ path, part }: Finding): boolean =>
+      lenient && this.#offline && part !== 'key' && this.#referring.has(showPath(path));
+    this.findings.push(...typed.problems.filter((p) => !forgiven(p)));
     return typed;
   }
 

@@ -98,6 +98,12 @@ services:
   db: { profile: database, options: { connections: "\${instance.tags.size}", adopt: "\${instance.tags.on}", collation: "\${instance.tags.collation}" } }
 `;
 
+  it('has its keys judged at once, whatever their values refer to', async () => {
+    expect(String(await problemsOf(text.replace('collation:', 'colation:')))).toMatch(
+      /colation: unknown key/,
+    );
+  });
+
   it('is valid without the host being known', async () => {
     const loaded = await load(text);
     expect(loaded.references).toEqual([
