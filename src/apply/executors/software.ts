@@ -38,11 +38,16 @@ interface Sources {
 /** Downloads a file and passes it to `use`. Removes it afterwards, even after a failure. */
 const withDownload = async (
   { files, download }: Sources,
-  { url, sha256, suffix }: { readonly url: string; readonly sha256: string; readonly suffix: string },
+  {
+    url,
+    sha256,
+    suffix,
+    folder = '/var/tmp',
+  }: { readonly url: string; readonly sha256: string; readonly suffix: string; readonly folder?: string },
   context: StepContext,
   use: (path: string) => Promise<void>,
 ): Promise<void> => {
-  const to = `/var/tmp/hostkeel-${sha256.slice(0, 16)}${suffix}`;
+  const to = `${folder}/hostkeel-${sha256.slice(0, 16)}${suffix}`;
   await download({ url, sha256, to }, within(context, INSTALL_MS));
   try {
     await use(to);
@@ -175,7 +180,8 @@ const unpacking =
     const { files } = sources;
     const root = { owner: 'root', group: 'root' };
     await files.ensureDirectory({ path, mode: 0o755, ...root });
-    await withDownload(sources, { url, sha256, suffix: '.tar' }, context, async (tar) => {
+    // The daemon's /var/tmp is its own, and tar runs outside of its sandbox.
+    await withDownload(sources, { url, sha256, suffix: '.tar', folder: path }, context, async (tar) => {
       const argv = ['tar', '--extract', '--strip-components=1', '--no-same-owner', `--directory=${path}`];
       const options = { description: `hostkeel: unpack ${path}`, writes: path };
       const result = await processes.runTransient(

@@ -8,7 +8,7 @@ export type Undo = () => Promise<unknown>;
 
 export const unitOf = (service: Service): string => `hostkeel-${service}.service`;
 
-const sh = (host: Host, script: string, ...args: readonly string[]): Promise<string> =>
+export const sh = (host: Host, script: string, ...args: readonly string[]): Promise<string> =>
   host.run(['bash', '-ec', script, 'bash', ...args], { timeoutMs: 150_000 });
 
 /** What a server of the host answers to these bytes; nothing if it does not. */
@@ -25,6 +25,12 @@ export const bookieApi = (host: Host, method: string, path: string, body = ''): 
     8000,
     `${method} /api/v1/bookie/${path} HTTP/1.0\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
   );
+
+/** Rejects unless the broker makes it. */
+export const brokerMakes = async (host: Host, path: string): Promise<void> => {
+  const answer = await told(host, 8080, `PUT /admin/v2/${path} HTTP/1.0\r\nContent-Length: 0\r\n\r\n`);
+  if (!/^HTTP\S+ 204/.test(answer)) throw new Error(`${path}: ${answer}`);
+};
 
 export const brokerReady = (host: Host): Promise<string> =>
   told(host, 8080, 'GET /admin/v2/brokers/ready HTTP/1.0\r\n\r\n');

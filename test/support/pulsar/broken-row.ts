@@ -6,7 +6,7 @@ import { type Service, srvr, type Undo } from './breaking.ts';
 export type Cast = Readonly<Record<'first' | 'second' | 'third' | 'leader' | 'follower', Host>>;
 
 export interface BrokenRow {
-  readonly table: Service | 'cluster';
+  readonly table: Service | 'cluster' | 'clients';
   /** Its first cell. */
   readonly row: string;
   readonly host: keyof Cast;
@@ -34,6 +34,7 @@ export const zookeeper = rowOf('zookeeper');
 export const bookie = rowOf('bookkeeper');
 export const broker = rowOf('broker');
 export const cluster = rowOf('cluster');
+export const clients = rowOf('clients');
 
 /** A state that one row describes. */
 export const only = (row: BrokenRow, force: BrokenState['force']): BrokenState => ({

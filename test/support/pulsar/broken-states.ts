@@ -18,6 +18,7 @@ import {
   unitOf,
   untilSaid,
 } from './breaking.ts';
+import { ofData } from './broken-data.ts';
 import { type BrokenState, bookie, broker, cluster, only, zookeeper } from './broken-row.ts';
 
 const inactive = (service: Service): string => `unit ${unitOf(service)} is inactive`;
@@ -173,7 +174,7 @@ const ofAll: readonly BrokenState[] = [
     name: `cluster: ${tooFew}`,
     force: async ({ second, third }) => together([await close(second), await close(third)]),
     rows: [
-      broker(tooFew, 'first', 'fail broker/health'),
+      broker(tooFew, 'first', 'unknown broker/health', 'fail broker/health'),
       cluster(tooFew, 'first', 'fail broker/storage', 'fail broker/health'),
     ],
   },
@@ -209,4 +210,4 @@ const ofAll: readonly BrokenState[] = [
 ];
 
 /** In the order in which they are forced on one cluster. */
-export const brokenStates: readonly BrokenState[] = [...ofZookeeper, ...ofBookie, ...ofAll];
+export const brokenStates: readonly BrokenState[] = [...ofZookeeper, ...ofBookie, ...ofData, ...ofAll];
