@@ -21,7 +21,7 @@ const scripts = [
   'curl -fsS -m 5 http://127.0.0.1:8080/admin/v2/brokers/health',
 ];
 
-/** Ms that all services together are looked at, without the start of a process: what each cycle of the daemon pays. */
+/** Ms that all services together are looked at, without the start of a process. */
 const lookMs = async (host: Host): Promise<number> => {
   const { stdout, stderr } = await agent(host, 'check', '--format', 'json');
   if (stdout === '') throw new Error(`agent check: ${stderr}`);
@@ -32,7 +32,7 @@ const lookMs = async (host: Host): Promise<number> => {
 export const checksResult = (rows: readonly Comparison[], looks: readonly number[]): Result => {
   const own = median(looks);
   const ratio = (own / (rows[0]?.wallMs ?? Number.NaN)).toFixed(2);
-  const inside = `Of this, the looks at the services take ${own.toFixed(0)} ms, ${ratio} × the commands' time: all that a daemon pays. The rest is the start, and waiting for the emulated AWS.`;
+  const inside = `Of this, the looks at the services take ${own.toFixed(0)} ms, ${ratio} × the commands' time. A daemon pays less, because its code is warm and it keeps its sample of ledgers. The rest is the start, and waiting for the emulated AWS.`;
   return {
     text: `### One pass on a host with all three services\n\n${comparisonTable(rows)}\n\n${inside}`,
     budgets: [
@@ -61,6 +61,30 @@ const measureChecks = async (host: Host, { rounds }: Options): Promise<Result> =
   return checksResult(rows, looks);
 };
 
+const servers = ['zookeeper', 'bookkeeper', 'broker'];
+const passes = 30;
+
+/** Of each server so far, ms. The kernel counts in hundredths of a second. */
+const processorMs = async (host: Host): Promise<readonly number[]> => {
+  const script = 'for one; do cut -d" " -f14,15 /proc/$(systemctl show -P MainPID hostkeel-$one)/stat; done';
+  const lines = (await host.run(['sh', '-c', script, 'sh', ...servers])).trim().split('\n');
+  return lines.map((line) => line.split(' ').reduce((sum, ticks) => sum + 10 * Number(ticks), 0));
+};
+
+const costText = async (host: Host): Promise<string> => {
+  const [began, before] = [performance.now(), await processorMs(host)];
+  for (let pass = 0; pass < passes; pass += 1) await agent(host, 'check');
+  const busy = await processorMs(host);
+  await new Promise((resolve) => setTimeout(resolve, performance.now() - began));
+  const idle = await processorMs(host);
+  const rows = servers.map((name, at) => {
+    const [first = 0, second = 0, third = 0] = [before[at], busy[at], idle[at]];
+    return [name, ((second - first - (third - second)) / passes).toFixed(0)];
+  });
+  const about = `${passes} times \`agent check\`, with its canaries and a sample of ledgers, less the same time at rest.`;
+  return `### What a pass costs the servers\n\n${about}\n\n${tableOf(['server', 'processor time, ms'], rows)}`;
+};
+
 const ports = [
   ['ZooKeeper', 2181],
   ['BookKeeper, state and metrics', 8000],
@@ -75,8 +99,8 @@ const requestsText = async ({ hosts }: Cluster): Promise<string> => {
     const count = lines.filter((line) =>
       line.split(/\s+/).some((place) => place.endsWith(`:${port}`)),
     ).length;
-    const servers = name === 'the broker, web' ? 1 : hosts.length;
-    return [name, String(count), (count / servers).toFixed(0)];
+    const asked = name === 'the broker, web' ? 1 : hosts.length;
+    return [name, String(count), (count / asked).toFixed(0)];
   });
   const table = tableOf(['connections in a minute at rest', 'all servers', 'each'], rows);
   return `### What the agents ask\n\nOf all three hosts, planning and checking included.\n\n${table}`;
@@ -87,7 +111,8 @@ const measure = (options: Options): Promise<readonly Result[]> =>
     await step('a minute at rest', () => new Promise((resolve) => setTimeout(resolve, 70_000)));
     const requests = await requestsText(cluster);
     const checks = await step('checks', () => measureChecks(first, options));
-    return [checks, { text: requests, budgets: [] }];
+    const cost = await step('their cost', () => costText(first));
+    return [checks, { text: cost, budgets: [] }, { text: requests, budgets: [] }];
   });
 
 export const pulsar: Part = {

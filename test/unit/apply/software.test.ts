@@ -86,7 +86,7 @@ describe('an archive', () => {
   it('is unpacked without its first folder, as root’s, and marked when it is complete', async () => {
     await run(unpack);
     expect(host.processes.calls).toEqual([
-      `tar --extract --strip-components=1 --no-same-owner --directory=/opt/x --file=/var/tmp/hostkeel-${sha256.slice(0, 16)}.tar`,
+      `tar --extract --strip-components=1 --no-same-owner --directory=/opt/x --file=/opt/x/hostkeel-${sha256.slice(0, 16)}.tar`,
     ]);
     expect((await host.files.inspect('/opt/x/.hostkeel-archive', { text: true })).text).toBe(`${sha256}\n`);
   });

@@ -133,7 +133,7 @@ describe('an archive', () => {
       );
     const host = new EngineHost();
     await host.converge([await archive('a')]);
-    expect(host.downloaded).toEqual([`https://e.org/a.tgz /var/tmp/hostkeel-${'a'.repeat(16)}.tar`]);
+    expect(host.downloaded).toEqual([`https://e.org/a.tgz /opt/a/hostkeel-${'a'.repeat(16)}.tar`]);
     expect(host.processes.calls).toEqual([expect.stringMatching(/^tar --extract .*--directory=\/opt\/a /)]);
     expect(host.processes.transient).toMatchObject([{ writes: '/opt/a' }]);
     await host.converge([await archive('a')]);
