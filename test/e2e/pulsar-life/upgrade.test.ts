@@ -43,7 +43,13 @@ it('forms with the version that the options name, and never starts that of the i
 
 it('changes ZooKeeper, then the bookies, then the brokers, one at a time, and loses no message', async () => {
   const { hosts } = cluster;
-  const stop = await startTraffic(cluster, hosts[0]?.address ?? '');
+  const stop = await startTraffic(
+    cluster,
+    hosts
+      .slice(0, 2)
+      .map(({ address }) => address)
+      .join(),
+  );
   for (const host of hosts) {
     await host.writeFile('/etc/hostkeel/agent.yaml', yaml);
     await host.run(['systemctl', 'reload', 'hostkeel']);

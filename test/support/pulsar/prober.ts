@@ -8,8 +8,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { watchQuorum } from './quorum.ts';
 import type { Traffic } from './traffic.ts';
 
-/** argv: address of the broker, then those of the ZooKeeper servers. */
-const [broker = '', ...servers] = process.argv.slice(2);
+/** argv: addresses of brokers with commas between them, then those of the ZooKeeper servers. */
+const [listed = '', ...servers] = process.argv.slice(2);
+const brokers = listed.split(',');
 const topic = 'persistent/public/default/traffic';
 /** Ten ledgers: less than one time in ten thousand a bookie has none of them. Slower from then on, as each pass reads all. */
 const first = 100;
@@ -67,16 +68,26 @@ async function* said(socket: WebSocket): AsyncGenerator<Said> {
 }
 
 /** Undefined when it does not open in time. */
-const open = async (path: string): Promise<WebSocket | undefined> => {
+const openAt = async (broker: string, path: string): Promise<WebSocket | undefined> => {
   const socket = new WebSocket(`ws://${broker}:8080/ws/v2/${path}`);
-  await Promise.race([once(socket, 'open'), once(socket, 'close'), sleep(openMs)]);
+  await Promise.race([once(socket, 'open'), once(socket, 'close'), sleep(openMs)]).catch(() => undefined);
   if (socket.readyState === WebSocket.OPEN) return socket;
   socket.close();
   return undefined;
 };
 
+/** At the first broker that answers, as a client with a list of them does. */
+const open = async (path: string): Promise<WebSocket | undefined> => {
+  for (const broker of brokers) {
+    const socket = await openAt(broker, path);
+    if (socket !== undefined) return socket;
+  }
+  return undefined;
+};
+
 /** One message at a time, each until it is acknowledged. */
 const produce = async (): Promise<void> => {
+  let sent: number | undefined;
   for (let number = 0; !over; ) {
     const socket = await open(`producer/${topic}`);
     if (socket === undefined) {
@@ -87,7 +98,7 @@ const produce = async (): Promise<void> => {
     }
     const answers = said(socket);
     while (!over && socket.readyState === WebSocket.OPEN) {
-      const sent = performance.now();
+      sent ??= performance.now();
       socket.send(JSON.stringify({ payload: btoa(String(number)) }));
       const { value } = await answers.next();
       took('write', sent);
@@ -95,6 +106,7 @@ const produce = async (): Promise<void> => {
         refusals.push(`${number}: ${JSON.stringify(value ?? 'closed')}`);
         break;
       }
+      sent = undefined;
       acknowledged.add(number);
       number += 1;
       if (number === first) process.stdout.write('flows\n');
@@ -104,9 +116,9 @@ const produce = async (): Promise<void> => {
   }
 };
 
-/** What was acknowledged before it began, from the first message on; answers what of it did not come. */
-const readAll = async (): Promise<readonly number[]> => {
-  const missing = new Set(acknowledged);
+/** Reads from the first message on; answers which of these did not come. */
+const readAll = async (wanted: Iterable<number>): Promise<readonly number[]> => {
+  const missing = new Set(wanted);
   if (missing.size === 0) return [];
   let asked = performance.now();
   const socket = await open(`reader/${topic}?messageId=earliest`);
@@ -126,7 +138,9 @@ const readAll = async (): Promise<readonly number[]> => {
 const read = async (): Promise<number> => {
   for (let passes = 1; ; passes += 1) {
     const isLast = over;
-    const missing = await readAll();
+    let missing: readonly number[] = [...acknowledged];
+    // A broker that stops cuts its reader off. With several, the reader goes on at another.
+    for (const _ of brokers) missing = await readAll(missing);
     if (missing.length > 0)
       failures.push(`pass ${passes}: ${missing.length} messages did not come, the first is ${missing[0]}`);
     if (isLast) return passes;

@@ -43,7 +43,7 @@ const startProber = async <T>(
   };
 };
 
-/** `broker`: the address of its host. Resolves once each bookie has some of it, to what ends it: then all is read once more. */
+/** `broker`: the address of its host, or several with commas. Resolves once each bookie has some of it, to what ends it: then all is read once more. */
 export const startTraffic = (
   cluster: Pick<Cluster, 'bed' | 'hosts'>,
   broker: string,
