@@ -56,7 +56,8 @@ export interface Host {
 }
 
 /** What a kind of cluster makes of its hosts. */
-export interface Judged extends Pick<Overview, 'sentence' | 'epoch' | 'survives' | 'moving' | 'problems' | 'writerless'> {
+export interface Judged
+  extends Pick<Overview, 'sentence' | 'epoch' | 'survives' | 'moving' | 'problems' | 'writerless'> {
   /** Clients get what they come for; undefined when this host cannot tell. */
   readonly serves: boolean | undefined;
   /** What it knows better than the checks do, by instance. */

@@ -1,7 +1,6 @@
 /** Profile `bookkeeper`: one bookie, whose identity goes with its data. */
 import { known, lastKnown, unknown } from '../../model/reading.ts';
 import type { Profile } from '../profile.ts';
-import { check, cluster } from './check.ts';
 import { desired, render } from './desired.ts';
 import { isDrained, isOutOfService } from './desired-drain.ts';
 import { bookieOn } from './identity.ts';
@@ -25,8 +24,9 @@ export const bookkeeperProfile: Profile<BookkeeperOptions, Observed> = {
     version: lastKnown(observed.version)?.value ?? null,
     ...(isDrained(facts, observed) && { drained: true }),
   }),
-  check,
-  cluster,
+  // Every host loads the profile, and only those of Pulsar need its checks.
+  check: async (input, base, ports, ctx) => (await import('./check.ts')).check(input, base, ports, ctx),
+  cluster: async (...given) => (await import('./check.ts')).cluster(...given),
   data: {
     drained: (_input, _facts, { volumes, zookeeper: { nodes } }) => {
       const all = lastKnown(volumes)?.value ?? [];

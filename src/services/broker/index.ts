@@ -1,6 +1,5 @@
 /** Profile `broker`: one broker of a Pulsar cluster. */
 import type { Profile } from '../profile.ts';
-import { check, cluster } from './check.ts';
 import { desired, render } from './desired.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
@@ -16,7 +15,8 @@ export const brokerProfile: Profile<BrokerOptions, Observed> = {
   observe,
   desired,
   publish: (_input, { version }) => ({ version: version.kind === 'known' ? version.value : null }),
-  check,
-  cluster,
+  // Every host loads the profile, and only those of Pulsar need its checks.
+  check: async (input, base, ports, ctx) => (await import('./check.ts')).check(input, base, ports, ctx),
+  cluster: async (...given) => (await import('./check.ts')).cluster(...given),
   needs: { secretKeys: () => ['pulsar-client', 'pulsar-admin'] },
 };

@@ -10,12 +10,7 @@ export const judgeHosts = (
   own: readonly Judgement[],
 ): Judgement => {
   const expected = `no host reports trouble with ${checks.join(' or ')}`;
-  const say = judge(
-    'disks',
-    'quorum',
-    expected,
-    'anything of hosts that did not answer, or are in another group',
-  );
+  const say = judge('disks', 'quorum', expected, 'anything of hosts in another group');
   const isIll = ({ check, outcome }: { readonly check: string; readonly outcome: string }): boolean =>
     checks.includes(check) && (outcome === 'fail' || outcome === 'degraded');
   const here = own.filter(isIll).map(({ check, found, because }) => `${check} ${found} (${because})`);
@@ -27,7 +22,10 @@ export const judgeHosts = (
       : [`${status?.about?.hostname}: ${words.join(', ')} (agent check there says why)`];
   });
   const all = [...(here.length === 0 ? [] : [`this host: ${here.join(', ')}`]), ...elsewhere];
-  return all.length === 0
-    ? say('pass', 'none does', 'their agents say so')
-    : say('degraded', all.length === 1 ? '1 does' : `${all.length} do`, all.join('; '));
+  if (all.length > 0)
+    return say('degraded', all.length === 1 ? '1 does' : `${all.length} do`, all.join('; '));
+  const silent = peers.filter(({ status }) => status === undefined).map(({ instance }) => instance);
+  if (silent.length > 0) return say('unknown', 'not told', `not heard: ${silent.join(', ')}`);
+  if (own.length + peers.length === 0) return say('unknown', 'not told', 'no host is known to run it');
+  return say('pass', 'none does', 'their agents say so');
 };

@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, statSync, mkdirSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { UpReport } from '../../../src/model/foreground.ts';

@@ -88,9 +88,13 @@ describe('docs/mysql.md', () => {
 
 describe('docs/pulsar.md', () => {
   it('shows a valid configuration', async () => {
-    const [file = '', fragment = '', ...more] = examplesIn('docs/pulsar.md');
+    const [file = '', upgrade = '', fragment = '', ...more] = examplesIn('docs/pulsar.md');
     expect(more).toEqual([]);
-    const source = sourceOf({ [main]: file, [join(dirname(main), 'conf.d/50-clients.yaml')]: fragment });
+    const source = sourceOf({
+      [join(dirname(main), 'conf.d/upgrade.yaml')]: upgrade,
+      [main]: file,
+      [join(dirname(main), 'conf.d/50-clients.yaml')]: fragment,
+    });
     const loaded = await loadConfig(main, profiles, source);
     expect(Object.keys(loaded.config.services)).toEqual([
       'zookeeper',

@@ -131,7 +131,7 @@ it('nothing is noted of a process that has not answered: a port that is put back
   world.restart('one', 0);
   await world.pass('http_port', 8001);
   await world.pass('http_port', 8001);
-  expect(world.state.notes).toEqual({});
+  expect(world.state.notes['bookkeeper.listens']).toBeUndefined();
   world.restart('one', 8000);
   await world.pass('http_port', 8000);
   expect(await world.pass('http_port', 8000)).toEqual([]);

@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import type { AilingCheck } from '../../../../src/model/peer.ts';
+import { judgeHosts } from '../../../../src/services/common/verdict-hosts.ts';
+import { facts } from '../../../support/builders/zookeeper.ts';
+
+const disk = { service: 'zookeeper', check: 'disk', level: 'self', outcome: 'degraded' };
+
+it.each<readonly [string, readonly AilingCheck[] | undefined, string, string]>([
+  ['has no trouble', [], 'pass', 'their agents say so'],
+  [
+    'has a disk that is nearly full',
+    [disk],
+    'degraded',
+    'zk-2: disk is degraded (agent check there says why)',
+  ],
+  ["has trouble with another service's disk", [{ ...disk, service: 'other' }], 'pass', 'their agents say so'],
+  ['is silent', undefined, 'unknown', 'not heard: i-2'],
+])('a host that %s', (_, checks, outcome, because) => {
+  const peers = facts()
+    .peers.slice(0, 1)
+    .map(({ status, ...place }) =>
+      status && checks
+        ? { ...place, status: { ...status, about: { hostname: 'zk-2', checks, stages: [] } } }
+        : place,
+    );
+  expect(judgeHosts('zookeeper', ['disk'], { peers }, [])).toMatchObject({ outcome, because });
+});
