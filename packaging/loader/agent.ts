@@ -14,8 +14,8 @@ const unoptimized = <T>(load: () => T): T => {
   }
 };
 
-await openProgram(
-  import.meta.dirname,
-  HOSTKEEL_PROGRAM,
-  process.argv[2] === 'up' ? unoptimized : undefined,
-).chunk(mainChunk);
+const isUp = process.argv[2] === 'up';
+const program = openProgram(import.meta.dirname, HOSTKEEL_PROGRAM, isUp ? unoptimized : undefined);
+// Node would load its streams for stdout by itself, and compile them anew under the other flags.
+if (isUp) program.require('node:net');
+await program.chunk(mainChunk);

@@ -20,19 +20,19 @@ const signatures = {
 const POSIX_SPAWN_SETSIGDEF = 0x04;
 const POSIX_SPAWN_SETSIGMASK = 0x08;
 const POSIX_SPAWN_SETSID = 0x80;
-const O_RDONLY = 0;
+const O_RDWR = 2;
 /** More than the 336 bytes of posix_spawnattr_t, and the 80 of posix_spawn_file_actions_t. */
 const STRUCT_BYTES = 512;
 const SIGSET_BYTES = 128;
 
 export interface Launch {
-  /** The first word is the program's path. No word holds a zero byte. */
+  readonly program: string;
+  /** No word holds a zero byte. */
   readonly argv: readonly string[];
-  /** Each is NAME=VALUE. */
-  readonly environment: readonly string[];
+  readonly env: { readonly [name: string]: string };
   readonly directory: string;
-  /** They become 1, 2, … of the child, and are higher than that here. Its 0 is /dev/null. */
-  readonly descriptors: readonly number[];
+  /** They become 0, 1, 2 of the child, and are higher than that here. Undefined is /dev/null. */
+  readonly descriptors: readonly (number | undefined)[];
 }
 
 /** A list of pointers that ends with NULL, and behind it the strings that they point to. */
@@ -59,16 +59,20 @@ const load = () => {
   c.posix_spawnattr_init(attributes);
   c.posix_spawnattr_setflags(attributes, POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSID);
   c.posix_spawnattr_setsigdefault(attributes, Buffer.alloc(SIGSET_BYTES, 0xff));
-  return ({ argv, environment, directory, descriptors }: Launch): number | undefined => {
+  return ({ program, argv, env, directory, descriptors }: Launch): number | undefined => {
+    const environment = Object.entries(env).map(([name, value]) => `${name}=${value}`);
     c.posix_spawn_file_actions_init(actions);
     const errors = [
-      c.posix_spawn_file_actions_addopen(actions, 0, '/dev/null', O_RDONLY, 0),
-      ...descriptors.map((from, at) => c.posix_spawn_file_actions_adddup2(actions, from, at + 1)),
+      ...descriptors.map((from, to) =>
+        from === undefined
+          ? c.posix_spawn_file_actions_addopen(actions, to, '/dev/null', O_RDWR, 0)
+          : c.posix_spawn_file_actions_adddup2(actions, from, to),
+      ),
       c.posix_spawn_file_actions_addchdir_np(actions, directory),
     ];
     const isStarted =
       errors.every((error) => error === 0) &&
-      c.posix_spawn(pid, argv[0] ?? '', actions, attributes, vectorOf(argv), vectorOf(environment)) === 0;
+      c.posix_spawn(pid, program, actions, attributes, vectorOf(argv), vectorOf(environment)) === 0;
     c.posix_spawn_file_actions_destroy(actions);
     return isStarted ? pid.readInt32LE() : undefined;
   };

@@ -6,7 +6,7 @@ import { OperatorError } from '../../model/errors.ts';
 import { accountOf } from './account.ts';
 import { baseEnvironment, killGroup } from './child.ts';
 import { type Child, spawnChild } from './spawned.ts';
-import { announcing, guard, mark, release, wardenDescriptor, wardenPipe } from './warden.ts';
+import { announce, announcing, guard, mark, release, wardenPipe } from './warden.ts';
 
 export interface GroupOptions {
   readonly user?: string | undefined;
@@ -49,8 +49,8 @@ const kindOf = (path: string): 'program' | 'file' | 'directory' | 'nothing' => {
   }
 };
 
-/** The shell would only report these mistakes after a start that looked good. */
-const checkCommand = (command: string, path: string, directory: string): void => {
+/** Returns the program's path. The shell would only report these mistakes after a start that looked good. */
+const findCommand = (command: string, path: string, directory: string): string => {
   const refuse = (why: string, remedy: string): never => {
     throw new OperatorError('unavailable', `cannot run ${command}: ${why}`, remedy);
   };
@@ -58,11 +58,12 @@ const checkCommand = (command: string, path: string, directory: string): void =>
     refuse(`its working directory ${directory} does not exist`, 'create it, or name another');
   const isPath = command.includes('/');
   const places = (isPath ? [''] : path.split(':')).map((folder) => resolve(directory, folder, command));
-  if (places.some((place) => kindOf(place) === 'program')) return;
+  const program = places.find((place) => kindOf(place) === 'program');
+  if (program !== undefined) return program;
   const file = places.find((place) => kindOf(place) === 'file');
   if (file !== undefined) refuse(`${file} is not executable`, `chmod +x ${file}`);
   if (isPath) refuse(`there is no file ${places[0]}`, 'install it, or correct the path');
-  refuse('it is not in PATH', 'install it, or give its path');
+  return refuse('it is not in PATH', 'install it, or give its path');
 };
 
 const launchOf = (argv: readonly string[], options: GroupOptions) => {
@@ -83,8 +84,7 @@ const launchOf = (argv: readonly string[], options: GroupOptions) => {
       'encode the value as text',
     );
   const cwd = options.directory ?? process.cwd();
-  checkCommand(argv[0] ?? '', env.PATH, cwd);
-  return { words: [...announcing, ...account.prefix, ...argv], env, cwd, ids: account.ids };
+  return { program: findCommand(argv[0] ?? '', env.PATH, cwd), env, cwd, account };
 };
 
 /** Throws an OperatorError if the command cannot be run. Call `endGroup` when the child has exited. */
@@ -93,9 +93,10 @@ export const startGroup = (
   options: GroupOptions,
   outlets: readonly ('pipe' | number)[] = ['pipe', 'pipe'],
 ): ChildProcess => {
-  const { words, env, cwd, ids } = launchOf(argv, options);
-  const child = spawn(announcing[0], words.slice(1), {
-    ...ids,
+  const { env, cwd, account } = launchOf(argv, options);
+  const [shell, ...words] = announcing;
+  const child = spawn(shell, [...words, ...account.prefix, ...argv], {
+    ...account.ids,
     env,
     cwd,
     stdio: [options.hasInput === true ? 'pipe' : 'ignore', ...outlets, wardenPipe()],
@@ -106,19 +107,24 @@ export const startGroup = (
   return child;
 };
 
-/** As `startGroup`, but quicker and without input. Undefined where only that one can do it, as for another user. */
+/**
+ * As `startGroup`, but quicker and without input. Undefined where only that one can do it: for another user, or a script that
+ * names no interpreter. No shell announces the group. In the moment until this process has, the warden finds it by its mark.
+ */
 export const spawnGroup = (
   argv: readonly string[],
   options: GroupOptions,
   outlets: readonly number[],
 ): Child | undefined => {
-  const { words, env, cwd, ids } = launchOf(argv, options);
-  const warden = wardenDescriptor();
-  if (ids !== undefined || warden === undefined || words.some((word) => word.includes('\0')))
-    return undefined;
-  const environment = Object.entries(env).map(([name, value]) => `${name}=${value}`);
-  const child = spawnChild({ argv: words, environment, directory: cwd, descriptors: [...outlets, warden] });
-  if (child !== undefined) guard(child.pid);
+  const { program, env, cwd, account } = launchOf(argv, options);
+  if ('USER' in account.environment || argv.some((word) => word.includes('\0'))) return undefined;
+  // The warden is there before the child.
+  wardenPipe();
+  const descriptors = [undefined, ...outlets];
+  const child = spawnChild({ program, argv, env: { ...env, PWD: cwd }, directory: cwd, descriptors });
+  if (child === undefined) return undefined;
+  announce(child.pid);
+  guard(child.pid);
   return child;
 };
 

@@ -17,6 +17,7 @@ export interface Child {
 }
 
 const living = new Map<number, (exit: Exit) => void>();
+const holding = new Set<number>();
 /** A listener for a signal does not keep Node running, as a child of its own does. */
 let anchor: NodeJS.Timeout | undefined;
 
@@ -31,7 +32,8 @@ export const collect = (pid: number): void => {
     end.isSignal ? { code: null, signal: nameOf(end.status) } : { code: end.status, signal: null },
   );
   living.delete(pid);
-  if (living.size === 0) anchor?.unref();
+  holding.delete(pid);
+  if (holding.size === 0) anchor?.unref();
 };
 
 const listen = (): NodeJS.Timeout => {
@@ -40,12 +42,18 @@ const listen = (): NodeJS.Timeout => {
   return setInterval(() => undefined, 2 ** 31 - 1).unref();
 };
 
-/** Undefined if it cannot be started this way. Node's own `spawn` then does it, or says why not. */
-export const spawnChild = (launch: Launch): Child | undefined => {
+/**
+ * Undefined if it cannot be started this way. Node's own `spawn` then does it, or says why not. `holds`: this process does not end
+ * by itself while the child runs.
+ */
+export const spawnChild = (launch: Launch, holds = true): Child | undefined => {
   anchor ??= listen();
   const pid = posixSpawn(launch);
   if (pid === undefined) return undefined;
-  anchor.ref();
+  if (holds) {
+    holding.add(pid);
+    anchor.ref();
+  }
   const { promise, resolve } = Promise.withResolvers<Exit>();
   living.set(pid, resolve);
   const kill = (signal: NodeJS.Signals): void => {

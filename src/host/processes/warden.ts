@@ -1,11 +1,14 @@
 /**
- * Ends the children of this process when it dies, however it dies. The warden is a shell that reads a pipe. Each child
- * writes its own process group to that pipe before it becomes the program. The pipe closes only when this process and every
+ * Ends the children of this process when it dies, however it dies. The warden is a shell that reads a pipe. A child
+ * of Node's writes its own process group to that pipe before it becomes the program. The pipe closes only when this process and every
  * child that has not written yet are gone, so a child that is just being started cannot be missed.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { closeSync, writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { baseEnvironment } from './child.ts';
+import { makePipe } from '../native/pipe.ts';
+import { baseEnvironment, notStarted } from './child.ts';
+import { type Child, spawnChild } from './spawned.ts';
 
 /** After the groups, it kills what has left its group but still has the mark in its environment. That needs Linux's /proc. */
 const script = `trap '' HUP INT QUIT TERM USR1 USR2
@@ -33,43 +36,87 @@ export const announcing = ['/bin/sh', '-c', 'echo "+ $$" >&3; exec "$@" 3>&-', '
 /** How long the warden may take for its last work, ms. */
 const DISMISS_MS = 2_000;
 
-const groups = new Set<number>();
-let warden: ChildProcess | undefined;
+interface Warden extends Pick<Child, 'kill'> {
+  readonly pipe: Socket | number;
+  readonly exited: Promise<unknown>;
+  write(text: string): void;
+  close(): void;
+}
 
-const startWarden = (): ChildProcess => {
-  const argv = ['-c', 'eval "$SCRIPT"', 'hostkeel-warden', `HOSTKEEL_SUPERVISOR=${mark.HOSTKEEL_SUPERVISOR}`];
-  const child = spawn('/bin/sh', argv, {
-    // In an argument, the script would fill the list of processes.
-    env: { ...baseEnvironment, SCRIPT: script },
+const shell = '/bin/sh';
+const argv = [
+  shell,
+  '-c',
+  'eval "$SCRIPT"',
+  'hostkeel-warden',
+  `HOSTKEEL_SUPERVISOR=${mark.HOSTKEEL_SUPERVISOR}`,
+];
+// In an argument, the script would fill the list of processes.
+const env = { ...baseEnvironment, SCRIPT: script };
+
+/** Undefined where posix_spawn cannot start it. */
+const spawnWarden = (): Warden | undefined => {
+  if (process.platform !== 'linux') return undefined;
+  const { read, write: pipe } = makePipe();
+  const child = spawnChild(
+    { program: shell, argv, env, directory: '/', descriptors: [read, undefined, undefined] },
+    false,
+  );
+  closeSync(read);
+  if (child === undefined) return void closeSync(pipe);
+  const write = (text: string): void => {
+    try {
+      writeSync(pipe, text);
+    } catch {
+      // It has died. Its successor is told all groups.
+    }
+  };
+  return { ...child, pipe, write, close: () => closeSync(pipe) };
+};
+
+const forkWarden = (): Warden => {
+  const child = spawn(shell, argv.slice(1), {
+    env,
     cwd: '/',
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   });
-  child.on('error', () => {
-    warden = undefined;
-  });
-  // Somebody has killed it. Another one takes over.
-  child.once('exit', () => {
-    if (warden === child) warden = startWarden();
-  });
-  child.stdin?.on('error', () => undefined).write([...groups].map((group) => `+ ${group}\n`).join(''));
-  (child.stdin as Socket | null)?.unref();
+  if (child.on('error', () => undefined).pid === undefined) throw notStarted(shell, 'no process can be made');
+  const pipe = (child.stdin as Socket).on('error', () => undefined).unref();
   child.unref();
-  return child;
+  return {
+    pipe,
+    exited: new Promise((resolve) => child.once('exit', resolve)),
+    write: (text) => void pipe.write(text),
+    close: () => void pipe.end(),
+    kill: (signal) => void child.kill(signal),
+  };
+};
+
+const groups = new Set<number>();
+let warden: Warden | undefined;
+
+const startWarden = (): Warden => {
+  const own = spawnWarden() ?? forkWarden();
+  warden = own;
+  // Somebody has killed it. Another one takes over, now or at the next start of a child.
+  own.exited
+    .then(() => {
+      if (warden !== own) return;
+      warden = undefined;
+      own.close();
+      startWarden();
+    })
+    .catch(() => undefined);
+  own.write([...groups].map((group) => `+ ${group}\n`).join(''));
+  return own;
 };
 
 /** Starts the warden at the first call. */
-export const wardenPipe = (): Socket => {
-  warden ??= startWarden();
-  return warden.stdin as Socket;
-};
+export const wardenPipe = (): Socket | number => (warden ?? startWarden()).pipe;
 
-/** Node has no public way to the descriptor of a socket. Undefined if this one fails, or the warden has just died. */
-export const wardenDescriptor = (): number | undefined => {
-  const { fd = -1 } =
-    (wardenPipe() as { readonly _handle?: { readonly fd?: number } } | undefined)?._handle ?? {};
-  return fd < 0 ? undefined : fd;
-};
+/** For a child that does not announce its group by itself. */
+export const announce = (group: number): void => warden?.write(`+ ${group}\n`);
 
 /** Remembers a group, in case the warden has to be replaced. */
 export const guard = (group: number): void => void groups.add(group);
@@ -77,15 +124,16 @@ export const guard = (group: number): void => void groups.add(group);
 /** Call this when the group has been killed, because the kernel may give its number to another process. */
 export const release = (group: number): void => {
   groups.delete(group);
-  warden?.stdin?.write(`- ${group}\n`);
+  warden?.write(`- ${group}\n`);
 };
 
 /** Call this last. It kills what is left, as after a crash, and waits for the warden, so that nothing outlives this process. */
 export const dismissWarden = async (): Promise<void> => {
   const child = warden;
   warden = undefined;
-  if (child?.pid === undefined) return;
+  if (child === undefined) return;
   const late = setTimeout(() => child.kill('SIGKILL'), DISMISS_MS);
-  await new Promise((resolve) => child.once('exit', resolve).stdin?.end());
+  child.close();
+  await child.exited;
   clearTimeout(late);
 };

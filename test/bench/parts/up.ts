@@ -13,7 +13,7 @@ import { tableOf } from '../table.ts';
 const foreman = 'foreman@3.0.1';
 const place = '/opt/bench';
 /** A round takes four seconds. */
-const maxRounds = 9;
+const maxRounds = 31;
 
 const installForeman = (): Promise<string> =>
   cached({
