@@ -8,7 +8,7 @@ import { giveMemoryBack } from '../host/native/memory.ts';
 import type { UpDeps } from './foreground.ts';
 import { claimHome, publisher } from './foreground-home.ts';
 import type { Conductor } from './foreground-programs.ts';
-import { findRecipe, type Kept, keepRecipe, keyOf, type Recipe } from './foreground-recipe.ts';
+import { findRecipe, hasRecipe, type Kept, keepRecipe, keyOf, type Recipe } from './foreground-recipe.ts';
 import { Replay } from './foreground-replay.ts';
 
 type Given = Omit<UpDeps, 'publish' | 'settled' | 'keep' | 'inherited'>;
@@ -52,9 +52,8 @@ const replayOf = (wish: Wish, { key, snapshot, recipe }: Kept, given: Given): Co
 export const prepareUp = async (wish: Wish, version: string): Promise<Prepared> => {
   const claim = (): Promise<Lock> => claimHome(wish.home, resolve(wish.file));
   const key = keyOf(wish, version);
-  if (findRecipe(wish.home, key) !== undefined) {
+  if (hasRecipe(wish.home)) {
     const lock = await claim();
-    // Another agent up may have changed the home until now.
     const kept = findRecipe(wish.home, key);
     if (kept !== undefined)
       return { lock, broker: kept.recipe.broker, conductor: (given) => replayOf(wish, kept, given) };

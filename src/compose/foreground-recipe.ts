@@ -17,8 +17,8 @@ export interface Recipe {
   readonly broker?: Broker | undefined;
   /** Of all services, in the order of the file. */
   readonly rows: readonly (readonly [service: string, row: UpService])[];
-  /** Each comes after those that it depends on. */
-  readonly starts: readonly { readonly service: string; readonly loaded: LoadedRecord }[];
+  /** In waves. Each comes in a later one than those that it depends on. */
+  readonly starts: readonly (readonly { readonly service: string; readonly loaded: LoadedRecord }[])[];
 }
 
 export interface Kept {
@@ -39,10 +39,12 @@ export const keyOf = (wish: Wish, version: string): string =>
 /** With the state, because the engine refuses one that is damaged. It should do that before any program runs. */
 const tracesOf = (home: string, { starts }: Recipe): string => {
   const state = join(home, 'state', 'state.json');
-  const programs = starts.map(({ service }) => [
-    readFileSync(programPath(home, unitNameOf(service)), 'utf8'),
-    existsSync(join(home, 'data', service)),
-  ]);
+  const programs = starts
+    .flat()
+    .map(({ service }) => [
+      readFileSync(programPath(home, unitNameOf(service)), 'utf8'),
+      existsSync(join(home, 'data', service)),
+    ]);
   return JSON.stringify([existsSync(state) ? readFileSync(state, 'utf8') : null, programs]);
 };
 
@@ -64,7 +66,9 @@ const isOnDisk = ({ files, directories }: Snapshot): boolean =>
   files.every(([path, text]) => statSync(path).isFile() && readFileSync(path, 'utf8') === text) &&
   directories.every(([path, names]) => namesIn(path).toSorted().join('/') === names.toSorted().join('/'));
 
-/** Undefined unless this user wrote it, and all that it was made of is as it was. */
+export const hasRecipe = (home: string): boolean => existsSync(pathIn(home));
+
+/** The caller holds the lock of the home. Undefined unless this user wrote it, and all that it was made of is as it was. */
 export const findRecipe = (home: string, key: string): Kept | undefined => {
   try {
     if (statSync(pathIn(home)).uid !== process.geteuid?.()) return undefined;

@@ -67,10 +67,13 @@ export class Replay implements Conductor {
     for (const remark of remarks) voice.say(remark);
     for (const [service, { name, leftOut }] of rows) if (leftOut !== true) voice.learn(service, name);
     const ctx = { signal: new AbortController().signal, deadlineMs: Number.POSITIVE_INFINITY };
-    for (const { service, loaded } of starts) {
+    for (const wave of starts) {
       if (this.#due !== undefined || this.#isEnding) break;
-      const { unit } = await programs.units.start(unitNameOf(service), ctx);
-      this.#started[unit.name] = { ...loaded, invocation: unit.invocation };
+      const begun = wave.map(async ({ service, loaded }) => {
+        const { unit } = await programs.units.start(unitNameOf(service), ctx);
+        this.#started[unit.name] = { ...loaded, invocation: unit.invocation };
+      });
+      await Promise.all(begun);
     }
     for (const row of this.#show()) if (row.state === 'running') voice.standing(row.name, row);
     this.#deps.settled();

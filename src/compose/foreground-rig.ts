@@ -63,18 +63,22 @@ export const recipeOf = (
   const names = running.map(([name]) => name);
   if (!isPlain(chosen.loaded, names) || running.some(([, { state }]) => state !== 'running'))
     return undefined;
-  const ordered = new Set<string>();
-  const add = (name: string): void => {
-    if (ordered.has(name) || !names.includes(name)) return;
-    chosen.loaded.config.services[name]?.dependsOn.forEach(add);
-    ordered.add(name);
+  const depths = new Map<string, number>();
+  const depthOf = (name: string): number => {
+    const needed = (chosen.loaded.config.services[name]?.dependsOn ?? []).filter((one) =>
+      names.includes(one),
+    );
+    const depth = depths.get(name) ?? 1 + Math.max(0, ...needed.map(depthOf));
+    depths.set(name, depth);
+    return depth;
   };
-  names.forEach(add);
-  const starts = [...ordered].flatMap((service) => {
+  const all = names.flatMap((service) => {
     const loaded = records[unitNameOf(service)];
     return loaded === undefined ? [] : [{ service, loaded }];
   });
-  if (starts.length < names.length) return undefined;
+  if (all.length < names.length) return undefined;
+  const waves = Map.groupBy(all, ({ service }) => depthOf(service));
+  const starts = [...waves].toSorted(([a], [b]) => a - b).map(([, wave]) => wave);
   return {
     remarks: remarksOf(chosen, wish),
     broker: chosen.broker,

@@ -45,8 +45,9 @@ export const withOutlets = async (argv: readonly string[], options: GroupOptions
     const outlets = pipes.map(({ write }) => write);
     // The program may run as another user. Only who may inspect its process can reach the pipe.
     for (const outlet of outlets) fchmodSync(outlet, 0o622);
-    const child =
-      spawnGroup(argv, options, outlets) ?? (await ofNode(startGroup(argv, options, outlets), argv[0]));
+    // Other programs that are due start before anybody sets out to read.
+    const child = await (spawnGroup(argv, options, outlets) ??
+      ofNode(startGroup(argv, options, outlets), argv[0]));
     const [stdout, stderr] = pipes.map(({ read }) => readable(read)) as [Readable, Readable];
     return { child, stdout, stderr };
   } catch (error) {

@@ -47,8 +47,16 @@ const readProgram = (path: string): StoredProgram | undefined => {
   }
 };
 
+const untilAborted = (job: Promise<string>, signal: AbortSignal): Promise<string> =>
+  new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason);
+    signal.addEventListener('abort', abort, { once: true });
+    job.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
+
 /** As under systemd, the job goes on after the deadline. */
 const within = (job: Promise<string>, { deadlineMs, signal }: CallContext, clock: Clock): Promise<string> => {
+  if (deadlineMs === Number.POSITIVE_INFINITY) return untilAborted(job, signal);
   const over = new AbortController();
   const late = clock.sleep(Math.min(deadlineMs, 2 ** 31 - 1), AbortSignal.any([signal, over.signal]));
   return Promise.race([job, late.then(() => 'timeout')]).finally(() => over.abort());
