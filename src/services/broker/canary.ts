@@ -29,6 +29,9 @@ const types = {
 
 /** Of ServerError: AuthenticationError and AuthorizationError. */
 const barring = [3n, 4n];
+const topicNotFound = 11n;
+/** Exclusive, Shared, Failover and Key_Shared. */
+const subscriptionKinds = [0, 1, 2, 3];
 /** Brokers send a client of this version nothing that it has to understand besides. */
 const protocolVersion = 12;
 /** As much as a small message of an application. */
@@ -62,12 +65,19 @@ const connectWith = (token: Secret | undefined): Text => {
 };
 
 const errorOf = (command: Message, codeField: number, token: Secret | undefined): Canary => {
-  if (barring.includes(command.integer(codeField) ?? 0n)) return { kind: 'barred' };
+  const code = command.integer(codeField) ?? 0n;
+  if (barring.includes(code)) return { kind: 'barred' };
+  if (code === topicNotFound)
+    return {
+      kind: 'barred',
+      why: 'it creates no topic for the agent: turn on systemTopicEnabled or allowAutoTopicCreation',
+    };
   const words = command
     .bytes(codeField + 1)
     .toString()
     .slice(0, 200);
-  return { kind: 'refused', because: withoutSecrets(words, token === undefined ? [] : [token]) };
+  const because = withoutSecrets(words, token === undefined ? [] : [token]);
+  return { kind: 'refused', because };
 };
 
 export interface Broker extends Server {
@@ -75,9 +85,52 @@ export interface Broker extends Server {
   readonly name: string;
 }
 
+/** Producer and message say that they are encrypted, since a broker may take no others. It never looks inside. */
+const producerOf = (topic: string): Buffer =>
+  commandOf(types.producer, [
+    [1, topic],
+    [2, 0],
+    [3, 1],
+    [5, 1],
+  ]);
+
+const sendOf = (producer: string, wall: number, payload: Buffer): Buffer => {
+  const key = encodeMessage([1, 'none'], [2, 'none']);
+  const metadata = packetOf(encodeMessage([1, producer], [2, 0], [3, wall], [13, key]));
+  const flow = commandOf(types.flow, [
+    [1, 0],
+    [2, permits],
+  ]);
+  return Buffer.concat([
+    flow,
+    commandOf(
+      types.send,
+      [
+        [1, 0],
+        [2, 0],
+      ],
+      metadata,
+      payload,
+    ),
+  ]);
+};
+
+/** Not durable, and from the newest message on. */
+const subscribeOf = (topic: string, producer: string, kind: number): Buffer =>
+  commandOf(types.subscribe, [
+    [1, topic],
+    [2, `hostkeel-${producer}-${kind}`],
+    [3, kind],
+    [4, 0],
+    [5, 2 + kind],
+    [8, 0],
+  ]);
+
 const dialogue = (topic: string, wall: number, token: Secret | undefined): ((packet: Buffer) => Turn) => {
   // The broker gives each producer a name of its own.
   let producer = '';
+  /** The kinds of subscription that are left to try: a broker may allow only some. */
+  let kinds: number[] = [];
   const payload = (): Buffer => Buffer.alloc(payloadBytes, `${producer} `);
   const open = new Set(['receipt for a message', 'delivery of a message']);
   const waiting = (had?: string): Turn => {
@@ -85,6 +138,10 @@ const dialogue = (topic: string, wall: number, token: Secret | undefined): ((pac
     const [awaits] = open;
     return awaits === undefined ? { kind: 'done' } : { send: Buffer.alloc(0), awaits };
   };
+  const subscribing = (): Turn => ({
+    send: subscribeOf(topic, producer, kinds.shift() ?? 0),
+    awaits: 'subscription',
+  });
   return (packet) => {
     const end = 4 + packet.readUInt32BE(0);
     const base = decodeMessage(packet.subarray(4, end));
@@ -92,44 +149,12 @@ const dialogue = (topic: string, wall: number, token: Secret | undefined): ((pac
     const command = decodeMessage(base.bytes(type));
     switch (type) {
       case types.connected:
-        return {
-          send: commandOf(types.producer, [
-            [1, topic],
-            [2, 0],
-            [3, 1],
-          ]),
-          awaits: 'producer',
-        };
-      case types.producerSuccess: {
-        producer = command.bytes(2).toString();
-        const notDurable: Field = [8, 0];
-        const fields: readonly Field[] = [
-          [1, topic],
-          [2, `hostkeel-${producer}`],
-          [3, 0],
-          [4, 0],
-          [5, 2],
-          notDurable,
-        ];
-        return { send: commandOf(types.subscribe, fields), awaits: 'subscription' };
-      }
-      case types.success: {
-        const metadata = packetOf(encodeMessage([1, producer], [2, 0], [3, wall]));
-        const flow = commandOf(types.flow, [
-          [1, 0],
-          [2, permits],
-        ]);
-        const send = commandOf(
-          types.send,
-          [
-            [1, 0],
-            [2, 0],
-          ],
-          metadata,
-          payload(),
-        );
-        return { send: Buffer.concat([flow, send]), awaits: 'receipt for a message' };
-      }
+        return { send: producerOf(topic), awaits: 'producer' };
+      case types.producerSuccess:
+        [producer, kinds] = [command.bytes(2).toString(), [...subscriptionKinds]];
+        return subscribing();
+      case types.success:
+        return { send: sendOf(producer, wall, payload()), awaits: 'receipt for a message' };
       case types.sendReceipt:
         return waiting('receipt for a message');
       case types.message:
@@ -137,7 +162,7 @@ const dialogue = (topic: string, wall: number, token: Secret | undefined): ((pac
           packet.subarray(-payloadBytes).equals(payload()) ? 'delivery of a message' : undefined,
         );
       case types.error:
-        return errorOf(command, 2, token);
+        return kinds.length > 0 ? subscribing() : errorOf(command, 2, token);
       case types.sendError:
         return errorOf(command, 3, token);
       case types.closeProducer:

@@ -59,7 +59,7 @@ const isUnheard = ({ canary: { kind }, answers }: AskedBroker): boolean =>
   kind === 'none' ? answers !== false : kind === 'barred' || (kind === 'hangs' && answers === undefined);
 
 const troubleOf = ({ name, canary }: AskedBroker, barred: string): string =>
-  `${name}: ${'because' in canary ? canary.because : barred}`;
+  `${name}: ${'because' in canary ? canary.because : ('why' in canary && canary.why) || barred}`;
 
 /**
  * `brokers` is undefined if ZooKeeper did not return the list. `barred`: why one would not let the agent in. `cause`: a fault of

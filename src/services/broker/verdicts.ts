@@ -34,7 +34,7 @@ export const judgeHealth = (canary: Canary, ground: Ground, barred: string): Jud
     'that any other topic can be reached: its own needs neither ZooKeeper nor policies',
   );
   if (canary.kind === 'done') return say('pass', 'done', 'the broker did it');
-  if (!('because' in canary)) return say('unknown', 'not let in', barred);
+  if (!('because' in canary)) return say('unknown', 'not let in', ('why' in canary && canary.why) || barred);
   if (canary.kind === 'none') return say('fail', 'no answer', canary.because);
   const cause = elsewhere(ground);
   return cause === undefined

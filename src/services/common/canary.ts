@@ -9,8 +9,8 @@ export type Canary =
   | { readonly kind: 'done' }
   /** The server takes no writes, and says so. */
   | { readonly kind: 'read-only' }
-  /** The server does not let the agent in, and may well be healthy. */
-  | { readonly kind: 'barred' }
+  /** The server does not let the agent in, and may well be healthy. `why`: for another reason than the login. */
+  | { readonly kind: 'barred'; readonly why?: string }
   | { readonly kind: 'refused'; readonly because: string }
   /** It has the connection, and does not finish. `because` says at which step. */
   | { readonly kind: 'hangs'; readonly because: string }
