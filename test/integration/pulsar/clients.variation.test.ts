@@ -2,7 +2,7 @@
  * Disks and metadata are broken under a real cluster. What Pulsar's own client experiences stands beside each verdict.
  * By default: the same verdicts in unit/services/{bookkeeper,broker}/canary, and the canaries in pulsar/cluster.
  */
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createHttp } from '../../../src/host/http/node.ts';
@@ -112,9 +112,9 @@ const row = async (forced: string, client: 'works' | 'fails', but: Said = {}): P
 const becauseOf = async (check: string): Promise<string | undefined> =>
   (await clients.ask(first)).find((one) => one.check === check)?.because;
 
-const restartBookie = async (between: () => Promise<void> | void = () => undefined): Promise<void> => {
+const restartBookie = async (between: () => void = () => undefined): Promise<void> => {
   await first.service('bookkeeper').kill();
-  await between();
+  between();
   first.service('bookkeeper').start();
 };
 
@@ -179,35 +179,6 @@ it("tells of ZooKeeper's full disk before the outage", async () => {
   makeRoom();
 });
 
-it('sees a ledger volume that has become read-only', async () => {
-  disk(1, 'ledgers').fail();
-  const ill = {
-    'bookkeeper/disk': 'fail: mounted read-only',
-    '--cluster bookkeeper/disks': 'degraded: 1 does',
-  };
-  await row('its ledger volume becomes read-only', 'works', ill);
-  await restartBookie(() => disk(1, 'ledgers').repair());
-  await eventually(first, clients);
-}, 400_000);
-
-it('finds lost copies by asking for them', async () => {
-  const current = join(first.dir, 'ledgers/current');
-  const logs = (): readonly string[] => readdirSync(current).filter((name) => name.endsWith('.log'));
-  const reported = { '--cluster bookkeeper/disks': 'degraded: 1 does' };
-  for (const log of logs()) rmSync(join(current, log));
-  await row('its entry logs are deleted', 'works', {
-    ...reported,
-    'bookkeeper/ledgers': 'fail: no entry logs',
-  });
-  await restartBookie();
-  await row('it has restarted without them', 'works', {
-    ...reported,
-    'bookkeeper/ledgers': 'fail: copies lost',
-  });
-}, 400_000);
-
-it('is what the page says', () => expectTable(clients.table, rows));
-
 it('does not take a broker for started that answers and takes no message', async () => {
   first.configure('broker', { settings: { ...brokerSettings, enablePersistentTopics: false } });
   first.mayRestart = true;
@@ -218,4 +189,38 @@ it('does not take a broker for started that answers and takes no message', async
     .toEqual(['the broker takes and delivers a message: Broker is unable to load persistent topic']);
   first.configure('broker', { settings: brokerSettings });
   await expect.poll(until, { timeout: 120_000, interval: 1_000 }).toEqual([]);
+  first.mayRestart = false;
 });
+
+it('finds lost copies by asking for them', async () => {
+  const current = join(first.dir, 'ledgers/current');
+  const logs = (): readonly string[] => readdirSync(current).filter((name) => name.endsWith('.log'));
+  const reported = { '--cluster bookkeeper/disks': 'degraded: 1 does' };
+  const gone = logs();
+  for (const log of gone) renameSync(join(current, log), join(current, `${log}.away`));
+  await row('its entry logs are deleted', 'works', {
+    ...reported,
+    'bookkeeper/ledgers': 'fail: no entry logs',
+  });
+  await restartBookie();
+  await row('it has restarted without them', 'works', {
+    ...reported,
+    'bookkeeper/ledgers': 'fail: copies lost',
+  });
+  await restartBookie(() => {
+    for (const log of gone) renameSync(join(current, `${log}.away`), join(current, log));
+  });
+  await eventually(first, clients);
+}, 400_000);
+
+// The last one: a bookie may not start again on what the error has left.
+it('sees a ledger volume that has become read-only', async () => {
+  disk(1, 'ledgers').fail();
+  const ill = {
+    'bookkeeper/disk': 'fail: mounted read-only',
+    '--cluster bookkeeper/disks': 'degraded: 1 does',
+  };
+  await row('its ledger volume becomes read-only', 'works', ill);
+}, 400_000);
+
+it('is what the page says', () => expectTable(clients.table, rows));

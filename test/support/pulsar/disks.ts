@@ -8,8 +8,6 @@ export interface Disk {
   freeze(isFrozen: boolean): Promise<void>;
   /** ext4 finds an error, and takes no more writes. */
   fail(): void;
-  /** Mounts it anew. Nothing may have it open. */
-  repair(): Promise<void>;
   /** Leaves this share of it free. Returns the function that makes room again. */
   fill(freeShare: number): Promise<() => void>;
   remove(): Promise<void>;
@@ -21,20 +19,12 @@ export const mountDisk = async (path: string, size: string): Promise<Disk> => {
   mkdirSync(path, { recursive: true });
   await must(['truncate', `--size=${size}`, image]);
   await must(['mkfs.ext4', '-q', '-m', '0', image]);
-  const mount = async (): Promise<string> => {
-    await must(['mount', '-o', 'loop,errors=remount-ro', image, path]);
-    return basename((await must(['findmnt', '--noheadings', '--output=SOURCE', path])).trim());
-  };
-  let device = await mount();
+  await must(['mount', '-o', 'loop,errors=remount-ro', image, path]);
+  const device = basename((await must(['findmnt', '--noheadings', '--output=SOURCE', path])).trim());
   return {
     freeze: async (isFrozen) =>
       void (await (isFrozen ? must : run)(['fsfreeze', isFrozen ? '--freeze' : '--unfreeze', path])),
     fail: () => writeFileSync(`/sys/fs/ext4/${device}/trigger_fs_error`, 'a test'),
-    async repair() {
-      await must(['umount', path]);
-      await run(['e2fsck', '-fy', image]);
-      device = await mount();
-    },
     async fill(freeShare) {
       const { bavail, blocks, bsize } = statfsSync(path);
       await must([
