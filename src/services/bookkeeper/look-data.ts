@@ -86,10 +86,11 @@ export const lookAtData = async (
   ];
   const names = zookeeper.nodes?.children[root];
   const runs = lastKnown(state)?.value.running === true;
+  const isBare = await lacksLogs(files, options);
   const sampled =
     runs && id !== undefined && host !== undefined && names !== undefined
       ? sampler.take(
-          lastKnown(unit)?.value.invocation ?? '',
+          `${lastKnown(unit)?.value.invocation} ${isBare}`,
           base.at.mono,
           {
             lines,
@@ -101,10 +102,6 @@ export const lookAtData = async (
           ctx,
         )
       : undefined;
-  const [sample, isBare, readOnly] = await Promise.all([
-    sampled,
-    lacksLogs(files, options),
-    readOnlyOf(files, observed),
-  ]);
+  const [sample, readOnly] = await Promise.all([sampled, readOnlyOf(files, observed)]);
   return { sample, lacksLogs: isBare && (sample?.asked ?? 0) > 0, readOnly };
 };

@@ -126,7 +126,7 @@ export class Sampler {
     { readonly key: string; readonly mono: number; readonly sample: Sample }
   >();
 
-  /** `key` names the process of the bookie. */
+  /** A sample is not kept when `key` has changed. */
   async take(
     key: string,
     mono: number,
