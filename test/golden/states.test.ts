@@ -41,6 +41,8 @@ describe('status, its exit code, the check and the metrics are those of the gold
   const lost = { down: true, checks: [ailing('process', 'fail', 'process', 'zookeeper')] } as const;
   const untold = { checks: [ailing('health', 'unknown', 'write', 'broker')] };
   const uncounted = { checks: [storage('unknown')] };
+  const stalled = { checks: [ailing('store', 'fail', 'write', 'bookkeeper')] };
+  const orphaned = { checks: [ailing('namespaces', 'fail', 'quorum', 'broker')] };
   it.each([
     ['healthy', pulsarOverview()],
     ['one-broker', pulsarOverview({ 'i-2': { noBroker: true }, 'i-3': { noBroker: true } })],
@@ -49,6 +51,8 @@ describe('status, its exit code, the check and the metrics are those of the gold
     ['lost-host', pulsarOverview({ 'i-1': { checks: [storage('degraded')] }, 'i-3': 'silent' })],
     ['no-quorum', pulsarOverview({ 'i-1': { down: true }, 'i-2': lost, 'i-3': lost })],
     ['no-storage', pulsarOverview({ 'i-1': hangs, 'i-2': hangs, 'i-3': hangs })],
+    ['stalled-journal', pulsarOverview({ 'i-3': stalled })],
+    ['lost-policies', pulsarOverview({ 'i-1': orphaned, 'i-2': orphaned, 'i-3': orphaned })],
     ['cut-off', pulsarOverview({ 'i-1': { down: true }, 'i-2': 'silent', 'i-3': 'silent' })],
   ])('Pulsar, %s', (name, overview) => expectState(`pulsar-${name}`, overview, ''));
 });
