@@ -17,6 +17,12 @@ import type { VotersDecision } from './voters-decision.ts';
 /** The only facts that the decision depends on. */
 export type VotersFacts = Pick<Facts, 'at' | 'identity' | 'members' | 'stability' | 'peers' | 'roles'>;
 
+/** Chooses `count` voters in a group that has more members. */
+export type PickVoters = (
+  members: readonly Member[],
+  count: number,
+) => { readonly kind: 'picked'; readonly members: readonly Member[] } | VotersDecision;
+
 /** The delay between the hosts' attempts to claim, so that they normally do not race for the entry; ms. */
 const claimStaggerMs = 5_000;
 
@@ -174,8 +180,9 @@ const claim = (facts: VotersFacts, members: readonly Member[], because: string):
 /**
  * The voters that this host may configure. `agreed`: the newest list, with this host on it. `claim`: create this entry; the
  * next reading shows which host was first. Level-triggered: called on each pass (the record rule in docs/roles.md).
+ * Without `pick`, a group that is larger than expected is refused.
  */
-export const decideVoters = (facts: VotersFacts, config: AgentConfig): VotersDecision => {
+export const decideVoters = (facts: VotersFacts, config: AgentConfig, pick?: PickVoters): VotersDecision => {
   if (facts.identity.kind === 'unknown') {
     return wait('this host knows who it is', ['identity'], facts.identity.because);
   }
@@ -189,9 +196,13 @@ export const decideVoters = (facts: VotersFacts, config: AgentConfig): VotersDec
   const expected = expectedMembers(config.cluster.expected, list.desired);
   if (expected.kind === 'refuse') return { ...expected, exit: 'refused' };
   const members = countedMembers(list);
-  return (
+  // A single voter may have a store that no other host reads.
+  const picks = pick !== undefined && expected.count > 1 && list.desired > expected.count;
+  const decision =
     addressProblem(members) ??
-    incomplete(list, members, self, expected.count) ??
-    agree(facts, config, list, members, self)
-  );
+    incomplete(list, members, self, picks ? list.desired : expected.count) ??
+    agree(facts, config, list, members, self);
+  if (!picks || decision.kind !== 'claim') return decision;
+  const picked = pick(members, expected.count);
+  return picked.kind === 'picked' ? claim(facts, picked.members, decision.because) : picked;
 };

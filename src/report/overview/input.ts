@@ -118,7 +118,8 @@ export const hostsOf = (known: Known): readonly Host[] => {
 };
 
 /** A service that elects a leader tells its `raft.state` or its `mode`. */
-const roleOf = (service: string, { raft, mode }: JsonObject): string => {
+const roleOf = (service: string, { raft, mode, spare }: JsonObject): string => {
+  if (spare === true) return `${service} spare`;
   if (isFields(raft) && typeof raft['state'] === 'string') return `raft ${raft['state'].toLowerCase()}`;
   return typeof mode === 'string' ? `${service} ${mode}` : service;
 };

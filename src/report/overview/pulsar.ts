@@ -33,7 +33,9 @@ interface Seat {
 const seatsOf = ({ profiles }: OverviewInput, hosts: readonly Host[], profile: string): readonly Seat[] =>
   hosts.flatMap((host) =>
     Object.entries(host.services).flatMap(([service, told]) =>
-      profiles[service] === profile && told['drained'] !== true ? [{ host, service, told }] : [],
+      profiles[service] === profile && told['drained'] !== true && told['spare'] !== true
+        ? [{ host, service, told }]
+        : [],
     ),
   );
 

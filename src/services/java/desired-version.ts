@@ -89,7 +89,10 @@ const behind = (
       const told = services?.[name];
       const isDone =
         services !== undefined &&
-        (told === undefined || told['drained'] === true || told['release'] === (archive?.sha256 ?? 'image'));
+        (told === undefined ||
+          told['drained'] === true ||
+          told['spare'] === true ||
+          told['release'] === (archive?.sha256 ?? 'image'));
       return isDone ? [] : [`${name} on ${instance}`];
     }),
   );

@@ -1,6 +1,6 @@
 /** The ZooKeeper health checks: queries this host's server, and evaluates the answers. */
 import { lastKnown } from '../../model/reading.ts';
-import { type Judgement, timed } from '../common/judgement.ts';
+import { type Judgement, judge, timed } from '../common/judgement.ts';
 import { judgeHosts } from '../common/verdict-hosts.ts';
 import { judgeProcess } from '../common/verdicts.ts';
 import { judgeVersions } from '../common/versions.ts';
@@ -11,6 +11,7 @@ import { clientHost, observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import type { ZookeeperOptions } from './options.ts';
 import { unitName } from './places.ts';
+import { isSpare } from './spare.ts';
 import { type Identity, judgeDisk, judgeIdentity, judgeListen, judgeServing } from './verdicts.ts';
 import { judgeEnsemble, judgeFollowers } from './verdicts-ensemble.ts';
 import { askWrite, judgeWrite } from './write-probe.ts';
@@ -50,9 +51,17 @@ export const judgeCluster = (
   }),
 ];
 
+const spare = judge(
+  'spare',
+  'member',
+  'each slot has another holder',
+  'that a server would start here',
+)('pass', 'no server here', 'this host takes the slot of a server that is gone');
+
 /** The verdicts on one observation. Pure. */
 export const judgeAll = (input: Input, base: BaseFacts, observed: Observed): readonly Judgement[] => {
   const { service } = input;
+  if (isSpare(input, base, observed)) return [spare, ...judgeCluster(input, base, observed)];
   return [
     judgeProcess(observed.unit, unitName),
     judgeListen(observed.srvr, observed.ports.client_port),
@@ -69,7 +78,8 @@ export const check: Check<ZookeeperOptions> = (input, base, ports, ctx) =>
     const { options } = input;
     const observed = await observe(input, base, ports, ctx);
     const host = clientHost(options, base);
-    if (!options.write_probe || host === undefined) return judgeAll(input, base, observed);
+    if (!options.write_probe || host === undefined || isSpare(input, base, observed))
+      return judgeAll(input, base, observed);
     const brief = { signal: ctx.signal, deadlineMs: Math.min(writeMs, ctx.deadlineMs) };
     const port = observed.ports.client_port;
     const written = await ports.lines.ask({ host, port, ...askWrite() }, brief);

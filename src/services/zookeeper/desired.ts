@@ -18,7 +18,7 @@ import { stageOf } from '../java/desired-stage.ts';
 import type { ProfileInput } from '../profile.ts';
 import { dataTurn } from './desired-data.ts';
 import { renderFiles } from './desired-files.ts';
-import { withoutServer } from './desired-layout.ts';
+import { pickServers, withoutServer } from './desired-layout.ts';
 import { neededStages } from './desired-leaving.ts';
 import { startAsItStands, stopped, unitWant } from './desired-unit.ts';
 import { inForce, inQuorum } from './in-force.ts';
@@ -27,6 +27,7 @@ import { type DataState, isServing, type Observed } from './observed.ts';
 import type { ZookeeperOptions } from './options.ts';
 import { placesOf, unitName } from './places.ts';
 import { portsRefusal } from './ports.ts';
+import { isSpare, wantedServers } from './spare.ts';
 
 type Input = ProfileInput<ZookeeperOptions>;
 
@@ -82,7 +83,7 @@ const withFounders = (input: Input, facts: Facts, observed: Observed, at: Known)
     observed,
     places,
     slotTag: options.slot_tag,
-    wanted: config.cluster.expected === 'auto' ? 0 : config.cluster.expected,
+    wanted: wantedServers(config),
     ...at,
   });
   const base = groundwork(places, [places.data, places.log]);
@@ -114,12 +115,14 @@ const withFounders = (input: Input, facts: Facts, observed: Observed, at: Known)
 
 /** Waits for agreement on the first members, as in any cluster. Empty once they are agreed. */
 const untilFounders = (input: Input, facts: Facts, observed: Observed): readonly Want[] => {
-  const decision = decideVoters(facts, input.config);
+  const decision = decideVoters(facts, input.config, pickServers(input.service, facts));
   switch (decision.kind) {
     case 'claim': {
       const list = lastKnown(facts.members)?.value;
       const first = list === undefined ? [] : countedMembers(list).map(({ id }) => id);
-      const refusal = withoutServer(input.service, facts, first);
+      const areAllServers =
+        first.length <= wantedServers(input.config) || input.config.cluster.expected === 'auto';
+      const refusal = areAllServers ? withoutServer(input.service, facts, first) : undefined;
       return refusal === undefined ? create(input.service, decision, decision.because) : [refusal];
     }
     case 'refuse':
@@ -139,6 +142,7 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   const founders =
     record === undefined || foreignVoters(record) !== undefined ? undefined : foundersOf(record);
   if (founders === undefined) return untilFounders(input, facts, observed);
+  if (isSpare(input, facts, observed)) return [];
   const self = lastKnown(facts.identity)?.value;
   const incarnation = lastKnown(facts.members)?.value.incarnation;
   if (self === undefined || incarnation === undefined)
@@ -148,7 +152,7 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   return withFounders(input, facts, observed, { self, founders, data: observed.data.value, incarnation });
 };
 
-/** `<service>` is ready when its server takes part in a quorum. */
+/** `<service>` is ready when its server takes part in a quorum, or this host is a spare. */
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => [
   stageOf(input, facts, observed.missing, wantsOf(input, facts, observed)),
   ...hungStages(hangIn(input, facts, observed), facts),

@@ -7,6 +7,7 @@ import { tellOf } from './members.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { optionsSchema, problemsOf, type ZookeeperOptions } from './options.ts';
+import { isSpare } from './spare.ts';
 
 export const zookeeperProfile: Profile<ZookeeperOptions, Observed> = {
   name: 'zookeeper',
@@ -23,7 +24,10 @@ export const zookeeperProfile: Profile<ZookeeperOptions, Observed> = {
   ],
   observe,
   desired,
-  publish: (_input, observed) => ({ ...tellOf(observed) }),
+  publish: (input, observed, facts) => ({
+    ...tellOf(observed),
+    ...(isSpare(input, facts, observed) && { spare: true }),
+  }),
   check,
   cluster,
   data: {

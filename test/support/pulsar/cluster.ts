@@ -71,6 +71,8 @@ export const wellAt = async (lab: Lab, limitMs = 400_000): Promise<void> => {
   const ailing = new Map<string, string>();
   const passed = new Set<string>();
   const well = async (): Promise<boolean> => {
+    // A host that has become a spare has other checks than before.
+    ailing.clear();
     for (const host of lab.hosts) {
       for (const { service, check, outcome, found, because } of await host.check()) {
         const name = `${host.id} ${service}/${check}`;

@@ -71,7 +71,7 @@ export const makeLab = (services: (place: LabPlace) => Services): Lab => {
     );
     const config = {
       ...defaultConfig,
-      cluster: clusterConfig({ provider: 'static' }),
+      cluster: clusterConfig({ provider: 'static', expected: 3 }),
       services: Object.fromEntries(configured),
     };
     const made = new LabHost(id, address, dir, config, world);

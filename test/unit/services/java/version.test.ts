@@ -91,6 +91,10 @@ it('lets bookies follow only when every ZooKeeper server is known to run it, and
   expect(choose('bookkeeper', { ...ready, written: undefined }, [notYet]).libraries).toBe('/new/lib');
 });
 
+it('does not wait for a spare, which has no server to change', () => {
+  expect(choose('bookkeeper', ready, [done, done, { ...notYet, spare: true }]).libraries).toBe('/new/lib');
+});
+
 it('refuses a step that Pulsar does not support, and the server stays as it is', () => {
   const far = { ...ready, wanted: { ...ready.wanted, version: '4.1.2' } };
   expect(choose('zookeeper', far)).toMatchObject({ libraries: '/old/lib', hold: { kind: 'refuse' } });

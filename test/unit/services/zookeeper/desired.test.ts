@@ -163,7 +163,7 @@ describe('a joiner', () => {
   });
 
   it('comes in addition where more are wanted, once all know each other', () => {
-    expect(joins([], {})).toEqual(['wait barrier: a slot is free']);
+    expect(joins([], {})).toEqual([]);
     expect(joins([], {}, 5)).toContain('store.create/slots/zookeeper/4/1');
     const waits = ['wait barrier: all 3 servers take part and know each other'];
     expect(joins([], { 2: { ensemble: '1=10.0.0.1 2=10.0.0.2 3=10.0.0.9' } }, 5)).toEqual(waits);
