@@ -39,14 +39,15 @@ const payloadBytes = 1_024;
 /** Other agents' messages may arrive first. */
 const permits = 32;
 
-const commandOf = (type: number, fields: readonly Field[], ...after: readonly Buffer[]): Buffer =>
+export const commandOf = (type: number, fields: readonly Field[], ...after: readonly Buffer[]): Buffer =>
   packetOf(packetOf(encodeMessage([1, type], [type, encodeMessage(...fields)])), ...after);
 
 /** The token is the last field of its packet, so that it stays a secret until it is sent. */
-const connectWith = (token: Secret | undefined): Text => {
+export const connectWith = (token: Secret | undefined, behind?: string): Text => {
   const own: readonly Field[] = [
     [1, 'hostkeel'],
     [4, protocolVersion],
+    ...(behind === undefined ? [] : [[6, behind] as const]),
   ];
   if (token === undefined) return [commandOf(types.connect, own).toString('latin1')];
   const length = secretBytes(token);
@@ -83,7 +84,11 @@ const errorOf = (command: Message, codeField: number, token: Secret | undefined)
 export interface Broker extends Server {
   /** Its name in ZooKeeper: "10.0.0.1:8080". */
   readonly name: string;
+  /** Host and port are a proxy's, which is to connect to this address of the broker. */
+  readonly behind?: string;
 }
+
+export const topicOf = (name: string): string => `persistent://pulsar/${name}/hostkeel`;
 
 /** Producer and message say that they are encrypted, since a broker may take no others. It never looks inside. */
 const producerOf = (topic: string): Buffer =>
@@ -176,14 +181,14 @@ const dialogue = (topic: string, wall: number, token: Secret | undefined): ((pac
 
 export const messageCanary = (
   lines: Lines,
-  { name, ...place }: Broker,
+  { name, behind, ...place }: Broker,
   { wall, token }: { readonly wall: number; readonly token: Secret | undefined },
   ctx: CallContext,
 ): Promise<Canary> => {
-  const hear = dialogue(`persistent://pulsar/${name}/hostkeel`, wall, token);
+  const hear = dialogue(topicOf(name), wall, token);
   return runCanary(
     lines,
-    { ...place, login: connectWith(token), send: Buffer.alloc(0), awaits: 'greeting', hear },
+    { ...place, login: connectWith(token, behind), send: Buffer.alloc(0), awaits: 'greeting', hear },
     ctx,
   );
 };

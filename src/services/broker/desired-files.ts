@@ -13,6 +13,7 @@ import {
   shortLived,
 } from '../java/desired-files.ts';
 import { nameOfServer, type Server } from '../zookeeper/servers.ts';
+import { listenerSettings } from './listeners.ts';
 import type { BrokerOptions } from './options.ts';
 import { placesOf, unit } from './places.ts';
 
@@ -48,6 +49,7 @@ const configFile = ({ options, cluster, servers, address }: FilesInput): FileWan
       ['brokerShutdownTimeoutMs', drainSeconds * 1000],
       // How long a message waits for a bookie that lost power before it goes to another. Pulsar's 30 s is a long stall.
       ['bookkeeperClientTimeoutInSeconds', 10],
+      ...Object.entries(listenerSettings(options, address)),
       ...Object.entries(options.settings),
     ],
     `a broker of ${cluster}`,

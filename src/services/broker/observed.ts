@@ -34,9 +34,9 @@ const marks = (cluster: string): readonly string[] => [
   '/admin/partitioned-topics/pulsar/system/persistent/transaction_coordinator_assign',
 ];
 
-const brokers = '/loadbalance/brokers';
+export const brokersPath = '/loadbalance/brokers';
 
-export const brokerPath = (name: string): string => `${brokers}/${name}`;
+export const brokerPath = (name: string): string => `${brokersPath}/${name}`;
 
 /** At the address that lookups give to clients. Undefined if ZooKeeper does not tell it. */
 export const brokerIn = (nodes: Znodes | undefined, name: string): Broker | undefined => {
@@ -52,7 +52,7 @@ export const pathsFor = (cluster: string, own?: string): ZnodePaths => {
   const { data, children } = registryPaths();
   return {
     data: [...data, ...marks(cluster), ...presetPaths, ...(own === undefined ? [] : [brokerPath(own)])],
-    children: [...children, brokers],
+    children: [...children, brokersPath],
   };
 };
 
@@ -74,5 +74,5 @@ export const metadataOf = ({ nodes }: Reached, cluster: string): Metadata | unde
         bookies: registryOf(nodes),
         initialised: marks(cluster).every((path) => nodes.data[path] !== undefined),
         orphaned: orphanedPreset(nodes),
-        brokers: (nodes.children[brokers] ?? []).toSorted(),
+        brokers: (nodes.children[brokersPath] ?? []).toSorted(),
       };

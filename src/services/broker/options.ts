@@ -5,6 +5,7 @@ import { absolute, memory, port, restartHung, settings, user } from '../common/o
 import { commonProblems, java, version } from '../java/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { serversOption, serversProblems } from '../zookeeper/servers.ts';
+import { listenerProblems, listenersOption } from './listeners.ts';
 import { reservedBecause } from './reserved.ts';
 
 const copies = () => z.int().min(1).max(9).default(2);
@@ -27,6 +28,7 @@ export const optionsSchema = z.strictObject({
     .describe('where other clusters find the brokers; the first broker when absent'),
   port: port(6650),
   web_port: port(8080),
+  listeners: listenersOption,
   ensemble: copies().describe('over how many bookies a ledger is spread'),
   write_quorum: copies().describe('how many of them have a copy of each message'),
   ack_quorum: copies().describe('how many copies are synced before a message is acknowledged'),
@@ -58,6 +60,7 @@ export const problemsOf = (input: ProfileInput<BrokerOptions>): readonly string[
   return [
     ...serversProblems(zookeeper, input.config),
     ...commonProblems(input, { port, web_port }, reservedBecause),
+    ...listenerProblems(input.options),
     ...quorumProblems(input.options),
     ...needProblems(input.options.settings, 'authorizationEnabled', ['authenticationEnabled']),
   ];
