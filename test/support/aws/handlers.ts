@@ -50,7 +50,12 @@ const overlaying = ({ door: { state }, identities }: Emulator) =>
         state.policy = policy;
       })(),
     'instance.forget': ({ instance }) => nothing(() => state.forgotten.add(instance))(),
-    'instance.zone': ({ instance, zone }) => nothing(() => state.zones.set(instance, zone))(),
+    'instance.zone': ({ instance, zone }) =>
+      nothing(() => {
+        state.zones.set(instance, zone);
+        const known = identities.all().find(({ id }) => id === instance);
+        if (known !== undefined) identities.set({ ...known, zone });
+      })(),
     'account.set': (account) =>
       nothing(() => {
         state.account = account;

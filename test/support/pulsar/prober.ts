@@ -3,21 +3,17 @@
  * and again, and looks who serves at ZooKeeper. Prints a line once each bookie has some of it; ends with its standard
  * input, after one more pass, and prints what it saw.
  */
-import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { watchQuorum } from './quorum.ts';
 import type { Traffic } from './traffic.ts';
+import { openAt, said, topic } from './websocket.ts';
 
 /** argv: addresses of brokers with commas between them, then those of the ZooKeeper servers. */
 const [listed = '', ...servers] = process.argv.slice(2);
 const brokers = listed.split(',');
-const topic = 'persistent/public/default/traffic';
 /** Ten ledgers: less than one time in ten thousand a bookie has none of them. Slower from then on, as each pass reads all. */
 const first = 100;
 const everyMs = 200;
-/** A reader to whom nothing comes for so long has failed. */
-const patienceMs = 30_000;
-const openMs = 15_000;
 
 const acknowledged = new Set<number>();
 const failures: string[] = [];
@@ -28,52 +24,6 @@ let over = false;
 const since = (at: number): number => Math.round(performance.now() - at);
 const took = (what: keyof typeof longest, at: number): void => {
   longest[what] = Math.max(longest[what], since(at));
-};
-
-interface Said {
-  readonly result?: string;
-  readonly messageId?: string;
-  readonly payload?: string;
-}
-
-/** The socket's messages one after another; ends with it, or after `patienceMs` of silence. */
-async function* said(socket: WebSocket): AsyncGenerator<Said> {
-  const queue: Said[] = [];
-  let wake = (): void => undefined;
-  let isClosed = false;
-  socket.addEventListener('message', ({ data }) => {
-    queue.push(JSON.parse(String(data)) as Said);
-    wake();
-  });
-  const ended = (): void => {
-    isClosed = true;
-    wake();
-  };
-  for (const end of ['close', 'error']) socket.addEventListener(end, ended);
-  for (;;) {
-    const next = queue.shift();
-    if (next !== undefined) yield next;
-    else if (isClosed) return;
-    else {
-      const woken = new Promise<true>((resolve) => {
-        wake = () => resolve(true);
-      });
-      const limit = new AbortController();
-      const late = sleep(patienceMs, false, { signal: limit.signal }).catch(() => false);
-      const came = await Promise.race([woken, late]);
-      limit.abort();
-      if (!came) return;
-    }
-  }
-}
-
-/** Undefined when it does not open in time. */
-const openAt = async (broker: string, path: string): Promise<WebSocket | undefined> => {
-  const socket = new WebSocket(`ws://${broker}:8080/ws/v2/${path}`);
-  await Promise.race([once(socket, 'open'), once(socket, 'close'), sleep(openMs)]).catch(() => undefined);
-  if (socket.readyState === WebSocket.OPEN) return socket;
-  socket.close();
-  return undefined;
 };
 
 /** At the first broker that answers, as a client with a list of them does. */

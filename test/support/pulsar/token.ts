@@ -8,8 +8,8 @@ import type { LabHost } from './host.ts';
 
 const base64 = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 
-/** Signed as `pulsar tokens create` would. */
-const tokenOf = (key: Buffer): string => {
+/** Of the role admin, signed as `pulsar tokens create` would. */
+export const tokenOf = (key: Buffer): string => {
   const claim = `${base64({ alg: 'HS256' })}.${base64({ sub: 'admin' })}`;
   return `${claim}.${createHmac('sha256', key).update(claim).digest('base64url')}`;
 };

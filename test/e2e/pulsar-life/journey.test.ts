@@ -1,0 +1,13 @@
+/**
+ * One Pulsar cluster goes through what its operators do to it over the years, while a client writes and reads. No acknowledged
+ * message is lost, and each step tells its longest send. `-t` chooses steps by the name of their scenario: none needs another.
+ */
+import { beginJourney } from '../../support/pulsar/journey.ts';
+
+beginJourney();
+
+await import('./scenarios/forming.ts');
+await import('./scenarios/security.ts');
+await import('./scenarios/setting.ts');
+await import('./scenarios/upgrade.ts');
+await import('./scenarios/zones.ts');

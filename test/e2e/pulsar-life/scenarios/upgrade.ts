@@ -1,0 +1,58 @@
+/** An upgrade that fails at its first server, and then one to the version of the image. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect } from 'vitest';
+import type { Host } from '../../../support/bed/index.ts';
+import { must } from '../../../support/bed/run.ts';
+import { agent } from '../../../support/cluster/look.ts';
+import { ailing, foundBy, propertyOf } from '../../../support/pulsar/hosts.ts';
+import { change, journey, offer, older, step } from '../../../support/pulsar/journey.ts';
+import { overlapping, restartsOf, untilAtRest, untilRejected } from '../../../support/pulsar/rolls.ts';
+
+/** It passes for Pulsar by the name of its only jar. */
+const hollowArchive = async (): Promise<string> => {
+  const { directory } = journey.cluster.bed;
+  const [name, archive] = ['apache-pulsar-4.0.7', join(directory, 'hollow.tar.gz')];
+  mkdirSync(join(directory, name, 'lib'), { recursive: true });
+  writeFileSync(join(directory, name, 'lib/org.apache.pulsar-pulsar-broker-4.0.7.jar'), '');
+  await must(['tar', '-czf', archive, '-C', directory, name]);
+  return archive;
+};
+
+const versions = (): Promise<readonly (string | undefined)[]> =>
+  Promise.all(journey.brokers.map((host) => foundBy(host, 'broker', 'versions')));
+
+describe('upgrade', () => {
+  let tried: Host | undefined;
+
+  step('a version that does not start stops at one server, which goes back', async () => {
+    const { hosts, cluster, wanted } = journey;
+    const began = Date.now();
+    await change({ version: offer(cluster, await hollowArchive()) });
+    tried = await untilRejected(hosts, 'zookeeper');
+    expect((await agent(tried, 'status', '--verbose')).stdout).toMatch(
+      /zookeeper did not come up with the new \S+hostkeel-zookeeper\.service, and keeps the previous/,
+    );
+    expect(await propertyOf(tried, 'hostkeel-zookeeper.service', 'ExecStart')).toContain(
+      wanted.version?.sha256.slice(0, 12),
+    );
+    const restarted = (await restartsOf(hosts, began)).map(({ host, service }) => `${service} on ${host}`);
+    expect([...new Set(restarted)]).toEqual([`zookeeper on ${tried.name}`]);
+    for (const host of hosts) expect(await ailing(host)).toEqual([]);
+    expect(await versions()).toEqual([older, older]);
+  });
+
+  step('the next version goes to ZooKeeper, the bookies and the brokers, one at a time', async () => {
+    const { hosts } = journey;
+    const began = Date.now();
+    await change({ version: undefined }, tried);
+    await untilAtRest(hosts);
+    const restarts = await restartsOf(hosts, began);
+    expect(restarts.map(({ service }) => service).join(' ')).toBe(
+      'zookeeper zookeeper zookeeper bookkeeper bookkeeper bookkeeper broker broker',
+    );
+    expect(overlapping(restarts)).toEqual([]);
+    expect(await versions()).toEqual(['4.0.8', '4.0.8']);
+    for (const host of hosts) expect(await ailing(host)).toEqual([]);
+  });
+});

@@ -1,0 +1,158 @@
+/** One Pulsar cluster in three zones with its client, for scenarios that follow each other. Each leaves it whole. */
+import { createHash } from 'node:crypto';
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { parse, stringify } from 'yaml';
+import type { Host } from '../bed/index.ts';
+import { bridgeAddress } from '../bed/netns.ts';
+import { type Cluster, idOf, layCluster, secretName, secrets } from '../cluster/cluster.ts';
+import { type Requests, startClient } from './client.ts';
+import { pulsarArchive } from './distribution.ts';
+import { pulsarImage, tagsOf, yaml } from './hosts.ts';
+import { untilAtRest, whileProgressing } from './rolls.ts';
+
+export const older = '3.3.6';
+export const tokenKey = 'S3cret-pulsar-tokens-5d1e07b4a9c3f268';
+export const zones = ['eu-west-1a', 'eu-west-1b', 'eu-west-1c'] as const;
+/** A new ledger every five seconds. */
+export const perLedger = 25;
+const archivePort = 8_099;
+
+/** What the steps change in the hosts' file. */
+export interface Wanted {
+  readonly version?: { readonly url: string; readonly sha256: string } | undefined;
+  readonly tls?: { readonly plain: 'open' | 'closed' };
+  readonly tokens?: { readonly anonymous: 'allowed' | 'refused'; readonly super_users: readonly string[] };
+  readonly brokerSettings?: object | undefined;
+  readonly brokerStage?: { readonly timeout: string } | undefined;
+}
+
+export const yamlOf = ({ version, tls, tokens, brokerSettings, brokerStage }: Wanted): string => {
+  const file = parse(yaml);
+  const { zookeeper, bookkeeper, broker } = file.services;
+  file.cluster.settle = '2s';
+  file.timing = { cycle: '5s', forming_cycle: '2s', discovery: '10s', restart_interval: '1s' };
+  for (const { options } of [zookeeper, bookkeeper, broker]) Object.assign(options, { version, tls });
+  bookkeeper.options.racks = 'zone';
+  broker.stage = brokerStage;
+  broker.options.tokens = tokens;
+  Object.assign(broker.options.settings, { managedLedgerMaxEntriesPerLedger: perLedger }, brokerSettings);
+  return stringify(file, { aliasDuplicateObjects: false });
+};
+
+export interface Journey {
+  readonly cluster: Cluster;
+  readonly client: Requests;
+  readonly brokers: readonly Host[];
+  /** The members at present. */
+  hosts: readonly Host[];
+  wanted: Wanted;
+}
+
+/** Set before the first test of the file. */
+export let journey: Journey;
+
+const archivesOf = ({ bed }: Cluster): string => join(bed.directory, 'archives');
+
+const versionOf = (archive: string): Wanted['version'] => ({
+  url: `http://${bridgeAddress}:${archivePort}/${basename(archive)}`,
+  sha256: createHash('sha256').update(readFileSync(archive)).digest('hex'),
+});
+
+/** Lets the hosts download this archive, and answers the option that names it. */
+export const offer = (cluster: Cluster, archive: string): Wanted['version'] => {
+  symlinkSync(archive, join(archivesOf(cluster), basename(archive)));
+  return versionOf(archive);
+};
+
+/** `last` gets it after the others: a host that stopped a roll would else let them go on with what it rejected. */
+export const change = async (changes: Wanted, last?: Host): Promise<void> => {
+  journey.wanted = { ...journey.wanted, ...changes };
+  const give = async (host: Host): Promise<void> => {
+    await host.writeFile('/etc/hostkeel/agent.yaml', yamlOf(journey.wanted));
+    await host.run(['systemctl', 'reload', 'hostkeel'], { timeoutMs: 180_000 });
+  };
+  await Promise.all(journey.hosts.filter((host) => host !== last).map(give));
+  if (last !== undefined) await give(last);
+};
+
+/** Until so many further messages are acknowledged, and delivered to the reader that follows the topic. */
+export const untilFlowing = async (count: number, hosts = journey.hosts): Promise<void> => {
+  const { progress } = journey.client;
+  const goal = (await progress()).acknowledged + count;
+  const isSo = async (): Promise<boolean> => {
+    const { acknowledged, delivered } = await progress();
+    return Math.min(acknowledged, delivered) >= goal;
+  };
+  const said = async () => `the client: ${JSON.stringify(await progress())}`;
+  await whileProgressing(`${goal} messages are written and read`, hosts, isSo, said);
+};
+
+const secondsSince = (at: number): number => Math.round((Date.now() - at) / 1000);
+
+const form = async (cluster: Cluster, archive: string, wanted: Wanted): Promise<void> => {
+  const { bed, aws, hosts } = cluster;
+  const began = Date.now();
+  mkdirSync(archivesOf(cluster));
+  offer(cluster, archive);
+  bed.spawnInNamespace(['python3', '-m', 'http.server', String(archivePort), '--bind', bridgeAddress], {
+    cwd: archivesOf(cluster),
+    logFile: join(bed.directory, 'archives.log'),
+  });
+  const keys = { 'pulsar-tls': 'S3cret-pulsar-tls-83c6f0a1d47e92b5c0de', 'pulsar-tokens': tokenKey };
+  await aws.world.putSecret(secretName, { ...secrets, ...keys });
+  for (const [at, host] of hosts.entries()) await aws.world.setZone(idOf(host), zones[at] ?? '');
+  await bed.bootAll();
+  await untilAtRest(hosts);
+  const brokers = hosts.slice(0, 2);
+  const client = startClient(
+    bed,
+    brokers.map(({ address }) => address),
+  );
+  journey = { cluster, client, brokers, hosts, wanted };
+  await untilFlowing(perLedger);
+  // The first send waited for the topic to be made.
+  await client.lap();
+  console.log(`the cluster forms: ${secondsSince(began)} s`);
+};
+
+/** For the top of the test file, before it imports its scenarios. */
+export const beginJourney = (): void => {
+  let cluster: Cluster | undefined;
+  beforeAll(async () => {
+    const archive = await pulsarArchive(older);
+    const wanted = { version: versionOf(archive) };
+    const image = await pulsarImage();
+    cluster = await layCluster({
+      name: 'journey',
+      yaml: yamlOf(wanted),
+      image,
+      tags: tagsOf,
+      memoryMb: 1536,
+    });
+    await form(cluster, archive, wanted);
+  }, 1_800_000);
+  afterAll(async () => {
+    await cluster?.down();
+  }, 120_000);
+};
+
+let unfinished: string | undefined;
+
+/** A test after which messages flow and none is lost. It tells how long it took, and the longest send. */
+export const step = (title: string, act: () => Promise<void>): void =>
+  it(title, { timeout: 2_400_000 }, async ({ skip }) => {
+    if (unfinished !== undefined) skip(`the cluster is as this step left it: ${unfinished}`);
+    unfinished = title;
+    const began = Date.now();
+    await act();
+    const running = journey.hosts.filter((host) => host.leaderPid() !== undefined);
+    await untilFlowing(5, running);
+    const { acknowledged, longestSendMs, resent, skipped, lost } = await journey.client.lap();
+    console.log(
+      `${title}: ${secondsSince(began)} s, ${acknowledged} messages, ${resent} sent again, longest send ${longestSendMs} ms`,
+    );
+    expect({ lost, skipped }).toEqual({ lost: [], skipped: [] });
+    unfinished = undefined;
+  });
