@@ -28,7 +28,12 @@ export interface Releases {
   readonly archive?: Archive | undefined;
   /** The one that the unit names. Absent before there is a unit. */
   readonly written?: Release | undefined;
+  /** The one that the process was started with. Looked for only while the unit does not name the wanted one. */
+  readonly running?: Release | undefined;
 }
+
+/** Where a change begins. The unit may name a version that waits for its turn, and that nobody wants any more. */
+export const presentOf = ({ running, written }: Releases): Release | undefined => running ?? written;
 
 /** Pulsar's release policy: within a major version, or between one and the first release of the next. Not back to 2.x. */
 export const obstacleOf = (from: string, to: string): string | undefined => {
@@ -100,8 +105,9 @@ const behind = (
 
 /** Why the unit cannot name the wanted distribution yet. */
 const holdOf = (input: ProfileInput<unknown>, facts: Facts, releases: Releases): Want | undefined => {
-  const { wanted, written, archive } = releases;
-  if (wanted.libraries === written?.libraries || (archive === undefined && written === undefined))
+  const { wanted, archive } = releases;
+  const present = presentOf(releases);
+  if (wanted.libraries === present?.libraries || (archive === undefined && present === undefined))
     return undefined;
   // These waits delay no restart: the others' restarts are what ends them.
   const idle = (until: string, whom: readonly string[], because: string): Want => ({
@@ -114,11 +120,11 @@ const holdOf = (input: ProfileInput<unknown>, facts: Facts, releases: Releases):
       ['the download'],
       `they come from ${archive?.url ?? 'the image'}`,
     );
-  if (written === undefined) return undefined;
-  const obstacle = written.version && obstacleOf(written.version, wanted.version);
+  if (present === undefined) return undefined;
+  const obstacle = present.version && obstacleOf(present.version, wanted.version);
   if (obstacle)
     return refuse(
-      `${input.service} stays at Pulsar ${written.version}, and does not go to ${wanted.version}: ${obstacle}`,
+      `${input.service} stays at Pulsar ${present.version}, and does not go to ${wanted.version}: ${obstacle}`,
       'name another archive in the option version',
     );
   const whom = behind(input, facts, releases);
@@ -141,7 +147,7 @@ export interface Choice {
 
 export const chooseRelease = (input: ProfileInput<unknown>, facts: Facts, releases: Releases): Choice => {
   const { service } = input;
-  const { wanted, written, archive } = releases;
+  const { wanted, archive } = releases;
   const hold = holdOf(input, facts, releases);
   const fetches =
     archive !== undefined &&
@@ -152,7 +158,7 @@ export const chooseRelease = (input: ProfileInput<unknown>, facts: Facts, releas
     ...(hold === undefined ? [] : [hold]),
   ];
   return {
-    libraries: (hold === undefined ? wanted : written)?.libraries,
+    libraries: (hold === undefined ? wanted : presentOf(releases))?.libraries,
     hold,
     stages:
       wants.length === 0

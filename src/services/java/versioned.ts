@@ -1,12 +1,16 @@
 /** Gives the profile of a server of Pulsar's distribution the option `version`. The profile itself only sees other libraries. */
-import type { Files } from '../../host/files/port.ts';
+import type { CallContext } from '../../model/call.ts';
 import { archiveMarker } from '../../model/image.ts';
 import { ownStage } from '../common/desired-stage.ts';
+import { unitOf } from '../common/look.ts';
 import { unitPlaces } from '../common/places.ts';
+import type { ServicePorts } from '../common/ports.ts';
 import type { Check, Profile, ProfileInput } from '../profile.ts';
-import { chooseRelease, type Release, type Releases, toldOf } from './desired-version.ts';
+import { chooseRelease, presentOf, type Release, type Releases, toldOf } from './desired-version.ts';
 import { versionOf } from './look.ts';
 import { distributionOf, type Layout } from './places.ts';
+
+type Ports = Pick<ServicePorts, 'files' | 'units'>;
 
 interface Versionable {
   readonly layout?: Layout;
@@ -22,11 +26,24 @@ const withLibraries = <O>(input: ProfileInput<O>, libraries: string | undefined)
 const librariesIn = (unit = ''): string | undefined =>
   /^ExecStart=.* -cp [^\s:]+:(\S+)\/\* /m.exec(unit)?.[1];
 
-const releasesOf = async (
+/** Undefined if there is no process. */
+const librariesOfProcess = async (
+  profile: string,
+  { files, units }: Ports,
+  ctx: CallContext,
+): Promise<string | undefined> => {
+  const { mainPid } = await unitOf(units, unitPlaces(profile).unitName, ctx);
+  const argv = mainPid === undefined ? undefined : await files.read(`/proc/${mainPid}/cmdline`);
+  return /\0-cp\0[^\0:]+:([^\0]+)\/\*\0/.exec(argv ?? '')?.[1];
+};
+
+export const releasesOf = async (
   profile: string,
   { layout = 'pulsar', home, version }: Versionable,
-  files: Files,
+  ports: Ports,
+  ctx: CallContext,
 ): Promise<Releases> => {
+  const { files } = ports;
   const image = distributionOf({ layout, home }, profile);
   const folder = `${image.home}-releases`;
   const archive = version && { ...version, path: `${folder}/${version.sha256.slice(0, 12)}` };
@@ -47,16 +64,18 @@ const releasesOf = async (
   });
   const isWhole =
     archive === undefined || (await files.exists(archiveMarker(archive.path)).catch(() => false));
+  const running = written && (await librariesOfProcess(profile, ports, ctx).catch(() => undefined));
   return {
     archive,
     wanted: isWhole ? await releaseAt(wanted) : { libraries: wanted },
     written: written === undefined ? undefined : await releaseAt(written),
+    running: running ? await releaseAt(running) : undefined,
   };
 };
 
 /** A distribution that is not there yet would count as missing from the image. */
-const inUse = ({ wanted, written }: Releases): string | undefined =>
-  (written ?? (wanted.version === undefined ? undefined : wanted))?.libraries;
+const inUse = (releases: Releases): string | undefined =>
+  (presentOf(releases) ?? (releases.wanted.version === undefined ? undefined : releases.wanted))?.libraries;
 
 export const versioned = <O extends Versionable, Seen extends object>(
   profile: Profile<O, Seen>,
@@ -65,7 +84,7 @@ export const versioned = <O extends Versionable, Seen extends object>(
     (check: Check<O>): Check<O> =>
     async (input, base, ports, ctx) =>
       check(
-        withLibraries(input, inUse(await releasesOf(profile.name, input.options, ports.files))),
+        withLibraries(input, inUse(await releasesOf(profile.name, input.options, ports, ctx))),
         base,
         ports,
         ctx,
@@ -79,7 +98,7 @@ export const versioned = <O extends Versionable, Seen extends object>(
         : []),
     ],
     observe: async (input, base, ports, ctx) => {
-      const releases = await releasesOf(profile.name, input.options, ports.files);
+      const releases = await releasesOf(profile.name, input.options, ports, ctx);
       return {
         ...(await profile.observe(withLibraries(input, inUse(releases)), base, ports, ctx)),
         releases,

@@ -9,8 +9,12 @@ import {
   type Releases,
   toldOf,
 } from '../../../../src/services/java/desired-version.ts';
+import { releasesOf } from '../../../../src/services/java/versioned.ts';
 import { configOf } from '../../../support/builders/bookkeeper.ts';
 import { facts } from '../../../support/builders/zookeeper.ts';
+import { FakeClock } from '../../../support/fakes/clock.ts';
+import { FakeFiles } from '../../../support/fakes/files.ts';
+import { FakeUnits } from '../../../support/fakes/units.ts';
 
 it.each([
   ['3.0.9', '4.0.8', undefined],
@@ -98,6 +102,39 @@ it('does not wait for a spare, which has no server to change', () => {
 it('refuses a step that Pulsar does not support, and the server stays as it is', () => {
   const far = { ...ready, wanted: { ...ready.wanted, version: '4.1.2' } };
   expect(choose('zookeeper', far)).toMatchObject({ libraries: '/old/lib', hold: { kind: 'refuse' } });
+});
+
+it('takes a version that still waits for its turn out of the unit at once when it is withdrawn', () => {
+  const running = { libraries: '/old/lib', version: '2.11.4' };
+  const withdrawn = { written: { libraries: '/bad/lib', version: '3.0.9' }, running };
+  const waiting = [notYet, notYet, notYet];
+  expect(choose('bookkeeper', { ...withdrawn, wanted: running }, waiting)).toMatchObject({
+    libraries: '/old/lib',
+    stages: [],
+  });
+  const another = { ...withdrawn, archive, wanted: { libraries: '/new/lib', version: '3.0.10' } };
+  expect(choose('bookkeeper', another, waiting)).toMatchObject({
+    libraries: '/old/lib',
+    hold: { kind: 'wait' },
+  });
+  expect(choose('zookeeper', { ...ready, ...withdrawn }).hold?.kind).toBe('refuse');
+});
+
+it('finds the version that runs in the command line of the process', async () => {
+  const clock = new FakeClock();
+  const command = (libraries: string) => ['java', '-cp', `/opt/pulsar/conf:${libraries}/*`, 'Main', ''];
+  const files = new FakeFiles(clock)
+    .put(
+      '/etc/systemd/system/hostkeel-broker.service',
+      `ExecStart=${command('/opt/pulsar-releases/bad/lib').join(' ')}`,
+    )
+    .put('/proc/7/cmdline', command('/opt/pulsar/lib').join('\0'));
+  const units = new FakeUnits(clock).put('hostkeel-broker.service', { mainPid: 7 });
+  const ctx = { signal: new AbortController().signal, deadlineMs: 1_000 };
+  expect(await releasesOf('broker', {}, { files, units }, ctx)).toMatchObject({
+    written: { libraries: '/opt/pulsar-releases/bad/lib' },
+    running: { libraries: '/opt/pulsar/lib' },
+  });
 });
 
 it('tells a release only once the restart with it is over', () => {
