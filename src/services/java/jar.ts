@@ -1,5 +1,6 @@
 /** Reads the names and texts of a class in a jar (the ZIP format, and the constant pool of the JVM's class files). */
 import { inflateRawSync } from 'node:zlib';
+import { messageOf } from '../../lib/message.ts';
 
 const directoryEnd = Buffer.from('PK\x05\x06', 'latin1');
 const deflated = 8;
@@ -8,6 +9,7 @@ const maxClassBytes = 4 * 1024 * 1024;
 /** Undefined if the archive has no such file. */
 const fileIn = (jar: Buffer, name: string): Buffer | undefined => {
   const end = jar.lastIndexOf(directoryEnd);
+  if (end < 0) throw new RangeError('it has no directory');
   const wanted = Buffer.from(name);
   let at = jar.readUInt32LE(end + 16);
   for (let left = jar.readUInt16LE(end + 10); left > 0; left -= 1) {
@@ -61,6 +63,10 @@ const textsIn = (file: Buffer): readonly string[] => {
 
 /** `name` is as in java/lang/String. Empty if the jar has no such class. Throws if the jar is damaged. */
 export const textsOf = (jar: Buffer, name: string): readonly string[] => {
-  const file = fileIn(jar, `${name}.class`);
-  return file === undefined ? [] : textsIn(file);
+  try {
+    const file = fileIn(jar, `${name}.class`);
+    return file === undefined ? [] : textsIn(file);
+  } catch (error) {
+    throw new Error(`the jar is damaged: ${messageOf(error)}`, { cause: error });
+  }
 };

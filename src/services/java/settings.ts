@@ -20,7 +20,7 @@ const keysOf = async (files: Files, path: string, { classes }: KeysIn): Promise<
   if (had !== undefined) return had;
   const [jar, { textsOf }] = await Promise.all([files.bytes(path), import('./jar.ts')]);
   const keys = new Set(classes.flatMap((name) => textsOf(jar, name)).filter(isKey));
-  if (keys.size === 0) throw new Error(`${path} does not have its settings where other versions do`);
+  if (keys.size === 0) throw new Error('it does not have its settings where other versions do');
   known.set(path, keys);
   return keys;
 };
@@ -51,7 +51,9 @@ export const checkSettings = async (
   try {
     const jar = await jarOf(files, distribution, keysIn.jar);
     if (jar === undefined) return [];
-    const keys = await keysOf(files, jar.path, keysIn);
+    const keys = await keysOf(files, jar.path, keysIn).catch((error: unknown) => {
+      throw new Error(`${jar.path}: ${messageOf(error)}`, { cause: error });
+    });
     const slips = Object.keys(settings).flatMap((key) => {
       const meant = keys.has(key) ? undefined : meantBy(key, keys);
       return meant === undefined ? [] : [{ key, meant }];
