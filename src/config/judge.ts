@@ -8,7 +8,7 @@ import { type Claims, findClashes } from './clashes.ts';
 import { checkFormerly } from './formerly.ts';
 import { isObject } from './merge.ts';
 import { type Path, showPath, valueAt } from './path.ts';
-import type { ProfileSchema } from './profiles.ts';
+import { managedByAgent, type ProfileSchema } from './profiles.ts';
 import { type Lookup, type Resolved, resolveWith } from './references.ts';
 import { type Rehearsed, rehearse } from './rehearse.ts';
 import { adviceOf, checkRules, type Finding, type Sections } from './rules.ts';
@@ -64,7 +64,9 @@ class Judge {
 
   /** Adds a profile's findings, except those about placeholders. Returns whether any were added. */
   found(findings: readonly Finding[]): boolean {
-    const known = findings.filter(({ path }) => !this.#offline || !this.#referring.has(showPath(path)));
+    const known = findings.filter(
+      ({ path, anyValue }) => anyValue || !this.#offline || !this.#referring.has(showPath(path)),
+    );
     this.findings.push(...known);
     return known.length > 0;
   }
@@ -150,7 +152,7 @@ const place = (value: Json, service: string, message: string): Finding => {
   const [named, rest] = [/^([\w.-]+): /.exec(message)?.[1] ?? '', message.replace(/^[\w.-]+: /, '')];
   const path = [...base, ...named.split('.')];
   if (named === '' || valueAt(value, path) === undefined) return { path: base, part: 'key', message };
-  return { path, part: 'value', message: rest };
+  return { path, part: 'value', message: rest, ...(rest.includes(managedByAgent) && { anyValue: true }) };
 };
 
 const judgeServices = (judge: Judge, value: Json, profiles: readonly ProfileSchema[]) => {

@@ -7,6 +7,9 @@ import type { Specimen } from '../model/specimen.ts';
 import type { FileWant } from '../model/want.ts';
 import type { Path } from './path.ts';
 
+/** A problem that has these words is with its key. It holds for every value, also for a reference that is not resolved yet. */
+export const managedByAgent = 'managed by the agent';
+
 interface Given {
   readonly service: string;
   readonly options: unknown;

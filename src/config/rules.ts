@@ -11,6 +11,8 @@ export interface Finding {
   readonly path: Path;
   readonly part: 'key' | 'value';
   readonly message: string;
+  /** No other value would mend it. */
+  readonly anyValue?: true;
   /** How far into a text of several lines the problem is. */
   readonly inside?: { readonly lines: number; readonly columns: number };
 }

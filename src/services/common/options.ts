@@ -1,5 +1,7 @@
 /** Options that many services share, and their validation. */
+
 import * as z from 'zod';
+import { managedByAgent } from '../../config/profiles.ts';
 import { duration, size } from '../../config/values.ts';
 
 export const mib: number = 1024 ** 2;
@@ -36,7 +38,7 @@ export type Reserved = (key: string) => string | undefined;
 
 const settingProblem = (key: string, value: Settings[string], reserved: Reserved): string | undefined => {
   const because = reserved(key);
-  if (because !== undefined) return `is managed by the agent: ${because}`;
+  if (because !== undefined) return `is ${managedByAgent}: ${because}`;
   const text = String(value);
   if (/[\n\r\0]/.test(text)) return 'must be one line';
   return text.trim() === text && text !== ''

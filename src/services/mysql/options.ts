@@ -1,5 +1,7 @@
 /** The options of the MySQL service, and their validation. */
+
 import * as z from 'zod';
+import { managedByAgent } from '../../config/profiles.ts';
 import { parseSize } from '../../lib/quantity.ts';
 import { docPage } from '../../model/remedies.ts';
 import { absolute, port, user } from '../common/options.ts';
@@ -111,7 +113,7 @@ const withoutPrefix = (key: string): string => variableName(key).replace(/^(loos
 
 const problemOf = (key: string, value: z.output<typeof setting>, memoryBytes: number | undefined) => {
   const because = reservedBecause(key);
-  if (because !== undefined) return `is managed by the agent: ${because}`;
+  if (because !== undefined) return `is ${managedByAgent}: ${because}`;
   if (/[\n\r\0]/.test(String(value))) return 'must be one line';
   // JavaScript prints large numbers like 1e+21, which the server cannot read.
   if (typeof value === 'number' && !/^-?[\d.]+$/.test(String(value))) {

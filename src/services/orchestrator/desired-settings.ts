@@ -1,6 +1,7 @@
 /**
  * Renders orchestrator.conf.json from the agent's settings and the operator's, and rejects settings that are not allowed.
  */
+import { managedByAgent } from '../../config/profiles.ts';
 import { didYouMean } from '../../lib/suggest.ts';
 import type { Json, JsonObject } from '../../model/json.ts';
 import type { Voter } from '../../model/roles.ts';
@@ -105,7 +106,7 @@ const problemOf = (
     return `settings.${key}: Orchestrator has no such key that may be set here${hint}`;
   }
   const why = reserved.get(key) ?? (options.fencing === 'strict' ? strictOnly.get(key) : undefined);
-  if (why !== undefined) return `settings.${key}: managed by the agent: ${why}`;
+  if (why !== undefined) return `settings.${key}: ${managedByAgent}: ${why}`;
   if (hookKeys.has(key)) return portedHook(key, value, options, servers);
   if (fitsType(setting.type, value)) return undefined;
   return `settings.${key}: expected ${typeNames[setting.type]}, found ${found(value)}`;

@@ -1,6 +1,8 @@
 /** The options of `profile: postgresql`, and their validation. */
+
 import { isAbsolute } from 'node:path';
 import * as z from 'zod';
+import { managedByAgent } from '../../config/profiles.ts';
 import { memory, port } from '../common/options.ts';
 import type { ProfileInput } from '../profile.ts';
 import { backupSchema } from './backup/options.ts';
@@ -97,7 +99,7 @@ const reserved = new Map([
 const settingProblems = (settings: PostgresqlOptions['settings']): readonly string[] =>
   Object.entries(settings).flatMap(([key, value], at, all) => {
     const because = reserved.get(key.toLowerCase());
-    if (because !== undefined) return [`settings.${key}: is managed by the agent: ${because}`];
+    if (because !== undefined) return [`settings.${key}: is ${managedByAgent}: ${because}`];
     const same = all.slice(0, at).find(([other]) => other.toLowerCase() === key.toLowerCase());
     if (same !== undefined) return [`settings.${key}: is the same setting as ${same[0]}`];
     return /[\n\r\0]/.test(String(value)) ? [`settings.${key}: must be one line`] : [];

@@ -18,7 +18,8 @@ export const urlsOf = (
   config: AgentConfig,
   hosts: readonly string[],
 ): Urls => {
-  const own = brokerSchema.parse(brokerServices(config)[0]?.[1].options ?? {});
+  // Validation also renders beside a broker whose options are wrong, and reports those there.
+  const own = brokerSchema.safeParse(brokerServices(config)[0]?.[1].options).data ?? brokerSchema.parse({});
   const at = (number: number): string => hosts.map((host) => `${host}:${number}`).join(',');
   return { service: `pulsar://${at(port ?? own.port)}`, web: `http://${at(web_port ?? own.web_port)}` };
 };

@@ -56,8 +56,9 @@ export const serversIn = (settings: string): readonly Server[] => {
     .map(parse);
 };
 
+/** Validation also renders beside a ZooKeeper whose options are wrong, and reports those there. */
 const portOf = (config: AgentConfig): number =>
-  optionsSchema.parse(own(config)[0]?.[1].options ?? {}).client_port;
+  (optionsSchema.safeParse(own(config)[0]?.[1].options).data ?? optionsSchema.parse({})).client_port;
 
 /** `missing`: the number of the ensemble's slots that are not claimed yet. */
 export interface Servers {
