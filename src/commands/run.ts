@@ -94,7 +94,8 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
 export const command: Command = {
   usage: [''],
   about:
-    'Keeps this host converged until it is stopped. Under systemd it says READY after the first converged cycle.\n' +
+    'Keeps this host converged until it is stopped. Under systemd it says READY after the first converged cycle,\n' +
+    'or ten seconds after a systemctl reload.\n' +
     'SIGHUP reads the configuration again; one that is wrong is refused and the old one stays in force.',
   options: [],
   run: async (ctx) => {

@@ -182,8 +182,9 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     wake: (because) => wakeups.wake(because),
     keeps: (keeps) => supervision.watch(keeps ? defaultTerms.noticeMs : undefined),
   });
+  const readAgain = (): void => void reload(deps, board, supervision, wakeups, signal);
   // Register before anybody can see that the daemon runs: an unhandled SIGHUP would end it.
-  const deaf = deps.onHangup(() => void reload(deps, board, supervision, wakeups, signal));
+  const deaf = deps.onHangup(readAgain);
   const launched = new Launched(join(paths.runtime, launchedFile), log);
   const image = () => launched.read();
   const controls = controlsOf(deps, board, wakeups, guard);
@@ -201,7 +202,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     (error) => log.error({ err: error }, 'a request failed'),
     copiesOf({ agent, log, key: () => view.peerKey()?.copyKey() }),
   );
-  const stopTicking = keepTicking(supervision);
+  const stopTicking = keepTicking(supervision, paths.runtime, readAgain);
   const stopGuarding = keepGuarding(guard);
   void watchDeparture({ clock, agent, wakeups, departs: deps.departs }, signal);
   try {

@@ -1,6 +1,7 @@
 /**
  * Notifies systemd. Sends READY after the first converged cycle; until then, extends the start timeout and says what the
- * agent waits for. Feeds the watchdog only while the loop keeps running.
+ * agent waits for. A `systemctl reload` waits for READY too, so it brings READY forward. Feeds the watchdog only while the
+ * loop keeps running.
  */
 import { defaultTerms } from '../failover/lease/terms.ts';
 import type { Clock } from '../host/clock/port.ts';
@@ -14,8 +15,14 @@ const statusLine = (sentence: string): string => {
   return `STATUS=${line.length > 400 ? `${line.slice(0, 399)}…` : line}`;
 };
 
+/** How long a reload waits for the host to converge before the start is declared done, ms. */
+export const reloadPatienceMs = 10_000;
+/** A reload that was merged into the start just before READY is told of a moment later, ms. */
+const lateReloadMs = 2_000;
+
 export class Supervision {
-  #ready = false;
+  #readyAt: number | undefined;
+  #releaseAt = Number.POSITIVE_INFINITY;
   #said = '';
   #lastTurn: number;
   #watchedMs: number;
@@ -40,12 +47,27 @@ export class Supervision {
   cycle(sentence: string, converged: boolean): void {
     this.turned();
     this.#said = sentence;
-    const lines = [statusLine(sentence)];
-    if (converged && !this.#ready) {
-      this.#ready = true;
-      lines.push('READY=1');
-    }
-    this.#notify(lines);
+    this.#notify([statusLine(sentence), ...(converged ? this.#becomeReady() : [])]);
+  }
+
+  get #ready(): boolean {
+    return this.#readyAt !== undefined;
+  }
+
+  #becomeReady(): readonly string[] {
+    if (this.#ready) return [];
+    this.#readyAt = this.#clock.now().mono;
+    return ['READY=1'];
+  }
+
+  /** Whether a `systemctl reload` may have gone without SIGHUP, because the unit was starting. */
+  get missesReloads(): boolean {
+    return this.#readyAt === undefined || this.#clock.now().mono - this.#readyAt < lateReloadMs;
+  }
+
+  /** A `systemctl reload` waits for the end of the start. */
+  awaited(): void {
+    this.#releaseAt = Math.min(this.#releaseAt, this.#clock.now().mono + reloadPatienceMs);
   }
 
   /** Updates the status line during a cycle, unless it is unchanged. */
@@ -66,6 +88,7 @@ export class Supervision {
   /** `longestTurnMs`: a cycle may take this long. */
   tick(longestTurnMs: number): void {
     if (this.#clock.now().mono - this.#lastTurn > longestTurnMs) return;
+    if (!this.#ready && this.#clock.now().mono >= this.#releaseAt) this.#notify(this.#becomeReady());
     if (!this.#ready) this.#notify(['EXTEND_TIMEOUT_USEC=30000000']);
     // Sent after the extension, which also moves the watchdog's deadline. A hang must be noticed before READY too.
     if (this.#watchdogMs > 0) this.#notify(['WATCHDOG=1']);

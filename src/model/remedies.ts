@@ -16,5 +16,5 @@ export const docPage = (name: string): string => `${docsBeside(import.meta.dirna
  */
 export const startAgent = 'agent config validate && systemctl start --no-block hostkeel';
 
-/** Until the host has converged once, the unit counts as starting, and `systemctl reload` would only wait for that. */
+/** Unlike `systemctl reload`, it leaves a unit that still starts as it is, so units ordered after it go on waiting. */
 export const reloadAgent = 'systemctl kill --kill-who=main --signal=HUP hostkeel';

@@ -1,5 +1,6 @@
 /** A host without a cluster: what its commands say, and the removal of a service. Each test builds on the one before. */
 import { describe, expect, it, vi } from 'vitest';
+import { reloadFile } from '../../../src/daemon/early-reload.ts';
 import { useBed } from '../../support/bed/fixture.ts';
 import { baseImage, withAgent } from '../../support/bed/index.ts';
 
@@ -93,5 +94,22 @@ describe('a host without a cluster', { timeout: 180_000 }, () => {
     expect(await sh('cat /var/lib/hostkeel-store/rows')).toBe('1');
     expect(await agent('remove store --data --confirm store --yes')).toMatch(/^0\n/);
     expect(await sh('find /var/lib -maxdepth 1 -name "hostkeel-*"')).toBe('');
+  });
+
+  it('takes a reload while it starts, and keeps units that are ordered after it waiting until then', async () => {
+    const states = () => sh('systemctl show -P ActiveState hostkeel later | xargs');
+    const waiting = (name: string) =>
+      `  ${name}:\n    profile: service\n    options: { command: sleep, args: ['10000'], files: { key: '\${secret.${name}}' } }\n`;
+    await configure(waiting('old'));
+    await sh('systemctl start --no-block hostkeel');
+    await sh('systemd-run --no-block --unit later -p After=hostkeel.service sleep 10000');
+    await untilStatus(/^1\n.*old +wait/s);
+    // The reload of the test before was for another agent.
+    expect(await sh('ls /run/hostkeel')).not.toContain(reloadFile);
+    expect(await states()).toBe('activating inactive');
+    await configure(waiting('new'));
+    await sh('timeout 60 systemctl reload hostkeel');
+    await untilStatus(/^1\n.*new +wait/s);
+    await vi.waitFor(async () => expect(await states()).toBe('active active'), patiently);
   });
 });

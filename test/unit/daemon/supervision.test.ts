@@ -1,6 +1,6 @@
-/** systemd hears READY once, and only after a converged cycle. */
+/** systemd hears READY once, after a converged cycle or a reload. */
 import { describe, expect, it } from 'vitest';
-import { Supervision } from '../../../src/daemon/supervision.ts';
+import { reloadPatienceMs, Supervision } from '../../../src/daemon/supervision.ts';
 import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 
 const setUp = (watchdogMs: number) => {
@@ -25,6 +25,26 @@ describe('supervision', () => {
       ['STATUS=converged', 'READY=1'],
       ['STATUS=converged'],
     ]);
+  });
+
+  it('ends the start for a reload that has waited long enough, counted from the first one', () => {
+    const { sent, supervision, advance } = setUp(0);
+    const tickAfter = (ms: number) => {
+      advance(ms);
+      supervision.tick(Number.POSITIVE_INFINITY);
+      return sent.splice(0).flat();
+    };
+    const extended = ['EXTEND_TIMEOUT_USEC=30000000'];
+    expect(tickAfter(3_600_000)).toEqual(extended);
+    supervision.awaited();
+    expect(tickAfter(reloadPatienceMs - 1)).toEqual(extended);
+    supervision.awaited();
+    expect(tickAfter(1)).toEqual(['READY=1']);
+    expect(supervision.missesReloads).toBe(true);
+    expect(tickAfter(2_000)).toEqual([]);
+    expect(supervision.missesReloads).toBe(false);
+    supervision.cycle('converged', true);
+    expect(sent).toEqual([['STATUS=converged']]);
   });
 
   it('says within a cycle what is done, each thing once and in one line', () => {

@@ -1,6 +1,7 @@
 /** The closing unit as systemd reads it: what would keep it from starting while the machine shuts down. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { reloadFile } from '../../../src/daemon/early-reload.ts';
 
 const lines = (unit: string): readonly string[] =>
   readFileSync(`systemd/${unit}`, 'utf8')
@@ -35,11 +36,13 @@ describe('hostkeel-close.service', () => {
     expect(lines('hostkeel-end.service')).toEqual([
       'Description=see to it that the server of this host is closed after the end of its agent',
       'BindsTo=hostkeel.service',
+      'ReloadPropagatedFrom=hostkeel.service',
       'Before=hostkeel.service',
       'DefaultDependencies=no',
       'Type=oneshot',
       'RemainAfterExit=yes',
-      'ExecStart=/bin/true',
+      `ExecStart=-/bin/rm -f /run/hostkeel/${reloadFile}`,
+      `ExecReload=-/bin/touch /run/hostkeel/${reloadFile}`,
       `ExecStopPost=-/bin/sh -c '[ "$$(systemctl show -P LoadState hostkeel.service)" = loaded ] || exec systemctl restart --no-block hostkeel-close.service'`,
     ]);
   });
