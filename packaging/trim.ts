@@ -86,6 +86,7 @@ const cryptoFunctions = [
   'createDecipheriv',
   'createHash',
   'createHmac',
+  'createPrivateKey',
   'hkdfSync',
   'pbkdf2Sync',
   'randomBytes',
@@ -107,6 +108,9 @@ export const lateCrypto: Plugin = {
       js(
         cryptoFunctions
           .map((name) => `export const ${name} = (...all) => require('node:crypto').${name}(...all);`)
+          .concat(
+            "export function X509Certificate(pem) { return new (require('node:crypto').X509Certificate)(pem); }",
+          )
           .join('\n'),
       ),
     );

@@ -142,9 +142,9 @@ describe('architecture', () => {
     );
   });
 
-  it('secrets are opened in one place', () => {
+  it('secrets are opened in one place, and where they sign', () => {
     const opening = sources().filter((f) => /\bopenSecret\b/.test(codeOf(f)) && f !== 'src/model/secret.ts');
-    expect(opening).toEqual(['src/host/reveal.ts']);
+    expect(opening).toEqual(['src/host/reveal.ts', 'src/model/keys.ts']);
   });
 
   it('the engine knows no service by name: a new service is one folder and one line', () => {

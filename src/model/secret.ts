@@ -28,7 +28,7 @@ export class Secret {
   }
 }
 
-/** The clear text. For `host/reveal.ts` alone. */
+/** The clear text. For `host/reveal.ts` and `keys.ts` alone. */
 export const openSecret = (secret: Secret): string => values.get(secret) ?? '';
 
 const encoders = {

@@ -1,22 +1,31 @@
 /** The registry of all service profiles. */
 import { type AnyProfile, binder } from './bind.ts';
 import { bookkeeperProfile } from './bookkeeper/index.ts';
+import { placesOf as bookiePlaces } from './bookkeeper/places.ts';
 import { brokerProfile } from './broker/index.ts';
+import { placesOf as brokerPlaces } from './broker/places.ts';
 import { describedProfile } from './described/index.ts';
 import { versioned } from './java/versioned.ts';
 import { mysqlProfile } from './mysql/index.ts';
 import { orchestratorProfile } from './orchestrator/index.ts';
 import { postgresqlProfile } from './postgresql/index.ts';
 import { pulsarClientProfile } from './pulsar-client/index.ts';
+import { confOf } from './pulsar-client/observe.ts';
+import { secured } from './security/secured.ts';
 import { zookeeperProfile } from './zookeeper/index.ts';
+import { placesOf as zookeeperPlaces } from './zookeeper/places.ts';
 
 export const profiles: readonly AnyProfile[] = [
   binder(mysqlProfile),
   binder(orchestratorProfile),
   binder(postgresqlProfile),
-  binder(versioned(zookeeperProfile)),
-  binder(versioned(bookkeeperProfile)),
-  binder(versioned(brokerProfile)),
-  binder(pulsarClientProfile),
+  binder(versioned(secured(zookeeperProfile, { homeOf: zookeeperPlaces }))),
+  binder(versioned(secured(bookkeeperProfile, { homeOf: bookiePlaces }))),
+  binder(
+    versioned(
+      secured(brokerProfile, { homeOf: brokerPlaces, plainPorts: ({ port, web_port }) => [port, web_port] }),
+    ),
+  ),
+  binder(secured(pulsarClientProfile, { homeOf: (options) => ({ ...options, config: confOf(options) }) })),
   binder(describedProfile),
 ];

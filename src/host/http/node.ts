@@ -65,7 +65,8 @@ const trustOf = async ({ trust }: HttpRequest): Promise<https.RequestOptions> =>
   if (trust === undefined) return {};
   if (trust === 'anyone') return { rejectUnauthorized: false };
   const ca = await readFile(trust.file, 'utf8').catch(codeOf);
-  if (ca.includes('-----BEGIN ')) return { ca, allowPartialTrustChain: true };
+  const named = trust.anyName === true ? { checkServerIdentity: () => undefined } : {};
+  if (ca.includes('-----BEGIN ')) return { ca, allowPartialTrustChain: true, ...named };
   const why = /^E[A-Z]+$/.test(ca) ? `cannot be read (${ca})` : 'holds no certificate';
   throw new ProviderError(
     'invalid',

@@ -10,8 +10,8 @@ export interface HttpRequest {
   readonly headers?: { readonly [name: string]: string };
   /** Headers whose values may hold secrets. */
   readonly secretHeaders?: { readonly [name: string]: Text };
-  /** For https: the certificates of this PEM file instead of Node's, or no verification. */
-  readonly trust?: { readonly file: string } | 'anyone';
+  /** For https: the certificates of this PEM file instead of Node's, for the URL's name or any; or no verification. */
+  readonly trust?: { readonly file: string; readonly anyName?: boolean } | 'anyone';
   /** `user:password` for HTTP basic. */
   readonly auth?: Text;
   /** A bearer token, instead of `auth`. */

@@ -1,10 +1,25 @@
 /** The port for simple TCP protocols: one request, one answer. */
 import type { CallContext } from '../../model/call.ts';
-import type { Text } from '../../model/secret.ts';
+import type { Secret, Text } from '../../model/secret.ts';
+
+export interface LineTls {
+  /** The authorities, in PEM. */
+  readonly trust: string;
+  /** The certificate to show. */
+  readonly own?: { readonly chain: string; readonly key: Secret };
+  /** The server's certificate must name the host. */
+  readonly verifiesName?: boolean;
+}
 
 export interface LineQuestion {
   readonly host: string;
   readonly port: number;
+  readonly tls?: LineTls;
+  /** With `tls`: a packet that asks for it. The handshake begins after the service's one packet in reply. */
+  readonly startTls?: Buffer;
+  /** For a wrapper that decides on `tls`: the kind of service, and its port for TLS if it has one apart. */
+  readonly service?: string;
+  readonly tlsPort?: number | undefined;
   /**
    * Sent before `line` on the same connection, without waiting: `['AUTH ', password, '\r\n']`. Secrets are sent as UTF-8.
    * The answer begins with the reply to the login. A refusal may quote the login, so never show such an answer.
@@ -36,8 +51,8 @@ export type LineAnswer =
   | { readonly kind: 'answer'; readonly text: string }
   /** Nothing listens. */
   | { readonly kind: 'refused' }
-  /** No route, or the name does not resolve. */
-  | { readonly kind: 'unreachable'; readonly because: string }
+  /** No route, the name does not resolve, or TLS does not come about (`atTls`). */
+  | { readonly kind: 'unreachable'; readonly because: string; readonly atTls?: true }
   /** No connection within the deadline: packets are dropped, or a stalled process has a full accept queue. */
   | { readonly kind: 'unconnected'; readonly afterMs: number }
   /** The kernel accepted the connection, but the process sent nothing within the deadline. */

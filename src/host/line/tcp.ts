@@ -82,22 +82,18 @@ const isOver = (socket: Socket, received: Received, reply: NonNullable<LineQuest
   return false;
 };
 
+/** Sends the question on a connection that is made, and listens. */
 const converse = (
   socket: Socket,
   question: LineQuestion,
-  deadlineMs: number,
+  received: Received,
   answer: (answer: LineAnswer) => void,
-): (() => void) => {
-  const { maxBytes = defaultMaxBytes, encoding = 'utf8', packet, until, reply } = question;
-  const received = new Received(encoding);
-  let connected = false;
-  const timer = setTimeout(() => answer(late(deadlineMs, connected, received)), Math.max(0, deadlineMs));
-  socket.once('connect', () => {
-    connected = true;
-    if (until === '') return answer({ kind: 'answer', text: '' });
-    // Our side stays open: some services drop a request from a client that has half-closed.
-    socket.write(bytesOf(question));
-  });
+): void => {
+  const { maxBytes = defaultMaxBytes, packet, until, reply } = question;
+  if (until === '') {
+    answer({ kind: 'answer', text: '' });
+    return;
+  }
   socket.on('data', (chunk: Buffer) => {
     received.add(chunk);
     if (received.size > maxBytes) answer({ kind: 'too-long', maxBytes, text: received.text(maxBytes) });
@@ -111,23 +107,82 @@ const converse = (
   socket.once('end', () =>
     answer(received.size === 0 ? { kind: 'closed' } : { kind: 'answer', text: received.text() }),
   );
-  // This listener is never removed: an error after the answer must not crash the process.
-  socket.on('error', (error: Error) => answer(broken(error, connected, received)));
-  return () => clearTimeout(timer);
+  // Our side stays open: some services drop a request from a client that has half-closed.
+  socket.write(bytesOf(question));
+};
+
+const withoutTls = (why: string): LineAnswer => ({
+  kind: 'unreachable',
+  because: `TLS fails: ${why}`,
+  atTls: true,
+});
+
+/** OpenSSL's errors have a reason without their place in its source. */
+const tlsFault = (error: Error): LineAnswer =>
+  withoutTls('reason' in error ? String(error.reason) : error.message);
+
+/** Calls `then` once the service has replied to the request for TLS. Whatever it replies, the handshake tells the rest. */
+const askForTls = (
+  socket: Socket,
+  request: Buffer,
+  then: () => void,
+  answer: (answer: LineAnswer) => void,
+): void => {
+  const received = new Received('latin1');
+  const hungUp = (): void => answer(withoutTls('it hangs up when it is asked for it'));
+  const hear = (chunk: Buffer): void => {
+    received.add(chunk);
+    if (received.size > defaultMaxBytes) answer(withoutTls('another service listens'));
+    if (!received.isPacket) return;
+    socket.off('data', hear).off('end', hungUp);
+    then();
+  };
+  socket.on('data', hear).once('end', hungUp).write(request);
 };
 
 const ask = async (question: LineQuestion, ctx: CallContext): Promise<LineAnswer> => {
+  const { host, port, tls, startTls, encoding = 'utf8' } = question;
+  const overTls =
+    tls && (await import('./tls.ts').then((loaded) => loaded.handshakeWith(host, tls)).catch(tlsFault));
+  if (typeof overTls === 'object') return overTls;
   ctx.signal.throwIfAborted();
   const { promise, resolve, reject } = Promise.withResolvers<LineAnswer>();
-  const socket = connect({ host: question.host, port: question.port, noDelay: true });
+  const received = new Received(encoding);
+  const socket = connect({ host, port, noDelay: true });
+  let connected = false;
+  let secure: Socket | undefined;
+  const handshake = (): void => {
+    if (overTls === undefined) {
+      converse(socket, question, received, resolve);
+      return;
+    }
+    const made = overTls(socket);
+    secure = made;
+    made.once('secureConnect', () => converse(made, question, received, resolve));
+    // With TLS 1.3, a server refuses a client's certificate after the handshake.
+    made.on('error', (error: Error) =>
+      resolve(received.size === 0 ? tlsFault(error) : broken(error, true, received)),
+    );
+  };
+  socket.once('connect', () => {
+    connected = true;
+    if (tls !== undefined && startTls !== undefined) askForTls(socket, startTls, handshake, resolve);
+    else handshake();
+  });
+  // This listener is never removed: an error after the answer must not crash the process.
+  socket.on('error', (error: Error) => resolve(broken(error, connected, received)));
+  const timer = setTimeout(
+    () => resolve(late(ctx.deadlineMs, connected, received)),
+    Math.max(0, ctx.deadlineMs),
+  );
   const onAbort = (): void => reject(ctx.signal.reason);
   ctx.signal.addEventListener('abort', onAbort, { once: true });
-  const end = converse(socket, question, ctx.deadlineMs, resolve);
   try {
     return await promise;
   } finally {
-    end();
+    clearTimeout(timer);
     ctx.signal.removeEventListener('abort', onAbort);
+    secure?.destroy();
     socket.destroy();
   }
 };

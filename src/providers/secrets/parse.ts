@@ -82,6 +82,8 @@ const misspelt = (ours: readonly string[], keys: readonly string[]): readonly st
 const damaged = (key: string, value: unknown): readonly string[] => {
   const { username = '', password = '' } = loginOf(key, value) ?? {};
   const has = (shape: RegExp): boolean => shape.test(username) || shape.test(password);
+  // Certificates and keys have lines.
+  if (password.includes('-----BEGIN ')) return [];
   if (has(/\ufffd/)) return [`key "${key}" has bytes that are not UTF-8: save the secret as UTF-8`];
   return has(invisible) || has(/^\s|\s$/)
     ? [`key "${key}" has an invisible character, or a space at one end: it counts as a part of the login`]

@@ -8,7 +8,15 @@ import type { CallContext } from '../../model/call.ts';
 import { type Canary, runCanary, type Turn } from '../common/canary.ts';
 import type { ReadMore } from '../zookeeper/reach.ts';
 import type { Server } from '../zookeeper/servers.ts';
-import { addRequest, type Entry, readRequest, responseIn, statuses, statusWords } from './protocol.ts';
+import {
+  addRequest,
+  type Entry,
+  readRequest,
+  responseIn,
+  statuses,
+  statusWords,
+  toBookie,
+} from './protocol.ts';
 import { writablePath } from './registry.ts';
 
 /** Clients number their ledgers from 0. */
@@ -56,7 +64,7 @@ export const storeCanary = (
       ? { kind: 'done' }
       : { kind: 'refused', because: 'it returns other bytes than it was given' };
   };
-  return runCanary(lines, { ...bookie, ...add, hear }, ctx);
+  return runCanary(lines, { ...bookie, ...toBookie, ...add, hear }, ctx);
 };
 
 /** From its registration (BookieServiceInfoFormat). */

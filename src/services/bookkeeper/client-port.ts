@@ -4,9 +4,10 @@
  */
 import type { LineAnswer, LineQuestion } from '../../host/line/port.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
-import { infoRequest, responseIn, statuses } from './protocol.ts';
+import { infoRequest, responseIn, statuses, toBookie } from './protocol.ts';
 
-export const askInfo = (): Pick<LineQuestion, 'line' | 'encoding' | 'packet'> => ({
+export const askInfo = (): Pick<LineQuestion, 'line' | 'encoding' | 'packet' | keyof typeof toBookie> => ({
+  ...toBookie,
   line: infoRequest().toString('latin1'),
   encoding: 'latin1',
   packet: true,

@@ -13,6 +13,7 @@ import {
   pulsarLogging,
   shortLived,
 } from '../java/desired-files.ts';
+import { givenIn } from '../security/given.ts';
 import type { Server } from '../zookeeper/servers.ts';
 import { fittingWarning } from './bounds.ts';
 import type { BookkeeperOptions } from './options.ts';
@@ -66,7 +67,7 @@ const configFile = ({ options, servers, bookieId, address }: FilesInput, { confi
         : []),
       ...tuned,
       ...fittingWarning(options.settings),
-      ...Object.entries(options.settings),
+      ...Object.entries({ ...givenIn(options).settings, ...options.settings }),
     ],
     'a bookie by the identity of its data',
   );
@@ -86,10 +87,11 @@ export const renderFiles = (input: FilesInput): readonly FileWant[] => {
   const command = commandOf({
     java: options.java,
     distribution: places,
-    properties: properties(options, places),
+    properties: [...properties(options, places), ...givenIn(options).properties],
     main: ['org.apache.bookkeeper.server.Main', '--conf', places.config],
   });
   return [
+    ...givenIn(options).files,
     configFile(input, places),
     environmentFile(unit, {
       heap: options.heap ?? shareOf(memoryBytes, 8, 256 * mib, 8_192 * mib),
@@ -122,6 +124,7 @@ const toolCommand = (
     options.java,
     ...memory,
     ...clientProperties,
+    ...givenIn(options).properties,
     ...(options.layout === 'pulsar' ? onceLogging(places.home) : []),
     '-cp',
     `${places.home}/conf:${places.libraries}/*`,

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { absolute, memory, port, restartHung, settings } from '../common/options.ts';
 import { commonProblems, distribution } from '../java/options.ts';
 import type { ProfileInput } from '../profile.ts';
+import { tls } from '../security/options.ts';
 import { serversOption, serversProblems } from '../zookeeper/servers.ts';
 import { boundProblems } from './bounds.ts';
 import { reservedBecause } from './reserved.ts';
@@ -31,6 +32,7 @@ export const optionsSchema = z.strictObject({
     .literal('zone')
     .optional()
     .describe("puts the copies of a message into different zones, by each instance's zone"),
+  tls,
   restart_hung: restartHung,
   settings: settings.describe('further lines of bookkeeper.conf'),
 });

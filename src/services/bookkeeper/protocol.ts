@@ -12,7 +12,7 @@ export const statuses = {
 } as const;
 
 /** The number of each operation, and of the field that has its request and its response. */
-const operations = { read: [1, 100], add: [2, 101], info: [8, 105] } as const;
+const operations = { read: [1, 100], add: [2, 101], info: [8, 105], startTls: [9, 106] } as const;
 
 const requestOf = (operation: keyof typeof operations, ...fields: readonly Field[]): Buffer => {
   const [number, field] = operations[operation];
@@ -24,6 +24,9 @@ export interface Entry {
   readonly ledger: bigint;
   readonly entry: bigint;
 }
+
+/** Part of every question to a bookie. */
+export const toBookie = { service: 'bookkeeper', startTls: requestOf('startTls') } as const;
 
 /** Asks for total and free space. */
 export const infoRequest = (): Buffer => requestOf('info', [1, 3]);

@@ -5,7 +5,7 @@ import { canaryMs } from '../common/canary.ts';
 import type { ReadMore } from '../zookeeper/reach.ts';
 import type { Server } from '../zookeeper/servers.ts';
 import { type Share, shareOf } from './ledger.ts';
-import { readRequest, responseIn, statuses, statusWords } from './protocol.ts';
+import { readRequest, responseIn, statuses, statusWords, toBookie } from './protocol.ts';
 import { root } from './registry.ts';
 
 export interface Sample {
@@ -74,7 +74,7 @@ const statusOf = async (
   const line = readRequest({ ledger: ledgerAt(path), entry }).toString('latin1');
   const brief = { signal: ctx.signal, deadlineMs: Math.min(canaryMs, ctx.deadlineMs) };
   const answer = await lines.ask(
-    { host, port, line, encoding: 'latin1', packet: true, maxBytes: errorBytes },
+    { host, port, ...toBookie, line, encoding: 'latin1', packet: true, maxBytes: errorBytes },
     brief,
   );
   if (answer.kind !== 'answer') return answer.kind === 'too-long' ? statuses.ok : undefined;

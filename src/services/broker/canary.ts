@@ -86,6 +86,7 @@ export interface Broker extends Server {
   readonly name: string;
   /** Host and port are a proxy's, which is to connect to this address of the broker. */
   readonly behind?: string;
+  readonly tlsPort?: number | undefined;
 }
 
 export const topicOf = (name: string): string => `persistent://pulsar/${name}/hostkeel`;
@@ -188,7 +189,14 @@ export const messageCanary = (
   const hear = dialogue(topicOf(name), wall, token);
   return runCanary(
     lines,
-    { ...place, login: connectWith(token, behind), send: Buffer.alloc(0), awaits: 'greeting', hear },
+    {
+      ...place,
+      service: 'broker',
+      login: connectWith(token, behind),
+      send: Buffer.alloc(0),
+      awaits: 'greeting',
+      hear,
+    },
     ctx,
   );
 };

@@ -2,7 +2,7 @@
 import type { FileWant } from '../../model/want.ts';
 import { metadataUri } from '../bookkeeper/registry.ts';
 import { shareOf, unitFile } from '../common/desired-files.ts';
-import { mib } from '../common/options.ts';
+import { mib, type Settings } from '../common/options.ts';
 import {
   clientProperties,
   commandOf,
@@ -12,6 +12,8 @@ import {
   pulsarLogging,
   shortLived,
 } from '../java/desired-files.ts';
+import { givenIn } from '../security/given.ts';
+import { acceptsOn } from '../security/posture.ts';
 import { nameOfServer, type Server } from '../zookeeper/servers.ts';
 import { listenerSettings } from './listeners.ts';
 import type { BrokerOptions } from './options.ts';
@@ -33,6 +35,19 @@ const drainSeconds = 60;
 /** The broker separates the servers with a comma, where BookKeeper uses a semicolon. */
 const storeUrl = (servers: readonly Server[]): string => `zk:${servers.map(nameOfServer).join(',')}`;
 
+/** A port without a value is closed; one that is left out has its default. */
+const portSettings = (options: BrokerOptions): Settings => {
+  const accepts = acceptsOn(givenIn(options).posture, 'broker');
+  return {
+    brokerServicePort: accepts === 'secure' ? '' : options.port,
+    webServicePort: accepts === 'secure' ? '' : options.web_port,
+    ...(accepts !== 'plain' && {
+      brokerServicePortTls: options.tls_port,
+      webServicePortTls: options.tls_web_port,
+    }),
+  };
+};
+
 const configFile = ({ options, cluster, servers, address }: FilesInput): FileWant =>
   propertiesFile(
     placesOf(options).config,
@@ -41,8 +56,7 @@ const configFile = ({ options, cluster, servers, address }: FilesInput): FileWan
       ['configurationMetadataStoreUrl', storeUrl(servers)],
       ['clusterName', cluster],
       ['advertisedAddress', address],
-      ['brokerServicePort', options.port],
-      ['webServicePort', options.web_port],
+      ...Object.entries(portSettings(options)),
       ['managedLedgerDefaultEnsembleSize', options.ensemble],
       ['managedLedgerDefaultWriteQuorum', options.write_quorum],
       ['managedLedgerDefaultAckQuorum', options.ack_quorum],
@@ -50,7 +64,7 @@ const configFile = ({ options, cluster, servers, address }: FilesInput): FileWan
       // How long a message waits for a bookie that lost power before it goes to another. Pulsar's 30 s is a long stall.
       ['bookkeeperClientTimeoutInSeconds', 10],
       ...Object.entries(listenerSettings(options, address)),
-      ...Object.entries(options.settings),
+      ...Object.entries({ ...givenIn(options).settings, ...options.settings }),
     ],
     `a broker of ${cluster}`,
   );
@@ -65,6 +79,7 @@ export const renderFiles = (input: FilesInput): readonly FileWant[] => {
     distribution: places,
     properties: [
       ...clientProperties,
+      ...givenIn(options).properties,
       // Keeps logging alive until the broker's own shutdown has written its last line.
       '-Dlog4j.shutdownHookEnabled=false',
       ...pulsarLogging(places.home, unit.logDirectory, 'broker'),
@@ -72,6 +87,7 @@ export const renderFiles = (input: FilesInput): readonly FileWant[] => {
     main: ['org.apache.pulsar.PulsarBrokerStarter', '--broker-conf', places.config],
   });
   return [
+    ...givenIn(options).files,
     configFile(input),
     environmentFile(unit, { heap, direct: options.direct_memory ?? Math.max(heap, 256 * mib) }),
     unitFile(unit, {
@@ -99,6 +115,7 @@ export const initialiseCommand = ({
     options.java,
     ...shortLived,
     ...clientProperties,
+    ...givenIn(options).properties,
     ...onceLogging(home),
     '-cp',
     `${home}/conf:${libraries}/*`,
@@ -115,5 +132,13 @@ export const initialiseCommand = ({
     `http://${host}:${options.web_port}`,
     '--broker-service-url',
     `pulsar://${host}:${options.port}`,
+    ...(options.tls === undefined
+      ? []
+      : [
+          '--web-service-url-tls',
+          `https://${host}:${options.tls_web_port}`,
+          '--broker-service-url-tls',
+          `pulsar+ssl://${host}:${options.tls_port}`,
+        ]),
   ];
 };

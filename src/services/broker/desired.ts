@@ -14,6 +14,7 @@ import { runningUnit } from '../common/desired-stage.ts';
 import { waitFor } from '../common/desired-steps.ts';
 import { stageOf } from '../java/desired-stage.ts';
 import type { ProfileInput } from '../profile.ts';
+import { givenIn } from '../security/given.ts';
 import { incomplete, type Server, serversOf, specimenServers } from '../zookeeper/servers.ts';
 import { initialiseCommand, renderFiles } from './desired-files.ts';
 import { type Metadata, metadataOf, type Observed } from './observed.ts';
@@ -103,7 +104,8 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   const before = beforeStart(input, facts, self, servers, metadata);
   if (before.length > 0) return [...base, ...before];
   const { version, listens, canary } = observed;
-  const until = `the broker answers on port ${listens.web_port}`;
+  const hasTls = givenIn(options).posture.accepts.broker !== undefined;
+  const until = `the broker answers on port ${hasTls ? listens.tls_web_port : listens.web_port}`;
   return [
     ...base,
     ...(runs ? [] : [unit]),

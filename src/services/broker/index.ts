@@ -3,7 +3,7 @@ import type { Profile } from '../profile.ts';
 import { desired, render } from './desired.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
-import { type BrokerOptions, optionsSchema, problemsOf } from './options.ts';
+import { type BrokerOptions, optionsSchema, portsOf, problemsOf } from './options.ts';
 
 export const brokerProfile: Profile<BrokerOptions, Observed> = {
   name: 'broker',
@@ -11,7 +11,7 @@ export const brokerProfile: Profile<BrokerOptions, Observed> = {
   options: optionsSchema,
   validate: problemsOf,
   render,
-  listens: ({ options }) => [options.port, options.web_port],
+  listens: ({ options }) => Object.values(portsOf(options)),
   observe,
   desired,
   publish: (_input, { version }) => ({ version: version.kind === 'known' ? version.value : null }),

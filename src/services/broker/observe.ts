@@ -1,4 +1,5 @@
 /** Observes this host's broker, its ZooKeeper and the bookies that are registered there. */
+import type { HttpRequest } from '../../host/http/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Canary } from '../common/canary.ts';
@@ -6,6 +7,8 @@ import { isUnproven, startCanaryMs } from '../common/desired-canary.ts';
 import { askItself, lookAtProcess, missingOf, type Started } from '../common/look.ts';
 import { versionOf as installedVersion } from '../java/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
+import { givenIn } from '../security/given.ts';
+import { type Accepts, acceptsOn } from '../security/posture.ts';
 import { reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';
 import { messageCanary } from './canary.ts';
@@ -19,8 +22,20 @@ type Input = ProfileInput<BrokerOptions>;
 /** Timeout, ms. Shorter than the profile's own, so that a hung broker does not hide the other observations. */
 const answerMs = 900;
 
-const webUrl = ({ web_port }: Listens, path: string): string =>
-  `http://127.0.0.1:${web_port}/admin/v2/${path}`;
+const acceptsOf = (options: BrokerOptions): Accepts => acceptsOn(givenIn(options).posture, 'broker');
+
+/** Where this host's broker is asked by HTTP: with TLS as soon as it has that. */
+export const webPlace = (
+  options: BrokerOptions,
+  listens: Listens,
+  path: string,
+): Pick<HttpRequest, 'url' | 'trust'> =>
+  acceptsOf(options) === 'plain'
+    ? { url: `http://127.0.0.1:${listens.web_port}/admin/v2/${path}` }
+    : {
+        url: `https://127.0.0.1:${listens.tls_web_port}/admin/v2/${path}`,
+        trust: { file: givenIn(options).trust, anyName: true },
+      };
 
 const processOf = (
   { service, options }: Input,
@@ -28,7 +43,7 @@ const processOf = (
   ports: ServicePorts,
   ctx: CallContext,
 ): Promise<Started<Listens>> => {
-  const listens = { web_port: options.web_port };
+  const listens = { web_port: options.web_port, tls_web_port: options.tls_web_port };
   const path = placesOf(options).config;
   return lookAtProcess({ service, unitName, path, names: listensNames, listens }, base, ports, ctx);
 };
@@ -40,20 +55,20 @@ const versionOf = async (
   { http, files }: ServicePorts,
   { signal, deadlineMs }: CallContext,
 ): Promise<string> => {
-  const url = webUrl(listens, 'brokers/version');
+  const place = webPlace(options, listens, 'brokers/version');
   const { status, body } = await showing(agentToken(base), http).request(
-    { method: 'GET', url },
+    { method: 'GET', ...place },
     { signal, deadlineMs: Math.min(answerMs, deadlineMs) },
   );
   if (isBarred(status))
     return (await installedVersion(files, placesOf(options), 'pulsar-broker')) ?? 'not told';
-  if (status !== 200) throw new Error(`${url}: HTTP ${status}`);
+  if (status !== 200) throw new Error(`${place.url}: HTTP ${status}`);
   return body.trim();
 };
 
-const nameOf = ({ identity }: BaseFacts, { web_port }: Listens): string | undefined => {
+const nameOf = (options: BrokerOptions, { identity }: BaseFacts, listens: Listens): string | undefined => {
   const address = lastKnown(identity)?.value.address;
-  return address && `${address}:${web_port}`;
+  return address && `${address}:${acceptsOf(options) === 'secure' ? listens.tls_web_port : listens.web_port}`;
 };
 
 /** Clients that are connected go on without ZooKeeper, so the broker is then tried at this host's address. */
@@ -64,10 +79,11 @@ export const ownCanary = async (
   { lines }: ServicePorts,
   ctx: CallContext,
 ): Promise<Canary> => {
-  const [name, host] = [nameOf(base, listens), lastKnown(base.identity)?.value.address];
+  const [name, host] = [nameOf(options, base, listens), lastKnown(base.identity)?.value.address];
   if (name === undefined || host === undefined)
     return { kind: 'none', because: 'this host has no address yet' };
-  const broker = brokerIn(zookeeper.nodes, name) ?? { name, host, port: options.port };
+  const tlsPort = acceptsOf(options) === 'plain' ? undefined : options.tls_port;
+  const broker = brokerIn(zookeeper.nodes, name) ?? { name, host, port: options.port, tlsPort };
   return messageCanary(lines, broker, { wall: base.at.wall, token: agentToken(base) }, ctx);
 };
 
@@ -85,7 +101,7 @@ export const look = async (
   const [missing, { said: version, silent }, zookeeper] = await Promise.all([
     missingOf(ports.files, [options.java, placesOf(options).libraries]),
     askItself(base.at, () => versionOf(input, listens, base, ports, ctx)),
-    reach(ports.lines, servers, pathsFor(clusterOf(input), nameOf(base, listens)), ctx),
+    reach(ports.lines, servers, pathsFor(clusterOf(input), nameOf(options, base, listens)), ctx),
   ]);
   return { missing, unit, listens, written, version, ...(silent ? { silent } : {}), zookeeper };
 };

@@ -41,10 +41,13 @@ export const brokerPath = (name: string): string => `${brokersPath}/${name}`;
 /** At the address that lookups give to clients. Undefined if ZooKeeper does not tell it. */
 export const brokerIn = (nodes: Znodes | undefined, name: string): Broker | undefined => {
   const report = parseJson(nodes?.data[brokerPath(name)] ?? '');
-  const url = isFields(report) ? URL.parse(String(report['pulsarServiceUrl'])) : null;
-  return url === null || url.port === ''
-    ? undefined
-    : { name, host: url.hostname.replace(/^\[(.*)]$/, '$1'), port: Number(url.port) };
+  const [plain, secure] = ['pulsarServiceUrl', 'pulsarServiceUrlTls'].map((field) => {
+    const url = isFields(report) ? URL.parse(String(report[field])) : null;
+    return url === null || url.port === '' ? undefined : url;
+  });
+  const url = plain ?? secure;
+  const tlsPort = secure && { tlsPort: Number(secure.port) };
+  return url && { name, host: url.hostname.replace(/^\[(.*)]$/, '$1'), port: Number(url.port), ...tlsPort };
 };
 
 /** `own`: the name of this host's broker. */

@@ -4,6 +4,7 @@ import { needProblems } from '../common/bounds.ts';
 import { absolute, memory, port, restartHung, settings, user } from '../common/options.ts';
 import { commonProblems, java, version } from '../java/options.ts';
 import type { ProfileInput } from '../profile.ts';
+import { tls, tokens } from '../security/options.ts';
 import { serversOption, serversProblems } from '../zookeeper/servers.ts';
 import { listenerProblems, listenersOption } from './listeners.ts';
 import { reservedBecause } from './reserved.ts';
@@ -28,6 +29,10 @@ export const optionsSchema = z.strictObject({
     .describe('where other clusters find the brokers; the first broker when absent'),
   port: port(6650),
   web_port: port(8080),
+  tls,
+  tls_port: port(6651),
+  tls_web_port: port(8443),
+  tokens,
   listeners: listenersOption,
   ensemble: copies().describe('over how many bookies a ledger is spread'),
   write_quorum: copies().describe('how many of them have a copy of each message'),
@@ -55,13 +60,21 @@ const quorumProblems = ({ ensemble, write_quorum, ack_quorum }: BrokerOptions): 
     : []),
 ];
 
+export const portsOf = ({ port, web_port, tls, tls_port, tls_web_port }: BrokerOptions) => ({
+  port,
+  web_port,
+  ...(tls && { tls_port, tls_web_port }),
+});
+
 export const problemsOf = (input: ProfileInput<BrokerOptions>): readonly string[] => {
-  const { zookeeper, port, web_port } = input.options;
+  const { zookeeper } = input.options;
   return [
     ...serversProblems(zookeeper, input.config),
-    ...commonProblems(input, { port, web_port }, reservedBecause),
+    ...commonProblems(input, portsOf(input.options), reservedBecause),
     ...listenerProblems(input.options),
     ...quorumProblems(input.options),
-    ...needProblems(input.options.settings, 'authorizationEnabled', ['authenticationEnabled']),
+    ...(input.options.tokens === undefined
+      ? needProblems(input.options.settings, 'authorizationEnabled', ['authenticationEnabled'])
+      : []),
   ];
 };

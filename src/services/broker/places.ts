@@ -8,9 +8,9 @@ export const unit = unitPlaces('broker');
 export const { unitName } = unit;
 
 /** Where the agent reaches the broker. */
-export type Listens = Pick<BrokerOptions, 'web_port'>;
+export type Listens = Pick<BrokerOptions, 'web_port' | 'tls_web_port'>;
 
-export const listensNames: Names<Listens> = { web_port: 'webServicePort' };
+export const listensNames: Names<Listens> = { web_port: 'webServicePort', tls_web_port: 'webServicePortTls' };
 
 export interface Places extends Distribution {
   readonly config: string;

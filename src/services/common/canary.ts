@@ -19,7 +19,8 @@ export type Canary =
 /** The next packet to send and what is waited for then, or the result. */
 export type Turn = { readonly send: Buffer; readonly awaits: string } | Canary;
 
-export interface Dialogue extends Pick<LineQuestion, 'host' | 'port' | 'login'> {
+export interface Dialogue
+  extends Pick<LineQuestion, 'host' | 'port' | 'login' | 'service' | 'tlsPort' | 'startTls'> {
   readonly send: Buffer;
   readonly awaits: string;
   /** Throws a RangeError for a packet of another protocol. */
@@ -41,7 +42,7 @@ const silenceOf = (answer: LineAnswer, awaits: string): Canary => {
     case 'unconnected':
       return { kind: 'none', because: 'no connection comes about' };
     case 'unreachable':
-      return { kind: 'none', because: answer.because };
+      return { kind: answer.atTls === true ? 'refused' : 'none', because: answer.because };
     case 'too-long':
       return stranger;
     default:

@@ -1,11 +1,12 @@
 /** Checks the client configuration: looks up a topic at each broker in client.conf, as a client on this host would. */
-import type { HttpAnswer } from '../../host/http/port.ts';
+import type { HttpAnswer, HttpRequest } from '../../host/http/port.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { clientToken, showing } from '../broker/token.ts';
 import { type Judgement, judge, timed } from '../common/judgement.ts';
 import type { BaseFacts, Check, ServicePorts } from '../profile.ts';
+import { givenIn } from '../security/given.ts';
 import { writtenIn } from './brokers.ts';
 import { observe } from './observe.ts';
 import type { ClientOptions } from './options.ts';
@@ -16,14 +17,17 @@ const answerMs = 2_000;
 type Trouble = string | undefined;
 
 const lookUp = async (
-  url: string,
+  { url, ...trust }: Pick<HttpRequest, 'url' | 'trust'>,
   { secrets }: BaseFacts,
   { http }: ServicePorts,
   { signal, deadlineMs }: CallContext,
 ): Promise<Trouble> => {
   const broker = showing(clientToken(lastKnown(secrets)?.value), http);
   const ask = (place: string): Promise<HttpAnswer> =>
-    broker.request({ method: 'GET', url: place }, { signal, deadlineMs: Math.min(answerMs, deadlineMs) });
+    broker.request(
+      { method: 'GET', url: place, ...trust },
+      { signal, deadlineMs: Math.min(answerMs, deadlineMs) },
+    );
   try {
     const first = await ask(url);
     // The owner itself is asked next, as a client would.
@@ -54,9 +58,12 @@ export const judgeLookup = (looked: ReadonlyMap<string, Trouble>): Judgement => 
 export const check: Check<ClientOptions> = (input, base, ports, ctx) =>
   timed(input.service, async () => {
     const { conf } = await observe(input, base, ports);
+    const { posture, trust: file, namesHosts } = givenIn(input.options);
+    const isSecure = posture.speaks.includes('broker');
+    const trust = isSecure ? { trust: { file, anyName: !namesHosts } } : {};
     const looked = writtenIn(lastKnown(conf)?.value).map(async (name) => {
-      const url = `http://${name}/lookup/v2/topic/persistent/${input.options.topic}`;
-      return [name, await lookUp(url, base, ports, ctx)] as const;
+      const url = `${isSecure ? 'https' : 'http'}://${name}/lookup/v2/topic/persistent/${input.options.topic}`;
+      return [name, await lookUp({ url, ...trust }, base, ports, ctx)] as const;
     });
     return [judgeLookup(new Map(await Promise.all(looked)))];
   });

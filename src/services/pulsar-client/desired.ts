@@ -12,6 +12,7 @@ import { waitFor } from '../common/desired-steps.ts';
 import { propertiesFile } from '../java/desired-files.ts';
 import { stageOf } from '../java/desired-stage.ts';
 import type { ProfileInput } from '../profile.ts';
+import { givenIn } from '../security/given.ts';
 import { hostsOf, urlsOf, writtenIn } from './brokers.ts';
 import { confOf, type Observed } from './observe.ts';
 import type { ClientOptions } from './options.ts';
@@ -38,11 +39,12 @@ const filesOf = (
             ['authPlugin', 'org.apache.pulsar.client.impl.auth.AuthenticationToken'] as const,
             ['authParams', `file://${path}`] as const,
           ]),
-      ...Object.entries(options.settings),
+      ...Object.entries({ ...givenIn(options).settings, ...options.settings }),
     ],
     'clients find the brokers by it',
   );
-  if (token === undefined) return [conf];
+  const { files } = givenIn(options);
+  if (token === undefined) return [...files, conf];
   const { user } = options;
   const secret: FileWant = {
     kind: 'file',
@@ -53,7 +55,7 @@ const filesOf = (
     content: [token],
     because: 'whoever has it may do what the client may',
   };
-  return [secret, conf];
+  return [...files, secret, conf];
 };
 
 const wantsOf = (input: Input, facts: Facts, { conf }: Observed): readonly Want[] => {

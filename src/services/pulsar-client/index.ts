@@ -1,5 +1,8 @@
 /** Profile `pulsar-client`: runs no service, but gives programs on the host the brokers' addresses and a token. */
+
+import { lastKnown } from '../../model/reading.ts';
 import type { Profile } from '../profile.ts';
+import { writtenIn } from './brokers.ts';
 import { check } from './check.ts';
 import { desired, render } from './desired.ts';
 import { type Observed, observe } from './observe.ts';
@@ -13,7 +16,7 @@ export const pulsarClientProfile: Profile<ClientOptions, Observed> = {
   render,
   observe,
   desired,
-  publish: () => ({}),
+  publish: (_input, { conf }) => ({ brokers: writtenIn(lastKnown(conf)?.value).length }),
   check,
   needs: { secretKeys: () => ['pulsar-client'] },
 };

@@ -4,6 +4,7 @@ import * as z from 'zod';
 import type { AgentConfig } from '../../model/config.ts';
 import { absolute, settingProblems, settings, user } from '../common/options.ts';
 import type { ProfileInput } from '../profile.ts';
+import { clientTls, role } from '../security/options.ts';
 
 const listened = z.int().min(1).max(65_535).optional();
 
@@ -15,8 +16,12 @@ export const optionsSchema = z.strictObject({
     .min(1)
     .optional()
     .describe("of another cluster, or a load balancer; absent: this cluster's own service"),
-  port: listened.describe('where they listen; as the service has it, or 6650, when absent'),
-  web_port: listened.describe('as the service has it, or 8080, when absent'),
+  port: listened.describe('where they listen; as the service has it, or 6650 (6651 with TLS), when absent'),
+  web_port: listened.describe('as the service has it, or 8080 (8443 with TLS), when absent'),
+  tls: clientTls,
+  role: role
+    .optional()
+    .describe('makes a token for this role from the key pulsar-tokens, in place of the key pulsar-client'),
   topic: z
     .string()
     .regex(/^[\w.-]+\/[\w.-]+\/[\w.=-]+$/, 'tenant/namespace/topic')
@@ -40,6 +45,9 @@ export const problemsOf = ({ options, config }: ProfileInput<ClientOptions>): re
   const missing = 'brokers: is missing: name them, or have one service of profile broker here';
   return [
     ...(options.brokers === undefined && own !== 1 ? [missing] : []),
+    ...(options.brokers === undefined && options.tls !== undefined
+      ? ["tls: is for the option brokers: this cluster's brokers are followed without it"]
+      : []),
     ...settingProblems(options.settings, reservedBecause),
   ];
 };

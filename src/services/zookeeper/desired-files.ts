@@ -10,6 +10,7 @@ import {
   propertiesFile,
   pulsarLogging,
 } from '../java/desired-files.ts';
+import { givenIn } from '../security/given.ts';
 import type { ZookeeperOptions } from './options.ts';
 import { timing } from './options.ts';
 import { type Places, placesOf, unit } from './places.ts';
@@ -38,6 +39,9 @@ const memoryOf = ({ options, memoryBytes }: FilesInput): Memory => {
   return { heap, direct: options.direct_memory ?? shareOf(heap, 4, 32 * mib, heap) };
 };
 
+const clientPortKey = (options: ZookeeperOptions): string =>
+  givenIn(options).posture.accepts.zookeeper === 'secure' ? 'secureClientPort' : 'clientPort';
+
 const configFile = ({ options, peers }: FilesInput, places: Places): FileWant =>
   propertiesFile(
     places.config,
@@ -47,8 +51,8 @@ const configFile = ({ options, peers }: FilesInput, places: Places): FileWant =>
       ['syncLimit', timing.syncTicks],
       ['dataDir', places.data],
       ...(options.log === undefined ? [] : [['dataLogDir', options.log] as const]),
-      ['clientPort', options.client_port],
-      ['clientPortAddress', options.bind],
+      [clientPortKey(options), options.client_port],
+      [`${clientPortKey(options)}Address`, options.bind],
       ['standaloneEnabled', false],
       ['reconfigEnabled', false],
       ['4lw.commands.whitelist', 'srvr,mntr,conf,isro,ruok'],
@@ -57,7 +61,7 @@ const configFile = ({ options, peers }: FilesInput, places: Places): FileWant =>
       ['admin.serverPort', options.admin_port],
       ['autopurge.snapRetainCount', 5],
       ['autopurge.purgeInterval', 1],
-      ...Object.entries(options.settings),
+      ...Object.entries({ ...givenIn(options).settings, ...options.settings }),
       ...peers.map(
         ({ slot, address }) =>
           [`server.${slot}`, `${address}:${options.follower_port}:${options.election_port}`] as const,
@@ -87,6 +91,7 @@ export const renderFiles = (input: FilesInput): readonly FileWant[] => {
     main: ['org.apache.zookeeper.server.quorum.QuorumPeerMain', places.config],
   });
   return [
+    ...givenIn(input.options).files,
     configFile(input, places),
     environmentFile(unit, memoryOf(input)),
     unitFile(unit, {

@@ -12,7 +12,7 @@ import type { DataState, Observed } from './observed.ts';
 import type { ZookeeperOptions } from './options.ts';
 import { type Places, placesOf, unitName } from './places.ts';
 import { type Ports, portsIn, portsOf } from './ports.ts';
-import { readConf, readMntr, readSrvr, type Word } from './words.ts';
+import { askWord, readConf, readMntr, readSrvr, type Word } from './words.ts';
 
 /** Timeout, ms. Shorter than the profile's own, so that a hung server does not hide the other observations. */
 const wordMs = 900;
@@ -75,7 +75,7 @@ const askOthers = async (
   if (record === undefined || !isEverywhere(options)) return {};
   const others = [...holdersOf(record, service).values()].filter(({ instance }) => instance !== self);
   const asked = others.map(async ({ slot, address: host }) => {
-    const answer = await lines.ask({ host, port, line: 'mntr', maxBytes }, brief);
+    const answer = await lines.ask({ host, port, ...askWord('mntr'), maxBytes }, brief);
     return isHeard(answer) ? [[slot, readMntr(answer)] as const] : [];
   });
   return Object.fromEntries((await Promise.all(asked)).flat());
@@ -95,7 +95,8 @@ const askWords = async (
     return { srvr: blind, mntr: blind, conf: blind, others: {} };
   }
   const brief = { signal: ctx.signal, deadlineMs: Math.min(wordMs, ctx.deadlineMs) };
-  const ask = (line: Word) => lines.ask({ host, port: listens.client_port, line, maxBytes }, brief);
+  const ask = (line: Word) =>
+    lines.ask({ host, port: listens.client_port, ...askWord(line), maxBytes }, brief);
   const [srvr, mntr, conf, others] = await Promise.all([
     ask('srvr'),
     ask('mntr'),

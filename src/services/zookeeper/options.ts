@@ -4,6 +4,7 @@ import { needProblems, type Pair, pairProblems } from '../common/bounds.ts';
 import { absolute, memory, port, restartHung, settings } from '../common/options.ts';
 import { commonProblems, distribution } from '../java/options.ts';
 import type { ProfileInput } from '../profile.ts';
+import { tls } from '../security/options.ts';
 import { reservedBecause } from './reserved.ts';
 
 /** Ticks of 2 s: a follower has ten to connect and sync, and may lag by five. Session timeouts then range from 4 to 40 s. */
@@ -33,6 +34,7 @@ export const optionsSchema = z.strictObject({
   admin_port: port(9990).describe('admin server, on loopback alone'),
   heap: memory(32, "an eighth of the host's memory, from 128 MiB to 4 GiB,"),
   direct_memory: memory(16, 'a quarter of the heap, at least 32 MiB,'),
+  tls,
   restart_hung: restartHung,
   write_probe: z
     .boolean()

@@ -19,7 +19,7 @@ export const portsOf = ({ client_port, follower_port, election_port }: Zookeeper
 
 /** The ports in a configuration that an earlier pass wrote. Undefined if there is none, or only the distribution's. */
 export const portsIn = (settings: string): Ports | undefined => {
-  const client = /^clientPort=(\d+)$/m.exec(settings);
+  const client = /^clientPort=(\d+)$/m.exec(settings) ?? /^secureClientPort=(\d+)$/m.exec(settings);
   const others = /^server\.\d+=.*:(\d+):(\d+)$/m.exec(settings);
   if (client === null || others === null) return undefined;
   return {

@@ -3,7 +3,7 @@ import type { Lines } from '../../host/line/port.ts';
 import { quorumOf } from '../../membership/digest.ts';
 import type { CallContext } from '../../model/call.ts';
 import { nameOfServer, type Server } from './servers.ts';
-import { readSrvr, type Said, type Srvr } from './words.ts';
+import { askWord, readSrvr, type Said, type Srvr } from './words.ts';
 import { askZnodes, readZnodes, type ZnodePaths, type Znodes } from './znodes.ts';
 
 /** Timeout for each request. There are up to three in a row, and observing a service may take 2 s in all. */
@@ -72,7 +72,7 @@ export const reach = async (
   const brief = { signal: ctx.signal, deadlineMs: Math.min(questionMs, ctx.deadlineMs) };
   const looks = await Promise.all(
     servers.map(async (server) => {
-      const said = readSrvr(await lines.ask({ ...server, line: 'srvr' }, brief));
+      const said = readSrvr(await lines.ask({ ...server, ...askWord('srvr') }, brief));
       return { server, trouble: troubleOf(said, servers.length), sure: isSure(said) };
     }),
   );

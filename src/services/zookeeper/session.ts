@@ -27,10 +27,16 @@ const opening = Buffer.concat([
 ]);
 
 /** Each request is an opcode followed by its arguments. Requests are numbered from 1. */
-export const askSession = (requests: readonly Buffer[]): Pick<LineQuestion, 'line' | 'encoding'> => {
+export const askSession = (
+  requests: readonly Buffer[],
+): Pick<LineQuestion, 'line' | 'encoding' | 'service'> => {
   const numbered = requests.map((request, i) => Buffer.concat([int(i + 1), request]));
   const packets = [opening, ...numbered, Buffer.concat([int(requests.length + 1), int(closing)])];
-  return { line: Buffer.concat(packets.map(sized)).toString('latin1'), encoding: 'latin1' };
+  return {
+    line: Buffer.concat(packets.map(sized)).toString('latin1'),
+    encoding: 'latin1',
+    service: 'zookeeper',
+  };
 };
 
 /** The length-prefixed field at offset `at`. */

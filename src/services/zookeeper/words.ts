@@ -1,7 +1,12 @@
 /** Parses a server's answers to ZooKeeper's four-letter commands, and classifies the ways it can fail to answer. Pure. */
-import type { LineAnswer } from '../../host/line/port.ts';
+import type { LineAnswer, LineQuestion } from '../../host/line/port.ts';
 
 export type Word = 'srvr' | 'mntr' | 'conf';
+
+export const askWord = (line: Word): Pick<LineQuestion, 'line' | 'service'> => ({
+  line,
+  service: 'zookeeper',
+});
 
 /** Each kind has a different cause, and needs a different action from the operator. */
 export type Said<T> =

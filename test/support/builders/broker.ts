@@ -36,7 +36,7 @@ export const unit = (more: Partial<UnitState> = {}): UnitState => zookeeper.unit
 export const observed = (more: Partial<Observed> = {}): Observed => ({
   missing: [],
   unit: known(unit(), at),
-  listens: { web_port: 8080 },
+  listens: { web_port: 8080, tls_web_port: 8443 },
   written: [],
   version: known('4.0.8', at),
   zookeeper: seen(tree(1, 2, 3)),

@@ -45,6 +45,8 @@ const brokerOptions = (place: LabPlace): JsonObject => ({
   home: join(place.dir, 'home'),
   port: portsOf(place) + 2,
   web_port: portsOf(place) + 3,
+  tls_port: portsOf(place) + 30,
+  tls_web_port: portsOf(place) + 31,
   heap: '256MiB',
   direct_memory: '192MiB',
   settings: brokerSettings,

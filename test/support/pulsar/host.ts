@@ -1,6 +1,6 @@
 /** One host of a lab: the profiles' own wants carried out on real servers. */
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ownStatus } from '../../../src/daemon/own-status.ts';
 import { decodeRecord } from '../../../src/failover/record/entries.ts';
@@ -166,7 +166,7 @@ export class LabHost {
       this.services.map(({ bound }) => bound),
     );
     if (status !== undefined) this.#world.published.set(this.id, status);
-    return facts;
+    return { ...facts, published: status?.services ?? {} };
   }
 
   /** Of one service; of all without a name. */
@@ -214,6 +214,7 @@ export class LabHost {
   async #bring(service: LabService, want: Want): Promise<void> {
     if (want.kind === 'directory') mkdirSync(this.#placed(want.path), { recursive: true });
     if (want.kind === 'file') this.#write(want.path, reveal(want.content));
+    if (want.kind === 'absent') rmSync(this.#placed(want.path), { force: true });
     if (want.kind === 'do') await this.#do(want.step);
     if (want.kind === 'unit') await service.bring(want, this.mayRestart);
   }

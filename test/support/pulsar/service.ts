@@ -13,6 +13,10 @@ export class LabService {
   readonly places: ReturnType<typeof unitPlaces>;
   process: ServerProcess | undefined;
   starts = 0;
+  /** It waits for a turn to restart. */
+  awaitsTurn = false;
+  /** Its next governed restart is carried out, whatever its host may. */
+  hasTurn = false;
   /** Its further units, which end by themselves. */
   readonly #others = new Map<string, ServerProcess>();
   /** Fingerprint of what the running server loaded. */
@@ -69,7 +73,11 @@ export class LabService {
       return;
     }
     const isRunning = this.process?.running === true;
-    if (isRunning && (want.cold === this.#cold || (want.restart !== 'free' && !mayRestart))) return;
+    const isOld = isRunning && want.cold !== this.#cold;
+    const may = want.restart === 'free' || mayRestart || (this.hasTurn && want.restart === 'governed');
+    this.awaitsTurn = isOld && !may && want.restart === 'governed';
+    this.hasTurn = false;
+    if (isRunning && !(isOld && may)) return;
     await this.process?.stop();
     this.start(want.cold);
   }

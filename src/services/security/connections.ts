@@ -1,0 +1,18 @@
+/** Finds who is connected to a port, in /proc/net/tcp and tcp6 (proc(5)). Pure. */
+
+const established = '01';
+
+/** The kernel prints each four bytes as a number of a little-endian processor. */
+const addressOf = (digits: string): string => {
+  const bytes = Buffer.from(digits, 'hex').swap32();
+  const isV4 = bytes.length === 4 || bytes.toString('hex').startsWith(`${'0'.repeat(20)}ffff`);
+  return isV4 ? bytes.subarray(-4).join('.') : bytes.toString('hex').replaceAll(/.{4}(?=.)/g, '$&:');
+};
+
+export const connectedTo = (table: string, ports: readonly number[]): readonly string[] => {
+  const rows = table.matchAll(/^ *\d+: [\dA-F]+:([\dA-F]{4}) ([\dA-F]{8}|[\dA-F]{32}):[\dA-F]{4} (\w\w) /gm);
+  const found = [...rows].flatMap(([, port = '', remote = '', state]) =>
+    state === established && ports.includes(Number.parseInt(port, 16)) ? [addressOf(remote)] : [],
+  );
+  return [...new Set(found)].toSorted();
+};

@@ -1,0 +1,149 @@
+/** Decides a service's next posture, and the material for it. Pure. */
+import { nextLinks, type Obstacle } from './desired-links.ts';
+import { nextRing } from './desired-ring.ts';
+import { type Goal, signsTokens } from './goal.ts';
+import type { Authority, Certificate, Keyed, Trouble } from './material.ts';
+import type { Security } from './observed.ts';
+import type { Parties } from './parties.ts';
+import { hasTls, type Posture } from './posture.ts';
+
+/** A posture, and what its files hold. */
+export interface Outfit {
+  readonly posture: Posture;
+  readonly authorities: readonly Authority[];
+  readonly certificate: Certificate | undefined;
+  readonly keys: readonly Keyed[];
+  readonly token: Keyed | undefined;
+}
+
+export interface Decision {
+  /** Undefined: it has no settings yet, and may not have any. */
+  readonly outfit: Outfit | undefined;
+  readonly obstacles: readonly Obstacle[];
+  readonly trouble: Trouble | undefined;
+  /** It would take tokens of two keys, and lacks the class for that. */
+  readonly lacksClass: boolean;
+}
+
+export interface Situation {
+  readonly goal: Goal;
+  readonly security: Security;
+  readonly parties: Parties;
+  /** What was decided last. */
+  readonly decided: Posture | undefined;
+  /** Its host is being drained, and restarts nothing. */
+  readonly isLeaving: boolean;
+}
+
+const ids = (list: readonly { readonly id: string }[]): readonly string[] => list.map(({ id }) => id);
+
+/** Undefined if something that the posture names is neither configured nor on the disk. */
+const outfitOf = (
+  posture: Posture,
+  { configured, onDisk }: Security,
+  isServer: boolean,
+): Outfit | undefined => {
+  const pick = <T extends { readonly id: string }>(
+    wanted: readonly string[] = [],
+    from: readonly T[],
+  ): readonly T[] => wanted.flatMap((id) => from.find((one) => one.id === id) ?? []);
+  const { authorities: trust, keys: ring } = posture;
+  const authorities = pick(trust?.accepts, [...configured.authorities, ...onDisk.authorities]);
+  const certificate = [...configured.certificates, ...onDisk.certificates].find(
+    ({ id }) => id === trust?.uses,
+  );
+  const keys = pick(ring?.accepts, [...configured.keys, ...onDisk.keys]);
+  const token = [...configured.tokens, ...onDisk.tokens].find(({ id }) => id === ring?.uses);
+  const hasCertificate = authorities.length > 0 && (!isServer || certificate !== undefined);
+  const hasToken = token !== undefined && (!isServer || keys.length > 0);
+  const isWhole =
+    (!hasTls(posture) || (hasCertificate && authorities.length === trust?.accepts?.length)) &&
+    (ring === undefined || (hasToken && keys.length === (ring.accepts?.length ?? 0)));
+  const valid = certificate?.valid;
+  return isWhole ? { posture: { ...posture, valid }, authorities, certificate, keys, token } : undefined;
+};
+
+const noRole: Trouble = {
+  because: 'a bookie refuses plain connections only by asking for a role, and its certificate has none',
+  remedy:
+    'give the certificates of bookies and brokers an organizational unit such as 0:pulsar, or set plain: open',
+};
+
+const proposed = ({ goal, security, parties: { known } }: Situation) => {
+  const { runs, configured, onDisk } = security;
+  const links = nextLinks(goal, runs, known);
+  const trust = nextRing(
+    {
+      kind: 'authorities',
+      usable: ids(configured.certificates),
+      configured: ids(configured.authorities),
+      kept: ids(onDisk.authorities),
+      runs: runs?.authorities,
+    },
+    known,
+  );
+  const ring = nextRing(
+    {
+      kind: 'keys',
+      usable: ids(configured.tokens),
+      configured: ids(configured.keys),
+      kept: ids(onDisk.keys),
+      runs: runs?.keys,
+    },
+    known,
+  );
+  const needsTls = hasTls(links.next);
+  const needsKeys = links.next.accepts.tokens !== undefined || signsTokens(goal);
+  const { accepts = [] } = ring.next;
+  const posture: Posture = {
+    ...links.next,
+    ...(needsTls && { authorities: { ...trust.next, accepts: trust.next.accepts?.toSorted() } }),
+    ...(needsKeys && { keys: { ...ring.next, accepts: ring.next.accepts?.slice(0, 2).toSorted() } }),
+  };
+  const obstacles = [
+    ...links.obstacles,
+    ...(needsTls ? trust.obstacles : []),
+    ...(needsKeys ? ring.obstacles : []),
+  ];
+  return { posture, obstacles, lacksClass: needsKeys && accepts.length > 1 && !security.takesTwoKeys };
+};
+
+const isSame = (a: Posture | undefined, b: Posture | undefined): boolean => {
+  const text = (one?: Posture): string =>
+    JSON.stringify([
+      one?.accepts,
+      one?.speaks,
+      ...[one?.authorities, one?.keys].flatMap((r) => [r?.accepts, r?.uses]),
+    ]);
+  return text(a) === text(b);
+};
+
+/** While anybody is not heard or has not come up, the last decision stands. A certificate is renewed all the same. */
+export const decide = (situation: Situation): Decision => {
+  const { goal, security, parties, decided, isLeaving } = situation;
+  const { runs, written } = security;
+  const dressed = (posture: Posture | undefined) =>
+    posture && outfitOf(posture, security, goal.serves.length > 0);
+  const { posture, obstacles, lacksClass } = proposed(situation);
+  const wanted = lacksClass ? undefined : dressed(posture);
+  const lacksRole =
+    posture.accepts.bookkeeper === 'secure' && wanted !== undefined && wanted.certificate?.role === undefined;
+  const trouble = security.trouble ?? (lacksRole ? noRole : undefined);
+  const next = lacksRole ? dressed(runs && { ...posture, accepts: { bookkeeper: 'both' } }) : wanted;
+  if (written === undefined) {
+    const isBlind = parties.known.length === 0 && parties.silent.length > 0;
+    const blind = [{ until: 'the other hosts tell whether they use TLS and tokens', whom: parties.silent }];
+    return {
+      outfit: isBlind ? undefined : next,
+      obstacles: isBlind ? blind : obstacles,
+      trouble,
+      lacksClass,
+    };
+  }
+  if (isLeaving) return { outfit: dressed(runs) ?? dressed(written), obstacles: [], trouble, lacksClass };
+  const last = dressed(decided) ?? dressed(written);
+  if (parties.unsettled.length === 0 || last === undefined || isSame(next?.posture, last.posture))
+    return { outfit: next ?? last, obstacles, trouble, lacksClass };
+  const unsettled = { until: 'all servers are up', whom: parties.unsettled };
+  return { outfit: last, obstacles: [unsettled, ...obstacles], trouble, lacksClass };
+};

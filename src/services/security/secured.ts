@@ -1,0 +1,127 @@
+/**
+ * Gives a profile of Pulsar TLS and tokens. The profile itself only sees further settings and files, connections that are
+ * secure where they have to be, and a token in the secret. Where neither is or was in use, nothing more is loaded.
+ */
+import type { CallContext } from '../../model/call.ts';
+import type { Facts } from '../../model/facts.ts';
+import { known, lastKnown } from '../../model/reading.ts';
+import { heading } from '../common/desired-files.ts';
+import { ownStage } from '../common/desired-stage.ts';
+import type { Settings } from '../common/options.ts';
+import type { BaseFacts, Check, Profile, ProfileInput, ServicePorts } from '../profile.ts';
+import { givenFor, secure } from './desired.ts';
+import type { Given } from './given.ts';
+import { type Goal, goalOf, secretKeysOf, signsTokens } from './goal.ts';
+import { type Home, type Keyed, pathsOf } from './material.ts';
+import { notedIn, type Security, toldOf } from './observed.ts';
+import { isPlain, plain, postureIn } from './posture.ts';
+import { securityProblems } from './validate.ts';
+
+interface Securable {
+  readonly settings: Settings;
+  readonly java?: string;
+}
+
+export interface Ways<O> {
+  readonly homeOf: (options: O) => Home;
+  /** Its ports that are closed in the end, if TLS has others. */
+  readonly plainPorts?: (options: O) => readonly number[];
+}
+
+const withGiven = <O>(input: ProfileInput<O>, security: Given): ProfileInput<O> => ({
+  ...input,
+  options: { ...input.options, security },
+});
+
+const withToken = <F extends Pick<Facts, 'at' | 'secrets'>>(
+  facts: F,
+  { role }: Goal,
+  token: Keyed | undefined,
+): F => {
+  if (token === undefined) return facts;
+  const bundle = lastKnown(facts.secrets)?.value ?? { name: '', version: '', credentials: {} };
+  const key = role === undefined ? 'pulsar-admin' : 'pulsar-client';
+  const credentials = { ...bundle.credentials, [key]: { username: key, password: token.value } };
+  return { ...facts, secrets: known({ ...bundle, credentials }, facts.at) };
+};
+
+/** What the profile is given to look with. Undefined for a service without TLS and tokens. */
+const lookOut = async <O>(
+  ways: Ways<O>,
+  [input, base, ports, ctx]: readonly [ProfileInput<O>, BaseFacts, ServicePorts, CallContext],
+  forCheck: boolean,
+) => {
+  const { service, options, config } = input;
+  const [goal, home] = [goalOf(config, service), ways.homeOf(options)];
+  const text = await ports.files.read(home.config).catch(() => undefined);
+  const written = text?.startsWith(heading) === true ? postureIn(text) : undefined;
+  const isWanted = !isPlain(goal.posture) || signsTokens(goal);
+  if (!isWanted && isPlain(written ?? plain) && notedIn(base.state, service).decided === undefined)
+    return undefined;
+  const { observeSecurity, securely, judgeSecurity } = await import('./observe.ts');
+  const paths = pathsOf(home, goal.profile);
+  const subject = { service, goal, paths, written, plainPorts: ways.plainPorts?.(options) ?? [] };
+  const security = await observeSecurity(subject, base, ports, ctx, forCheck);
+  const { runs, onDisk, configured } = security;
+  const given: Parameters<Check<O>> = [
+    withGiven(input, givenFor(goal, runs ?? goal.posture, paths)),
+    withToken(base, goal, onDisk.tokens[0] ?? configured.tokens[0]),
+    { ...ports, lines: securely(ports.lines, config, goal, security, base) },
+    ctx,
+  ];
+  return { security, given, judgements: judgeSecurity(goal, runs, base.at.wall) };
+};
+
+const checking =
+  <O>(ways: Ways<O>, check: Check<O>, isLocal: boolean): Check<O> =>
+  async (...asked) => {
+    const { given = asked, judgements = [] } = (await lookOut(ways, asked, true)) ?? {};
+    const own = judgements.map((one) => ({ service: asked[0].service, ...one, durationMs: 0 }));
+    const verdicts = await check(...given);
+    return isLocal && !verdicts.some((one) => one.check === 'drained') ? [...verdicts, ...own] : verdicts;
+  };
+
+export const secured = <O extends Securable, Seen extends object>(
+  profile: Profile<O, Seen>,
+  ways: Ways<O>,
+): Profile<O, Seen & { readonly security?: Security }> => ({
+  ...profile,
+  validate: (input) => [...profile.validate(input), ...securityProblems(input)],
+  needs: {
+    ...profile.needs,
+    secretKeys: (input) => [
+      ...(profile.needs?.secretKeys?.(input) ?? []),
+      ...secretKeysOf(goalOf(input.config, input.service)),
+    ],
+  },
+  render: (input, specimen) => {
+    const goal = goalOf(input.config, input.service);
+    const paths = pathsOf(ways.homeOf(input.options), goal.profile);
+    return profile.render(withGiven(input, givenFor(goal, goal.posture, paths)), specimen);
+  },
+  observe: async (...asked) => {
+    const look = await lookOut(ways, asked, false);
+    const seen = await profile.observe(...(look?.given ?? asked));
+    return look === undefined ? seen : { ...seen, security: look.security };
+  },
+  desired: (input, facts, observed) => {
+    if (observed.security === undefined) return profile.desired(input, facts, observed);
+    const home = { ...ways.homeOf(input.options), java: input.options.java ?? '' };
+    const { given, token, first, stages } = secure(input, home, facts, observed.security);
+    if (given === undefined) return [ownStage(input, [], first)];
+    const goal = goalOf(input.config, input.service);
+    const own = profile.desired(withGiven(input, given), withToken(facts, goal, token), observed);
+    return [
+      ...own.map((one, at) => (at === 0 ? { ...one, wants: [...first, ...one.wants] } : one)),
+      ...stages,
+    ];
+  },
+  publish: (input, observed, facts) => {
+    const { service, config } = input;
+    const isServer = goalOf(config, service).serves.length > 0;
+    const security = observed.security && toldOf(service, observed.security, facts, isServer);
+    return { ...profile.publish(input, observed, facts), ...(security && { security }) };
+  },
+  check: checking(ways, profile.check, true),
+  ...(profile.cluster && { cluster: checking(ways, profile.cluster, false) }),
+});

@@ -1,0 +1,122 @@
+/** A cluster of real servers forms with TLS and tokens, and never has a plain port. */
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createHttp } from '../../../src/host/http/node.ts';
+import { tcpLines } from '../../../src/host/line/tcp.ts';
+import { secretFor, tokenFor } from '../../../src/model/keys.ts';
+import { askInfo } from '../../../src/services/bookkeeper/client-port.ts';
+import { responseIn, statuses } from '../../../src/services/bookkeeper/protocol.ts';
+import { within } from '../../support/contract/limits.ts';
+import { pulsarClient, startCluster, wellAt } from '../../support/pulsar/cluster.ts';
+import { pulsarHome } from '../../support/pulsar/distribution.ts';
+import type { Lab } from '../../support/pulsar/lab.ts';
+import {
+  askPlainly,
+  configureAll,
+  optionOf,
+  securityFile,
+  servers,
+  setSecret,
+} from '../../support/pulsar/secure.ts';
+
+const keys = {
+  'pulsar-tls': 'a'.repeat(32),
+  'pulsar-tokens': 'b'.repeat(32),
+  'pulsar-tokens-other': 'c'.repeat(32),
+};
+
+let distribution: string;
+let lab: Lab;
+beforeAll(async () => {
+  distribution = await pulsarHome();
+  lab = startCluster(distribution, [1]);
+  setSecret(lab, keys);
+  configureAll(lab, servers, { tls: { plain: 'closed' } });
+  configureAll(lab, ['broker'], { tokens: { anonymous: 'refused', super_users: ['admin'] } });
+  configureAll(lab, ['pulsar-client'], { role: 'admin' });
+  await wellAt(lab);
+}, 600_000);
+afterAll(() => lab.stop());
+
+it("serves Pulsar's own client with the files that the agent gave it, and starts no server twice", async () => {
+  expect(await pulsarClient(distribution, lab.host(1), 'produce', '-m', 'sealed', 'safe')).toContain(
+    '1 messages successfully produced',
+  );
+  const verdicts = await lab.host(1).check();
+  expect(verdicts.filter(({ check }) => /^(tls|tokens)$/.test(check)).map(({ found }) => found)).toEqual([
+    'TLS only',
+    'TLS only',
+    'TLS only',
+    'required',
+  ]);
+  const postures = lab.hosts.flatMap((host) => host.services.map(({ awaitsTurn }) => awaitsTurn));
+  expect(postures).not.toContain(true);
+}, 120_000);
+
+it('passes the check of the whole cluster', async () => {
+  const ailing = async () => (await lab.host(1).checkCluster()).filter(({ outcome }) => outcome !== 'pass');
+  await expect.poll(ailing, { timeout: 60_000, interval: 1_000 }).toEqual([]);
+}, 120_000);
+
+it('answers nobody without TLS', async () => {
+  const host = lab.host(1);
+  for (const option of ['port', 'web_port'])
+    expect(await askPlainly(host, optionOf(host, 'broker', option), 'GET /\n\n')).toEqual({
+      kind: 'refused',
+    });
+  const said = await askPlainly(host, optionOf(host, 'zookeeper', 'client_port'), 'srvr\r\n');
+  expect(['closed', 'answer']).toContain(said.kind);
+  expect(JSON.stringify(said)).not.toContain('Mode');
+  const answer = await askPlainly(host, optionOf(host, 'bookkeeper', 'port'), askInfo().line, true);
+  const text = answer.kind === 'answer' ? answer.text : '';
+  expect(responseIn(Buffer.from(text, 'latin1').subarray(4)).status).toBe(statuses.unauthorised);
+}, 60_000);
+
+it('lets nobody into ZooKeeper or a bookie without a certificate', async () => {
+  const host = lab.host(1);
+  const tls = { trust: readFileSync(securityFile(host, 'zookeeper', 'trust.pem'), 'utf8') };
+  const ask = (port: number, question: object) =>
+    tcpLines().ask({ host: host.address, port, line: 'srvr', tls, ...question }, within(10_000));
+  expect(await ask(optionOf(host, 'zookeeper', 'client_port'), {})).toMatchObject({
+    kind: 'unreachable',
+    atTls: true,
+  });
+  expect(await ask(optionOf(host, 'bookkeeper', 'port'), askInfo())).toMatchObject({
+    kind: 'unreachable',
+    atTls: true,
+  });
+}, 60_000);
+
+it('takes tokens of both keys and no others, and lets only super-users administer', async () => {
+  const host = lab.host(1);
+  const statusWith = async (key?: string, role = 'admin'): Promise<number> => {
+    const request = {
+      method: 'GET',
+      url: `https://${host.address}:${optionOf(host, 'broker', 'tls_web_port')}/admin/v2/tenants`,
+      trust: { file: securityFile(host, 'broker', 'trust.pem') },
+      ...(key !== undefined && { bearer: [tokenFor(secretFor('key', key), role)] }),
+    } as const;
+    return (await createHttp().request(request, within(20_000))).status;
+  };
+  expect({
+    main: await statusWith(keys['pulsar-tokens']),
+    other: await statusWith(keys['pulsar-tokens-other']),
+    foreign: await statusWith('d'.repeat(32)),
+    none: await statusWith(),
+    stranger: await statusWith(keys['pulsar-tokens'], 'stranger'),
+  }).toEqual({ main: 200, other: 200, foreign: 401, none: 401, stranger: 401 });
+}, 120_000);
+
+it('writes no key into the settings, the logs or what agents tell each other', () => {
+  const { dir } = lab.host(1);
+  const names = ['home/conf/broker.conf', 'home/conf/client.conf', ...servers.map((name) => `${name}.log`)];
+  const open = [
+    ...names.map((name) => readFileSync(`${dir}/${name}`, 'utf8')),
+    JSON.stringify([...lab.world.published]),
+    JSON.stringify(lab.host(1).state),
+  ].join();
+  const hidden = ['token', 'key.pem'].map((name) =>
+    readFileSync(securityFile(lab.host(1), 'broker', name), 'utf8').slice(80, 92),
+  );
+  expect([...Object.values(keys), ...hidden].filter((secret) => open.includes(secret))).toEqual([]);
+});

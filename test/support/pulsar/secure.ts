@@ -1,0 +1,77 @@
+/** TLS and tokens in a lab: its secret, its options, and restarts in turn. */
+import { join } from 'node:path';
+import { tcpLines } from '../../../src/host/line/tcp.ts';
+import type { JsonObject } from '../../../src/model/json.ts';
+import { Secret } from '../../../src/model/secret.ts';
+import type { Want } from '../../../src/model/want.ts';
+import { within } from '../contract/limits.ts';
+import type { LabHost } from './host.ts';
+import type { Lab } from './lab.ts';
+
+/** A key with the value undefined is taken out. */
+export const setSecret = (lab: Lab, keys: { readonly [key: string]: string | undefined }): void => {
+  for (const host of lab.hosts) {
+    const given = Object.entries(keys).flatMap(([key, value]) =>
+      value === undefined ? [] : [[key, { username: key, password: new Secret(`lab/${key}`, '1', value) }]],
+    );
+    const others = Object.entries(host.credentials).filter(([key]) => !(key in keys));
+    host.credentials = Object.fromEntries([...others, ...given]);
+  }
+};
+
+/** On each host that has the service. */
+export const configureAll = (lab: Lab, services: readonly string[], options: object): void => {
+  for (const host of lab.hosts)
+    for (const name of services)
+      if (name in host.config.services) host.configure(name, options as JsonObject);
+};
+
+export const servers = ['zookeeper', 'bookkeeper', 'broker'];
+
+export const optionOf = (host: LabHost, service: string, option: string): number =>
+  Number(host.config.services[service]?.options[option]);
+
+export const securityFile = ({ dir }: LabHost, profile: string, name: string): string =>
+  join(dir, 'home/conf/security', profile, name);
+
+/** Without TLS. */
+export const askPlainly = (host: LabHost, port: number, line: string, packet?: true) =>
+  tcpLines().ask(
+    { host: host.address, port, line, encoding: 'latin1', ...(packet && { packet }) },
+    within(5_000),
+  );
+
+const isUp = (stops: readonly Want[]): boolean =>
+  stops.every((stop) => stop.kind === 'wait' && stop.idle === true);
+
+/**
+ * Gives one server at a time its turn, while all are up, until none asks for one. `between` is called before each turn. Answers
+ * who has restarted, and what is still waited for.
+ */
+export const roll = async (
+  lab: Lab,
+  between: () => Promise<void> = async () => {},
+): Promise<{ readonly restarts: readonly string[]; readonly stops: readonly Want[] }> => {
+  const restarts: string[] = [];
+  for (;;) {
+    let stops: Want[] = [];
+    // What one host decides reaches the others two passes later.
+    let calm = 0;
+    const isCalm = async (): Promise<boolean> => {
+      stops = [];
+      for (const host of lab.hosts) stops.push(...(await host.pass()));
+      calm = isUp(stops.filter(({ kind }) => kind !== 'refuse')) ? calm + 1 : 0;
+      return calm >= 2;
+    };
+    await lab.until(`all are up after ${restarts.at(-1)}`, isCalm, 200_000);
+    const all = servers.flatMap((name) =>
+      lab.hosts.filter((host) => name in host.config.services).map((host) => ({ host, name })),
+    );
+    const next = all.find(({ host, name }) => host.service(name).awaitsTurn);
+    if (next === undefined) return { restarts, stops };
+    await between();
+    next.host.service(next.name).hasTurn = true;
+    restarts.push(`${next.name} ${next.host.id}`);
+    await next.host.pass();
+  }
+};
