@@ -19,7 +19,7 @@ import type { BookkeeperOptions } from './options.ts';
 import { keysIn, placesOf, unitName } from './places.ts';
 import { registryOf } from './registry.ts';
 import { fullFrom } from './space.ts';
-import { judgeZones } from './verdict-zones.ts';
+import { ensembleMembers, judgeZones } from './verdict-zones.ts';
 import {
   judgeBookies,
   judgeCopies,
@@ -41,12 +41,7 @@ export const judgeCluster = (
 ): readonly Judgement[] => {
   const registry = zookeeper.nodes === undefined ? undefined : registryOf(zookeeper.nodes);
   const pause = clusterPause(base.roles, base.at);
-  const hasZookeeper =
-    options.zookeeper === undefined &&
-    Object.values(config.services).some(({ profile }) => profile === 'zookeeper');
-  const servers = (lastKnown(base.members)?.value.members ?? []).filter(
-    ({ lifecycle }) => hasZookeeper && lifecycle === 'active',
-  );
+  const servers = options.zookeeper === undefined ? ensembleMembers(config, base) : [];
   return [
     ...(options.racks === undefined ? [] : [judgeZones(zookeeper.nodes, servers)]),
     judgeBookies(registry),

@@ -1,7 +1,11 @@
 /** Says whether a cluster with `racks: zone` is spread so that it can lose a zone. Pure. */
 import { quorumOf } from '../../membership/digest.ts';
+import type { AgentConfig } from '../../model/config.ts';
+import type { Facts } from '../../model/facts.ts';
 import type { Member } from '../../model/membership.ts';
+import { lastKnown } from '../../model/reading.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
+import { serversOf } from '../zookeeper/servers.ts';
 import type { Znodes } from '../zookeeper/znodes.ts';
 import { rackOf, racksIn } from './racks.ts';
 import { registryOf } from './registry.ts';
@@ -13,6 +17,17 @@ const countsOf = (
     zone,
     all.length,
   ]);
+
+/** The members that hold a slot of this cluster's ZooKeeper. A group may have more hosts than that. */
+export const ensembleMembers = (
+  config: AgentConfig,
+  facts: Pick<Facts, 'members' | 'roles' | 'peers'>,
+): readonly Member[] => {
+  const { servers } = serversOf(undefined, config, facts, []);
+  return (lastKnown(facts.members)?.value.members ?? []).filter(
+    ({ lifecycle, address }) => lifecycle === 'active' && servers.some(({ host }) => host === address),
+  );
+};
 
 /** With one bookie, a message would have no second copy. */
 const leastBookies = 2;

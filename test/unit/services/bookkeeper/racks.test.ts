@@ -1,13 +1,14 @@
 /** A bookie enters its zone as its rack, beside what others have entered. */
 import { expect, it } from 'vitest';
 import type { Facts } from '../../../../src/model/facts.ts';
-import { lastKnown } from '../../../../src/model/reading.ts';
+import { known, lastKnown } from '../../../../src/model/reading.ts';
 import { rackStages } from '../../../../src/services/bookkeeper/desired-rack.ts';
 import { withRacks } from '../../../../src/services/bookkeeper/racks.ts';
 import { registryPaths } from '../../../../src/services/bookkeeper/registry.ts';
-import { judgeZones } from '../../../../src/services/bookkeeper/verdict-zones.ts';
+import { ensembleMembers, judgeZones } from '../../../../src/services/bookkeeper/verdict-zones.ts';
 import * as by from '../../../support/builders/bookkeeper.ts';
 import { facts } from '../../../support/builders/zookeeper.ts';
+import { instant, list, members } from '../../../support/membership/build.ts';
 
 const seen = (racks: object | string | undefined, ...bookies: readonly number[]) => {
   const tree = by.register(by.initialised(), ...bookies);
@@ -72,4 +73,9 @@ it.each([
       [...servers].map((zone) => ({ zone })),
     ),
   ).toMatchObject({ outcome, because });
+});
+
+it('counts only the hosts that hold a slot as servers of ZooKeeper', () => {
+  const grown = facts(1, { members: known(list(members(1, 2, 3, 4)), instant(0)) });
+  expect(ensembleMembers(by.input().config, grown).map(({ id }) => id)).toEqual(['i-1', 'i-2', 'i-3']);
 });
