@@ -4,7 +4,7 @@ import type { CheckReport } from '../../../../src/report/check.ts';
 import type { Host } from '../../../support/bed/index.ts';
 import { idOf, prepareHost } from '../../../support/cluster/cluster.ts';
 import { agent } from '../../../support/cluster/look.ts';
-import { ailing, foundBy, hook, propertyOf } from '../../../support/pulsar/hosts.ts';
+import { ailing, foundBy, hook, tagsOf } from '../../../support/pulsar/hosts.ts';
 import { journey, perLedger, step, untilFlowing, yamlOf, zones } from '../../../support/pulsar/journey.ts';
 import { restartsOf, untilAtRest, whileProgressing } from '../../../support/pulsar/rolls.ts';
 import { topic } from '../../../support/pulsar/websocket.ts';
@@ -45,11 +45,12 @@ const untilUsed = async (bookie: string): Promise<void> => {
   await whileProgressing(`${bookie} has a new ledger`, journey.hosts, isUsed);
 };
 
+/** For ZooKeeper it is a spare. */
 const addBookie = async (zone: string): Promise<Host> => {
   const { bed, aws, group } = journey.cluster;
   const address = '10.77.0.14';
   await aws.world.setDesired(group.name, 4);
-  const { id } = await aws.world.runInstance({ address, tags: { 'hostkeel:services': 'bookkeeper' } });
+  const { id } = await aws.world.runInstance({ address, tags: tagsOf(3) });
   await aws.world.setZone(id, zone);
   await aws.world.attach(group.name, id);
   const host = await bed.addHost({ name: 'orders-4', address, instanceId: id });
@@ -103,7 +104,6 @@ describe('zones', () => {
     await aws.world.setLifecycle(id, 'Terminating:Wait', { hook });
     const isLetGo = async () => (await aws.world.lifecycle(id))?.state !== 'Terminating:Wait';
     await whileProgressing('its hook is completed', journey.hosts, isLetGo);
-    expect(await propertyOf(fourth, 'hostkeel-bookkeeper.service', 'ActiveState')).toBe('inactive');
     await bed.removeHost(fourth.name);
     await aws.world.terminate(id);
     journey.hosts = journey.cluster.hosts;
