@@ -2,7 +2,8 @@
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { Material, Trouble } from './material.ts';
-import { type Posture, postureOf } from './posture.ts';
+import { type Goal, signsTokens } from './goal.ts';
+import { isPlain, type Posture, plain, postureOf } from './posture.ts';
 
 export interface Security {
   /** In its settings file. Absent before there is one. */
@@ -34,6 +35,10 @@ export const notedIn = ({ notes }: Pick<Facts['state'], 'notes'>, service: strin
   const { invocation, runs, decided } = notes[noteKey(service)] ?? {};
   return { invocation, runs: postureOf(runs), decided: postureOf(decided) };
 };
+
+/** Whether a service is to have TLS or tokens, has them, or has not quite given them up. */
+export const isConcerned = (goal: Goal, written: Posture | undefined, { decided }: Noted): boolean =>
+  !isPlain(goal.posture) || signsTokens(goal) || !isPlain(written ?? plain) || decided !== undefined;
 
 /** Without the fields that are undefined. */
 export const asJson = (value: object): JsonObject => JSON.parse(JSON.stringify(value));

@@ -11,10 +11,10 @@ import type { Settings } from '../common/options.ts';
 import type { BaseFacts, Check, Profile, ProfileInput, ServicePorts } from '../profile.ts';
 import { givenFor, secure } from './desired.ts';
 import type { Given } from './given.ts';
-import { type Goal, goalOf, secretKeysOf, signsTokens } from './goal.ts';
+import { type Goal, goalOf, secretKeysOf } from './goal.ts';
 import { type Home, type Keyed, pathsOf } from './material.ts';
-import { notedIn, type Security, toldOf } from './observed.ts';
-import { isPlain, plain, postureIn } from './posture.ts';
+import { isConcerned, notedIn, type Security, toldOf } from './observed.ts';
+import { postureIn } from './posture.ts';
 import { securityProblems } from './validate.ts';
 
 interface Securable {
@@ -55,9 +55,7 @@ const lookOut = async <O>(
   const [goal, home] = [goalOf(config, service), ways.homeOf(options)];
   const text = await ports.files.read(home.config).catch(() => undefined);
   const written = text?.startsWith(heading) === true ? postureIn(text) : undefined;
-  const isWanted = !isPlain(goal.posture) || signsTokens(goal);
-  if (!isWanted && isPlain(written ?? plain) && notedIn(base.state, service).decided === undefined)
-    return undefined;
+  if (!isConcerned(goal, written, notedIn(base.state, service))) return undefined;
   const { observeSecurity, securely, judgeSecurity } = await import('./observe.ts');
   const paths = pathsOf(home, goal.profile);
   const subject = { service, goal, paths, written, plainPorts: ways.plainPorts?.(options) ?? [] };
