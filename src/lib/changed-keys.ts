@@ -8,3 +8,6 @@ export const changedKeys = (before: string, after: string): readonly string[] =>
   const [old, now] = [settingsIn(before), settingsIn(after)];
   return [...new Set([...now.keys(), ...old.keys()])].filter((key) => old.get(key) !== now.get(key));
 };
+
+/** Base64 ends with `=`, so the last line of such a file looks like a setting. */
+export const isKeyFile = (path: string): boolean => /[./](pem|key|token)$/.test(path);

@@ -2,7 +2,7 @@
 import type { Clock } from '../../host/clock/port.ts';
 import type { Files } from '../../host/files/port.ts';
 import type { JobResult, Units } from '../../host/units/port.ts';
-import { changedKeys } from '../../lib/changed-keys.ts';
+import { changedKeys, isKeyFile } from '../../lib/changed-keys.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { AgentState, LoadedRecord } from '../../model/state.ts';
 import type { UnitState } from '../../model/units.ts';
@@ -108,8 +108,9 @@ const reloading =
 
 const MOST_KEYS = 8;
 
-/** Only names: a value may be a secret. */
+/** Only names: a value may be a secret. In a file that is a key, what comes before a `=` is secret too. */
 const keysChangedIn = async (files: Deps['files'], path: string): Promise<readonly string[]> => {
+  if (isKeyFile(path)) return [];
   const [before, now] = await Promise.all([files.kept(path), files.text(path)]).catch(() => []);
   return before === undefined || now === undefined ? [] : changedKeys(before, now);
 };

@@ -82,8 +82,10 @@ const signed = (
   return pemOf('CERTIFICATE', whole.toString('base64'));
 };
 
+export const authorityName = 'hostkeel authority';
+
 const authorityOf = (seed: Secret): Subject => ({
-  name: nameOf(['commonName', `hostkeel authority ${idOf(seed)}`]),
+  name: nameOf(['commonName', `${authorityName} ${idOf(seed)}`]),
   pair: keyPairFrom(seed, 'authority'),
 });
 

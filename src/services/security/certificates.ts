@@ -2,6 +2,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { certificatesIn, privateKeyIn } from '../../model/keys.ts';
 import type { Secret } from '../../model/secret.ts';
+import { authorityName } from './authority.ts';
 import type { Authority, Certificate } from './material.ts';
 
 const idOf = ({ fingerprint256 }: X509Certificate): string =>
@@ -14,7 +15,11 @@ export interface Named {
 }
 
 export const authoritiesIn = (text: string | Secret): readonly Authority[] =>
-  (certificatesIn(text) ?? []).map((one) => ({ id: idOf(one), pem: one.toString() }));
+  (certificatesIn(text) ?? []).map((one) => ({
+    id: idOf(one),
+    pem: one.toString(),
+    isOwn: one.subject?.startsWith(`CN=${authorityName} `) === true,
+  }));
 
 const isBehind = (issuer: X509Certificate, one: X509Certificate): boolean =>
   one.raw.equals(issuer.raw) || (one.checkIssued(issuer) && one.verify(issuer.publicKey));

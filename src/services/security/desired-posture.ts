@@ -60,7 +60,10 @@ const outfitOf = (
     (!hasTls(posture) || (hasCertificate && authorities.length === trust?.accepts?.length)) &&
     (ring === undefined || (hasToken && keys.length === (ring.accepts?.length ?? 0)));
   const valid = certificate?.valid;
-  return isWhole ? { posture: { ...posture, valid }, authorities, certificate, keys, token } : undefined;
+  const named = (authorities.length > 0 && authorities.every(({ isOwn }) => isOwn)) || undefined;
+  return isWhole
+    ? { posture: { ...posture, named, valid }, authorities, certificate, keys, token }
+    : undefined;
 };
 
 const noRole: Trouble = {
@@ -98,7 +101,7 @@ const proposed = ({ goal, security, parties: { known } }: Situation) => {
   const posture: Posture = {
     ...links.next,
     ...(needsTls && { authorities: { ...trust.next, accepts: trust.next.accepts?.toSorted() } }),
-    ...(needsKeys && { keys: { ...ring.next, accepts: ring.next.accepts?.slice(0, 2).toSorted() } }),
+    ...(needsKeys && { keys: { ...ring.next, accepts: ring.next.accepts?.slice(0, 2) } }),
   };
   const obstacles = [
     ...links.obstacles,

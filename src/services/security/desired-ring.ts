@@ -28,7 +28,7 @@ const refusing = (parties: readonly Party[], kind: Kind, id: string): readonly s
 const using = (parties: readonly Party[], kind: Kind, id: string): readonly string[] =>
   parties.filter(({ postures }) => postures.some((one) => one[kind]?.uses === id)).map(({ name }) => name);
 
-/** `uses` is undefined if it has nothing that the others accept. */
+/** The one in use is the first that it accepts. `uses` is undefined if it has nothing that the others accept. */
 export const nextRing = (
   { kind, usable, configured, kept, runs }: RingInput,
   parties: readonly Party[],
@@ -40,8 +40,8 @@ export const nextRing = (
       : (usable.find((id) => refusing(parties, kind, id).length === 0) ?? runs?.uses);
   const inUse = (id: string): boolean => id === uses || using(parties, kind, id).length > 0;
   const all = [...new Set([...configured, ...kept])];
-  // The order is the same on every host, so that a change of the key in use restarts no broker for its sake alone.
-  const accepts = [...new Set([...all.filter(inUse), ...(configured.length > 0 ? configured : kept)])];
+  const needed = [...all.filter((id) => id === uses), ...all.filter(inUse)];
+  const accepts = [...new Set([...needed, ...(configured.length > 0 ? configured : kept)])];
   const stale = configured.length > 0 ? accepts.filter((id) => !configured.includes(id)) : [];
   const obstacles = [
     ...(main === undefined || main === uses

@@ -102,9 +102,9 @@ const broker = (input: SettingsInput): Settings => {
   };
 };
 
-const client = ({ goal, posture, paths }: SettingsInput): Settings =>
+const client = ({ posture, paths }: SettingsInput): Settings =>
   posture.speaks.includes('broker')
-    ? { tlsTrustCertsFilePath: paths.trust, tlsEnableHostnameVerification: goal.certificates === 'own' }
+    ? { tlsTrustCertsFilePath: paths.trust, tlsEnableHostnameVerification: posture.named === true }
     : {};
 
 const byProfile: { readonly [profile: string]: (input: SettingsInput) => Settings } = {

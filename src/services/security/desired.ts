@@ -49,7 +49,7 @@ export const givenFor = (goal: Goal, posture: Posture, paths: Paths, role?: stri
   return {
     posture,
     trust: paths.trust,
-    namesHosts: goal.certificates === 'own',
+    namesHosts: posture.named === true,
     settings: isPlain(posture) ? {} : { ...settingsOf(input), [postureKey]: postureText(posture) },
     properties: propertiesOf(input),
     files: [],
@@ -58,6 +58,7 @@ export const givenFor = (goal: Goal, posture: Posture, paths: Paths, role?: stri
 
 /** These waits delay no restart: the others' restarts are what ends them. */
 const stopOf = (service: string, { trouble, obstacles }: Decision): readonly Want[] => {
+  if (trouble?.until !== undefined) return [waitFor('barrier', trouble.until, [service], trouble.because)];
   if (trouble !== undefined)
     return [{ ...refuse(`${service}: ${trouble.because}`, trouble.remedy), exit: 'config' }];
   return obstacles
@@ -68,6 +69,12 @@ const stopOf = (service: string, { trouble, obstacles }: Decision): readonly Wan
       idle: true,
     }));
 };
+
+/** As prerequisites, so that `agent doctor` lists them. */
+const missingOf = ({ trouble }: Decision): DesiredStage['prerequisites'] =>
+  trouble?.missing === undefined
+    ? []
+    : [{ missing: trouble.missing, remedy: trouble.remedy, exit: 'config' }];
 
 /** Keys that no posture of the service needs any more. A pending restart may still be rolled back to the running one. */
 const leftovers = ({ runs, written, onDisk }: Security, wanted: Posture, paths: Paths): readonly Want[] => {
@@ -103,6 +110,8 @@ export interface Secured {
   readonly token: Outfit['token'];
   /** What comes before its own wants; all of them while nothing is given. */
   readonly first: readonly Want[];
+  /** What the secret lacks. */
+  readonly missing: DesiredStage['prerequisites'];
   readonly stages: readonly DesiredStage[];
 }
 
@@ -138,12 +147,19 @@ export const secure = (
     ? [...folders, ...secondKeyWants(name, paths, home.java, home.libraries ?? '')]
     : [];
   const stop = [...compiling, ...stopOf(service, decision)];
+  const missing = missingOf(decision);
   if (outfit === undefined) {
     const lost = refuse(
       `the keys of ${service} are gone from ${paths.folder}`,
       'put the options tls and tokens back',
     );
-    return { given: undefined, token: undefined, first: stop.length > 0 ? stop : [lost], stages: [] };
+    return {
+      given: undefined,
+      token: undefined,
+      first: stop.length > 0 ? stop : [lost],
+      missing,
+      stages: [],
+    };
   }
   const { posture, certificate, token } = outfit;
   const wants = [...leftovers(security, posture, paths), ...stop];
@@ -152,10 +168,13 @@ export const secure = (
   return {
     given: { ...givenFor(goal, posture, paths, certificate?.role), files: filesOf(outfit, paths, home.user) },
     token,
+    missing,
     first: isPlain(posture) ? [] : folders,
     stages: [
       ...noteStages(service, facts, security, posture, isDone),
-      ...(wants.length === 0 ? [] : [sideStage({ service, name, timeoutMs: 300_000 }, wants)]),
+      ...(wants.length === 0
+        ? []
+        : [{ ...sideStage({ service, name, timeoutMs: 300_000 }, wants), prerequisites: missing }]),
     ],
   };
 };

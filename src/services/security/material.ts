@@ -4,6 +4,8 @@ import type { Secret } from '../../model/secret.ts';
 export interface Authority {
   readonly id: string;
   readonly pem: string;
+  /** It is the agents' own, whose certificates name their hosts. */
+  readonly isOwn: boolean;
 }
 
 export interface Certificate {
@@ -35,6 +37,10 @@ export const noMaterial: Material = { authorities: [], certificates: [], keys: [
 export interface Trouble {
   readonly because: string;
   readonly remedy: string;
+  /** What the secret lacks, if that is the trouble. */
+  readonly missing?: string;
+  /** What it waits for, if it passes by itself. */
+  readonly until?: string;
 }
 
 /** Of the service. */

@@ -23,6 +23,8 @@ export const postureSchema = z.object({
   authorities: ring.optional(),
   /** The keys whose tokens it takes, and the one behind its own token. */
   keys: ring.optional(),
+  /** All of these authorities are the agents' own, so a client can verify a server's name. */
+  named: z.literal(true).optional(),
   /** When its certificate is valid, ms since the epoch. */
   valid: z.tuple([z.number(), z.number()]).optional(),
 });

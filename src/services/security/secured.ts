@@ -105,8 +105,8 @@ export const secured = <O extends Securable, Seen extends object>(
   desired: (input, facts, observed) => {
     if (observed.security === undefined) return profile.desired(input, facts, observed);
     const home = { ...ways.homeOf(input.options), java: input.options.java ?? '' };
-    const { given, token, first, stages } = secure(input, home, facts, observed.security);
-    if (given === undefined) return [ownStage(input, [], first)];
+    const { given, token, first, missing, stages } = secure(input, home, facts, observed.security);
+    if (given === undefined) return [ownStage(input, missing, first)];
     const goal = goalOf(input.config, input.service);
     const own = profile.desired(withGiven(input, given), withToken(facts, goal, token), observed);
     return [

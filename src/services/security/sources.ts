@@ -15,10 +15,10 @@ type Seen = Pick<BaseFacts, 'at' | 'identity' | 'secrets'>;
 type ForTls = Pick<Material, 'authorities' | 'certificates'>;
 
 class Unusable extends Error {
-  readonly remedy: string;
-  constructor(because: string, remedy: string) {
+  readonly trouble: Trouble;
+  constructor(because: string, remedy: string, more: Pick<Trouble, 'missing' | 'until'> = {}) {
     super(because);
-    this.remedy = remedy;
+    this.trouble = { because, remedy, ...more };
   }
 }
 
@@ -29,10 +29,15 @@ const random = 'such as openssl rand -hex 32 prints';
 
 const keyIn = ({ secrets }: Seen, name: string, what: string): Secret => {
   const bundle = lastKnown(secrets)?.value;
-  if (bundle === undefined) throw new Unusable('the secret was never read', 'see agent doctor');
+  if (bundle === undefined)
+    throw new Unusable('it was never read', 'see agent doctor', { until: 'the secret is read' });
   const value = bundle.credentials[name]?.password;
   if (value !== undefined) return value;
-  throw new Unusable(`the secret ${bundle.name} has no key "${name}"`, withDoubts(`add it: ${what}`, bundle));
+  throw new Unusable(
+    `the secret ${bundle.name} has no key "${name}"`,
+    withDoubts(`add it: ${what}`, bundle),
+    { missing: `key "${name}" in secret ${bundle.name}` },
+  );
 };
 
 /** The main one, and the other one if there is any. */
@@ -73,7 +78,8 @@ const issuedBy = (seed: Secret, request: Request | undefined): ForTls => {
 
 const fromAuthority = ({ profile, tls }: Goal, seen: Seen): ForTls => {
   const address = lastKnown(seen.identity)?.value.address;
-  if (address === undefined) throw new Unusable('this host has no address yet', 'see agent doctor');
+  if (address === undefined)
+    throw new Unusable('it was never read', 'see agent doctor', { until: 'this host knows who it is' });
   const request = tls && {
     service: profile,
     names: [...new Set([address, ...tls.names])],
@@ -145,7 +151,7 @@ export const configuredMaterial = async (
       return await get();
     } catch (error) {
       if (!(error instanceof Unusable)) throw error;
-      trouble ??= { because: error.message, remedy: error.remedy };
+      trouble ??= error.trouble;
       return {};
     }
   };

@@ -40,7 +40,7 @@ export const securely = (
       const tls =
         tlsPort === undefined
           ? { trust, ...(own && { own: { chain: own.chain, key: own.key } }) }
-          : { trust, verifiesName: goal.certificates === 'own' };
+          : { trust, verifiesName: authorities.every(({ isOwn }) => isOwn) };
       return lines.ask({ ...question, port: tlsPort ?? question.port, tls }, ctx);
     },
   };

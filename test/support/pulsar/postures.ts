@@ -12,7 +12,13 @@ import { secure } from '../../../src/services/security/desired.ts';
 import { goalOf, partOf, signsTokens } from '../../../src/services/security/goal.ts';
 import { type Material, noMaterial } from '../../../src/services/security/material.ts';
 import { isConcerned, notedIn, type Security, toldOf } from '../../../src/services/security/observed.ts';
-import { acceptsOn, hasTls, type Posture, plain, postureText } from '../../../src/services/security/posture.ts';
+import {
+  acceptsOn,
+  hasTls,
+  type Posture,
+  plain,
+  postureText,
+} from '../../../src/services/security/posture.ts';
 import { configOf } from '../builders/bookkeeper.ts';
 import { facts } from '../builders/zookeeper.ts';
 
@@ -31,7 +37,8 @@ const configFor = ({ plain: ports, anonymous, brokersOnly }: Wish): AgentConfig 
   const base = configOf('zookeeper', {}, names);
   const optionsOf = (name: string): JsonObject => {
     if (name === 'pulsar-client') return anonymous === undefined ? {} : { role: 'orders' };
-    const tls = ports !== undefined && (name === 'broker' || brokersOnly !== true) ? { tls: { plain: ports } } : {};
+    const tls =
+      ports !== undefined && (name === 'broker' || brokersOnly !== true) ? { tls: { plain: ports } } : {};
     return { ...tls, ...(name === 'broker' && anonymous !== undefined && { tokens: { anonymous } }) };
   };
   const services = Object.entries(base.services).map(([name, one]) => [
@@ -49,7 +56,7 @@ const materialOf = (
 ): Material => {
   const keyed = (id: string) => ({ id, value: new Secret('key', '', id) });
   return {
-    authorities: authorities.map((id) => ({ id, pem: id })),
+    authorities: authorities.map((id) => ({ id, pem: id, isOwn: true })),
     certificates: certificates.map((id) => ({
       id,
       chain: id,
@@ -156,11 +163,16 @@ export class SimulatedHost {
 
   pass(all: readonly SimulatedHost[]): void {
     const { config, state } = this;
-    const concerned = this.services.filter(({ name, written }) => isConcerned(goalOf(config, name), written, notedIn(state, name)));
+    const concerned = this.services.filter(({ name, written }) =>
+      isConcerned(goalOf(config, name), written, notedIn(state, name)),
+    );
     const seen = concerned.map((service) => ({ service, security: this.#observe(service) }));
     const published = Object.fromEntries([
       ...this.services.map(({ name }) => [name, { version: '1' }]),
-      ...seen.map(({ service: { name }, security }) => [name, { security: toldOf(name, security, { state }, name !== 'pulsar-client') }]),
+      ...seen.map(({ service: { name }, security }) => [
+        name,
+        { security: toldOf(name, security, { state }, name !== 'pulsar-client') },
+      ]),
     ]);
     for (const service of this.services.filter((each) => !concerned.includes(each))) {
       service.stop = undefined;

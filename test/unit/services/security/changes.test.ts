@@ -27,7 +27,7 @@ const expectAsWanted = (hosts: readonly SimulatedHost[]): void => {
     expect(service.runs?.speaks).toEqual(goalOf(host.config, service.name).posture.speaks);
     for (const ring of [service.runs?.authorities, service.runs?.keys]) {
       expect(ring?.uses ?? host.seeds[0]).toBe(host.seeds[0]);
-      expect(ring?.accepts ?? host.seeds.toSorted()).toEqual(host.seeds.toSorted());
+      expect((ring?.accepts ?? host.seeds).toSorted()).toEqual(host.seeds.toSorted());
     }
   }
 };
