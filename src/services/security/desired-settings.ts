@@ -31,6 +31,8 @@ const zookeeper = ({ posture, paths }: SettingsInput): Settings => {
   if (accepts === 'plain') return {};
   return {
     serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
+    // Without `secureClientPort`, ZooKeeper 3.9.3 does not register it, and hangs up on each client with TLS.
+    'authProvider.x509': 'org.apache.zookeeper.server.auth.X509AuthenticationProvider',
     'client.portUnification': accepts === 'both',
     portUnification: accepts === 'both',
     sslQuorum: posture.speaks.includes('zookeeper'),
