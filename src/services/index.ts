@@ -11,6 +11,8 @@ import { orchestratorProfile } from './orchestrator/index.ts';
 import { postgresqlProfile } from './postgresql/index.ts';
 import { pulsarClientProfile } from './pulsar-client/index.ts';
 import { confOf } from './pulsar-client/observe.ts';
+import { pulsarProxyProfile } from './pulsar-proxy/index.ts';
+import { placesOf as proxyPlaces } from './pulsar-proxy/places.ts';
 import { secured } from './security/secured.ts';
 import { zookeeperProfile } from './zookeeper/index.ts';
 import { placesOf as zookeeperPlaces } from './zookeeper/places.ts';
@@ -26,6 +28,7 @@ export const profiles: readonly AnyProfile[] = [
       secured(brokerProfile, { homeOf: brokerPlaces, plainPorts: ({ port, web_port }) => [port, web_port] }),
     ),
   ),
+  binder(versioned(secured(pulsarProxyProfile, { homeOf: proxyPlaces, plainPorts: ({ port, web_port }) => [port, web_port] }))),
   binder(secured(pulsarClientProfile, { homeOf: (options) => ({ ...options, config: confOf(options) }) })),
   binder(describedProfile),
 ];

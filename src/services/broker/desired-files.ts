@@ -15,6 +15,7 @@ import {
 import { givenIn } from '../security/given.ts';
 import { acceptsOn } from '../security/posture.ts';
 import { nameOfServer, type Server } from '../zookeeper/servers.ts';
+import { workerFiles } from './functions.ts';
 import { listenerSettings } from './listeners.ts';
 import type { BrokerOptions } from './options.ts';
 import { placesOf, unit } from './places.ts';
@@ -63,6 +64,7 @@ const configFile = ({ options, cluster, servers, address }: FilesInput): FileWan
       ['brokerShutdownTimeoutMs', drainSeconds * 1000],
       // How long a message waits for a bookie that lost power before it goes to another. Pulsar's 30 s is a long stall.
       ['bookkeeperClientTimeoutInSeconds', 10],
+      ...(options.functions ? [['functionsWorkerEnabled', true] as const] : []),
       ...Object.entries(listenerSettings(options, address)),
       ...Object.entries({ ...givenIn(options).settings, ...options.settings }),
     ],
@@ -89,6 +91,7 @@ export const renderFiles = (input: FilesInput): readonly FileWant[] => {
   return [
     ...givenIn(options).files,
     configFile(input),
+    ...workerFiles(options),
     environmentFile(unit, { heap, direct: options.direct_memory ?? Math.max(heap, 256 * mib) }),
     unitFile(unit, {
       description: 'Pulsar broker',

@@ -34,6 +34,7 @@ export const optionsSchema = z.strictObject({
   tls_web_port: port(8443),
   tokens,
   listeners: listenersOption,
+  functions: z.boolean().default(false).describe('runs the worker of Pulsar Functions inside the broker'),
   ensemble: copies().describe('over how many bookies a ledger is spread'),
   write_quorum: copies().describe('how many of them have a copy of each message'),
   ack_quorum: copies().describe('how many copies are synced before a message is acknowledged'),

@@ -13,7 +13,7 @@ import { refuse, waitFor } from '../common/wants.ts';
 import type { ProfileInput } from '../profile.ts';
 
 /** As Pulsar's upgrade guide has them. */
-const order = ['zookeeper', 'bookkeeper', 'broker'];
+const order = ['zookeeper', 'bookkeeper', 'broker', 'pulsar-proxy'];
 
 /** A distribution on this host. */
 export interface Release {
@@ -133,7 +133,7 @@ const holdOf = (input: ProfileInput<unknown>, facts: Facts, releases: Releases):
     : idle(
         `the services before it run Pulsar ${wanted.version}`,
         whom,
-        'ZooKeeper goes first, then the bookies, then the brokers',
+        'ZooKeeper goes first, then the bookies, then the brokers, then the proxies',
       );
 };
 

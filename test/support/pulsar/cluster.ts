@@ -9,7 +9,7 @@ import type { JsonObject } from '../../../src/model/json.ts';
 import { serverOptions } from '../zookeeper/lab.ts';
 import { brokerSettings, frugalFlags } from './frugal.ts';
 import type { LabHost } from './host.ts';
-import { type Lab, type LabPlace, makeLab } from './lab.ts';
+import { type Lab, type LabPlace, makeLab, type Services } from './lab.ts';
 
 /** Each host has the distribution's jars, and settings of its own. */
 const layOut = (distribution: string, home: string): void => {
@@ -22,7 +22,7 @@ const layOut = (distribution: string, home: string): void => {
  * Bookies and brokers listen on each address, so hosts differ by their ports: a base for each net and number, below those that the
  * kernel gives to whoever connects.
  */
-const portsOf = ({ address, number }: LabPlace): number =>
+export const portsOf = ({ address, number }: LabPlace): number =>
   25_000 + (Number(address.split('.')[2]) % 100) * 60 + number * 6;
 
 const bookieOptions = (place: LabPlace): JsonObject => ({
@@ -52,8 +52,12 @@ const brokerOptions = (place: LabPlace): JsonObject => ({
   settings: brokerSettings,
 });
 
-/** `brokers`: numbers of the hosts that have one. */
-export const startCluster = (distribution: string, brokers: readonly number[]): Lab =>
+/** `brokers`: numbers of the hosts that have one. `more`: a host's further services. */
+export const startCluster = (
+  distribution: string,
+  brokers: readonly number[],
+  more?: (place: LabPlace) => Services,
+): Lab =>
   makeLab((place) => {
     layOut(distribution, join(place.dir, 'home'));
     return {
@@ -62,6 +66,7 @@ export const startCluster = (distribution: string, brokers: readonly number[]): 
       ...(brokers.includes(place.number)
         ? { broker: brokerOptions(place), 'pulsar-client': { home: join(place.dir, 'home') } }
         : {}),
+      ...more?.(place),
     };
   });
 

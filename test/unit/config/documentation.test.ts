@@ -106,6 +106,19 @@ describe('docs/pulsar.md', () => {
   });
 });
 
+describe('docs/pulsar-growth.md', () => {
+  it("shows a valid file for each group, and fragments for the brokers' one", async () => {
+    const [zookeeper = '', bookies = '', brokers = '', ...fragments] = examplesIn('docs/pulsar-growth.md');
+    const more = fragments.map((text, at) => [join(dirname(main), `conf.d/${at}.yaml`), text]);
+    for (const files of [
+      { [main]: zookeeper },
+      { [main]: bookies },
+      { [main]: brokers, ...Object.fromEntries(more) },
+    ])
+      expect((await loadConfig(main, profiles, sourceOf(files))).warnings).toEqual([]);
+  });
+});
+
 describe('docs/failover.md', () => {
   it('shows a failover as the agent tells it', () => {
     const blocks = textOf('test/golden/failovers.0.golden.txt').trimEnd().split('\n\n');

@@ -1,0 +1,97 @@
+/** The proxy's health checks: they go through it as a client would, and around it to tell whose fault a failure is. */
+import { messageOf } from '../../lib/message.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { agentToken, barredBecause, showing } from '../broker/token.ts';
+import { canaryMs } from '../common/canary.ts';
+import { timed } from '../common/judgement.ts';
+import { judgeProcess } from '../common/verdicts.ts';
+import { judgeVersions } from '../common/versions.ts';
+import { checkSettings } from '../java/settings.ts';
+import type { Check } from '../profile.ts';
+import { judgeZookeeper } from '../zookeeper/verdict-reach.ts';
+import { type Looking, look, ownRoutes, routesThrough, tryDirectly } from './observe.ts';
+import type { Observed, Route, Tried } from './observed.ts';
+import type { ProxyOptions } from './options.ts';
+import { keysIn, placesOf, unitName } from './places.ts';
+import { type AskedProxy, illBrokers, judgeProxies, judgeRoutes, judgeWeb, noBroker } from './verdicts.ts';
+
+/** The HTTP status, or why there is none. */
+const askWeb = async ({ base, ports, ctx }: Looking, { listens }: Observed): Promise<number | string> => {
+  const url = `http://127.0.0.1:${listens.web_port}/admin/v2/brokers/version`;
+  const brief = { signal: ctx.signal, deadlineMs: Math.min(canaryMs, ctx.deadlineMs) };
+  return showing(agentToken(base), ports.http)
+    .request({ method: 'GET', url }, brief)
+    .then(({ status }) => status, messageOf);
+};
+
+const withDirect = async (
+  looking: Looking,
+  observed: Observed,
+  routes: readonly Route[],
+): Promise<Tried> => ({
+  routes,
+  direct: routes.every(({ message }) => message.kind === 'done')
+    ? new Map()
+    : await tryDirectly(looking, observed),
+});
+
+const causeOf = ({ brokers }: Observed, tried: Tried): string | undefined =>
+  noBroker(brokers) ?? (illBrokers(tried).join('; ') || undefined);
+
+export const check: Check<ProxyOptions> = (input, base, ports, ctx) =>
+  timed(input.service, async () => {
+    const looking = { input, base, ports, ctx };
+    const observed = await look(looking);
+    const [routes, web, settings] = await Promise.all([
+      ownRoutes(looking, observed),
+      askWeb(looking, observed),
+      checkSettings(ports.files, placesOf(input.options), keysIn, input.options.settings),
+    ]);
+    const tried = await withDirect(looking, observed, routes);
+    const barred = barredBecause(base);
+    return [
+      judgeProcess(observed.unit, unitName),
+      judgeRoutes('lookup', observed.brokers, tried, barred),
+      judgeRoutes('message', observed.brokers, tried, barred),
+      judgeWeb(web, causeOf(observed, tried), barred),
+      ...(observed.zookeeper === undefined ? [] : [judgeZookeeper(observed.zookeeper)]),
+      judgeVersions(input.service, base, observed.version),
+      ...settings,
+    ];
+  });
+
+/** The proxies that this host knows of: its own, and those that other agents tell of. */
+const proxiesOf = ({ input, base }: Looking, { unit, listens }: Observed) => {
+  const host = lastKnown(base.identity)?.value.address;
+  const own =
+    host !== undefined && unit.kind === 'known' && unit.value.load === 'loaded'
+      ? [{ host, port: listens.port, isDown: unit.value.active !== 'active' }]
+      : [];
+  const others = base.peers.flatMap(({ address, status }) => {
+    const { port, runs } = status?.services[input.service] ?? {};
+    return typeof port === 'number' ? [{ host: address, port, isDown: runs === false }] : [];
+  });
+  return [...own, ...others];
+};
+
+/** Tries every proxy from this host. One that is healthy on its own host may still be unreachable. */
+export const cluster: Check<ProxyOptions> = (input, base, ports, ctx) =>
+  timed(input.service, async () => {
+    const looking = { input, base, ports, ctx };
+    const observed = await look(looking);
+    const asked = proxiesOf(looking, observed).map(
+      async ({ isDown, ...place }): Promise<AskedProxy> => ({
+        host: place.host,
+        isDown,
+        routes: await routesThrough(looking, observed, place),
+      }),
+    );
+    const proxies = await Promise.all(asked);
+    const tried = await withDirect(
+      looking,
+      observed,
+      proxies.flatMap(({ routes }) => routes),
+    );
+    const untold = observed.brokers.kind === 'barred' ? `the brokers: ${barredBecause(base)}` : undefined;
+    return [judgeProxies(proxies, untold ?? causeOf(observed, tried))];
+  });

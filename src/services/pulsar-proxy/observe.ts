@@ -1,0 +1,133 @@
+/** Observes this host's proxy and the brokers behind it. */
+import { parseJson } from '../../lib/json.ts';
+import { messageOf } from '../../lib/message.ts';
+import type { CallContext } from '../../model/call.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { type Broker, messageCanary } from '../broker/canary.ts';
+import { brokerIn, brokerPath, brokersPath } from '../broker/observed.ts';
+import { agentToken, isBarred, showing } from '../broker/token.ts';
+import type { Canary } from '../common/canary.ts';
+import { isUnproven, startCanaryMs } from '../common/desired-canary.ts';
+import { lookAtProcess, missingOf } from '../common/look.ts';
+import { versionOf } from '../java/look.ts';
+import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
+import { reach, readMore } from '../zookeeper/reach.ts';
+import { type Server, serversIn, serversOf } from '../zookeeper/servers.ts';
+import { type Caller, routeThrough } from './canary.ts';
+import type { Listed, Observed, Route, Tried } from './observed.ts';
+import type { ProxyOptions } from './options.ts';
+import { keysIn, listensNames, placesOf, unitName } from './places.ts';
+
+/** What each step of an observation needs. */
+export interface Looking {
+  readonly input: ProfileInput<ProxyOptions>;
+  readonly base: BaseFacts;
+  readonly ports: ServicePorts;
+  readonly ctx: CallContext;
+}
+
+/** Timeout, ms. It leaves time for the canary of a new process. */
+const listMs = 700;
+
+const callerOf = (base: BaseFacts): Caller => ({ wall: base.at.wall, token: agentToken(base) });
+
+const askNamed = async ({ base, ports, ctx }: Looking, origin: string): Promise<Listed> => {
+  const url = `${origin}/admin/v2/brokers`;
+  try {
+    const brief = { signal: ctx.signal, deadlineMs: Math.min(listMs, ctx.deadlineMs) };
+    const { status, body } = await showing(agentToken(base), ports.http).request(
+      { method: 'GET', url },
+      brief,
+    );
+    if (isBarred(status)) return { kind: 'barred' };
+    const names = status === 200 ? parseJson(body) : undefined;
+    return Array.isArray(names)
+      ? { kind: 'listed', names: names.map(String).toSorted() }
+      : { kind: 'unknown', because: `${url} lists no brokers: HTTP ${status}` };
+  } catch (error) {
+    return { kind: 'unknown', because: messageOf(error) };
+  }
+};
+
+const findBrokers = async (
+  looking: Looking,
+  written: readonly Server[],
+): Promise<Pick<Observed, 'brokers' | 'zookeeper'>> => {
+  const { input, base, ports, ctx } = looking;
+  const named = input.options.brokers;
+  if (named !== undefined)
+    return { brokers: await askNamed(looking, `http://${named.host}:${named.web_port}`) };
+  const { servers } = serversOf(input.options.zookeeper, input.config, base, written);
+  const zookeeper = await reach(ports.lines, servers, { data: [], children: [brokersPath] }, ctx);
+  const brokers: Listed =
+    zookeeper.nodes === undefined
+      ? { kind: 'unknown', because: ['ZooKeeper does not serve', ...zookeeper.troubles].join('; ') }
+      : { kind: 'listed', names: (zookeeper.nodes.children[brokersPath] ?? []).toSorted() };
+  return { zookeeper, brokers };
+};
+
+/** Never throws, unless the caller aborts. */
+export const look = async (looking: Looking): Promise<Observed> => {
+  const { input, base, ports, ctx } = looking;
+  const { service, options } = input;
+  const places = placesOf(options);
+  const wanted = { port: options.port, web_port: options.web_port };
+  const process = { service, unitName, path: places.config, names: listensNames, listens: wanted };
+  const { unit, settings, listens } = await lookAtProcess(process, base, ports, ctx);
+  const written = serversIn(settings);
+  const [missing, version, found] = await Promise.all([
+    missingOf(ports.files, [options.java, places.libraries]),
+    versionOf(ports.files, places, keysIn.jar).catch(() => undefined),
+    findBrokers(looking, written),
+  ]);
+  return { missing, unit, listens, written, version, ...found };
+};
+
+const namesIn = ({ brokers }: Observed): readonly string[] =>
+  brokers.kind === 'listed' ? brokers.names : [];
+
+export const routesThrough = (
+  { base, ports, ctx }: Looking,
+  observed: Observed,
+  proxy: Server,
+): Promise<readonly Route[]> =>
+  Promise.all(namesIn(observed).map((name) => routeThrough(ports.lines, proxy, name, callerOf(base), ctx)));
+
+/** At the address that clients use. */
+export const ownRoutes = async (looking: Looking, observed: Observed): Promise<readonly Route[]> => {
+  const host = lastKnown(looking.base.identity)?.value.address ?? '127.0.0.1';
+  return routesThrough(looking, observed, { host, port: observed.listens.port });
+};
+
+export const tryDirectly = async (
+  { input, base, ports, ctx }: Looking,
+  observed: Observed,
+): Promise<Tried['direct']> => {
+  const names = namesIn(observed);
+  const named = input.options.brokers;
+  const nodes =
+    observed.zookeeper &&
+    (await readMore(ports.lines, observed.zookeeper, ctx)({ data: names.map(brokerPath) }));
+  const placeOf = (name: string): Broker | undefined =>
+    named === undefined ? brokerIn(nodes, name) : { name, host: name.replace(/:\d+$/, ''), port: named.port };
+  const asked = names.map(async (name): Promise<readonly [string, Canary]> => {
+    const broker = placeOf(name);
+    return broker === undefined
+      ? [name, { kind: 'none', because: 'ZooKeeper does not tell its address' }]
+      : [name, await messageCanary(ports.lines, broker, callerOf(base), ctx)];
+  });
+  return new Map(await Promise.all(asked));
+};
+
+/** As `look`, and tries a process that has not passed its canary yet. There is no time for one try after the other. */
+export const observe = async (looking: Looking): Promise<Observed> => {
+  const { input, base, ctx } = looking;
+  const seen = await look(looking);
+  if (!isUnproven(input.service, base.state, seen.unit)) return seen;
+  const brief = {
+    ...looking,
+    ctx: { signal: ctx.signal, deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs) },
+  };
+  const [routes, direct] = await Promise.all([ownRoutes(brief, seen), tryDirectly(brief, seen)]);
+  return { ...seen, tried: { routes, direct } };
+};
