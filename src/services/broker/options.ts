@@ -73,6 +73,11 @@ export const problemsOf = (input: ProfileInput<BrokerOptions>): readonly string[
     ...serversProblems(zookeeper, input.config),
     ...commonProblems(input, portsOf(input.options), reservedBecause),
     ...listenerProblems(input.options),
+    ...(input.options.functions && (input.options.tls ?? input.options.tokens) !== undefined
+      ? [
+          "functions: cannot go with tls or tokens: a function runs as the broker's user, and could read its keys",
+        ]
+      : []),
     ...quorumProblems(input.options),
     ...(input.options.tokens === undefined
       ? needProblems(input.options.settings, 'authorizationEnabled', ['authenticationEnabled'])

@@ -18,6 +18,11 @@ const connect = 1n;
 /** Of ServerError. */
 const authenticationError = 3n;
 
+/** Where clients reach a proxy. */
+export interface Entrance extends Server {
+  readonly tlsPort: number | undefined;
+}
+
 export interface Caller {
   readonly wall: number;
   readonly token: Secret | undefined;
@@ -26,7 +31,7 @@ export interface Caller {
 /** `owner` is the host and port that the answer names. */
 const lookUp = async (
   lines: Lines,
-  proxy: Server,
+  proxy: Entrance,
   topic: string,
   { token }: Caller,
   ctx: CallContext,
@@ -61,14 +66,21 @@ const lookUp = async (
     owner = new URL(command.bytes(1).toString()).host;
     return { kind: 'done' };
   };
-  const dialogue = { ...proxy, login: connectWith(token), send: Buffer.alloc(0), awaits, hear };
+  const dialogue = {
+    ...proxy,
+    service: 'pulsar-proxy',
+    login: connectWith(token),
+    send: Buffer.alloc(0),
+    awaits,
+    hear,
+  };
   return { canary: await runCanary(lines, dialogue, ctx), owner };
 };
 
 /** Both steps share one deadline. Never throws, unless the caller aborts. */
 export const routeThrough = async (
   lines: Lines,
-  proxy: Server,
+  proxy: Entrance,
   broker: string,
   caller: Caller,
   { signal, deadlineMs }: CallContext,

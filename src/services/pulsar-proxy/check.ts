@@ -9,18 +9,29 @@ import { judgeVersions } from '../common/versions.ts';
 import { checkSettings } from '../java/settings.ts';
 import type { Check } from '../profile.ts';
 import { judgeZookeeper } from '../zookeeper/verdict-reach.ts';
-import { type Looking, look, ownRoutes, routesThrough, tryDirectly } from './observe.ts';
+import {
+  entranceOf,
+  type Looking,
+  look,
+  ownRoutes,
+  routesThrough,
+  tryDirectly,
+  webPlace,
+} from './observe.ts';
 import type { Observed, Route, Tried } from './observed.ts';
 import type { ProxyOptions } from './options.ts';
 import { keysIn, placesOf, unitName } from './places.ts';
 import { type AskedProxy, illBrokers, judgeProxies, judgeRoutes, judgeWeb, noBroker } from './verdicts.ts';
 
 /** The HTTP status, or why there is none. */
-const askWeb = async ({ base, ports, ctx }: Looking, { listens }: Observed): Promise<number | string> => {
-  const url = `http://127.0.0.1:${listens.web_port}/admin/v2/brokers/version`;
+const askWeb = async (
+  { input, base, ports, ctx }: Looking,
+  { listens, hasTls }: Observed,
+): Promise<number | string> => {
+  const place = webPlace(input.options, { ...listens, host: '127.0.0.1' }, hasTls, 'brokers/version');
   const brief = { signal: ctx.signal, deadlineMs: Math.min(canaryMs, ctx.deadlineMs) };
   return showing(agentToken(base), ports.http)
-    .request({ method: 'GET', url }, brief)
+    .request({ method: 'GET', ...place }, brief)
     .then(({ status }) => status, messageOf);
 };
 
@@ -61,15 +72,17 @@ export const check: Check<ProxyOptions> = (input, base, ports, ctx) =>
   });
 
 /** The proxies that this host knows of: its own, and those that other agents tell of. */
-const proxiesOf = ({ input, base }: Looking, { unit, listens }: Observed) => {
+const proxiesOf = ({ input, base }: Looking, observed: Observed) => {
+  const { unit } = observed;
   const host = lastKnown(base.identity)?.value.address;
   const own =
     host !== undefined && unit.kind === 'known' && unit.value.load === 'loaded'
-      ? [{ host, port: listens.port, isDown: unit.value.active !== 'active' }]
+      ? [{ ...entranceOf(host, observed), isDown: unit.value.active !== 'active' }]
       : [];
   const others = base.peers.flatMap(({ address, status }) => {
-    const { port, runs } = status?.services[input.service] ?? {};
-    return typeof port === 'number' ? [{ host: address, port, isDown: runs === false }] : [];
+    const { port, tlsPort: told, runs } = status?.services[input.service] ?? {};
+    const tlsPort = typeof told === 'number' ? told : undefined;
+    return typeof port === 'number' ? [{ host: address, port, tlsPort, isDown: runs === false }] : [];
   });
   return [...own, ...others];
 };

@@ -2,7 +2,7 @@
 import type { Profile } from '../profile.ts';
 import { desired, render } from './desired.ts';
 import type { Observed } from './observed.ts';
-import { optionsSchema, type ProxyOptions, problemsOf } from './options.ts';
+import { optionsSchema, type ProxyOptions, portsOf, problemsOf } from './options.ts';
 
 export const pulsarProxyProfile: Profile<ProxyOptions, Observed> = {
   name: 'pulsar-proxy',
@@ -10,14 +10,15 @@ export const pulsarProxyProfile: Profile<ProxyOptions, Observed> = {
   options: optionsSchema,
   validate: problemsOf,
   render,
-  listens: ({ options }) => [options.port, options.web_port],
+  listens: ({ options }) => Object.values(portsOf(options)),
   // Every host loads the profile, and only those with a proxy talk to one.
   observe: async (input, base, ports, ctx) =>
     (await import('./observe.ts')).observe({ input, base, ports, ctx }),
   desired,
-  publish: (_input, { version, listens, unit }) => ({
+  publish: (_input, { version, listens, unit, hasTls }) => ({
     version: version ?? null,
     port: listens.port,
+    ...(hasTls && { tlsPort: listens.tls_port }),
     runs: unit.kind === 'known' ? unit.value.active === 'active' : null,
   }),
   check: async (input, base, ports, ctx) => (await import('./check.ts')).check(input, base, ports, ctx),

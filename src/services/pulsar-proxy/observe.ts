@@ -1,4 +1,5 @@
 /** Observes this host's proxy and the brokers behind it. */
+import type { HttpRequest } from '../../host/http/port.ts';
 import { parseJson } from '../../lib/json.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -11,12 +12,14 @@ import { isUnproven, startCanaryMs } from '../common/desired-canary.ts';
 import { lookAtProcess, missingOf } from '../common/look.ts';
 import { versionOf } from '../java/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
+import { givenIn } from '../security/given.ts';
+import { acceptsOn } from '../security/posture.ts';
 import { reach, readMore } from '../zookeeper/reach.ts';
 import { type Server, serversIn, serversOf } from '../zookeeper/servers.ts';
-import { type Caller, routeThrough } from './canary.ts';
+import { type Caller, type Entrance, routeThrough } from './canary.ts';
 import type { Listed, Observed, Route, Tried } from './observed.ts';
 import type { ProxyOptions } from './options.ts';
-import { keysIn, listensNames, placesOf, unitName } from './places.ts';
+import { keysIn, type Listens, listensNames, placesOf, unitName } from './places.ts';
 
 /** What each step of an observation needs. */
 export interface Looking {
@@ -31,19 +34,37 @@ const listMs = 700;
 
 const callerOf = (base: BaseFacts): Caller => ({ wall: base.at.wall, token: agentToken(base) });
 
-const askNamed = async ({ base, ports, ctx }: Looking, origin: string): Promise<Listed> => {
-  const url = `${origin}/admin/v2/brokers`;
+const speaksTls = (options: ProxyOptions): boolean => givenIn(options).posture.speaks.includes('broker');
+
+/** Of a proxy or of named brokers. As the proxy itself does, it trusts by the authority and not by the name. */
+export const webPlace = (
+  options: ProxyOptions,
+  { host, web_port, tls_web_port }: { readonly host: string } & Pick<Listens, 'web_port' | 'tls_web_port'>,
+  hasTls: boolean,
+  path: string,
+): Pick<HttpRequest, 'url' | 'trust'> =>
+  hasTls
+    ? {
+        url: `https://${host}:${tls_web_port}/admin/v2/${path}`,
+        trust: { file: givenIn(options).trust, anyName: true },
+      }
+    : { url: `http://${host}:${web_port}/admin/v2/${path}` };
+
+const askNamed = async (
+  { base, ports, ctx }: Looking,
+  place: Pick<HttpRequest, 'url' | 'trust'>,
+): Promise<Listed> => {
   try {
     const brief = { signal: ctx.signal, deadlineMs: Math.min(listMs, ctx.deadlineMs) };
     const { status, body } = await showing(agentToken(base), ports.http).request(
-      { method: 'GET', url },
+      { method: 'GET', ...place },
       brief,
     );
     if (isBarred(status)) return { kind: 'barred' };
     const names = status === 200 ? parseJson(body) : undefined;
     return Array.isArray(names)
       ? { kind: 'listed', names: names.map(String).toSorted() }
-      : { kind: 'unknown', because: `${url} lists no brokers: HTTP ${status}` };
+      : { kind: 'unknown', because: `${place.url} lists no brokers: HTTP ${status}` };
   } catch (error) {
     return { kind: 'unknown', because: messageOf(error) };
   }
@@ -56,7 +77,9 @@ const findBrokers = async (
   const { input, base, ports, ctx } = looking;
   const named = input.options.brokers;
   if (named !== undefined)
-    return { brokers: await askNamed(looking, `http://${named.host}:${named.web_port}`) };
+    return {
+      brokers: await askNamed(looking, webPlace(input.options, named, speaksTls(input.options), 'brokers')),
+    };
   const { servers } = serversOf(input.options.zookeeper, input.config, base, written);
   const zookeeper = await reach(ports.lines, servers, { data: [], children: [brokersPath] }, ctx);
   const brokers: Listed =
@@ -71,7 +94,8 @@ export const look = async (looking: Looking): Promise<Observed> => {
   const { input, base, ports, ctx } = looking;
   const { service, options } = input;
   const places = placesOf(options);
-  const wanted = { port: options.port, web_port: options.web_port };
+  const { port, web_port, tls_port, tls_web_port } = options;
+  const wanted = { port, web_port, tls_port, tls_web_port };
   const process = { service, unitName, path: places.config, names: listensNames, listens: wanted };
   const { unit, settings, listens } = await lookAtProcess(process, base, ports, ctx);
   const written = serversIn(settings);
@@ -80,7 +104,8 @@ export const look = async (looking: Looking): Promise<Observed> => {
     versionOf(ports.files, places, keysIn.jar).catch(() => undefined),
     findBrokers(looking, written),
   ]);
-  return { missing, unit, listens, written, version, ...found };
+  const hasTls = acceptsOn(givenIn(options).posture, 'pulsar-proxy') !== 'plain';
+  return { missing, unit, listens, hasTls, written, version, ...found };
 };
 
 const namesIn = ({ brokers }: Observed): readonly string[] =>
@@ -89,14 +114,20 @@ const namesIn = ({ brokers }: Observed): readonly string[] =>
 export const routesThrough = (
   { base, ports, ctx }: Looking,
   observed: Observed,
-  proxy: Server,
+  proxy: Entrance,
 ): Promise<readonly Route[]> =>
   Promise.all(namesIn(observed).map((name) => routeThrough(ports.lines, proxy, name, callerOf(base), ctx)));
+
+export const entranceOf = (host: string, { listens, hasTls }: Observed): Entrance => ({
+  host,
+  port: listens.port,
+  tlsPort: hasTls ? listens.tls_port : undefined,
+});
 
 /** At the address that clients use. */
 export const ownRoutes = async (looking: Looking, observed: Observed): Promise<readonly Route[]> => {
   const host = lastKnown(looking.base.identity)?.value.address ?? '127.0.0.1';
-  return routesThrough(looking, observed, { host, port: observed.listens.port });
+  return routesThrough(looking, observed, entranceOf(host, observed));
 };
 
 export const tryDirectly = async (
@@ -109,7 +140,14 @@ export const tryDirectly = async (
     observed.zookeeper &&
     (await readMore(ports.lines, observed.zookeeper, ctx)({ data: names.map(brokerPath) }));
   const placeOf = (name: string): Broker | undefined =>
-    named === undefined ? brokerIn(nodes, name) : { name, host: name.replace(/:\d+$/, ''), port: named.port };
+    named === undefined
+      ? brokerIn(nodes, name)
+      : {
+          name,
+          host: name.replace(/:\d+$/, ''),
+          port: named.port,
+          tlsPort: speaksTls(input.options) ? named.tls_port : undefined,
+        };
   const asked = names.map(async (name): Promise<readonly [string, Canary]> => {
     const broker = placeOf(name);
     return broker === undefined

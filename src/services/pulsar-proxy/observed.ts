@@ -33,6 +33,8 @@ export interface Observed {
   readonly unit: Reading<UnitState>;
   /** Where the running process listens. It may have started with older options. */
   readonly listens: Listens;
+  /** It is asked with TLS as soon as it has that. */
+  readonly hasTls: boolean;
   /** The ZooKeeper servers in the configuration file that was written last. */
   readonly written: readonly Server[];
   /** The installed one: a proxy forwards the question to a broker. */

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { absolute, memory, port, settings, user } from '../common/options.ts';
 import { commonProblems, java, version } from '../java/options.ts';
 import type { ProfileInput } from '../profile.ts';
+import { tls, tokens } from '../security/options.ts';
 import { serversOption, serversProblems } from '../zookeeper/servers.ts';
 
 export const optionsSchema = z.strictObject({
@@ -16,12 +17,22 @@ export const optionsSchema = z.strictObject({
       host: z.string().regex(/^[\w.-]+$/, 'one name or address'),
       port: port(6650),
       web_port: port(8080),
+      tls_port: port(6651),
+      tls_web_port: port(8443),
     })
     .optional()
     .describe('a load balancer or a DNS name of the brokers; absent: it finds them in ZooKeeper'),
   // Not Pulsar's defaults, which are those of a broker on the same host.
   port: port(6660),
   web_port: port(8090),
+  tls,
+  tls_port: port(6661),
+  tls_web_port: port(8453),
+  tokens: tokens
+    .unwrap()
+    .pick({ anonymous: true })
+    .optional()
+    .describe("as the brokers have it; they decide what a client's role may do"),
   heap: memory(64, "a sixteenth of the host's memory, from 128 MiB to 2 GiB,"),
   direct_memory: memory(64, 'messages on their way; twice the heap'),
   settings: settings.describe('further lines of proxy.conf'),
@@ -42,13 +53,32 @@ const reasons: readonly (readonly [RegExp, string])[] = [
 const reservedBecause = (key: string): string | undefined =>
   reasons.find(([pattern]) => pattern.test(key))?.[1];
 
+export const portsOf = ({ port, web_port, tls, tls_port, tls_web_port }: ProxyOptions) => ({
+  port,
+  web_port,
+  ...(tls && { tls_port, tls_web_port }),
+});
+
+/** A proxy without tokens would pass on nobody's. One that lets in more than its brokers would vouch for anybody. */
+const tokenProblems = ({ options, config }: ProfileInput<ProxyOptions>): readonly string[] => {
+  const broker = Object.values(config.services).find(({ profile }) => profile === 'broker');
+  if (broker === undefined || options.brokers !== undefined) return [];
+  const theirs = tokens.safeParse(broker.options['tokens']).data?.anonymous;
+  const own = options.tokens?.anonymous;
+  if (theirs === undefined) return own === undefined ? [] : ['tokens: the brokers must have the option too'];
+  return own === theirs || own === 'refused'
+    ? []
+    : [`tokens: must be { anonymous: ${theirs} }, as the brokers have it`];
+};
+
 export const problemsOf = (input: ProfileInput<ProxyOptions>): readonly string[] => {
-  const { zookeeper, brokers, port, web_port } = input.options;
+  const { zookeeper, brokers } = input.options;
   return [
     ...(brokers === undefined ? serversProblems(zookeeper, input.config) : []),
     ...(brokers !== undefined && zookeeper !== undefined
       ? ['brokers: the option zookeeper is set too: a proxy finds the brokers in one way']
       : []),
-    ...commonProblems(input, { port, web_port }, reservedBecause),
+    ...tokenProblems(input),
+    ...commonProblems(input, portsOf(input.options), reservedBecause),
   ];
 };

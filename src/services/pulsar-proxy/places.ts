@@ -8,9 +8,14 @@ export const unit = unitPlaces('pulsar-proxy');
 export const { unitName } = unit;
 
 /** Where clients reach the proxy. */
-export type Listens = Pick<ProxyOptions, 'port' | 'web_port'>;
+export type Listens = Pick<ProxyOptions, 'port' | 'web_port' | 'tls_port' | 'tls_web_port'>;
 
-export const listensNames: Names<Listens> = { port: 'servicePort', web_port: 'webServicePort' };
+export const listensNames: Names<Listens> = {
+  port: 'servicePort',
+  web_port: 'webServicePort',
+  tls_port: 'servicePortTls',
+  tls_web_port: 'webServicePortTls',
+};
 
 export const placesOf = (options: ProxyOptions): Distribution & { readonly config: string } => ({
   ...distributionOf({ ...options, layout: 'pulsar' }, 'pulsar'),

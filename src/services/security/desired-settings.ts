@@ -6,7 +6,7 @@ import type { Settings } from '../common/options.ts';
 import { secondKeyProvider, secondKeySetting } from './desired-second-key.ts';
 import type { Goal } from './goal.ts';
 import type { Paths } from './material.ts';
-import { ownRole } from './options.ts';
+import { ownRole, proxyRole } from './options.ts';
 import { acceptsOn, type Posture } from './posture.ts';
 
 export interface SettingsInput {
@@ -75,8 +75,12 @@ const tokens = ({ goal, posture, paths }: SettingsInput): Settings => {
     tokenSecretKey: `file://${paths.keys[0]}`,
     ...(hasTwo && { [secondKeySetting]: `file://${paths.keys[1]}` }),
     ...(accepts === 'both' && { anonymousUserRole: anonymousRole }),
-    authorizationEnabled: goal.tokens?.authorization ?? false,
-    superUserRoles: [ownRole, ...anonymous, ...(goal.tokens?.super_users ?? [])].join(),
+    // A proxy tells the broker who the client is, and leaves the decision to it.
+    ...(goal.profile === 'broker' && {
+      authorizationEnabled: goal.tokens?.authorization ?? false,
+      superUserRoles: [ownRole, proxyRole, ...anonymous, ...(goal.tokens?.super_users ?? [])].join(),
+      proxyRoles: proxyRole,
+    }),
     brokerClientAuthenticationPlugin: tokenPlugin,
     brokerClientAuthenticationParameters: `file://${paths.token}`,
   };
@@ -104,6 +108,22 @@ const broker = (input: SettingsInput): Settings => {
   };
 };
 
+const proxy = (input: SettingsInput): Settings => {
+  const { posture, paths } = input;
+  return {
+    ...(acceptsOn(posture, 'pulsar-proxy') !== 'plain' && {
+      tlsCertificateFilePath: paths.certificate,
+      tlsKeyFilePath: paths.key,
+      tlsTrustCertsFilePath: paths.trust,
+    }),
+    ...(posture.speaks.includes('broker') && {
+      tlsEnabledWithBroker: true,
+      brokerClientTrustCertsFilePath: paths.trust,
+    }),
+    ...tokens(input),
+  };
+};
+
 const client = ({ posture, paths }: SettingsInput): Settings =>
   posture.speaks.includes('broker')
     ? { tlsTrustCertsFilePath: paths.trust, tlsEnableHostnameVerification: posture.named === true }
@@ -113,6 +133,7 @@ const byProfile: { readonly [profile: string]: (input: SettingsInput) => Setting
   zookeeper,
   bookkeeper,
   broker,
+  'pulsar-proxy': proxy,
   'pulsar-client': client,
 };
 

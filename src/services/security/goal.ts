@@ -1,4 +1,5 @@
 /** What the configuration asks of a service: its links, and how each should end up. Pure. */
+import { isFields } from '../../lib/json.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { JsonObject } from '../../model/json.ts';
 import { type Certificates, clientTls, secretKeys, type Tls, type Tokens, tls, tokens } from './options.ts';
@@ -14,6 +15,7 @@ const parts: { readonly [profile: string]: Part } = {
   zookeeper: { serves: ['zookeeper'], calls: ['zookeeper'] },
   bookkeeper: { serves: ['bookkeeper'], calls: ['zookeeper'] },
   broker: { serves: ['broker', 'tokens'], calls: ['zookeeper', 'bookkeeper', 'broker'] },
+  'pulsar-proxy': { serves: ['pulsar-proxy', 'tokens'], calls: ['zookeeper', 'broker'] },
   'pulsar-client': { serves: [], calls: ['broker'] },
 };
 
@@ -23,10 +25,23 @@ const naming: { readonly [link in Link]?: string } = { zookeeper: 'zookeeper', b
 const optionsOf = ({ services }: AgentConfig, profile: string): JsonObject | undefined =>
   Object.values(services).find((one) => one.profile === profile)?.options;
 
+/** A proxy that is told its brokers has no use for ZooKeeper. */
+const wholePart = (profile: string, options: JsonObject): Part | undefined => {
+  const part = Object.hasOwn(parts, profile) ? parts[profile] : undefined;
+  return part && options['brokers'] !== undefined ? { ...part, calls: ['broker'] } : part;
+};
+
+/** An own certificate also names the hosts of a broker's listeners. */
+const withListeners = (own: Tls | undefined, { listeners }: JsonObject): Tls | undefined => {
+  if (own?.certificates !== 'own' || !isFields(listeners)) return own;
+  const hosts = Object.values(listeners).flatMap((one) => (isFields(one) ? [String(one['host'])] : []));
+  return { ...own, names: [...own.names, ...hosts] };
+};
+
 /** The links that a service shares with others of this cluster. Undefined for a profile that has none. */
 export const partOf = (config: AgentConfig, service: string): Part | undefined => {
   const { profile = '', options = {} } = config.services[service] ?? {};
-  const part = Object.hasOwn(parts, profile) ? parts[profile] : undefined;
+  const part = wholePart(profile, options);
   const isHere = (link: Link): boolean =>
     optionsOf(config, link) !== undefined && options[naming[link] ?? ''] === undefined;
   return part && { serves: part.serves, calls: part.calls.filter(isHere) };
@@ -52,7 +67,7 @@ export const tlsOf = (config: AgentConfig, profile: string): Tls | undefined =>
 
 export const goalOf = (config: AgentConfig, service: string): Goal => {
   const { profile = '', options = {} } = config.services[service] ?? {};
-  const { serves = [], calls = [] } = parts[profile] ?? {};
+  const { serves = [], calls = [] } = wholePart(profile, options) ?? {};
   const shared = partOf(config, service)?.calls ?? [];
   const isServer = serves.length > 0;
   const own = isServer ? tls.safeParse(options['tls']).data : undefined;
@@ -77,7 +92,7 @@ export const goalOf = (config: AgentConfig, service: string): Goal => {
     shared,
     posture: { accepts: Object.fromEntries(accepts), speaks: calls.filter(isSecure) },
     certificates: (own ?? client)?.certificates,
-    tls: own,
+    tls: withListeners(own, options),
     tokens: logins,
     role: typeof options['role'] === 'string' ? options['role'] : undefined,
   };

@@ -2,7 +2,7 @@
 import type { Files } from '../../host/files/port.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
-import { idOf, keyIdIn, secretFor } from '../../model/keys.ts';
+import { idOf, keyIdIn, secretFor, tokenFor } from '../../model/keys.ts';
 import { attempt, unitOf } from '../common/look.ts';
 import { unitPlaces } from '../common/places.ts';
 import type { BaseFacts, ServicePorts } from '../profile.ts';
@@ -10,8 +10,9 @@ import { authoritiesIn, certificateOf } from './certificates.ts';
 import { connectedTo } from './connections.ts';
 import { secondKeyClass } from './desired-second-key.ts';
 import type { Goal } from './goal.ts';
-import { type Material, noMaterial, type Paths } from './material.ts';
+import { type Keyed, type Material, noMaterial, type Paths } from './material.ts';
 import { notedIn, type Security } from './observed.ts';
+import { ownRole } from './options.ts';
 import { acceptsOn, type Posture } from './posture.ts';
 import { configuredMaterial } from './sources.ts';
 
@@ -34,6 +35,14 @@ const materialOn = async (files: Files, paths: Paths): Promise<Material> => {
       .map((key) => ({ id: idOf(key), value: key })),
     tokens: id === undefined ? [] : [{ id, value }],
   };
+};
+
+/** The token that the agent shows: the service's own, but a proxy's role is no client's. */
+export const agentTokenOf = ({ profile }: Goal, { onDisk, configured }: Security): Keyed | undefined => {
+  const token = onDisk.tokens[0] ?? configured.tokens[0];
+  if (profile !== 'pulsar-proxy') return token;
+  const key = [...onDisk.keys, ...configured.keys].find(({ id }) => id === token?.id);
+  return key && { id: key.id, value: tokenFor(key.value, ownRole) };
 };
 
 /** So many are named in a message. */

@@ -81,3 +81,5 @@ export const secretKeys = {
 
 /** The role of agents and brokers. */
 export const ownRole = 'hostkeel';
+/** Brokers take this role only together with that of a client, and then allow what both may do. */
+export const proxyRole = 'hostkeel-proxy';

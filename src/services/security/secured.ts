@@ -56,14 +56,14 @@ const lookOut = async <O>(
   const text = await ports.files.read(home.config).catch(() => undefined);
   const written = text?.startsWith(heading) === true ? postureIn(text) : undefined;
   if (!isConcerned(goal, written, notedIn(base.state, service))) return undefined;
-  const { observeSecurity, securely, judgeSecurity } = await import('./observe.ts');
+  const { observeSecurity, securely, judgeSecurity, agentTokenOf } = await import('./observe.ts');
   const paths = pathsOf(home, goal.profile);
   const subject = { service, goal, paths, written, plainPorts: ways.plainPorts?.(options) ?? [] };
   const security = await observeSecurity(subject, base, ports, ctx, forCheck);
-  const { runs, onDisk, configured } = security;
+  const { runs } = security;
   const given: Parameters<Check<O>> = [
     withGiven(input, givenFor(goal, runs ?? goal.posture, paths)),
-    withToken(base, goal, onDisk.tokens[0] ?? configured.tokens[0]),
+    withToken(base, goal, agentTokenOf(goal, security)),
     { ...ports, lines: securely(ports.lines, config, goal, security, base) },
     ctx,
   ];

@@ -9,7 +9,7 @@ import { authorityCertificate, issue, type Request, validityAt } from './authori
 import { authoritiesIn, certificateOf, type Given } from './certificates.ts';
 import { type Goal, signsTokens } from './goal.ts';
 import { type Material, noMaterial, type Trouble } from './material.ts';
-import { ownRole, secretKeys } from './options.ts';
+import { ownRole, proxyRole, secretKeys } from './options.ts';
 
 type Seen = Pick<BaseFacts, 'at' | 'identity' | 'secrets'>;
 type ForTls = Pick<Material, 'authorities' | 'certificates'>;
@@ -135,7 +135,8 @@ const forTls = (goal: Goal, seen: Seen, files: Files): Promise<ForTls> | ForTls 
 const forTokens = (goal: Goal, seen: Seen): Pick<Material, 'keys' | 'tokens'> => {
   const seeds = signsTokens(goal) ? seedsIn(seen, secretKeys.tokens) : [];
   const keys = seeds.map((seed) => ({ id: idOf(seed), value: secretFor('token key', seed) }));
-  const tokens = keys.map(({ id, value }) => ({ id, value: tokenFor(value, goal.role ?? ownRole) }));
+  const role = goal.role ?? (goal.profile === 'pulsar-proxy' ? proxyRole : ownRole);
+  const tokens = keys.map(({ id, value }) => ({ id, value: tokenFor(value, role) }));
   return { keys: goal.tokens === undefined ? [] : keys, tokens };
 };
 

@@ -10,6 +10,7 @@ const portSettings = [
   'secureClientPort',
   'secureClientPortAddress',
   'brokerServicePortTls',
+  'servicePortTls',
   'webServicePortTls',
 ];
 

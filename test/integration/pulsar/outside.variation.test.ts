@@ -1,11 +1,11 @@
 /** Clients that cannot reach the brokers' own addresses. By default: unit/services/pulsar-proxy and unit/services/broker/growth. */
-import { connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { portsOf, pulsarClient, startCluster, wellAt } from '../../support/pulsar/cluster.ts';
 import { pulsarHome } from '../../support/pulsar/distribution.ts';
 import type { Lab, LabPlace } from '../../support/pulsar/lab.ts';
+import { type Router, startRouter } from '../../support/pulsar/router.ts';
 
 const proxy = 'pulsar-proxy';
 const places = new Map<number, LabPlace>();
@@ -15,7 +15,7 @@ const portAt = (number: number, offset: number): number => portsOf({ ...placeOf(
 
 let distribution: string;
 let lab: Lab;
-const routers: Server[] = [];
+const routers: Router[] = [];
 beforeAll(async () => {
   distribution = await pulsarHome();
   lab = startCluster(distribution, [1, 2], (place) => {
@@ -62,26 +62,19 @@ it("carries the messages of Pulsar's client, and the check of the cluster says s
 }, 200_000);
 
 it('tells a client that names a listener the address of that listener, while the proxy and the agents go on', async () => {
-  let routed = 0;
+  const routed = (): number => routers.reduce((sum, router) => sum + router.connections(), 0);
   for (const number of [1, 2]) {
-    const router = createServer((outer) => {
-      const inner = connect(portAt(number, 2), placeOf(number).address);
-      routed += 1;
-      for (const socket of [outer, inner])
-        socket.on('error', () => [outer, inner].map((one) => one.destroy()));
-      outer.pipe(inner).pipe(outer);
-    });
-    routers.push(router.listen(portAt(4, number), '127.0.0.1'));
+    routers.push(startRouter(portAt(4, number), { host: placeOf(number).address, port: portAt(number, 2) }));
     await restartWith(number, 'broker', {
       listeners: { outside: { host: '127.0.0.1', port: portAt(4, number) } },
     });
     await wellAt(lab);
   }
   await throughProxy('inside');
-  expect([routed, lab.host(3).service(proxy).starts]).toEqual([0, 1]);
+  expect([routed(), lab.host(3).service(proxy).starts]).toEqual([0, 1]);
   // It begins at a broker's own address, so only the answer to its lookup can lead it to a router.
   await roundTrip('outside', '--listener-name', 'outside');
-  expect(routed).toBeGreaterThan(0);
+  expect(routed()).toBeGreaterThan(0);
 }, 600_000);
 
 it('blames a broker that stands still, and not the proxy', async () => {

@@ -64,7 +64,7 @@ export const roll = async (
       return calm >= 2;
     };
     await lab.until(`all are up after ${restarts.at(-1)}`, isCalm, 200_000);
-    const all = servers.flatMap((name) =>
+    const all = [...servers, 'pulsar-proxy'].flatMap((name) =>
       lab.hosts.filter((host) => name in host.config.services).map((host) => ({ host, name })),
     );
     const next = all.find(({ host, name }) => host.service(name).awaitsTurn);
