@@ -12,13 +12,15 @@ import { checkSettings } from '../java/settings.ts';
 import type { BaseFacts, Check, ProfileInput, ServicePorts } from '../profile.ts';
 import { readMore } from '../zookeeper/reach.ts';
 import { judgeZookeeper } from '../zookeeper/verdict-reach.ts';
+import { adminOf } from './admin.ts';
 import { messageCanary } from './canary.ts';
 import { allOrphaned } from './namespaces.ts';
 import { look, ownCanary } from './observe.ts';
 import { brokerIn, brokerPath, metadataOf, type Observed } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
 import { keysIn, placesOf, unitName } from './places.ts';
-import { agentToken, barredBecause } from './token.ts';
+import { askAllTopics, judgeTopics } from './stuck-topics.ts';
+import { agentToken, barredBecause, showing } from './token.ts';
 import { type AskedBroker, answersOf, brokerHosts, judgeMessages } from './verdict-messages.ts';
 import {
   elsewhere,
@@ -100,21 +102,22 @@ export const cluster: Check<BrokerOptions> = (input, base, ports, ctx) =>
           : await messageCanary(ports.lines, broker, { wall: base.at.wall, token: agentToken(base) }, ctx);
       return { name, canary, answers: answersOf(hosts, name) };
     });
-    const [brokers, stored, orphaned] = await Promise.all([
+    const http = showing(agentToken(base), ports.http);
+    const [brokers, topics, stored, orphaned] = await Promise.all([
       Promise.all(asked),
+      askAllTopics(names, (name) => adminOf(http, nodes, name, ctx), base.at.wall),
       tryBookies(input, base, observed, ports, ctx),
       allOrphaned(read),
     ]);
     const ground = groundOf(input, observed, stored);
+    const hindrances = { barred: barredBecause(base), cause: elsewhere(ground) };
     return [
       judgeZookeeper(observed.zookeeper),
       judgeMetadata(ground.metadata, clusterOf(input)),
       judgeNamespaces(orphaned, 'each namespace with topics'),
       judgeStorage(ground),
-      judgeMessages(ground.metadata && brokers, hosts, {
-        barred: barredBecause(base),
-        cause: elsewhere(ground),
-      }),
+      judgeMessages(ground.metadata && brokers, hosts, hindrances),
+      judgeTopics(ground.metadata && topics, hindrances),
       versionsOf(input, base, observed),
     ];
   });

@@ -5,8 +5,6 @@
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { createHttp } from '../../../src/host/http/node.ts';
-import { within } from '../../support/contract/limits.ts';
 import { pulsarClient, startCluster, wellAt } from '../../support/pulsar/cluster.ts';
 import { type Disk, mountDisk } from '../../support/pulsar/disks.ts';
 import { pulsarHome } from '../../support/pulsar/distribution.ts';
@@ -15,6 +13,7 @@ import { brokerSettings } from '../../support/pulsar/frugal.ts';
 import type { LabHost } from '../../support/pulsar/host.ts';
 import type { Lab } from '../../support/pulsar/lab.ts';
 import { expectTable, type Row, type Said } from '../../support/pulsar/table.ts';
+import { admin, loseLedger } from '../../support/pulsar/topics.ts';
 import { client } from '../../support/zookeeper/client.ts';
 import { installZookeeper } from '../../support/zookeeper/lab.ts';
 
@@ -45,12 +44,6 @@ afterAll(async () => {
   await Promise.all([...disks.values()].map((one) => one.remove()));
   await lab.stop();
 });
-
-const admin = async (method: 'PUT', path: string): Promise<void> => {
-  const url = `http://127.0.0.1:${first.config.services['broker']?.options['web_port']}/admin/v2/${path}`;
-  const { status, body } = await createHttp().request({ method, url }, within(30_000));
-  if (status >= 300) throw new Error(`${path}: HTTP ${status}: ${body}`);
-};
 
 let topics = 0;
 /** On a new topic of public/default. */
@@ -87,6 +80,7 @@ const clients: Asked = {
         'zookeeper/disks',
         'broker/storage',
         'broker/namespaces',
+        'broker/topics',
       ].map((check) => `--cluster ${check}`),
     ],
   },
@@ -100,10 +94,12 @@ const clients: Asked = {
     '--cluster zookeeper/disks': 'pass: none does',
     '--cluster broker/storage': 'pass: 3 do',
     '--cluster broker/namespaces': 'pass: there',
+    '--cluster broker/topics': 'pass: none stuck',
   },
   weaker: experience,
 };
 
+const stuck = '--cluster broker/topics';
 const rows: Row[] = [];
 const row = async (forced: string, client: 'works' | 'fails', but: Said = {}): Promise<void> => {
   await note(rows, first, clients, forced, but);
@@ -155,7 +151,10 @@ it('blames the bookies whose journals stand still, and not the broker', async ()
     'broker/health': 'unknown: held up by others',
     '--cluster bookkeeper/stores': 'degraded: 1 of 3 do',
     '--cluster broker/storage': 'fail: 1 do',
+    [stuck]: expect.stringMatching(/^(pass|unknown: held up)/),
   });
+  // It depends on when the broker has gathered its statistics.
+  Object.assign(rows.at(-1)?.said ?? {}, { [stuck]: 'pass, or unknown' });
   expect(await becauseOf('broker/health')).toMatch(
     /^bookie-\w+: no acknowledgement of a write within 3 s; bookie-/,
   );
@@ -169,9 +168,17 @@ it('finds a namespace that has lost its policies, and the remedy brings it back'
     '--cluster broker/namespaces': 'fail: lost',
   });
   expect((await lab.verdicts(1, 'broker'))['namespaces']?.outcome).toBe('fail');
-  await admin('PUT', 'namespaces/public/default');
+  await admin(first, 'PUT', 'namespaces/public/default');
   await eventually(first, clients);
 });
+
+it('names the one topic that cannot be read, and none whose consumers are slow or absent', async () => {
+  const { experience: weaker, undo } = await loseLedger(first, 'broken');
+  await note(rows, first, { ...clients, weaker }, 'one topic cannot be read', { [stuck]: 'fail: 1 stuck' });
+  expect(rows.at(-1)?.weaker).toEqual(['**fails** on that topic']);
+  expect(await becauseOf(stuck)).toMatch(/^persistent:..public.default.broken, .*topics unload/);
+  await undo();
+}, 400_000);
 
 it("tells of ZooKeeper's full disk before the outage", async () => {
   const makeRoom = await disk(1, 'data').fill(0.06);

@@ -32,6 +32,13 @@ export const brokerMakes = async (host: Host, path: string): Promise<void> => {
   if (!/^HTTP\S+ 204/.test(answer)) throw new Error(`${path}: ${answer}`);
 };
 
+/** Follows the broker to the owner of a topic. Rejects unless that agrees. */
+export const brokerAnswer = (host: Host, method: string, path: string): Promise<string> => {
+  const program = `const answer = await fetch('http://${host.address}:8080/admin/v2/${path}', { method: '${method}' });
+    console.log(await answer.text()); process.exit(answer.ok ? 0 : 1)`;
+  return host.run(['/usr/lib/hostkeel/node', '--input-type=module', '-e', program]);
+};
+
 export const brokerReady = (host: Host): Promise<string> =>
   told(host, 8080, 'GET /admin/v2/brokers/ready HTTP/1.0\r\n\r\n');
 

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import type { Host } from '../bed/index.ts';
 import {
+  brokerAnswer,
   brokerMakes,
   deleteZnode,
   restartWith,
@@ -13,6 +14,7 @@ import {
 } from './breaking.ts';
 import { type BrokenState, clients, only } from './broken-row.ts';
 import { frugalJava } from './hosts.ts';
+import { ledgerPath } from './topics.ts';
 
 const ledgers = '/var/lib/bookkeeper/ledgers';
 const bookiePid = `pid=$(systemctl show -P MainPID ${unitOf('bookkeeper')})`;
@@ -36,11 +38,11 @@ const stallJournal = async (host: Host): Promise<Undo> => {
 };
 
 /** Twenty ledgers in public/default. */
-const produce = (host: Host): Promise<string> => {
+const produce = (host: Host, topic = 'kept'): Promise<string> => {
   const client = ['/opt/pulsar/bin/pulsar-client', '--url', `pulsar://${host.address}:6650`];
   const small = ['PULSAR_MEM=-Xmx128m', 'PULSAR_GC= ', frugalJava];
   return host.run(
-    ['env', ...small, ...client, 'produce', '--disable-batching', '-n', '200', '-m', 'a', 'kept'],
+    ['env', ...small, ...client, 'produce', '--disable-batching', '-n', '200', '-m', 'a', topic],
     { timeoutMs: 180_000 },
   );
 };
@@ -51,6 +53,18 @@ const withoutLogs = async (host: Host): Promise<Undo> => {
 };
 
 const onlyAgents = { ready: 'clients are served, and only an agent looks at disks and ledgers' };
+
+/** Takes the first ledger of a new topic out of ZooKeeper, and opens none before. */
+const withUnreadableTopic = async (host: Host): Promise<Undo> => {
+  const topic = 'persistent/public/default/broken';
+  const ask = (method: string, path: string) => brokerAnswer(host, method, `${topic}${path}`);
+  await ask('PUT', '/subscription/waiting');
+  await produce(host, 'broken');
+  await ask('PUT', '/unload');
+  const [, ledger = ''] = /"ledgerId":(\d+)/.exec(await ask('GET', '/internalStats')) ?? [];
+  await deleteZnode(host, ledgerPath(ledger));
+  return () => ask('DELETE', '?force=true');
+};
 
 export const ofData: readonly BrokenState[] = [
   only(clients('its journal stands still', 'third', 'fail bookkeeper/store', onlyAgents), ({ third }) =>
@@ -109,5 +123,11 @@ export const ofData: readonly BrokenState[] = [
       await deleteZnode(first, '/admin/policies/public/default');
       return () => brokerMakes(first, 'namespaces/public/default');
     },
+  ),
+  only(
+    clients('one topic cannot be read', 'first', 'fail broker/topics', {
+      ready: "a broker's own health uses another topic",
+    }),
+    ({ first }) => withUnreadableTopic(first),
   ),
 ];

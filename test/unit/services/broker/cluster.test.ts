@@ -47,7 +47,10 @@ const withBrokers = (tree: FakeTree, ...numbers: readonly number[]): FakeTree =>
   for (const number of numbers)
     tree.put(
       `/loadbalance/brokers/10.0.0.${number}:8080`,
-      JSON.stringify({ pulsarServiceUrl: `pulsar://10.0.0.${number}:6651` }),
+      JSON.stringify({
+        pulsarServiceUrl: `pulsar://10.0.0.${number}:6651`,
+        webServiceUrl: `http://10.0.0.${number}:8081`,
+      }),
     );
   return tree;
 };
@@ -61,6 +64,8 @@ const verdicts = async ({
 }: World) => {
   const [http, lines] = [new FakeHttp(), new FakeLines()];
   for (const [i, broker] of said.entries()) lines.on(`10.0.0.${i + 2}:6651`, broker);
+  for (const number of [2, 3])
+    http.on(`GET http://10.0.0.${number}:8081/admin/v2/broker-stats/topics`, { body: '{}' });
   for (const number of [1, 2, 3])
     lines.on(`10.0.0.${number}:3181`, stalled.includes(number) ? 'silent' : fakeBookie());
   if (zookeeper !== 'refused') for (const number of [1, 2, 3]) lines.on(`10.0.0.${number}:2181`, zookeeper);
@@ -85,6 +90,7 @@ describe('a cluster', () => {
       namespaces: 'pass: there',
       storage: 'pass: 3 do',
       messages: 'pass: 2 of 2 do',
+      topics: 'pass: none stuck',
       versions: 'pass: 4.0.8',
     });
   });
