@@ -20,7 +20,7 @@ import { brokerIn, brokerPath, metadataOf, type Observed } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
 import { keysIn, placesOf, unitName } from './places.ts';
 import { askAllTopics, judgeTopics } from './stuck-topics.ts';
-import { agentToken, barredBecause, showing } from './token.ts';
+import { agentToken, barredBecause } from './token.ts';
 import { type AskedBroker, answersOf, brokerHosts, judgeMessages } from './verdict-messages.ts';
 import {
   elsewhere,
@@ -102,10 +102,9 @@ export const cluster: Check<BrokerOptions> = (input, base, ports, ctx) =>
           : await messageCanary(ports.lines, broker, { wall: base.at.wall, token: agentToken(base) }, ctx);
       return { name, canary, answers: answersOf(hosts, name) };
     });
-    const http = showing(agentToken(base), ports.http);
     const [brokers, topics, stored, orphaned] = await Promise.all([
       Promise.all(asked),
-      askAllTopics(names, (name) => adminOf(http, nodes, name, ctx), base.at.wall),
+      askAllTopics(names, (name) => adminOf(ports.lines, { nodes, name }, agentToken(base), ctx), base.at.wall),
       tryBookies(input, base, observed, ports, ctx),
       allOrphaned(read),
     ]);

@@ -38,16 +38,22 @@ export const brokersPath = '/loadbalance/brokers';
 
 export const brokerPath = (name: string): string => `${brokersPath}/${name}`;
 
-/** At the address that lookups give to clients. Undefined if ZooKeeper does not tell it. */
-export const brokerIn = (nodes: Znodes | undefined, name: string): Broker | undefined => {
+/** Where a broker has registered one of its services. Undefined if ZooKeeper does not tell it. */
+export const registeredAt = (nodes: Znodes | undefined, name: string, service: 'pulsarServiceUrl' | 'webServiceUrl'): Omit<Broker, 'name'> | undefined => {
   const report = parseJson(nodes?.data[brokerPath(name)] ?? '');
-  const [plain, secure] = ['pulsarServiceUrl', 'pulsarServiceUrlTls'].map((field) => {
+  const [plain, secure] = [service, `${service}Tls`].map((field) => {
     const url = isFields(report) ? URL.parse(String(report[field])) : null;
     return url === null || url.port === '' ? undefined : url;
   });
   const url = plain ?? secure;
   const tlsPort = secure && { tlsPort: Number(secure.port) };
-  return url && { name, host: url.hostname.replace(/^\[(.*)]$/, '$1'), port: Number(url.port), ...tlsPort };
+  return url && { host: url.hostname.replace(/^\[(.*)]$/, '$1'), port: Number(url.port), ...tlsPort };
+};
+
+/** At the address that lookups give to clients. */
+export const brokerIn = (nodes: Znodes | undefined, name: string): Broker | undefined => {
+  const place = registeredAt(nodes, name, 'pulsarServiceUrl');
+  return place && { name, ...place };
 };
 
 /** `own`: the name of this host's broker. */

@@ -4,7 +4,6 @@
  * read or a write that it has begun does not advance.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { HttpAnswer } from '../../host/http/port.ts';
 import { type Fields, isFields, parseJson } from '../../lib/json.ts';
 import { messageOf } from '../../lib/message.ts';
 import { ProviderError } from '../../model/errors.ts';
@@ -17,7 +16,7 @@ export type Admin = (
   method: 'GET' | 'HEAD',
   path: string,
   limits: { readonly ms: number; readonly maxBytes: number },
-) => Promise<HttpAnswer>;
+) => Promise<{ readonly status: number; readonly body: string }>;
 
 export interface Stuck extends Suspect {
   readonly because: string;

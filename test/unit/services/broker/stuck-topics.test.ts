@@ -68,7 +68,7 @@ const ask = async (world: World) => {
     const answer = answerTo(path);
     calls.push(`${method} ${path}`);
     if (answer === 'silent') throw new ProviderError('timeout', 'no answer', 'wait');
-    return { status: answer[0], headers: {}, body: method === 'HEAD' ? '' : (answer[1] ?? '') };
+    return { status: answer[0], body: method === 'HEAD' ? '' : (answer[1] ?? '') };
   };
   const topics = await askTopics(admin, world.seed ?? 0, async () => undefined);
   const entries = calls.filter((call) => call.includes('/ledger/'));
@@ -156,7 +156,7 @@ it('does not blame a topic for the bookies, nor pass a broker that does not tell
     [401, 'b: no token'],
     [500, 'b: it tells no statistics: HTTP 500'],
   ] as const) {
-    const topics = await askTopics(async () => ({ status, headers: {}, body: '' }), 0);
+    const topics = await askTopics(async () => ({ status, body: '' }), 0);
     expect(judged(topics)).toMatchObject({ outcome: 'unknown', because });
   }
 });
