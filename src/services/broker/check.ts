@@ -104,7 +104,11 @@ export const cluster: Check<BrokerOptions> = (input, base, ports, ctx) =>
     });
     const [brokers, topics, stored, orphaned] = await Promise.all([
       Promise.all(asked),
-      askAllTopics(names, (name) => adminOf(ports.lines, { nodes, name }, agentToken(base), ctx), base.at.wall),
+      askAllTopics(
+        names,
+        (name) => adminOf(ports.lines, { nodes, name }, agentToken(base), ctx),
+        base.at.wall,
+      ),
       tryBookies(input, base, observed, ports, ctx),
       allOrphaned(read),
     ]);

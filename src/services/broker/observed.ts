@@ -39,7 +39,11 @@ export const brokersPath = '/loadbalance/brokers';
 export const brokerPath = (name: string): string => `${brokersPath}/${name}`;
 
 /** Where a broker has registered one of its services. Undefined if ZooKeeper does not tell it. */
-export const registeredAt = (nodes: Znodes | undefined, name: string, service: 'pulsarServiceUrl' | 'webServiceUrl'): Omit<Broker, 'name'> | undefined => {
+export const registeredAt = (
+  nodes: Znodes | undefined,
+  name: string,
+  service: 'pulsarServiceUrl' | 'webServiceUrl',
+): Omit<Broker, 'name'> | undefined => {
   const report = parseJson(nodes?.data[brokerPath(name)] ?? '');
   const [plain, secure] = [service, `${service}Tls`].map((field) => {
     const url = isFields(report) ? URL.parse(String(report[field])) : null;

@@ -64,8 +64,7 @@ const verdicts = async ({
 }: World) => {
   const [http, lines] = [new FakeHttp(), new FakeLines()];
   for (const [i, broker] of said.entries()) lines.on(`10.0.0.${i + 2}:6651`, broker);
-  for (const number of [2, 3])
-    lines.on(`10.0.0.${number}:8081`, { says: () => 'HTTP/1.1 200 OK\r\n\r\n{}' });
+  for (const number of [2, 3]) lines.on(`10.0.0.${number}:8081`, { says: () => 'HTTP/1.1 200 OK\r\n\r\n{}' });
   for (const number of [1, 2, 3])
     lines.on(`10.0.0.${number}:3181`, stalled.includes(number) ? 'silent' : fakeBookie());
   if (zookeeper !== 'refused') for (const number of [1, 2, 3]) lines.on(`10.0.0.${number}:2181`, zookeeper);
