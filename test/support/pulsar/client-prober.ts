@@ -106,10 +106,10 @@ const endLap = async (): Promise<Lap> => {
 };
 
 /** `fetch` would not take the token along to the broker that has the topic. */
-const get = async (url: string, headers: Record<string, string>): ReturnType<Requests['get']> => {
-  const answer = await fetch(url, { headers, redirect: 'manual', signal: AbortSignal.timeout(60_000) });
+const http = async (url: string, init: RequestInit): ReturnType<Requests['http']> => {
+  const answer = await fetch(url, { ...init, redirect: 'manual', signal: AbortSignal.timeout(60_000) });
   const [body, next] = [await answer.text(), answer.headers.get('location')];
-  return next === null ? { status: answer.status, body } : get(next, headers);
+  return next === null ? { status: answer.status, body } : http(next, init);
 };
 
 const requests: Requests = {
@@ -121,9 +121,9 @@ const requests: Requests = {
     for (const socket of sockets) socket.close();
     return null;
   },
-  get: ({ broker, path, anonymous }) => {
+  http: ({ method = 'GET', broker, path, anonymous }) => {
     const { origin, headers } = endpointOf(broker, token);
-    return get(`${origin}${path}`, anonymous === true ? {} : headers);
+    return http(`${origin}${path}`, { method, headers: anonymous === true ? {} : headers });
   },
   knock: ({ host, port, line }) =>
     new Promise((resolve) => {

@@ -29,7 +29,8 @@ export interface Requests {
   /** From now on it uses TLS, trusts only this authority (PEM), and shows this token. */
   secure(login: { readonly authority: string; readonly token: string }): Promise<null>;
   /** Of a broker's HTTP API, in the way in which it reaches brokers at present. */
-  get(request: {
+  http(request: {
+    readonly method?: 'PUT' | undefined;
     readonly broker: string;
     readonly path: string;
     readonly anonymous?: true;
@@ -63,7 +64,7 @@ export const startClient = (bed: Bed, brokers: readonly string[]): Requests => {
     progress: () => ask('progress'),
     lap: () => ask('lap'),
     secure: (login) => ask('secure', login),
-    get: (request) => ask('get', request),
+    http: (request) => ask('http', request),
     knock: (request) => ask('knock', request),
   };
 };

@@ -15,7 +15,7 @@ const ofStranger = async () => {
   const answering: string[] = [];
   for (const { address: host } of brokers) {
     for (const port of [6650, 8080]) if ((await client.knock({ host, port })).refused) refusing.push(port);
-    statuses.push((await client.get({ broker: host, path: '/admin/v2/clusters', anonymous: true })).status);
+    statuses.push((await client.http({ broker: host, path: '/admin/v2/clusters', anonymous: true })).status);
   }
   for (const { name, address: host } of hosts)
     if ((await client.knock({ host, port: 2181, line: 'srvr' })).answer.includes('Mode:'))

@@ -9,15 +9,17 @@ import { journey, perLedger, step, untilFlowing, yamlOf, zones } from '../../../
 import { restartsOf, untilAtRest, whileProgressing } from '../../../support/pulsar/rolls.ts';
 import { topic } from '../../../support/pulsar/websocket.ts';
 
-const ask = async <T>(path: string): Promise<T> => {
+const ask = async (path: string, method?: 'PUT'): Promise<string> => {
   const broker = journey.brokers.find((host) => host.leaderPid() !== undefined)?.address ?? '';
-  const { status, body } = await journey.client.get({ broker, path });
-  if (status !== 200) throw new Error(`${path}: ${status} ${body}`);
-  return JSON.parse(body) as T;
+  const { status, body } = await journey.client.http({ method, broker, path });
+  if (status >= 300) throw new Error(`${path}: ${status} ${body}`);
+  return body;
 };
 
 const ownerOfTopic = async (): Promise<Host> => {
-  const found = await ask<{ brokerUrl?: string; brokerUrlTls?: string }>(`/lookup/v2/topic/${topic}`);
+  const found: { brokerUrl?: string; brokerUrlTls?: string } = JSON.parse(
+    await ask(`/lookup/v2/topic/${topic}`),
+  );
   const { hostname } = new URL(found.brokerUrlTls ?? found.brokerUrl ?? '');
   const owner = journey.brokers.find(({ address }) => address === hostname);
   if (owner === undefined) throw new Error(`the topic is at ${hostname}, which is no broker`);
@@ -26,8 +28,8 @@ const ownerOfTopic = async (): Promise<Host> => {
 
 /** Of each ledger of the topic, oldest first, the bookies that have a part of it. */
 const ledgers = async (): Promise<readonly (readonly string[])[]> => {
-  const stats = await ask<{ ledgers: { metadata?: string }[] }>(
-    `/admin/v2/${topic}/internalStats?metadata=true`,
+  const stats: { ledgers: { metadata?: string }[] } = JSON.parse(
+    await ask(`/admin/v2/${topic}/internalStats?metadata=true`),
   );
   return stats.ledgers.map(({ metadata }) => metadata?.match(/bookie-[\da-f]{12}/g) ?? []);
 };
@@ -108,10 +110,17 @@ describe('zones', () => {
     await aws.world.terminate(id);
     journey.hosts = journey.cluster.hosts;
     await untilAtRest(journey.hosts);
-    const held = await ledgers();
-    expect(held.filter((bookies) => bookies.includes(bookie) || new Set(bookies).size < 2)).toEqual([]);
     expect(await foundBy(neighbour, 'bookkeeper', 'bookies')).toBe('3 of 3 writable');
     expect(await agent(neighbour, 'check', '--cluster')).toMatchObject({ code: 0 });
     expect(await restartsOf(journey.hosts, began)).toEqual([]);
+  });
+
+  step('a broker that loads the topic anew finds each ledger on two of the bookies that stay', async () => {
+    // Its open ledgers need not have noticed that their copies moved.
+    await ask(`/admin/v2/${topic}/unload`, 'PUT');
+    await untilFlowing(5);
+    const held = await ledgers();
+    expect(held.length).toBeGreaterThan(5);
+    expect(held.filter((bookies) => bookies.includes(bookie) || new Set(bookies).size < 2)).toEqual([]);
   });
 });
