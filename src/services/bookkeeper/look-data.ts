@@ -7,7 +7,6 @@ import type { Judgement } from '../common/judgement.ts';
 import { listIf } from '../common/look.ts';
 import { isMountedReadOnly } from '../common/mounts.ts';
 import type { BaseFacts, ServicePorts } from '../profile.ts';
-import { readMore } from '../zookeeper/reach.ts';
 import { storeCanary } from './canary.ts';
 import { askInfo, judgeClientPort } from './client-port.ts';
 import { bookieOn } from './identity.ts';
@@ -88,13 +87,13 @@ export const lookAtData = async (
   const runs = lastKnown(state)?.value.running === true;
   const isBare = await lacksLogs(files, options);
   const sampled =
-    runs && id !== undefined && host !== undefined && names !== undefined
+    runs && id !== undefined && host !== undefined && names !== undefined && zookeeper.from !== undefined
       ? sampler.take(
           `${lastKnown(unit)?.value.invocation} ${isBare}`,
           base.at.mono,
           {
             lines,
-            read: readMore(lines, zookeeper, ctx),
+            from: zookeeper.from,
             bookie: { id, host, port: listens.port },
             names,
             seed: base.at.wall,

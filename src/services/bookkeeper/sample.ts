@@ -2,8 +2,8 @@
 import type { Lines } from '../../host/line/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { canaryMs } from '../common/canary.ts';
-import type { ReadMore } from '../zookeeper/reach.ts';
 import type { Server } from '../zookeeper/servers.ts';
+import { type Walk, walkAt } from '../zookeeper/walk.ts';
 import { type Share, shareOf } from './ledger.ts';
 import { readRequest, responseIn, statuses, statusWords, toBookie } from './protocol.ts';
 import { root } from './registry.ts';
@@ -16,7 +16,8 @@ export interface Sample {
 
 export interface Sampling {
   readonly lines: Lines;
-  readonly read: ReadMore;
+  /** A server of ZooKeeper that serves. */
+  readonly from: Server;
   readonly bookie: Server & { readonly id: string };
   /** The children of the ledgers' root. */
   readonly names: readonly string[];
@@ -47,8 +48,8 @@ const below = (parent: string, names: readonly string[]): readonly string[] =>
     .toSorted()
     .map((name) => `${parent}/${name}`);
 
-/** Undefined if ZooKeeper does not answer. */
-const someLedgers = async ({ read, names, seed }: Sampling): Promise<readonly string[] | undefined> => {
+/** The metadata of some ledgers, by their paths. */
+function* someLedgers({ names, seed, again }: Sampling): Walk<ReadonlyMap<string, string>> {
   const ledgers: string[] = [];
   for (let paths = below(root, names); paths.length > 0; ) {
     ledgers.push(...someOf(paths.filter(isLedger), most.metadata, seed));
@@ -57,12 +58,13 @@ const someLedgers = async ({ read, names, seed }: Sampling): Promise<readonly st
       most.directories,
       seed,
     );
-    const nodes = await read({ children });
-    if (nodes === undefined) return undefined;
+    const nodes = yield { children };
     paths = children.flatMap((path) => below(path, nodes.children[path] ?? []));
   }
-  return ledgers;
-};
+  const paths = [...new Set([...again, ...ledgers])];
+  const { data } = yield { data: paths, binary: true };
+  return new Map(paths.map((path) => [path, data[path] ?? '']));
+}
 
 /** Undefined if it says nothing about the entry. */
 const statusOf = async (
@@ -90,13 +92,12 @@ const statusOf = async (
 
 /** Undefined if ZooKeeper does not tell the ledgers, or the bookie answers about none. */
 export const takeSample = async (sampling: Sampling, ctx: CallContext): Promise<Sample | undefined> => {
-  const { read, bookie, seed, again } = sampling;
-  const found = await someLedgers(sampling);
-  const paths = [...new Set([...again, ...(found ?? [])])];
-  const nodes = found && (await read({ data: paths, binary: true }));
-  if (nodes === undefined) return undefined;
-  const own = paths.flatMap((path) => {
-    const share = shareOf(nodes.data[path] ?? '', bookie.id);
+  const { lines, from, bookie, seed, again } = sampling;
+  const brief = { signal: ctx.signal, deadlineMs: Math.min(canaryMs, ctx.deadlineMs) };
+  const found = await walkAt(lines, from, someLedgers(sampling), brief);
+  if (found === undefined) return undefined;
+  const own = [...found].flatMap(([path, metadata]) => {
+    const share = shareOf(metadata, bookie.id);
     return share === undefined ? [] : [{ path, share }];
   });
   const others = own.filter(({ path }) => !again.includes(path));
@@ -116,7 +117,7 @@ export const takeSample = async (sampling: Sampling, ctx: CallContext): Promise<
   return asked === 0 && chosen.length > 0 ? undefined : { asked, lost };
 };
 
-/** A sample takes three sessions of ZooKeeper, so a good one is kept for this long, ms. */
+/** A sample takes a session of ZooKeeper and reads from the bookie's disks, so a good one is kept for this long, ms. */
 const keptMs = 300_000;
 
 /** Remembers the last sample. What was lost in it is asked for again, so that a finding lasts until it is mended. */

@@ -13,7 +13,8 @@ import type { Distribution, KeysIn } from './places.ts';
 /** By the path of their jar, which has the version in it. */
 const known = new Map<string, ReadonlySet<string>>();
 
-const isKey = (text: string): boolean => /^[a-z][\w.]{3,}$/.test(text) && !/^(get|set)[A-Z]/.test(text);
+const keyLike = /^(?![gs]et[A-Z])[a-z][\w.]{3,}$/;
+const isKey = (text: string): boolean => keyLike.test(text);
 
 const keysOf = async (files: Files, path: string, { classes }: KeysIn): Promise<ReadonlySet<string>> => {
   const had = known.get(path);

@@ -26,18 +26,23 @@ const opening = Buffer.concat([
   Buffer.alloc(1),
 ]);
 
+export const openingPacket: Buffer = sized(opening);
+
+export const closingPacket = (number: number): Buffer => sized(Buffer.concat([int(number), int(closing)]));
+
 /** Each request is an opcode followed by its arguments. Requests are numbered from 1. */
+export const packetsOf = (requests: readonly Buffer[]): Buffer =>
+  Buffer.concat(requests.map((request, i) => sized(Buffer.concat([int(i + 1), request]))));
+
 export const askSession = (
   requests: readonly Buffer[],
-): Pick<LineQuestion, 'line' | 'encoding' | 'service'> => {
-  const numbered = requests.map((request, i) => Buffer.concat([int(i + 1), request]));
-  const packets = [opening, ...numbered, Buffer.concat([int(requests.length + 1), int(closing)])];
-  return {
-    line: Buffer.concat(packets.map(sized)).toString('latin1'),
-    encoding: 'latin1',
-    service: 'zookeeper',
-  };
-};
+): Pick<LineQuestion, 'line' | 'encoding' | 'service'> => ({
+  line: Buffer.concat([openingPacket, packetsOf(requests), closingPacket(requests.length + 1)]).toString(
+    'latin1',
+  ),
+  encoding: 'latin1',
+  service: 'zookeeper',
+});
 
 /** The length-prefixed field at offset `at`. */
 export const field = (bytes: Buffer, at: number): Buffer => {

@@ -29,11 +29,13 @@ const noNode = -101;
 const reading = (type: number, path: string): Buffer =>
   Buffer.concat([int(type), sized(Buffer.from(path)), Buffer.alloc(1)]);
 
-export const askZnodes = ({ data, children }: ZnodePaths): Pick<LineQuestion, 'line' | 'encoding'> =>
-  askSession([
-    ...data.map((path) => reading(operation.data, path)),
-    ...children.map((path) => reading(operation.children, path)),
-  ]);
+export const requestsOf = ({ data, children }: ZnodePaths): readonly Buffer[] => [
+  ...data.map((path) => reading(operation.data, path)),
+  ...children.map((path) => reading(operation.children, path)),
+];
+
+export const askZnodes = (paths: ZnodePaths): Pick<LineQuestion, 'line' | 'encoding'> =>
+  askSession(requestsOf(paths));
 
 const namesIn = (bytes: Buffer): readonly string[] => {
   const names: string[] = [];

@@ -48,8 +48,10 @@ export class FakeTree {
 
   /** What the server sends before it hangs up; each character is one byte. */
   readonly says = (line: string): string => {
-    const [, ...questions] = packetsIn(Buffer.from(line, 'latin1'));
-    const opened = Buffer.alloc(37);
-    return Buffer.concat([opened, ...questions.map((q) => this.#answer(q))].map(sized)).toString('latin1');
+    // The opening of a session begins with 0, and requests are numbered from 1.
+    const answers = packetsIn(Buffer.from(line, 'latin1')).map((packet) =>
+      packet.readInt32BE(0) === 0 ? Buffer.alloc(37) : this.#answer(packet),
+    );
+    return Buffer.concat(answers.map(sized)).toString('latin1');
   };
 }

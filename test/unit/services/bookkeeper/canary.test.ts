@@ -7,7 +7,6 @@ import { shareOf } from '../../../../src/services/bookkeeper/ledger.ts';
 import { Sampler } from '../../../../src/services/bookkeeper/sample.ts';
 import { judgeLedgers, judgeStores } from '../../../../src/services/bookkeeper/verdicts-data.ts';
 import type { Canary } from '../../../../src/services/common/canary.ts';
-import { readMore } from '../../../../src/services/zookeeper/reach.ts';
 import { within } from '../../../support/contract/limits.ts';
 import { FakeLines } from '../../../support/fakes/lines.ts';
 import { type BookieWays, fakeBookie } from '../../../support/pulsar/talkers.ts';
@@ -124,11 +123,10 @@ describe('a sample of 500 ledgers', () => {
     const lines = new FakeLines().on('10.0.0.1:2181', tree).on('10.0.0.1:3181', fakeBookie({ entries }));
     const sampler = new Sampler();
     const take = (mono: number) => {
-      const read = readMore(lines, { from }, within(1_000));
       return sampler.take(
         'start-1',
         mono,
-        { lines, read, bookie, names: ['00', 'LAYOUT'], seed: mono },
+        { lines, from, bookie, names: ['00', 'LAYOUT'], seed: mono },
         within(1_000),
       );
     };
@@ -142,7 +140,7 @@ describe('a sample of 500 ledgers', () => {
       because: expect.stringContaining('of 6 ledgers'),
     });
     await take(299_999);
-    expect(lines.calls).toHaveLength(3 + 6);
+    expect(lines.calls).toHaveLength(1 + 6);
   });
 
   it('finds lost copies, and goes on asking for those until they are back', async () => {

@@ -29,6 +29,12 @@ it('reads the texts of each class, and none of a class that is not there', () =>
   );
 });
 
+it('does not take a class for another whose name has its name in it', () => {
+  const names = ['b/a/C.class', 'a/C.class.old', 'a/C.class'];
+  const jar = zipOf(names.map((name) => ({ name, content: classOf([name]) })));
+  expect(textsOf(jar, 'a/C')).toEqual(['a/C.class']);
+});
+
 it('reads a damaged jar, or says that it is damaged', () => {
   const edits = fc.array(fc.tuple(fc.nat(), fc.oneof(fc.constantFrom(0, 255), fc.nat(255))), {
     maxLength: 4,
