@@ -93,7 +93,7 @@ export const check: Check<BookkeeperOptions> = (input, base, ports, ctx) =>
       seen,
       seen.then((observed) => lookAtData(input.options, base, observed, ports, ctx)),
       started.then(({ listens }) => askPort(listens.port, base, ports, ctx)),
-      checkSettings(ports.files, placesOf(input.options), keysIn, input.options.settings),
+      seen.then(() => checkSettings(ports.files, placesOf(input.options), keysIn, input.options.settings)),
     ]);
     if (isDrained(base, observed))
       return [judgeDrained(), judgeZookeeper(observed.zookeeper), ...judgeCluster(input, base, observed)];

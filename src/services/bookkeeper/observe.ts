@@ -99,14 +99,14 @@ export const processOf = (
   return lookAtProcess({ service, unitName, path, names: listensNames, listens }, base, ports, ctx);
 };
 
-/** Never throws, unless the caller aborts. `started`: lets a caller share its own look at the process. A check runs the canary itself. */
+/** Never throws, unless the caller aborts. `started`: lets a caller share its own look at the process. A check runs the canary itself, and has no use for the units that copy ledgers. */
 export const observe = async (
   input: Input,
   base: BaseFacts,
   ports: ServicePorts,
   ctx: CallContext,
   started = processOf(input, base, ports, ctx),
-  withCanary = true,
+  forPlan = true,
 ): Promise<Observed> => {
   const { options, config } = input;
   // The volumes come first: only they give the bookie id to look up in ZooKeeper.
@@ -133,9 +133,9 @@ export const observe = async (
         ctx,
       ),
       endedBecause(unit, ports, ctx),
-      lastEnd(copyingUnit),
-      lastEnd(lostUnit),
-      withCanary && host !== undefined && isUnproven(input.service, base.state, unit)
+      forPlan ? lastEnd(copyingUnit) : undefined,
+      forPlan ? lastEnd(lostUnit) : undefined,
+      forPlan && host !== undefined && isUnproven(input.service, base.state, unit)
         ? storeCanary(ports.lines, { host, port: listens.port }, base.at.wall, {
             ...ctx,
             deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs),

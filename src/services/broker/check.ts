@@ -76,11 +76,12 @@ export const judgeAll = (
 /** The bookies are tried only to find out whose fault a failed canary is. */
 export const check: Check<BrokerOptions> = (input, base, ports, ctx) =>
   timed(input.service, async () => {
-    const [observed, settings] = await Promise.all([
-      look(input, base, ports, ctx),
+    const observed = await look(input, base, ports, ctx);
+    // Reading the jar takes this process's time, so it is done while the broker works.
+    const [canary, settings] = await Promise.all([
+      ownCanary(input, base, observed, ports, ctx),
       checkSettings(ports.files, placesOf(input.options), keysIn, input.options.settings),
     ]);
-    const canary = await ownCanary(input, base, observed, ports, ctx);
     const isHeldUp = canary.kind === 'hangs' || canary.kind === 'refused';
     const stored = isHeldUp ? await tryBookies(input, base, observed, ports, ctx) : undefined;
     return [...judgeAll(input, base, observed, canary, stored), ...settings];
