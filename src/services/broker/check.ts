@@ -20,7 +20,7 @@ import { brokerIn, brokerPath, metadataOf, type Observed } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
 import { keysIn, placesOf, unitName } from './places.ts';
 import { askAllTopics, judgeTopics } from './stuck-topics.ts';
-import { agentToken, barredBecause } from './token.ts';
+import { agentToken, barredBecause, byOwnToken } from './token.ts';
 import { type AskedBroker, answersOf, brokerHosts, judgeMessages } from './verdict-messages.ts';
 import {
   elsewhere,
@@ -101,7 +101,7 @@ export const cluster: Check<BrokerOptions> = (input, base, ports, ctx) =>
         broker === undefined
           ? { kind: 'none', because: 'ZooKeeper does not tell its address' }
           : await messageCanary(ports.lines, broker, { wall: base.at.wall, token: agentToken(base) }, ctx);
-      return { name, canary, answers: answersOf(hosts, name) };
+      return { name, canary: byOwnToken(input.options, canary), answers: answersOf(hosts, name) };
     });
     const [brokers, topics, stored, orphaned] = await Promise.all([
       Promise.all(asked),

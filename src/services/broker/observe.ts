@@ -15,7 +15,7 @@ import { messageCanary } from './canary.ts';
 import { brokerIn, type Observed, pathsFor } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
 import { type Listens, listensNames, placesOf, unitName } from './places.ts';
-import { agentToken, isBarred, showing } from './token.ts';
+import { agentToken, byOwnToken, isBarred, showing } from './token.ts';
 
 type Input = ProfileInput<BrokerOptions>;
 
@@ -84,7 +84,10 @@ export const ownCanary = async (
     return { kind: 'none', because: 'this host has no address yet' };
   const tlsPort = acceptsOf(options) === 'plain' ? undefined : options.tls_port;
   const broker = brokerIn(zookeeper.nodes, name) ?? { name, host, port: options.port, tlsPort };
-  return messageCanary(lines, broker, { wall: base.at.wall, token: agentToken(base) }, ctx);
+  return byOwnToken(
+    options,
+    await messageCanary(lines, broker, { wall: base.at.wall, token: agentToken(base) }, ctx),
+  );
 };
 
 /** Never throws, unless the caller aborts. */

@@ -3,6 +3,8 @@ import type { Http } from '../../host/http/port.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Secret, SecretBundle } from '../../model/secret.ts';
+import type { Canary } from '../common/canary.ts';
+import { givenIn } from '../security/given.ts';
 
 /** The applications' token; undefined if the brokers need no authentication. */
 export const clientToken = (bundle: SecretBundle | undefined): Secret | undefined =>
@@ -22,6 +24,15 @@ export const showing = (token: Secret | undefined, http: Http): Http =>
 
 /** The broker answers, but denies this caller the request. */
 export const isBarred = (status: number): boolean => status === 401 || status === 403;
+
+/** A broker that refuses a token of the key that the agent gave it would refuse its clients' too. */
+export const byOwnToken = (options: object, canary: Canary): Canary =>
+  canary.kind === 'barred' && canary.why === undefined && givenIn(options).posture.keys !== undefined
+    ? {
+        kind: 'refused',
+        because: 'it refuses a token of its own key: look at its settings for tokens and roles',
+      }
+    : canary;
 
 export const barredBecause = (facts: Pick<Facts, 'secrets'>): string => {
   const token = agentToken(facts);

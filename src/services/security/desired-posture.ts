@@ -1,6 +1,7 @@
 /** Decides a service's next posture, and the material for it. Pure. */
-import { nextLinks, type Obstacle } from './desired-links.ts';
+import { nextLinks, type Obstacle, type Step } from './desired-links.ts';
 import { nextRing } from './desired-ring.ts';
+import { admitted, rolesFor, withoutRole } from './desired-roles.ts';
 import { type Goal, signsTokens } from './goal.ts';
 import type { Authority, Certificate, Keyed, Trouble } from './material.ts';
 import type { Security } from './observed.ts';
@@ -58,23 +59,36 @@ const outfitOf = (
   const hasToken = token !== undefined && (!isServer || keys.length > 0);
   const isWhole =
     (!hasTls(posture) || (hasCertificate && authorities.length === trust?.accepts?.length)) &&
-    (ring === undefined || (hasToken && keys.length === (ring.accepts?.length ?? 0)));
+    (ring === undefined
+      ? posture.accepts.tokens === undefined
+      : hasToken && keys.length === (ring.accepts?.length ?? 0));
   const valid = certificate?.valid;
   const named = (authorities.length > 0 && authorities.every(({ isOwn }) => isOwn)) || undefined;
   return isWhole
-    ? { posture: { ...posture, named, valid }, authorities, certificate, keys, token }
+    ? {
+        posture: { ...posture, named, role: certificate?.role, valid },
+        authorities,
+        certificate,
+        keys,
+        token,
+      }
     : undefined;
 };
 
-const noRole: Trouble = {
-  because: 'a bookie refuses plain connections only by asking for a role, and its certificate has none',
-  remedy:
-    'give the certificates of bookies and brokers an organizational unit such as 0:pulsar, or set plain: open',
-};
+/** The goal, but for a bookie that would shut out a member by closing. */
+const reachable = (goal: Goal, runs: Posture | undefined, whom: readonly string[]): Step<Goal> =>
+  goal.posture.accepts.bookkeeper === 'secure' && runs?.accepts.bookkeeper === 'both' && whom.length > 0
+    ? {
+        next: { ...goal, posture: { ...goal.posture, accepts: { bookkeeper: 'both' } } },
+        obstacles: [{ until: 'all certificates have a role, such as OU=0:pulsar', whom }],
+      }
+    : { next: goal, obstacles: [] };
 
-const proposed = ({ goal, security, parties: { known } }: Situation) => {
+/** `offered`: all configured certificates, also those that it may not use yet. */
+const proposed = ({ goal, security, parties: { known } }: Situation, offered: readonly Certificate[]) => {
   const { runs, configured, onDisk } = security;
-  const links = nextLinks(goal, runs, known);
+  const aim = reachable(goal, runs, withoutRole(known));
+  const links = nextLinks(aim.next, runs, known);
   const trust = nextRing(
     {
       kind: 'authorities',
@@ -101,10 +115,12 @@ const proposed = ({ goal, security, parties: { known } }: Situation) => {
   const posture: Posture = {
     ...links.next,
     ...(needsTls && { authorities: { ...trust.next, accepts: trust.next.accepts?.toSorted() } }),
+    ...(links.next.accepts.bookkeeper === 'secure' && { roles: rolesFor(offered, known) }),
     ...(needsKeys && { keys: { ...ring.next, accepts: ring.next.accepts?.slice(0, 2) } }),
   };
   const obstacles = [
     ...links.obstacles,
+    ...aim.obstacles,
     ...(needsTls ? trust.obstacles : []),
     ...(needsKeys ? ring.obstacles : []),
   ];
@@ -116,6 +132,7 @@ const isSame = (a: Posture | undefined, b: Posture | undefined): boolean => {
     JSON.stringify([
       one?.accepts,
       one?.speaks,
+      one?.roles,
       ...[one?.authorities, one?.keys].flatMap((r) => [r?.accepts, r?.uses]),
     ]);
   return text(a) === text(b);
@@ -123,16 +140,20 @@ const isSame = (a: Posture | undefined, b: Posture | undefined): boolean => {
 
 /** While anybody is not heard or has not come up, the last decision stands. A certificate is renewed all the same. */
 export const decide = (situation: Situation): Decision => {
-  const { goal, security, parties, decided, isLeaving } = situation;
-  const { runs, written } = security;
+  const { goal, parties, decided, isLeaving } = situation;
+  const { runs, written, configured } = situation.security;
+  const usable = admitted(goal, configured.certificates, parties.known);
+  const security = {
+    ...situation.security,
+    configured: { ...configured, certificates: usable.certificates },
+  };
   const dressed = (posture: Posture | undefined) =>
     posture && outfitOf(posture, security, goal.serves.length > 0);
-  const { posture, obstacles, lacksClass } = proposed(situation);
-  const wanted = lacksClass ? undefined : dressed(posture);
-  const lacksRole =
-    posture.accepts.bookkeeper === 'secure' && wanted !== undefined && wanted.certificate?.role === undefined;
-  const trouble = security.trouble ?? (lacksRole ? noRole : undefined);
-  const next = lacksRole ? dressed(runs && { ...posture, accepts: { bookkeeper: 'both' } }) : wanted;
+  const proposal = proposed({ ...situation, security }, configured.certificates);
+  const { lacksClass } = proposal;
+  const obstacles = [...proposal.obstacles, ...usable.obstacles];
+  const next = lacksClass ? undefined : dressed(proposal.posture);
+  const trouble = security.trouble ?? usable.trouble;
   if (written === undefined) {
     const isBlind = parties.known.length === 0 && parties.silent.length > 0;
     const blind = [{ until: 'the other hosts tell whether they use TLS and tokens', whom: parties.silent }];
@@ -143,8 +164,9 @@ export const decide = (situation: Situation): Decision => {
       lacksClass,
     };
   }
-  if (isLeaving) return { outfit: dressed(runs) ?? dressed(written), obstacles: [], trouble, lacksClass };
-  const last = dressed(decided) ?? dressed(written);
+  if (isLeaving && !security.hasOwnLogins)
+    return { outfit: dressed(runs) ?? dressed(written), obstacles: [], trouble, lacksClass };
+  const last = security.hasOwnLogins ? undefined : (dressed(decided) ?? dressed(written));
   if (parties.unsettled.length === 0 || last === undefined || isSame(next?.posture, last.posture))
     return { outfit: next ?? last, obstacles, trouble, lacksClass };
   const unsettled = { until: 'all servers are up', whom: parties.unsettled };

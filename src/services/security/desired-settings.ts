@@ -13,8 +13,6 @@ export interface SettingsInput {
   readonly goal: Goal;
   readonly posture: Posture;
   readonly paths: Paths;
-  /** In the organizational unit of its certificate. */
-  readonly role: string | undefined;
 }
 
 const zookeeperStores = (prefix: string, { key, trust }: Paths): Settings => ({
@@ -42,7 +40,7 @@ const zookeeper = ({ posture, paths }: SettingsInput): Settings => {
 };
 
 /** Clients ask for TLS on the plain port. Only the plugin for roles refuses those that do not. */
-const bookkeeper = ({ posture, paths, role = ownRole }: SettingsInput): Settings => {
+const bookkeeper = ({ posture, paths }: SettingsInput): Settings => {
   const accepts = acceptsOn(posture, 'bookkeeper');
   if (accepts === 'plain') return {};
   return {
@@ -55,7 +53,7 @@ const bookkeeper = ({ posture, paths, role = ownRole }: SettingsInput): Settings
     tlsTrustStore: paths.trust,
     ...(accepts === 'secure' && {
       bookieAuthProviderFactoryClass: 'org.apache.bookkeeper.tls.BookieAuthZFactory',
-      authorizedRoles: role,
+      authorizedRoles: (posture.roles ?? [ownRole]).join(),
     }),
   };
 };

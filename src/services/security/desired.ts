@@ -44,8 +44,8 @@ const filesOf = (
   ];
 };
 
-export const givenFor = (goal: Goal, posture: Posture, paths: Paths, role?: string): Given => {
-  const input = { goal, posture, paths, role };
+export const givenFor = (goal: Goal, posture: Posture, paths: Paths): Given => {
+  const input = { goal, posture, paths };
   return {
     posture,
     trust: paths.trust,
@@ -104,12 +104,17 @@ const noteStages = (
     : [noteStage(service, 'posture', { [key]: note }, 'it keeps its TLS and tokens until its next start')];
 };
 
+const isOver = (posture: Posture | undefined, { at }: Facts): boolean =>
+  posture?.valid !== undefined && at.wall >= posture.valid[1];
+
 export interface Secured {
   /** Undefined: its files may not be written. */
   readonly given: Given | undefined;
   readonly token: Outfit['token'];
   /** What comes before its own wants; all of them while nothing is given. */
   readonly first: readonly Want[];
+  /** Its process has an expired certificate, and its files a valid one. */
+  readonly isOverdue: boolean;
   /** What the secret lacks. */
   readonly missing: DesiredStage['prerequisites'];
   readonly stages: readonly DesiredStage[];
@@ -158,17 +163,19 @@ export const secure = (
       token: undefined,
       first: stop.length > 0 ? stop : [lost],
       missing,
+      isOverdue: false,
       stages: [],
     };
   }
-  const { posture, certificate, token } = outfit;
+  const { posture, token } = outfit;
   const wants = [...leftovers(security, posture, paths), ...stop];
   const isDone =
     wants.length === 0 && [goal.posture, posture, security.runs].every((one) => one && isPlain(one));
   return {
-    given: { ...givenFor(goal, posture, paths, certificate?.role), files: filesOf(outfit, paths, home.user) },
+    given: { ...givenFor(goal, posture, paths), files: filesOf(outfit, paths, home.user) },
     token,
     missing,
+    isOverdue: isOver(security.runs, facts) && !isOver(posture, facts),
     first: isPlain(posture) ? [] : folders,
     stages: [
       ...noteStages(service, facts, security, posture, isDone),

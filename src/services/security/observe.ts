@@ -13,7 +13,7 @@ import type { Goal } from './goal.ts';
 import { type Keyed, type Material, noMaterial, type Paths } from './material.ts';
 import { notedIn, type Security } from './observed.ts';
 import { ownRole } from './options.ts';
-import { acceptsOn, type Posture } from './posture.ts';
+import { acceptsOn, isPlain, type Posture } from './posture.ts';
 import { configuredMaterial } from './sources.ts';
 
 export { securely } from './transport.ts';
@@ -57,15 +57,18 @@ export interface Subject {
   readonly service: string;
   readonly goal: Goal;
   readonly paths: Paths;
+  /** Its settings file, and the posture there. */
+  readonly config: string;
   readonly written: Posture | undefined;
+  readonly hasOwnLogins: boolean;
   /** Those that it does not share with TLS. */
   readonly plainPorts: readonly number[];
 }
 
 const processOf = async (
-  { service, goal, written }: Subject,
+  { service, goal, config, written }: Subject,
   { at, state }: BaseFacts,
-  { units }: ServicePorts,
+  { units, files }: ServicePorts,
   ctx: CallContext,
 ): Promise<Pick<Security, 'runs' | 'invocation'>> => {
   if (goal.serves.length === 0 || written === undefined) return { runs: written, invocation: undefined };
@@ -73,9 +76,13 @@ const processOf = async (
   const noted = notedIn(state, service);
   if (unit.kind === 'unknown') return { runs: noted.runs ?? written, invocation: undefined };
   const invocation = unit.value.active === 'active' ? unit.value.invocation : undefined;
-  // Nothing is decided anew before a start is noted, so a start that is not has loaded what is written.
-  const isNoted = invocation !== undefined && invocation === noted.invocation;
-  return { runs: (isNoted ? noted.runs : undefined) ?? written, invocation };
+  if (invocation !== undefined && invocation === noted.invocation)
+    return { runs: noted.runs ?? written, invocation };
+  // Nothing is decided anew before a start is noted, so it has loaded what is written. But the note may have been lost.
+  const changedAt =
+    noted.runs === undefined && !isPlain(written) ? await files.changedAt(config).catch(() => 0) : 0;
+  const isOlder = (unit.value.startedAt ?? Number.POSITIVE_INFINITY) < (changedAt ?? 0);
+  return { runs: written, invocation: isOlder ? undefined : invocation };
 };
 
 /** `forCheck`: it needs no more than the service has on its disk. Never throws, unless the caller aborts. */
@@ -86,9 +93,12 @@ export const observeSecurity = async (
   ctx: CallContext,
   forCheck = false,
 ): Promise<Security> => {
-  const { goal, paths, written, plainPorts } = subject;
+  const { goal, paths, written, plainPorts, hasOwnLogins } = subject;
   const { files } = ports;
-  const started = await processOf(subject, base, ports, ctx);
+  const { runs, invocation } = await processOf(subject, base, ports, ctx);
+  const guarded = runs &&
+    hasOwnLogins && { ...runs, accepts: { ...runs.accepts, tokens: 'secure' as const } };
+  const started = { runs: guarded || runs, invocation, hasOwnLogins };
   const nothing = { onDisk: noMaterial, configured: noMaterial, plainClients: [], takesTwoKeys: false };
   try {
     const onDisk = await materialOn(files, paths);

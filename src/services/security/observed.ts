@@ -1,8 +1,8 @@
 /** What is observed of a service's TLS and tokens, and what its agent remembers and tells of them. Pure. */
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
-import type { Material, Trouble } from './material.ts';
 import { type Goal, signsTokens } from './goal.ts';
+import type { Material, Trouble } from './material.ts';
 import { isPlain, type Posture, plain, postureOf } from './posture.ts';
 
 export interface Security {
@@ -17,6 +17,8 @@ export interface Security {
   readonly trouble: Trouble | undefined;
   /** Addresses that are connected to its plain ports. Looked at only when these are to be closed. */
   readonly plainClients: readonly string[];
+  /** Its written settings ask for logins, and not by the option `tokens`. It then counts as requiring tokens. */
+  readonly hasOwnLogins: boolean;
   /** The class that lets a broker take tokens of a second key is compiled. */
   readonly takesTwoKeys: boolean;
 }

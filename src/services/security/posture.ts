@@ -25,6 +25,9 @@ export const postureSchema = z.object({
   keys: ring.optional(),
   /** All of these authorities are the agents' own, so a client can verify a server's name. */
   named: z.literal(true).optional(),
+  /** In its certificate, and those that it lets in as a closed bookie. */
+  role: z.string().optional(),
+  roles: z.array(z.string()).optional(),
   /** When its certificate is valid, ms since the epoch. */
   valid: z.tuple([z.number(), z.number()]).optional(),
 });

@@ -5,16 +5,18 @@
 import type { CallContext } from '../../model/call.ts';
 import type { Facts } from '../../model/facts.ts';
 import { known, lastKnown } from '../../model/reading.ts';
+import type { DesiredStage, Want } from '../../model/want.ts';
 import { heading } from '../common/desired-files.ts';
 import { ownStage } from '../common/desired-stage.ts';
 import type { Settings } from '../common/options.ts';
+import { unitPlaces } from '../common/places.ts';
 import type { BaseFacts, Check, Profile, ProfileInput, ServicePorts } from '../profile.ts';
 import { givenFor, secure } from './desired.ts';
 import type { Given } from './given.ts';
 import { type Goal, goalOf, secretKeysOf } from './goal.ts';
 import { type Home, type Keyed, pathsOf } from './material.ts';
 import { isConcerned, notedIn, type Security, toldOf } from './observed.ts';
-import { postureIn } from './posture.ts';
+import { plain, postureIn } from './posture.ts';
 import { securityProblems } from './validate.ts';
 
 interface Securable {
@@ -45,6 +47,12 @@ const withToken = <F extends Pick<Facts, 'at' | 'secrets'>>(
   return { ...facts, secrets: known({ ...bundle, credentials }, facts.at) };
 };
 
+/** A server that nobody can connect to gets no turn, because the others cannot be reached either. */
+const atOnce = ({ profile }: Goal, want: Want): Want =>
+  want.kind === 'unit' && want.name === unitPlaces(profile).unitName
+    ? { ...want, restart: 'free', restartBecause: 'its certificate has expired' }
+    : want;
+
 /** What the profile is given to look with. Undefined for a service without TLS and tokens. */
 const lookOut = async <O>(
   ways: Ways<O>,
@@ -53,12 +61,28 @@ const lookOut = async <O>(
 ) => {
   const { service, options, config } = input;
   const [goal, home] = [goalOf(config, service), ways.homeOf(options)];
-  const text = await ports.files.read(home.config).catch(() => undefined);
-  const written = text?.startsWith(heading) === true ? postureIn(text) : undefined;
-  if (!isConcerned(goal, written, notedIn(base.state, service))) return undefined;
+  const noted = notedIn(base.state, service);
+  // A file that cannot be read is not a new host's, which would go straight to its goal.
+  const text = await ports.files.read(home.config).catch(() => null);
+  const found = text?.startsWith(heading) === true ? postureIn(text) : undefined;
+  const written = text === null ? (noted.decided ?? plain) : found;
+  if (!isConcerned(goal, written, noted)) return undefined;
+  const hasOwnLogins =
+    goal.tokens !== undefined &&
+    found !== undefined &&
+    found.accepts.tokens === undefined &&
+    /^authenticationEnabled=true$/im.test(text ?? '');
   const { observeSecurity, securely, judgeSecurity, agentTokenOf } = await import('./observe.ts');
   const paths = pathsOf(home, goal.profile);
-  const subject = { service, goal, paths, written, plainPorts: ways.plainPorts?.(options) ?? [] };
+  const subject = {
+    service,
+    goal,
+    paths,
+    config: home.config,
+    written,
+    hasOwnLogins,
+    plainPorts: ways.plainPorts?.(options) ?? [],
+  };
   const security = await observeSecurity(subject, base, ports, ctx, forCheck);
   const { runs } = security;
   const given: Parameters<Check<O>> = [
@@ -105,14 +129,20 @@ export const secured = <O extends Securable, Seen extends object>(
   desired: (input, facts, observed) => {
     if (observed.security === undefined) return profile.desired(input, facts, observed);
     const home = { ...ways.homeOf(input.options), java: input.options.java ?? '' };
-    const { given, token, first, missing, stages } = secure(input, home, facts, observed.security);
+    const { given, token, first, missing, isOverdue, stages } = secure(input, home, facts, observed.security);
     if (given === undefined) return [ownStage(input, missing, first)];
     const goal = goalOf(input.config, input.service);
-    const own = profile.desired(withGiven(input, given), withToken(facts, goal, token), observed);
-    return [
-      ...own.map((one, at) => (at === 0 ? { ...one, wants: [...first, ...one.wants] } : one)),
-      ...stages,
+    const isMinted = goal.role !== undefined && lastKnown(facts.secrets) !== undefined;
+    const own = profile.desired(
+      withGiven(input, given),
+      isMinted ? withToken(facts, goal, token) : facts,
+      observed,
+    );
+    const wantsOf = ({ wants }: DesiredStage) => [
+      ...first,
+      ...(isOverdue ? wants.map((want) => atOnce(goal, want)) : wants),
     ];
+    return [...own.map((one, at) => (at === 0 ? { ...one, wants: wantsOf(one) } : one)), ...stages];
   },
   publish: (input, observed, facts) => {
     const { service, config } = input;

@@ -21,7 +21,7 @@ const managedBy = (goal: Goal): ReadonlySet<string> => {
   const steps = (['both', 'secure'] as const).map(
     (how): Posture => ({ ...goal.posture, accepts: Object.fromEntries(served.map((link) => [link, how])) }),
   );
-  const keys = steps.flatMap((posture) => Object.keys(settingsOf({ goal, posture, paths, role: undefined })));
+  const keys = steps.flatMap((posture) => Object.keys(settingsOf({ goal, posture, paths })));
   const free = 'tlsEnableHostnameVerification';
   return new Set([
     postureKey,

@@ -48,6 +48,9 @@ const configFor = ({ plain: ports, anonymous, brokersOnly }: Wish): AgentConfig 
   return { ...base, services: Object.fromEntries(services) };
 };
 
+/** Each authority gives its own role, and `nameless` none. */
+const roleOf = (id: string): string | undefined => (id === 'nameless' ? undefined : `role-${id}`);
+
 const materialOf = (
   authorities: readonly string[] = [],
   certificates: readonly string[] = [],
@@ -62,7 +65,7 @@ const materialOf = (
       chain: id,
       key: keyed(id).value,
       valid: [0, 1],
-      role: 'hostkeel',
+      role: roleOf(id),
     })),
     keys: keys.map(keyed),
     tokens: tokens.map(keyed),
@@ -158,6 +161,7 @@ export class SimulatedHost {
       plainClients,
       trouble: undefined,
       takesTwoKeys: true,
+      hasOwnLogins: false,
     };
   }
 
@@ -231,6 +235,7 @@ const faultOf = (
   const isSecure = from.speaks.includes(link);
   if (acceptsOn(to, link) === (isSecure ? 'plain' : 'secure')) return 'speaks what is not accepted';
   if (isSecure && !(trusts(from, to) && (link === 'broker' || trusts(to, from)))) return 'is not trusted';
+  if (to.roles?.includes(from.role ?? '') === false) return 'has a refused role';
   if (link !== 'broker' || acceptsOn(to, 'tokens') === 'plain') return undefined;
   const token = from.keys?.uses;
   if (token !== undefined)

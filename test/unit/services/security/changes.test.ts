@@ -144,3 +144,16 @@ it('wants the same files after a rollback, also while another host is silent, so
   host.pass(hosts);
   expect(service.written).toEqual(tried);
 });
+
+it('keeps closed bookies closed, and everybody on the old certificate, when the new one has no role', () => {
+  const hosts = formed(closed);
+  for (const host of hosts) host.want({ ...closed, seeds: ['nameless'] });
+  settle(hosts, () => expect(cutOff(hosts)).toEqual([]));
+  for (const { service } of all(hosts).filter(({ service }) => service.name === 'bookkeeper')) {
+    expect(service.runs).toMatchObject({ accepts: { bookkeeper: 'secure' }, authorities: { uses: 'a' } });
+    expect(service.stop).toMatchObject({
+      kind: 'refuse',
+      because: expect.stringContaining('asks for a role'),
+    });
+  }
+});

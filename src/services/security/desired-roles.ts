@@ -1,0 +1,60 @@
+/**
+ * A bookie refuses plain connections only by asking for a role in the client's certificate. So a closed bookie lets in every role
+ * that is in use or is about to be, and a certificate is used only once all closed bookies let its role in. Pure.
+ */
+import type { Obstacle } from './desired-links.ts';
+import type { Goal } from './goal.ts';
+import type { Certificate, Trouble } from './material.ts';
+import type { Party } from './parties.ts';
+
+const reachesBookies = ({ serves, calls }: Pick<Party, 'serves' | 'calls'>): boolean =>
+  [...serves, ...calls].includes('bookkeeper');
+
+/** Those that a closed bookie would refuse, whatever it lets in. */
+export const withoutRole = (parties: readonly Party[]): readonly string[] =>
+  parties
+    .filter(
+      (party) =>
+        reachesBookies(party) &&
+        party.postures.some((one) => one.authorities !== undefined && one.role === undefined),
+    )
+    .map(({ name }) => name);
+
+export const rolesFor = (certificates: readonly Certificate[], parties: readonly Party[]): string[] => {
+  const all = [...certificates, ...parties.filter(reachesBookies).flatMap(({ postures }) => postures)];
+  return [...new Set(all.flatMap(({ role }) => role ?? []))].toSorted();
+};
+
+const noRole: Trouble = {
+  because: 'a closed bookie asks for a role in the certificate, and this one has none',
+  remedy:
+    'give the certificates of bookies and brokers an organizational unit such as 0:pulsar, or set plain: open',
+};
+
+export interface Admitted {
+  readonly certificates: readonly Certificate[];
+  readonly obstacles: readonly Obstacle[];
+  readonly trouble: Trouble | undefined;
+}
+
+/** Those of the configured certificates that a service may use now. */
+export const admitted = (
+  goal: Goal,
+  configured: readonly Certificate[],
+  parties: readonly Party[],
+): Admitted => {
+  const [main] = configured;
+  if (main === undefined || !reachesBookies(goal))
+    return { certificates: configured, obstacles: [], trouble: undefined };
+  const refusing = ({ role = '' }: Certificate): readonly string[] =>
+    parties
+      .filter(({ postures }) => postures.some(({ roles }) => roles?.includes(role) === false))
+      .map(({ name }) => name);
+  const needsRole = goal.posture.accepts.bookkeeper === 'secure' || refusing(main).length > 0;
+  if (main.role === undefined && needsRole) return { certificates: [], obstacles: [], trouble: noRole };
+  return {
+    certificates: configured.filter((one) => refusing(one).length === 0),
+    obstacles: [{ until: `all bookies let the role ${main.role} in`, whom: refusing(main) }],
+    trouble: undefined,
+  };
+};
