@@ -9,16 +9,8 @@ import { judgeVersions } from '../common/versions.ts';
 import { checkSettings } from '../java/settings.ts';
 import type { Check } from '../profile.ts';
 import { judgeZookeeper } from '../zookeeper/verdict-reach.ts';
-import {
-  entranceOf,
-  type Looking,
-  look,
-  ownRoutes,
-  routesThrough,
-  tryDirectly,
-  webPlace,
-} from './observe.ts';
-import type { Observed, Route, Tried } from './observed.ts';
+import { type Looking, look, ownRoutes, routesThrough, tryDirectly, webPlace } from './observe.ts';
+import { type Observed, openPortsOf, type Route, type Tried } from './observed.ts';
 import type { ProxyOptions } from './options.ts';
 import { keysIn, placesOf, unitName } from './places.ts';
 import { type AskedProxy, illBrokers, judgeProxies, judgeRoutes, judgeWeb, noBroker } from './verdicts.ts';
@@ -26,9 +18,14 @@ import { type AskedProxy, illBrokers, judgeProxies, judgeRoutes, judgeWeb, noBro
 /** The HTTP status, or why there is none. */
 const askWeb = async (
   { input, base, ports, ctx }: Looking,
-  { listens, hasTls }: Observed,
+  { listens, accepts }: Observed,
 ): Promise<number | string> => {
-  const place = webPlace(input.options, { ...listens, host: '127.0.0.1' }, hasTls, 'brokers/version');
+  const place = webPlace(
+    input.options,
+    { ...listens, host: '127.0.0.1' },
+    accepts !== 'plain',
+    'brokers/version',
+  );
   const brief = { signal: ctx.signal, deadlineMs: Math.min(canaryMs, ctx.deadlineMs) };
   return showing(agentToken(base), ports.http)
     .request({ method: 'GET', ...place }, brief)
@@ -77,12 +74,15 @@ const proxiesOf = ({ input, base }: Looking, observed: Observed) => {
   const host = lastKnown(base.identity)?.value.address;
   const own =
     host !== undefined && unit.kind === 'known' && unit.value.load === 'loaded'
-      ? [{ ...entranceOf(host, observed), isDown: unit.value.active !== 'active' }]
+      ? [{ host, open: openPortsOf(observed), isDown: unit.value.active !== 'active' }]
       : [];
   const others = base.peers.flatMap(({ address, status }) => {
-    const { port, tlsPort: told, runs } = status?.services[input.service] ?? {};
-    const tlsPort = typeof told === 'number' ? told : undefined;
-    return typeof port === 'number' ? [{ host: address, port, tlsPort, isDown: runs === false }] : [];
+    const { port, tlsPort, runs } = status?.services[input.service] ?? {};
+    const open = {
+      ...(typeof port === 'number' && { port }),
+      ...(typeof tlsPort === 'number' && { tlsPort }),
+    };
+    return Object.keys(open).length === 0 ? [] : [{ host: address, open, isDown: runs === false }];
   });
   return [...own, ...others];
 };
@@ -93,10 +93,10 @@ export const cluster: Check<ProxyOptions> = (input, base, ports, ctx) =>
     const looking = { input, base, ports, ctx };
     const observed = await look(looking);
     const asked = proxiesOf(looking, observed).map(
-      async ({ isDown, ...place }): Promise<AskedProxy> => ({
-        host: place.host,
+      async ({ host, open, isDown }): Promise<AskedProxy> => ({
+        host,
         isDown,
-        routes: await routesThrough(looking, observed, place),
+        routes: await routesThrough(looking, observed, host, open),
       }),
     );
     const proxies = await Promise.all(asked);

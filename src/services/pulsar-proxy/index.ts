@@ -1,7 +1,7 @@
 /** Profile `pulsar-proxy`: one address for clients that cannot reach the brokers. */
 import type { Profile } from '../profile.ts';
 import { desired, render } from './desired.ts';
-import type { Observed } from './observed.ts';
+import { type Observed, openPortsOf } from './observed.ts';
 import { optionsSchema, type ProxyOptions, portsOf, problemsOf } from './options.ts';
 
 export const pulsarProxyProfile: Profile<ProxyOptions, Observed> = {
@@ -15,11 +15,10 @@ export const pulsarProxyProfile: Profile<ProxyOptions, Observed> = {
   observe: async (input, base, ports, ctx) =>
     (await import('./observe.ts')).observe({ input, base, ports, ctx }),
   desired,
-  publish: (_input, { version, listens, unit, hasTls }) => ({
-    version: version ?? null,
-    port: listens.port,
-    ...(hasTls && { tlsPort: listens.tls_port }),
-    runs: unit.kind === 'known' ? unit.value.active === 'active' : null,
+  publish: (_input, observed) => ({
+    version: observed.version ?? null,
+    ...openPortsOf(observed),
+    runs: observed.unit.kind === 'known' ? observed.unit.value.active === 'active' : null,
   }),
   check: async (input, base, ports, ctx) => (await import('./check.ts')).check(input, base, ports, ctx),
   cluster: async (...given) => (await import('./check.ts')).cluster(...given),

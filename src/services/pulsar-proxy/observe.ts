@@ -17,7 +17,14 @@ import { acceptsOn } from '../security/posture.ts';
 import { reach, readMore } from '../zookeeper/reach.ts';
 import { type Server, serversIn, serversOf } from '../zookeeper/servers.ts';
 import { type Caller, type Entrance, routeThrough } from './canary.ts';
-import type { Listed, Observed, Route, Tried } from './observed.ts';
+import {
+  type Listed,
+  type Observed,
+  type OpenPorts,
+  openPortsOf,
+  type Route,
+  type Tried,
+} from './observed.ts';
 import type { ProxyOptions } from './options.ts';
 import { keysIn, type Listens, listensNames, placesOf, unitName } from './places.ts';
 
@@ -104,30 +111,37 @@ export const look = async (looking: Looking): Promise<Observed> => {
     versionOf(ports.files, places, keysIn.jar).catch(() => undefined),
     findBrokers(looking, written),
   ]);
-  const hasTls = acceptsOn(givenIn(options).posture, 'pulsar-proxy') !== 'plain';
-  return { missing, unit, listens, hasTls, written, version, ...found };
+  const accepts = acceptsOn(givenIn(options).posture, 'pulsar-proxy');
+  return { missing, unit, listens, accepts, written, version, ...found };
 };
 
 const namesIn = ({ brokers }: Observed): readonly string[] =>
   brokers.kind === 'listed' ? brokers.names : [];
 
+/** To each broker through each open port: they fail independently. Of two routes to a broker, the worse one counts. */
 export const routesThrough = (
   { base, ports, ctx }: Looking,
   observed: Observed,
-  proxy: Entrance,
-): Promise<readonly Route[]> =>
-  Promise.all(namesIn(observed).map((name) => routeThrough(ports.lines, proxy, name, callerOf(base), ctx)));
-
-export const entranceOf = (host: string, { listens, hasTls }: Observed): Entrance => ({
-  host,
-  port: listens.port,
-  tlsPort: hasTls ? listens.tls_port : undefined,
-});
+  host: string,
+  { port, tlsPort }: OpenPorts,
+): Promise<readonly Route[]> => {
+  const entrances: readonly Entrance[] = [
+    ...(port === undefined ? [] : [{ host, port, tlsPort: undefined }]),
+    ...(tlsPort === undefined ? [] : [{ host, port: tlsPort, tlsPort }]),
+  ];
+  const routeTo = async (name: string): Promise<Route> => {
+    const all = await Promise.all(
+      entrances.map((one) => routeThrough(ports.lines, one, name, callerOf(base), ctx)),
+    );
+    return all.reduce((worse, route) => (worse.message.kind === 'done' ? route : worse));
+  };
+  return Promise.all(namesIn(observed).map(routeTo));
+};
 
 /** At the address that clients use. */
 export const ownRoutes = async (looking: Looking, observed: Observed): Promise<readonly Route[]> => {
   const host = lastKnown(looking.base.identity)?.value.address ?? '127.0.0.1';
-  return routesThrough(looking, observed, entranceOf(host, observed));
+  return routesThrough(looking, observed, host, openPortsOf(observed));
 };
 
 export const tryDirectly = async (

@@ -2,6 +2,7 @@
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Canary } from '../common/canary.ts';
+import type { Accepts } from '../security/posture.ts';
 import type { Reached } from '../zookeeper/reach.ts';
 import type { Server } from '../zookeeper/servers.ts';
 import type { Listens } from './places.ts';
@@ -12,6 +13,12 @@ export type Listed =
   /** Named brokers answer, and do not tell the agent. */
   | { readonly kind: 'barred' }
   | { readonly kind: 'unknown'; readonly because: string };
+
+/** A proxy's ports for clients. One that is closed is left out. */
+export interface OpenPorts {
+  readonly port?: number;
+  readonly tlsPort?: number;
+}
 
 /** A client's way through the proxy to the topic of one broker. */
 export interface Route {
@@ -33,8 +40,8 @@ export interface Observed {
   readonly unit: Reading<UnitState>;
   /** Where the running process listens. It may have started with older options. */
   readonly listens: Listens;
-  /** It is asked with TLS as soon as it has that. */
-  readonly hasTls: boolean;
+  /** Which of these ports are open. */
+  readonly accepts: Accepts;
   /** The ZooKeeper servers in the configuration file that was written last. */
   readonly written: readonly Server[];
   /** The installed one: a proxy forwards the question to a broker. */
@@ -45,3 +52,8 @@ export interface Observed {
   /** Absent once this start has passed its canary. */
   readonly tried?: Tried;
 }
+
+export const openPortsOf = ({ listens, accepts }: Observed): OpenPorts => ({
+  ...(accepts !== 'secure' && { port: listens.port }),
+  ...(accepts !== 'plain' && { tlsPort: listens.tls_port }),
+});

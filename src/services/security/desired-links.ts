@@ -77,6 +77,25 @@ const acceptsStep = (
   );
 };
 
+/** A broker that asks for tokens refuses a proxy without one, even while it lets anonymous clients in. So proxies have them longer. */
+const afterProxies = (
+  own: Link | undefined,
+  runs: Posture | undefined,
+  wanted: Step<Accepts>,
+  parties: readonly Party[],
+): Step<Accepts> => {
+  const from = runs && acceptsOn(runs, 'tokens');
+  const having = (link: Link, ...kinds: readonly Accepts[]): readonly string[] => {
+    const servers = parties.filter(({ serves }) => serves.includes(link));
+    return [...new Set(kinds.flatMap((kind) => serversWithOnly(servers, 'tokens', kind)))];
+  };
+  if (own === 'broker' && from === 'plain' && wanted.next !== 'plain')
+    return step(wanted.next, from, 'every proxy has a token', having('pulsar-proxy', 'plain'));
+  if (own === 'pulsar-proxy' && from === 'both' && wanted.next === 'plain')
+    return step(wanted.next, from, 'no broker asks for tokens', having('broker', 'both', 'secure'));
+  return wanted;
+};
+
 const speaksStep = (
   link: Link,
   goal: boolean,
@@ -95,10 +114,10 @@ export const nextLinks = (
   runs: Posture | undefined,
   parties: readonly Party[],
 ): Step<Pick<Posture, 'accepts' | 'speaks'>> => {
-  const served = serves.map((link) => ({
-    link,
-    ...acceptsStep(link, acceptsOn(posture, link), runs, parties),
-  }));
+  const served = serves.map((link) => {
+    const wanted = acceptsStep(link, acceptsOn(posture, link), runs, parties);
+    return { link, ...(link === 'tokens' ? afterProxies(serves[0], runs, wanted, parties) : wanted) };
+  });
   const called = calls.map((link) => ({
     link,
     ...speaksStep(link, posture.speaks.includes(link), runs, shared.includes(link) ? parties : []),

@@ -7,7 +7,7 @@ import { secondKeyProvider, secondKeySetting } from './desired-second-key.ts';
 import type { Goal } from './goal.ts';
 import type { Paths } from './material.ts';
 import { ownRole, proxyRole } from './options.ts';
-import { acceptsOn, type Posture } from './posture.ts';
+import { acceptsOn, hasTls, type Posture } from './posture.ts';
 
 export interface SettingsInput {
   readonly goal: Goal;
@@ -118,6 +118,8 @@ const proxy = (input: SettingsInput): Settings => {
       tlsEnabledWithBroker: true,
       brokerClientTrustCertsFilePath: paths.trust,
     }),
+    // With it, a client on the plain port is sent the broker's encrypted bytes.
+    ...(hasTls(posture) && { proxyZeroCopyModeEnabled: false }),
     ...tokens(input),
   };
 };

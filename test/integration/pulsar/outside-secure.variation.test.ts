@@ -1,4 +1,5 @@
 /** A proxy and a listener while tokens come and the plain ports close. By default: security, and unit/services/pulsar-proxy. */
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createHttp } from '../../../src/host/http/node.ts';
@@ -6,7 +7,7 @@ import { reveal } from '../../../src/host/reveal.ts';
 import { secretFor, tokenFor } from '../../../src/model/keys.ts';
 import { tokenPlugin } from '../../../src/services/security/desired-settings.ts';
 import { within } from '../../support/contract/limits.ts';
-import { portsOf, pulsarClient, startCluster, wellAt } from '../../support/pulsar/cluster.ts';
+import { portsOf, pulsarClient, startCluster } from '../../support/pulsar/cluster.ts';
 import { pulsarHome } from '../../support/pulsar/distribution.ts';
 import type { Lab } from '../../support/pulsar/lab.ts';
 import { type Router, startRouter } from '../../support/pulsar/router.ts';
@@ -32,18 +33,24 @@ let lab: Lab;
 let router: Router;
 beforeAll(async () => {
   distribution = await pulsarHome();
-  lab = startCluster(distribution, [1], (place) => {
-    const base = portsOf(place);
-    const ports = { port: base + 4, web_port: base + 5, tls_port: base + 34, tls_web_port: base + 35 };
-    return place.number === 2 ? { [proxy]: { home: join(place.dir, 'home'), ...ports, heap: '96MiB' } } : {};
-  });
+  lab = startCluster(
+    distribution,
+    [1],
+    (place) => {
+      const base = portsOf(place);
+      const ports = { port: base + 4, web_port: base + 5, tls_port: base + 34, tls_web_port: base + 35 };
+      return { [proxy]: { home: join(place.dir, 'home'), ...ports, heap: '96MiB' } };
+    },
+    1,
+  );
+  configureAll(lab, ['broker'], { ensemble: 1, write_quorum: 1, ack_quorum: 1 });
   const port = optionOf(lab.host(1), 'broker', 'tls_port');
   router = startRouter(port + 2, { host: lab.host(1).address, port });
   setSecret(lab, keys);
   configureAll(lab, servers, { tls: { plain: 'closed' } });
   configureAll(lab, ['broker', proxy], { tls: { plain: 'open' } });
   configureAll(lab, ['broker'], { listeners: { outside: { host: 'localhost', tls_port: port + 2 } } });
-  await wellAt(lab);
+  await roll(lab);
 }, 600_000);
 afterAll(async () => {
   await lab.stop();
@@ -51,7 +58,7 @@ afterAll(async () => {
 });
 
 const proxyAt = (scheme: string, option: string): string =>
-  `${scheme}://${lab.host(2).address}:${optionOf(lab.host(2), proxy, option)}`;
+  `${scheme}://${lab.host(1).address}:${optionOf(lab.host(1), proxy, option)}`;
 const tokenOf = (role: string, key = keys['pulsar-tokens']) => tokenFor(secretFor('key', key), role);
 const as = (...given: Parameters<typeof tokenOf>) => [
   ...['--auth-plugin', tokenPlugin],
@@ -61,11 +68,20 @@ const produce = (...options: readonly string[]) =>
   pulsarClient(distribution, lab.host(1), ...options, 'produce', '-m', 'hello', 'orders');
 const throughProxy = (...options: readonly string[]) =>
   produce('--url', proxyAt('pulsar+ssl', 'tls_port'), ...options);
+const ailing = async () =>
+  [...(await lab.host(1).check(proxy)), ...(await lab.host(1).checkCluster())].filter(
+    ({ service, outcome }) => service === proxy && outcome !== 'pass',
+  );
+const untilWell = () => expect.poll(ailing, { timeout: 90_000, interval: 2_000 }).toEqual([]);
 const produced = '1 messages successfully produced';
 
 it('serves clients with and without TLS while the plain port is open', async () => {
   expect(await throughProxy()).toContain(produced);
-  expect(await produce('--url', proxyAt('pulsar', 'port'))).toContain(produced);
+  // The host's client.conf would turn TLS on.
+  const dir = join(lab.host(1).dir, 'plain');
+  mkdirSync(join(dir, 'home/conf'), { recursive: true });
+  writeFileSync(join(dir, 'home/conf/client.conf'), `brokerServiceUrl=${proxyAt('pulsar', 'port')}\n`);
+  expect(await pulsarClient(distribution, { dir }, 'produce', '-m', 'hello', 'orders')).toContain(produced);
 }, 200_000);
 
 it('carries the messages of a client with a token at each step on the way', async () => {
@@ -76,11 +92,11 @@ it('carries the messages of a client with a token at each step on the way', asyn
     expect(await throughProxy(...as('admin'))).toContain(produced),
   );
   expect(stops).toEqual([]);
-  await wellAt(lab);
-  const { tls, tokens } = await lab.verdicts(2, proxy);
+  await untilWell();
+  const { tls, tokens } = await lab.verdicts(1, proxy);
   expect([tls?.found, tokens?.found]).toEqual(['TLS only', 'required']);
   for (const option of ['port', 'web_port'])
-    expect(await askPlainly(lab.host(2), optionOf(lab.host(2), proxy, option), '\n')).toEqual({
+    expect(await askPlainly(lab.host(1), optionOf(lab.host(1), proxy, option), '\n')).toEqual({
       kind: 'refused',
     });
 }, 900_000);
@@ -90,7 +106,7 @@ it("gives a client the rights of its own role, and not the proxy's", async () =>
     const request = {
       method: 'POST',
       url: `${proxyAt('https', 'tls_web_port')}/admin/v2/namespaces/public/default/permissions/orders`,
-      trust: { file: securityFile(lab.host(2), proxy, 'trust.pem') },
+      trust: { file: securityFile(lab.host(1), proxy, 'trust.pem') },
       headers: { 'content-type': 'application/json' },
       body: '["produce"]',
       ...(role !== undefined && { bearer: [tokenOf(role)] }),
@@ -113,7 +129,7 @@ it('works with a named broker too', async () => {
   const broker = lab.host(1);
   const ports = ['tls_port', 'tls_web_port'].map((option) => [option, optionOf(broker, 'broker', option)]);
   configureAll(lab, [proxy], { brokers: { host: broker.address, ...Object.fromEntries(ports) } });
-  expect((await roll(lab)).restarts).toEqual([`${proxy} i-2`]);
-  await wellAt(lab);
+  expect((await roll(lab)).restarts).toEqual([`${proxy} i-1`]);
+  await untilWell();
   expect(await throughProxy()).toContain(produced);
 }, 400_000);

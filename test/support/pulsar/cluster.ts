@@ -57,6 +57,7 @@ export const startCluster = (
   distribution: string,
   brokers: readonly number[],
   more?: (place: LabPlace) => Services,
+  size?: 1 | 3,
 ): Lab =>
   makeLab((place) => {
     layOut(distribution, join(place.dir, 'home'));
@@ -68,7 +69,7 @@ export const startCluster = (
         : {}),
       ...more?.(place),
     };
-  });
+  }, size);
 
 /**
  * Passes of all hosts until each check of each has passed; what never did is in the error. Not all at one moment: where
@@ -98,7 +99,7 @@ export const wellAt = async (lab: Lab, limitMs = 400_000): Promise<void> => {
 /** Pulsar's own client, as its host has it; what it printed. Rejects when it fails. */
 export const pulsarClient = async (
   distribution: string,
-  { dir }: LabHost,
+  { dir }: Pick<LabHost, 'dir'>,
   ...command: readonly string[]
 ): Promise<string> => {
   const memory = [...frugalFlags, '-Xmx128m'].join(' ');

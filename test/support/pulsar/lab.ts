@@ -45,12 +45,12 @@ const idleMs = 1_000;
 const doings = (hosts: readonly LabHost[]): string =>
   hosts.map((host) => [host.steps.length, ...host.services.map((service) => service.starts)]).join();
 
-/** `services` lays a host's distribution out and says what it runs. */
-export const makeLab = (services: (place: LabPlace) => Services): Lab => {
+/** `services` lays a host's distribution out and says what it runs. `size`: of the ensemble. */
+export const makeLab = (services: (place: LabPlace) => Services, size: 1 | 3 = 3): Lab => {
   const top = folderInMemory('hk-');
   const net = nextNet++;
   const world: World = {
-    members: { group: 'zk', incarnation: 'inc-1', desired: 3, members: [] },
+    members: { group: 'zk', incarnation: 'inc-1', desired: size, members: [] },
     store: new Map(),
     published: new Map(),
   };
@@ -71,14 +71,14 @@ export const makeLab = (services: (place: LabPlace) => Services): Lab => {
     );
     const config = {
       ...defaultConfig,
-      cluster: clusterConfig({ provider: 'static', expected: 3 }),
+      cluster: clusterConfig({ provider: 'static', expected: size }),
       services: Object.fromEntries(configured),
     };
     const made = new LabHost(id, address, dir, config, world);
     hosts.push(made);
     return made;
   };
-  for (const number of [1, 2, 3]) add(number);
+  for (const number of [1, 2, 3].slice(0, size)) add(number);
   const halt = (one: LabHost) => Promise.all(one.services.map((s) => s.kill()));
   return {
     world,

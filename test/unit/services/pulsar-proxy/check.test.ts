@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../../../src/model/json.ts';
 import { pulsarProxyProfile } from '../../../../src/services/pulsar-proxy/index.ts';
+import { notSecured } from '../../../../src/services/security/given.ts';
 import { fakeProxy, input, portsOf, type World } from '../../../support/builders/pulsar-proxy.ts';
 import { facts } from '../../../support/builders/zookeeper.ts';
 import { within } from '../../../support/contract/limits.ts';
@@ -54,6 +55,20 @@ it('goes around the proxy only after a failure', async () => {
   const ports = portsOf();
   await pulsarProxyProfile.check(input(), facts(), ports, within(300));
   expect(new Set(ports.lines.calls.map(({ port }) => port))).toEqual(new Set([2181, 6660]));
+});
+
+it('tries the plain port too while both are open', async () => {
+  const ports = portsOf({ proxy: fakeProxy({ denies: both }) });
+  // Without the wrapper that brings TLS, a question goes to `port` as it is.
+  ports.lines.on('10.0.0.1:6661', fakeProxy());
+  const messagesWith = async (accepts: 'both' | 'secure') => {
+    const given = input();
+    const security = { ...notSecured, posture: { accepts: { 'pulsar-proxy': accepts }, speaks: [] } };
+    const options = { ...given.options, security };
+    const all = await pulsarProxyProfile.check({ ...given, options }, facts(), ports, within(300));
+    return all.find(({ check }) => check === 'messages')?.outcome;
+  };
+  expect([await messagesWith('both'), await messagesWith('secure')]).toEqual(['fail', 'pass']);
 });
 
 describe('the check of the cluster', () => {

@@ -5,7 +5,9 @@ import type { JsonObject } from '../../../../src/model/json.ts';
 import { describeText } from '../../../../src/model/secret.ts';
 import { specimenOf } from '../../../../src/model/specimen.ts';
 import { profiles } from '../../../../src/services/index.ts';
+import { nextLinks } from '../../../../src/services/security/desired-links.ts';
 import { goalOf } from '../../../../src/services/security/goal.ts';
+import { acceptsOn, type Posture, plain } from '../../../../src/services/security/posture.ts';
 import { configOf } from '../../../support/builders/bookkeeper.ts';
 
 const proxy = 'pulsar-proxy';
@@ -42,7 +44,11 @@ it('may end TLS before brokers that have none, and uses it to those that have', 
   expect(lines).toEqual(expect.arrayContaining(['servicePort=', 'webServicePort=', 'servicePortTls=6661']));
   expect(lines).not.toContain('tlsEnabledWithBroker=true');
   expect(subject(proxy, clusterOf(open, open)).lines).toEqual(
-    expect.arrayContaining(['servicePort=6660', 'tlsEnabledWithBroker=true']),
+    expect.arrayContaining([
+      'servicePort=6660',
+      'tlsEnabledWithBroker=true',
+      'proxyZeroCopyModeEnabled=false',
+    ]),
   );
 });
 
@@ -78,4 +84,40 @@ it.each([open, allowed])('refuses functions in a broker with %j', (broker) => {
   expect(subject('broker', clusterOf({}, { ...broker, functions: true })).problems).toEqual([
     expect.stringMatching(/^functions: .*could read its keys/),
   ]);
+});
+
+it('gets tokens before its brokers, and keeps them longer', () => {
+  const postures = new Map<string, Posture>([
+    ['broker', plain],
+    [proxy, plain],
+  ]);
+  /** The broker is asked first at each step. */
+  const stepsTo = (options: JsonObject): readonly string[] => {
+    const config = clusterOf(options, options);
+    const parties = [...postures].map(([name, posture]) => ({
+      ...{ ...goalOf(config, name), name, address: undefined },
+      ...{ postures: [posture], plainClients: [] },
+    }));
+    for (const [name, runs] of postures) {
+      const { next } = nextLinks(goalOf(config, name), runs, parties);
+      if (acceptsOn(next, 'tokens') === acceptsOn(runs, 'tokens')) continue;
+      postures.set(name, next);
+      return [`${name} ${acceptsOn(next, 'tokens')}`, ...stepsTo(options)];
+    }
+    return [];
+  };
+  expect(stepsTo(refused)).toEqual([`${proxy} both`, 'broker both', 'broker secure', `${proxy} secure`]);
+  expect(stepsTo({})).toEqual(['broker both', `${proxy} both`, 'broker plain', `${proxy} plain`]);
+  stepsTo(allowed);
+  const goal = goalOf(clusterOf({}, {}), proxy);
+  const broker = {
+    ...goalOf(clusterOf({}, {}), 'broker'),
+    name: 'broker',
+    address: undefined,
+    plainClients: [],
+  };
+  const early = nextLinks(goal, postures.get(proxy), [
+    { ...broker, postures: [postures.get('broker') ?? plain] },
+  ]);
+  expect(early.obstacles).toEqual([{ until: 'no broker asks for tokens', whom: ['broker'] }]);
 });
