@@ -25,6 +25,7 @@ export const workerFiles = (options: BrokerOptions): readonly FileWant[] => {
     functionRuntimeFactoryConfigs: {
       logDirectory: `/var/log/${unit.logDirectory}`,
       javaInstanceJarLocation: libraries.replace(/lib$/, 'instances/java-instance.jar'),
+      pythonInstanceLocation: libraries.replace(/lib$/, 'instances/python-instance/python_instance_main.py'),
     },
   };
   const lines = Object.entries(settings).map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`);

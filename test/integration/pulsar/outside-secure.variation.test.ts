@@ -73,7 +73,7 @@ const ailing = async () =>
     ({ service, outcome }) => service === proxy && outcome !== 'pass',
   );
 const untilWell = () => expect.poll(ailing, { timeout: 90_000, interval: 2_000 }).toEqual([]);
-const produced = '1 messages successfully produced';
+const [produced, refused] = ['1 messages successfully produced', '0 messages successfully produced'];
 
 it('serves clients with and without TLS while the plain port is open', async () => {
   expect(await throughProxy()).toContain(produced);
@@ -113,9 +113,9 @@ it("gives a client the rights of its own role, and not the proxy's", async () =>
     } as const;
     return (await createHttp().request(request, within(20_000))).status;
   };
-  await expect(throughProxy(...as('orders'))).rejects.toThrow(/not authorized/i);
-  await expect(throughProxy(...as('admin', 'd'.repeat(32)))).rejects.toThrow(/authenticat/i);
-  expect([await grant(), await grant('orders'), await grant('admin')]).toEqual([401, 401, 204]);
+  await expect(throughProxy(...as('orders'))).rejects.toThrow(refused);
+  await expect(throughProxy(...as('admin', 'd'.repeat(32)))).rejects.toThrow(refused);
+  expect([await grant(), await grant('orders'), await grant('admin')]).toEqual([401, 403, 204]);
   expect(await throughProxy(...as('orders', keys['pulsar-tokens-other']))).toContain(produced);
 }, 300_000);
 

@@ -34,6 +34,20 @@ export const pulsarArchive = async (version: string = tested): Promise<string> =
   return join(folder, `pulsar-server-distribution-${version}-bin.tar.gz`);
 };
 
+/** Apache's archive of offloaders. It has one folder, and `offloaders` in that. */
+export const offloadersArchive = async (): Promise<string> => {
+  const artifact = `org.apache.pulsar:pulsar-offloader-distribution:${tested}:tar.gz:bin`;
+  const folder = await cached({
+    name: 'pulsar-offloaders',
+    inputs: artifact,
+    build: async (draft) => {
+      await ensurePackages([['maven', '/usr/bin/mvn']]);
+      await must(fetch(artifact, draft), { timeoutMs: 600_000 });
+    },
+  });
+  return join(folder, `pulsar-offloader-distribution-${tested}-bin.tar.gz`);
+};
+
 /** The directory in which it is unpacked; `bin/pulsar` is in it. */
 export const pulsarHome = async (): Promise<string> => {
   await ensurePackages([['default-jre-headless', '/usr/bin/java']]);
