@@ -4,6 +4,9 @@ import { unitNameOf } from '../../model/program.ts';
 import { unitFilesOf } from './desired-running.ts';
 import { type Input, pathOf, secretKeysOf } from './places.ts';
 
+/** A unit of such a name would replace one of the agent's own, such as the one that closes a primary. */
+const agentUnits = ['close', 'end', 'image', 'logs', 'give-copy'];
+
 export const validate = (input: Input): readonly string[] => {
   const { service, options, config } = input;
   const [key] = config.secrets.provider === 'none' ? secretKeysOf(input) : [];
@@ -20,7 +23,10 @@ export const validate = (input: Input): readonly string[] => {
     unitNameOf(name),
     String(other.options['unit']).replace(/(\.service)?$/, '.service'),
   ]);
+  const isTaken =
+    agentUnits.includes(service) && options.command !== undefined && config.foreground === undefined;
   return [
+    ...(isTaken ? [`${unitNameOf(service)} is a unit of the agent: give the service another name`] : []),
     ...options.replaces
       .filter((unit) => units.includes(unit))
       .map(

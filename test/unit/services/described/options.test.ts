@@ -1,5 +1,5 @@
 /** The options of a described service as people type them, and their mistakes. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadConfig } from '../../../../src/config/load.ts';
@@ -168,4 +168,15 @@ it('says where a key goes that stands at the wrong level', async () => {
   await expect(loadConfig(main, profiles, sourceOf({ [main]: text }))).rejects.toMatchObject({
     problems: [{ subject: 'services.web.command', message: expect.stringContaining('go under options') }],
   });
+});
+
+it.each(
+  readdirSync(join(import.meta.dirname, '../../../../systemd')).filter((unit) =>
+    unit.startsWith('hostkeel-'),
+  ),
+)('refuses a service whose unit would replace %s', async (unit) => {
+  const text = `services: { ${unit.slice('hostkeel-'.length, -'.service'.length)}: { profile: service, options: { command: a } } }`;
+  await expect(loadConfig(main, profiles, sourceOf({ [main]: text }))).rejects.toThrow(
+    `${unit} is a unit of the agent`,
+  );
 });
