@@ -89,16 +89,23 @@ const leftovers = ({ runs, written, onDisk }: Security, wanted: Posture, paths: 
   ].map((path) => ({ kind: 'absent', path, because: 'it is used no more' }));
 };
 
+interface Noting {
+  readonly decided: Posture;
+  /** It has given TLS and tokens up, and nothing is left of them. */
+  readonly isDone: boolean;
+  readonly isUp: boolean;
+}
+
 const noteStages = (
   service: string,
   { state }: Facts,
   security: Security,
-  decided: Posture,
-  isDone: boolean,
+  { decided, isDone, isUp }: Noting,
 ) => {
-  const key = noteKey(service);
-  const { invocation, runs } = security.invocation === undefined ? notedIn(state, service) : security;
-  const note = isDone ? {} : asJson({ invocation, runs, decided });
+  const [key, noted] = [noteKey(service), notedIn(state, service)];
+  const { invocation, runs } = security.invocation === undefined ? noted : security;
+  const up = (invocation === noted.invocation && noted.up) || (security.invocation !== undefined && isUp);
+  const note = isDone ? {} : asJson({ invocation, runs, up, decided });
   return JSON.stringify(note) === JSON.stringify(state.notes[key] ?? {})
     ? []
     : [noteStage(service, 'posture', { [key]: note }, 'it keeps its TLS and tokens until its next start')];
@@ -117,7 +124,8 @@ export interface Secured {
   readonly isOverdue: boolean;
   /** What the secret lacks. */
   readonly missing: DesiredStage['prerequisites'];
-  readonly stages: readonly DesiredStage[];
+  /** `isUp`: its own stage waits for nothing. */
+  readonly stages: (isUp: boolean) => readonly DesiredStage[];
 }
 
 export const secure = (
@@ -164,7 +172,7 @@ export const secure = (
       first: stop.length > 0 ? stop : [lost],
       missing,
       isOverdue: false,
-      stages: [],
+      stages: () => [],
     };
   }
   const { posture, token } = outfit;
@@ -177,8 +185,8 @@ export const secure = (
     missing,
     isOverdue: isOver(security.runs, facts) && !isOver(posture, facts),
     first: isPlain(posture) ? [] : folders,
-    stages: [
-      ...noteStages(service, facts, security, posture, isDone),
+    stages: (isUp) => [
+      ...noteStages(service, facts, security, { decided: posture, isDone, isUp }),
       ...(wants.length === 0
         ? []
         : [{ ...sideStage({ service, name, timeoutMs: 300_000 }, wants), prerequisites: missing }]),

@@ -25,9 +25,12 @@ const naming: { readonly [link in Link]?: string } = { zookeeper: 'zookeeper', b
 const optionsOf = ({ services }: AgentConfig, profile: string): JsonObject | undefined =>
   Object.values(services).find((one) => one.profile === profile)?.options;
 
+export const usualPart = (profile: string): Part | undefined =>
+  Object.hasOwn(parts, profile) ? parts[profile] : undefined;
+
 /** A proxy that is told its brokers has no use for ZooKeeper. */
 const wholePart = (profile: string, options: JsonObject): Part | undefined => {
-  const part = Object.hasOwn(parts, profile) ? parts[profile] : undefined;
+  const part = usualPart(profile);
   return part && options['brokers'] !== undefined ? { ...part, calls: ['broker'] } : part;
 };
 

@@ -29,13 +29,15 @@ export interface Noted {
   /** The start that `runs` is of. */
   readonly invocation: unknown;
   readonly runs: Posture | undefined;
+  /** That start has come up. Until then it may still be reading its files. */
+  readonly up: boolean;
   /** What was wanted last. It differs from the written one after a rollback. */
   readonly decided: Posture | undefined;
 }
 
 export const notedIn = ({ notes }: Pick<Facts['state'], 'notes'>, service: string): Noted => {
-  const { invocation, runs, decided } = notes[noteKey(service)] ?? {};
-  return { invocation, runs: postureOf(runs), decided: postureOf(decided) };
+  const { invocation, runs, up, decided } = notes[noteKey(service)] ?? {};
+  return { invocation, runs: postureOf(runs), up: up === true, decided: postureOf(decided) };
 };
 
 /** Whether a service is to have TLS or tokens, has them, or has not quite given them up. */
@@ -53,8 +55,9 @@ const isSettled = (
   isServer: boolean,
 ) => {
   const result = state.stages[service]?.result;
-  const isNoted = invocation !== undefined && notedIn(state, service).invocation === invocation;
-  return !isServer || (isNoted && result !== 'waiting' && result !== 'failed');
+  const noted = notedIn(state, service);
+  const isUp = invocation !== undefined && noted.invocation === invocation && noted.up;
+  return !isServer || (isUp && result !== 'waiting' && result !== 'failed');
 };
 
 /** Others have to get along with each of the postures: a crash or a reboot loads the written one at any time. */

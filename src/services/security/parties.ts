@@ -3,14 +3,16 @@ import * as z from 'zod';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
-import { partOf } from './goal.ts';
-import { type Link, type Posture, plain, postureSchema } from './posture.ts';
+import { partOf, usualPart } from './goal.ts';
+import { type Link, links, type Posture, plain, postureSchema } from './posture.ts';
 
 const toldSchema = z.object({
   postures: z.array(postureSchema),
   settled: z.boolean(),
   plainClients: z.array(z.string()),
 });
+
+const partSchema = z.object({ serves: z.array(z.enum(links)), calls: z.array(z.enum(links)) });
 
 export interface Party {
   /** "broker on i-1". */
@@ -43,7 +45,12 @@ export const partiesOf = (
     services: { readonly [service: string]: JsonObject },
   ) => {
     for (const [service, said] of Object.entries(services)) {
-      const [part, name] = [partOf(config, service), `${service} on ${host}`];
+      const name = `${service} on ${host}`;
+      // Another host's file may have services that this one's lacks.
+      const part =
+        service in config.services
+          ? partOf(config, service)
+          : (partSchema.safeParse(said['security']).data ?? usualPart(service));
       if (part === undefined || said['drained'] === true) continue;
       // An agent tells nothing of a service without TLS and tokens, and nothing at all before its first pass.
       const isEarly = Object.keys(said).length === 0;

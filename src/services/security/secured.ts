@@ -13,7 +13,7 @@ import { unitPlaces } from '../common/places.ts';
 import type { BaseFacts, Check, Profile, ProfileInput, ServicePorts } from '../profile.ts';
 import { givenFor, secure } from './desired.ts';
 import type { Given } from './given.ts';
-import { type Goal, goalOf, secretKeysOf } from './goal.ts';
+import { type Goal, goalOf, partOf, secretKeysOf } from './goal.ts';
 import { type Home, type Keyed, pathsOf } from './material.ts';
 import { isConcerned, notedIn, type Security, toldOf } from './observed.ts';
 import { plain, postureIn } from './posture.ts';
@@ -138,17 +138,21 @@ export const secured = <O extends Securable, Seen extends object>(
       isMinted ? withToken(facts, goal, token) : facts,
       observed,
     );
+    const isUp = own[0]?.wants.every(({ kind }) => kind !== 'wait' && kind !== 'refuse') === true;
     const wantsOf = ({ wants }: DesiredStage) => [
       ...first,
       ...(isOverdue ? wants.map((want) => atOnce(goal, want)) : wants),
     ];
-    return [...own.map((one, at) => (at === 0 ? { ...one, wants: wantsOf(one) } : one)), ...stages];
+    return [...own.map((one, at) => (at === 0 ? { ...one, wants: wantsOf(one) } : one)), ...stages(isUp)];
   },
   publish: (input, observed, facts) => {
     const { service, config } = input;
     const isServer = goalOf(config, service).serves.length > 0;
     const security = observed.security && toldOf(service, observed.security, facts, isServer);
-    return { ...profile.publish(input, observed, facts), ...(security && { security }) };
+    return {
+      ...profile.publish(input, observed, facts),
+      ...(security && { security: { ...security, ...partOf(config, service) } }),
+    };
   },
   check: checking(ways, profile.check, true),
   ...(profile.cluster && { cluster: checking(ways, profile.cluster, false) }),

@@ -81,7 +81,7 @@ it('goes back to plain connections, removes its keys, and has every message', as
     ['key.pem', 'token.key'].map((file) => securityFile(lab.host(1), name, file)),
   );
   expect(left.filter((path) => existsSync(path))).toEqual([]);
-  expect((await client('consume', '-s', 'all', '-p', 'Earliest', '-n', '3')).match(/content:\w+/g)).toEqual(
-    sent,
-  );
+  expect(
+    (await client('consume', '-s', 'all', '-p', 'Earliest', '-n', String(sent.length))).match(/content:\w+/g),
+  ).toEqual(sent);
 }, 2_400_000);

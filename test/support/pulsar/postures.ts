@@ -124,6 +124,8 @@ export class SimulatedHost {
   told: { readonly [service: string]: JsonObject } | undefined;
   config: AgentConfig;
   seeds: readonly string[];
+  /** Its file lists only its own services. */
+  hasOwnFile = false;
   readonly id: string;
 
   constructor(id: string, wish: Wish, services = names) {
@@ -134,7 +136,11 @@ export class SimulatedHost {
   }
 
   want(wish: Wish): void {
-    this.config = configFor(wish);
+    const whole = configFor(wish);
+    const own = Object.entries(whole.services).filter(([name]) =>
+      this.services.some((service) => service.name === name),
+    );
+    this.config = this.hasOwnFile ? { ...whole, services: Object.fromEntries(own) } : whole;
     this.seeds = wish.seeds;
   }
 
@@ -199,7 +205,7 @@ export class SimulatedHost {
         now,
         security,
       );
-      const wants = [...first, ...stages.flatMap((stage) => stage.wants)];
+      const wants = [...first, ...stages(true).flatMap((stage) => stage.wants)];
       service.stop = wants.find(({ kind }) => kind === 'wait' || kind === 'refuse');
       for (const want of wants)
         if (want.kind === 'do' && want.step.kind === 'state.note')

@@ -157,3 +157,13 @@ it('keeps closed bookies closed, and everybody on the old certificate, when the 
     });
   }
 });
+
+it('waits for brokers also on a host whose file has none', () => {
+  const hosts = formed(closed);
+  for (const host of hosts) host.hasOwnFile = true;
+  for (const wish of [plain, closed]) {
+    for (const host of hosts) host.want(wish);
+    settle(hosts, () => expect(cutOff(hosts)).toEqual([]));
+    expectAsWanted(hosts);
+  }
+});

@@ -121,19 +121,26 @@ it('renews its certificate in its turn, and at once when the one that it runs wi
   expect([renewed?.restart, expired?.restart]).toEqual(['held', 'free']);
 });
 
-it('lets nobody rely on a process that is older than its settings, when the state is lost', async () => {
+it('does not take a process that is older than its settings for one that has them, when the state is lost', async () => {
   const { host, pass } = brokerHost();
   await pass(closed);
-  const settledIf = async (startedAt: number) => {
+  const notedIf = async (startedAt: number) => {
     host.state = emptyState;
     host.process = unit({ startedAt: ((await host.files.changedAt(settingsPath)) ?? 0) + startedAt });
     await pass(closed);
-    return (await pass(closed)).published.broker['security'];
+    return host.state.notes['broker.security']?.['runs'] !== undefined;
   };
-  expect([await settledIf(-1_000), await settledIf(1_000)]).toMatchObject([
-    { settled: false },
-    { settled: true },
-  ]);
+  expect([await notedIf(-1_000), await notedIf(1_000)]).toEqual([false, true]);
+});
+
+it('takes no step, and lets nobody else take one, while its process may still be reading its files', async () => {
+  const { pass } = brokerHost();
+  const { settings } = await pass(closed);
+  for (const _ of [1, 2, 3])
+    expect(await pass({ ...closed, tls: { plain: 'open' } })).toMatchObject({
+      settings,
+      published: { broker: { security: { settled: false } } },
+    });
 });
 
 it("holds it against a broker if it refuses the agent's own token, and not if it refuses the operator's", () => {
