@@ -81,6 +81,8 @@ export const join = (
     const whose = holder?.instance ?? founders.members[slot - 1]?.instance ?? '';
     return isGone(view, whose);
   });
+  if (list.members.some(({ id, lifecycle }) => id === self.instance && lifecycle === 'leaving'))
+    return waitIdle('this host has left', [self.instance], 'a host that leaves the group takes no slot');
   const holding = new Set(held.map((e) => e.instance));
   const joiners = countedMembers(list).filter((m) => !holding.has(m.id));
   const rank = Math.max(

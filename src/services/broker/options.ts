@@ -68,12 +68,13 @@ export const portsOf = ({ port, web_port, tls, tls_port, tls_web_port }: BrokerO
 });
 
 export const problemsOf = (input: ProfileInput<BrokerOptions>): readonly string[] => {
-  const { zookeeper } = input.options;
+  const { zookeeper, functions, settings } = input.options;
+  const hasFunctions = functions || String(settings['functionsWorkerEnabled']).toLowerCase() === 'true';
   return [
     ...serversProblems(zookeeper, input.config),
     ...commonProblems(input, portsOf(input.options), reservedBecause),
     ...listenerProblems(input.options),
-    ...(input.options.functions && (input.options.tls ?? input.options.tokens) !== undefined
+    ...(hasFunctions && (input.options.tls ?? input.options.tokens) !== undefined
       ? [
           "functions: cannot go with tls or tokens: a function runs as the broker's user, and could read its keys",
         ]

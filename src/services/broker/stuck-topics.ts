@@ -38,11 +38,13 @@ const entryLimits = { ms: patienceMs, maxBytes: 256 * 1024 };
 const pathOf = ({ topic }: Suspect): string =>
   topic.replace('://', '/').split('/').map(encodeURIComponent).join('/');
 
-/** Undefined if the topic has gone, or has moved to another broker. */
+/** Undefined if the topic has gone, or has moved to another broker. Throws if the broker does not tell. */
 const statsOf = async (admin: Admin, suspect: Suspect, which: string): Promise<Fields | undefined> => {
   const { status, body } = await admin('GET', `${pathOf(suspect)}/${which}`, statsLimits);
+  if (status === 404 || status === 307) return undefined;
   const stats = status === 200 ? parseJson(body) : undefined;
-  return isFields(stats) ? stats : undefined;
+  if (!isFields(stats)) throw new Error(`it tells no statistics of ${suspect.topic}: HTTP ${status}`);
+  return stats;
 };
 
 /** Why the broker cannot read the entry; undefined if it can. With HEAD the message stays on the broker. */
@@ -55,6 +57,7 @@ const troubleReading = async (
   try {
     const head = await admin('HEAD', path, entryLimits);
     if (head.status === 404) return `the broker does not find entry ${ledger}:${entry}`;
+    if (isBarred(head.status)) throw new Error(`it does not let the agent read ${suspect.topic}`);
     if (head.status < 500) return undefined;
     // It also fails on entries that it has read and cannot unpack, such as encrypted ones.
     const { status, body } = await admin('GET', path, entryLimits);

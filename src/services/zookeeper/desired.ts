@@ -115,7 +115,15 @@ const withFounders = (input: Input, facts: Facts, observed: Observed, at: Known)
 
 /** Waits for agreement on the first members, as in any cluster. Empty once they are agreed. */
 const untilFounders = (input: Input, facts: Facts, observed: Observed): readonly Want[] => {
-  const decision = decideVoters(facts, input.config, pickServers(input.service, facts));
+  // The first members are also the voters of a database beside it, and those may not be chosen by where ZooKeeper runs.
+  const isShared = Object.values(input.config.services).some(
+    ({ profile }) => profile === 'mysql' || profile === 'orchestrator',
+  );
+  const decision = decideVoters(
+    facts,
+    input.config,
+    isShared ? undefined : pickServers(input.service, facts),
+  );
   switch (decision.kind) {
     case 'claim': {
       const list = lastKnown(facts.members)?.value;

@@ -21,6 +21,7 @@ interface World {
   /** The cursor's position from the second look on. */
   readonly later?: string;
   readonly entry?: Answer;
+  readonly internalStatus?: number;
   readonly transactions?: number;
   readonly seed?: number;
 }
@@ -60,7 +61,8 @@ const ask = async (world: World) => {
   const answerTo = (path: string): Answer => {
     const isLater = calls.includes(`GET ${path}`);
     if (path === 'broker-stats/topics') return [200, JSON.stringify(statsOf(world))];
-    if (path.endsWith('/internalStats')) return [200, JSON.stringify(internalOf(world, isLater))];
+    if (path.endsWith('/internalStats'))
+      return [world.internalStatus ?? 200, JSON.stringify(internalOf(world, isLater))];
     if (path.endsWith('/stats')) return [200, JSON.stringify({ ongoingTxnCount: world.transactions ?? 0 })];
     return world.entry ?? [200];
   };
@@ -137,6 +139,16 @@ describe('a topic', () => {
   it.each([{ msgBacklog: 0 }, { msgRateOut: 0.1 }])('is left alone with %j', async (subscription) => {
     expect((await ask({ subscription })).entries).toEqual([]);
   });
+});
+
+it.each<[World, string]>([
+  [{ internalStatus: 404 }, 'pass'],
+  [{ internalStatus: 307 }, 'pass'],
+  [{ internalStatus: 500 }, 'unknown'],
+  [{ internalStatus: 403 }, 'unknown'],
+  [{ entry: [403] }, 'unknown'],
+])('passes a suspect that has gone, and none that it could not look at: %j', async (world, outcome) => {
+  expect(await ask(world)).toMatchObject({ outcome });
 });
 
 it('tries only some of many suspects, others the next time, and says so', async () => {

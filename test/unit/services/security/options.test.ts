@@ -64,6 +64,7 @@ it.each([
   ],
   [{ broker: { tls: { ...tls, certificates: 'secret', lifetime: '30d' } } }, /are for certificates: own/],
   [{ broker: { tls: { ...tls, names: ['10.0.0.256'] } } }, /a host name or an IPv4 address/],
+  [{ broker: { tokens, settings: { functionsWorkerEnabled: true } } }, /cannot go with tls or tokens/],
   [{ broker: { tls, tls_port: 8080 } }, /both are 8080/],
   [{ broker: { tls, settings: { webServicePortTls: 443 } } }, /webServicePortTls: is managed/],
   [{ broker: { tokens, settings: { anonymousUserRole: 'x' } } }, /anonymousUserRole: is managed/],

@@ -44,6 +44,20 @@ describe('a fourth member', () => {
     expect(isToldSpare(lost)).toBe(false);
   });
 
+  it('takes no slot while it leaves the group itself', () => {
+    const all = list(
+      [member(1), member(2, { lifecycle: 'gone' }), member(3), member(4, { lifecycle: 'leaving' })],
+      3,
+    );
+    const { claimed: _, ...unclaimed } = by.marker(4);
+    const marked = {
+      ...blank,
+      data: known({ ...by.blank, marker: { kind: 'ok', value: unclaimed } }, at),
+    } as Observed;
+    const wants = wantsOf(by.facts(4, { members: known(all, at) }, { 2: undefined }), marked);
+    expect(wants.at(-1)).toMatchObject({ kind: 'wait', until: 'this host has left' });
+  });
+
   it('is no spare with the data of a server', () => {
     expect(isToldSpare(fourth(), by.observed(4))).toBe(false);
     expect(wantsOf(fourth(), by.observed(4)).at(-1)?.kind).toBe('refuse');
