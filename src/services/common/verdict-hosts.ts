@@ -1,12 +1,14 @@
 /** Brings checks that only a host itself can make into the check of the cluster. Pure. */
+import { countedMembers } from '../../membership/digest.ts';
 import type { Facts } from '../../model/facts.ts';
+import { lastKnown } from '../../model/reading.ts';
 import { type Judgement, judge } from './judgement.ts';
 
 /** `own`: the results of this host, if it runs the service. The others' are as old as their last cycle. */
 export const judgeHosts = (
   service: string,
   checks: readonly string[],
-  { peers }: Pick<Facts, 'peers'>,
+  { peers, members }: Pick<Facts, 'peers' | 'members'>,
   own: readonly Judgement[],
 ): Judgement => {
   const expected = `no host reports trouble with ${checks.join(' or ')}`;
@@ -24,7 +26,14 @@ export const judgeHosts = (
   const all = [...(here.length === 0 ? [] : [`this host: ${here.join(', ')}`]), ...elsewhere];
   if (all.length > 0)
     return say('degraded', all.length === 1 ? '1 does' : `${all.length} do`, all.join('; '));
-  const silent = peers.filter(({ status }) => status === undefined).map(({ instance }) => instance);
+  // A host that has left the group is still asked for a while, and need not answer.
+  const list = lastKnown(members)?.value;
+  const stays = (instance: string): boolean =>
+    list === undefined || countedMembers(list).some(({ id }) => id === instance);
+  const silent = peers
+    .filter(({ status }) => status === undefined)
+    .map(({ instance }) => instance)
+    .filter(stays);
   if (silent.length > 0) return say('unknown', 'not told', `not heard: ${silent.join(', ')}`);
   if (own.length + peers.length === 0) return say('unknown', 'not told', 'no host is known to run it');
   return say('pass', 'none does', 'their agents say so');

@@ -23,5 +23,11 @@ it.each<readonly [string, readonly AilingCheck[] | undefined, string, string]>([
         ? { ...place, status: { ...status, about: { hostname: 'zk-2', checks, stages: [] } } }
         : place,
     );
-  expect(judgeHosts('zookeeper', ['disk'], { peers }, [])).toMatchObject({ outcome, because });
+  expect(judgeHosts('zookeeper', ['disk'], { ...facts(), peers }, [])).toMatchObject({ outcome, because });
+});
+
+it('does not miss a host that has left the group', () => {
+  const seen = facts();
+  const peers = [...seen.peers, { instance: 'i-9', address: '10.0.0.9', because: 'no route' }];
+  expect(judgeHosts('zookeeper', ['disk'], { ...seen, peers }, []).outcome).toBe('pass');
 });
