@@ -28,7 +28,14 @@ export const profiles: readonly AnyProfile[] = [
       secured(brokerProfile, { homeOf: brokerPlaces, plainPorts: ({ port, web_port }) => [port, web_port] }),
     ),
   ),
-  binder(versioned(secured(pulsarProxyProfile, { homeOf: proxyPlaces, plainPorts: ({ port, web_port }) => [port, web_port] }))),
+  binder(
+    versioned(
+      secured(pulsarProxyProfile, {
+        homeOf: proxyPlaces,
+        plainPorts: ({ port, web_port }) => [port, web_port],
+      }),
+    ),
+  ),
   binder(secured(pulsarClientProfile, { homeOf: (options) => ({ ...options, config: confOf(options) }) })),
   binder(describedProfile),
 ];

@@ -70,9 +70,7 @@ const failing = (words: RegExp) => ({
 
 it('says nothing to a server that is not trusted, has expired, or has another name', async () => {
   const named = await secureEcho({ name: 'other.example' });
-  expect(await ask(named, { tls: { trust: authorityCertificate(foreign) } })).toEqual(
-    failing(/self-signed/),
-  );
+  expect(await ask(named, { tls: { trust: authorityCertificate(foreign) } })).toEqual(failing(/self-signed/));
   expect(await ask(await secureEcho({ until: hour }))).toEqual(failing(/expired/));
   expect(await ask(named, { tls: { trust, verifiesName: true } })).toEqual(failing(/127\.0\.0\.1/));
   expect((await ask(named)).kind).toBe('answer');
