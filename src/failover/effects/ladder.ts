@@ -67,8 +67,11 @@ const bySql = async (
   if (saysOpen(await withDeadline(quick, () => rung([look], lookMs)).catch(() => []))) wasOpen();
   const firstMs = left().deadlineMs * firstShare;
   if (saysOpen(await rung([look, ...first], firstMs).catch(() => []))) wasOpen();
-  for (const statements of rest) await rung(statements);
-  await rung(first);
+  const finish = async (): Promise<void> => {
+    for (const statements of [...rest, first]) await rung(statements);
+  };
+  // Another closing at the same moment kills this one's connection with the clients'. That is no reason to kill the server.
+  await finish().catch((error: unknown) => (left().deadlineMs > 0 ? finish() : Promise.reject(error)));
 };
 
 /** Closes the server. Returns within `closeMs` (F), whatever hangs. */

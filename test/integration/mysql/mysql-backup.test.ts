@@ -36,7 +36,7 @@ import { systemClock } from '../../../src/host/clock/system.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import { Secret } from '../../../src/model/secret.ts';
 import { folderInMemory } from '../../support/in-memory.ts';
-import { type AloneMysql, startAloneMysql } from '../../support/mysql/alone-mysql.ts';
+import { type AloneMysql, ballast, startAloneMysql } from '../../support/mysql/alone-mysql.ts';
 
 const sql = mysql2Sql(systemClock());
 const never = new AbortController().signal;
@@ -171,6 +171,7 @@ const noted = () => JSON.parse(readFileSync(copy.note, 'utf8')) as { directory: 
 it('ends the copy with itself, and the next one removes what a killed one left', {
   timeout: 300_000,
 }, async () => {
+  await row(ballast.add);
   await row('SET GLOBAL clone_max_data_bandwidth = 5');
   const stop = new AbortController();
   const stopped = expect(take(stop.signal)).rejects.toThrow('it was stopped');
@@ -202,6 +203,7 @@ it('ends the copy with itself, and the next one removes what a killed one left',
 });
 
 it('ends the copy before the disk is full', { timeout: 120_000 }, async () => {
+  await row(ballast.add);
   await row('SET GLOBAL clone_max_data_bandwidth = 5');
   const { socket, datadir } = server;
   /** What the server has put there. */
@@ -216,6 +218,7 @@ it('ends the copy before the disk is full', { timeout: 120_000 }, async () => {
   );
   await expect(output.next()).rejects.toThrow('has only 0 B left');
   nothingLeft();
+  await row(ballast.drop);
   // A server makes one at a time: this one has ended.
   await row('SET GLOBAL clone_max_data_bandwidth = 0');
   await take();

@@ -11,7 +11,7 @@ import type { Row } from '../../../src/host/sql/port.ts';
 import { Secret } from '../../../src/model/secret.ts';
 import { mysql } from '../../../src/services/mysql/dialect/mysql.ts';
 import { folderInMemory } from '../../support/in-memory.ts';
-import { blankMysql } from '../../support/mysql/alone-mysql.ts';
+import { ballast, blankMysql } from '../../support/mysql/alone-mysql.ts';
 import { until } from '../../support/mysql/ask.ts';
 import { imagePrograms } from '../../support/mysql/image-programs.ts';
 import { ServerProcess } from '../../support/mysql/process.ts';
@@ -134,6 +134,7 @@ it('has all that was written before and since, and follows nobody but whom it is
 it('is nothing when it is stopped in the middle: no server is left, and the next attempt begins at once', {
   timeout: 240_000,
 }, async () => {
+  await query(source, ballast.add);
   const stop = new AbortController();
   const cut = copy('cut', stop.signal, 4 * 1024 ** 2);
   const stopped = expect(cut).rejects.toThrow('it was stopped');
@@ -148,6 +149,7 @@ it('is nothing when it is stopped in the middle: no server is left, and the next
   expect(progressIn(directory).phase).toBe('receiving');
   // Its socket goes with the server.
   expect(existsSync(join(directory, 'work/s.sock.pid'))).toBe(false);
+  await query(source, ballast.drop);
   // The next one is refused for what it lacks, once it is all there.
   await query(source, 'CREATE TABLE shop.old (id INT) ENGINE=MyISAM');
   await expect(copy('next', never)).rejects.toThrow('the copy lacks shop.old (MyISAM)');

@@ -52,3 +52,12 @@ export const startAloneMysql = async (
   await until('the server answers', async () => (await query(['SELECT 1 AS a']))['a'] === 1, 60_000);
   return { socket, datadir, programs, query, stop: () => server.stop('SIGKILL') };
 };
+
+/**
+ * A large, empty table. A server looks at its bandwidth limit only every 100 ms and then sleeps for at most a second, so on a fast
+ * machine a small clone is over before a test can interrupt it.
+ */
+export const ballast = {
+  add: 'CREATE TABLE IF NOT EXISTS shop.ballast (id INT PRIMARY KEY) AUTOEXTEND_SIZE = 768M',
+  drop: 'DROP TABLE shop.ballast',
+} as const;

@@ -61,8 +61,8 @@ describe('the ladder', () => {
   });
 
   for (const [name, answers] of Object.entries({
-    'the first rung fails twice': { [first]: ['fails'], [readOnly]: ['fails'] },
-    'clients cannot be ended': { [clients]: ['fails'] },
+    'the first rung fails each time': { [first]: ['fails'], [readOnly]: ['fails', 'fails'] },
+    'clients cannot be ended': { [clients]: ['fails', 'fails'] },
   } as const)) {
     it(`kills the server when ${name}`, async () => {
       const { run, killed } = ladder(answers);
@@ -95,8 +95,17 @@ describe('the ladder', () => {
     expect(found).toMatchObject({ by: 'read_only', wasOpen: false });
   });
 
+  it('does not kill a server because another closing has cut its connection once', async () => {
+    const { run, asked, killed } = ladder({ [clients]: ['fails'] });
+    expect(await run()).toMatchObject({ by: 'read_only' });
+    expect([asked.slice(2), killed]).toEqual([[clients, clients, readOnly], []]);
+  });
+
   it('tells that it was open also when only the kill closes it', async () => {
-    expect(await ladder({ [clients]: ['fails'] }).run()).toMatchObject({ by: 'kill', wasOpen: true });
+    expect(await ladder({ [clients]: ['fails', 'fails'] }).run()).toMatchObject({
+      by: 'kill',
+      wasOpen: true,
+    });
   });
 
   it('says so within the bound when the kill fails or hangs as well', async () => {
