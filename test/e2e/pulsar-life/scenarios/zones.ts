@@ -111,7 +111,16 @@ describe('zones', () => {
     journey.hosts = journey.cluster.hosts;
     await untilAtRest(journey.hosts);
     expect(await foundBy(neighbour, 'bookkeeper', 'bookies')).toBe('3 of 3 writable');
-    expect(await agent(neighbour, 'check', '--cluster')).toMatchObject({ code: 0 });
+    // The emulator may list a new instance in its place. That has no host, and the agents rightly say that they do not hear it.
+    const ours = [id, ...journey.hosts.map(idOf)];
+    const isOfStranger = (because: string): boolean =>
+      because.startsWith('not heard: ') && !ours.some((one) => because.includes(one));
+    const { stdout } = await agent(neighbour, 'check', '--cluster', '--format', 'json');
+    const { verdicts } = JSON.parse(stdout) as CheckReport;
+    expect(verdicts.length).toBeGreaterThan(10);
+    expect(verdicts.filter(({ outcome, because }) => outcome !== 'pass' && !isOfStranger(because))).toEqual(
+      [],
+    );
     expect(await restartsOf(journey.hosts, began)).toEqual([]);
   });
 
