@@ -44,6 +44,18 @@ const filesOf = (
   ];
 };
 
+const foldersOf = (paths: Paths): readonly Want[] =>
+  [`${paths.conf}/security`, paths.folder].map(
+    (path): Want => ({
+      kind: 'directory',
+      path,
+      mode: 0o755,
+      owner: 'root',
+      group: 'root',
+      because: 'its keys are there',
+    }),
+  );
+
 export const givenFor = (goal: Goal, posture: Posture, paths: Paths): Given => {
   const input = { goal, posture, paths };
   return {
@@ -146,16 +158,7 @@ export const secure = (
   });
   const { outfit, lacksClass } = decision;
   const name = `${service}/security`;
-  const folders = [`${paths.conf}/security`, paths.folder].map(
-    (path): Want => ({
-      kind: 'directory',
-      path,
-      mode: 0o755,
-      owner: 'root',
-      group: 'root',
-      because: 'its keys are there',
-    }),
-  );
+  const folders = foldersOf(paths);
   const compiling = lacksClass
     ? [...folders, ...secondKeyWants(name, paths, home.java, home.libraries ?? '')]
     : [];
