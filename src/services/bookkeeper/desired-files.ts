@@ -27,6 +27,8 @@ export interface FilesInput {
   readonly bookieId: string;
   /** The address that the bookie advertises to clients. */
   readonly address: string;
+  /** Null: the distribution has none. */
+  readonly statsProvider: string | null;
 }
 
 /** The values of Pulsar's distribution, where they differ from BookKeeper's defaults. */
@@ -42,7 +44,10 @@ const tuned: readonly (readonly [string, Settings[string]])[] = [
   ['openLedgerRereplicationGracePeriod', 30_000],
 ];
 
-const configFile = ({ options, servers, bookieId, address }: FilesInput, { config }: Places): FileWant =>
+const configFile = (
+  { options, servers, bookieId, address, statsProvider }: FilesInput,
+  { config }: Places,
+): FileWant =>
   propertiesFile(
     config,
     [
@@ -58,7 +63,7 @@ const configFile = ({ options, servers, bookieId, address }: FilesInput, { confi
       ['httpServerClass', 'org.apache.bookkeeper.http.vertx.VertxHttpServer'],
       ['httpServerHost', options.http_bind],
       ['httpServerPort', options.http_port],
-      ['statsProviderClass', 'org.apache.bookkeeper.stats.prometheus.PrometheusMetricsProvider'],
+      ...(statsProvider === null ? [] : [['statsProviderClass', statsProvider] as const]),
       ['autoRecoveryDaemonEnabled', true],
       // A restart loses no data. Without this delay, the other bookies would start re-replicating at once.
       ['lostBookieRecoveryDelay', 300],

@@ -30,6 +30,7 @@ import type { BookieVolume, Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
 import { placesOf, unitName, volumesOf } from './places.ts';
 import { isRegistered, type Registry, registryOf } from './registry.ts';
+import { usualStatsProvider } from './stats-provider.ts';
 
 type Input = ProfileInput<BookkeeperOptions>;
 
@@ -110,7 +111,16 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
   const id = bookieIdOf(marker);
   const seen = { service, roles: facts.roles, members: facts.members };
   const { memoryBytes } = facts.host;
-  const files = renderFiles({ options, memoryBytes, servers, bookieId: id, address: self.address });
+  const { user, libraries } = placesOf(options);
+  const statsProvider = observed.statsProviders[libraries] ?? null;
+  const files = renderFiles({
+    options,
+    memoryBytes,
+    servers,
+    bookieId: id,
+    address: self.address,
+    statsProvider,
+  });
   const { nodes, troubles } = observed.zookeeper;
   const runs = observed.unit.kind === 'known' && observed.unit.value.active === 'active';
   if (nodes === undefined) {
@@ -130,7 +140,6 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
   const noted = holderWants(service, facts, self, id);
   if (noted.length > 0) return [...files, ...noted];
   const unmarked = volumes.filter((volume) => volume.marker.kind === 'absent').map(({ path }) => path);
-  const { user } = placesOf(options);
   const unit = unitWant(seen, id, volumes, registry, files);
   return [
     ...writeMarkers({ service, user }, unmarked, marker, 'a further directory of the same bookie'),
@@ -188,4 +197,5 @@ export const render = (
     servers: specimenServers(options.zookeeper, config, voters),
     bookieId: bookieIdOf({ volume: 'placeholder' }),
     address: identity.address,
+    statsProvider: usualStatsProvider,
   });

@@ -16,6 +16,7 @@ import {
 import { markerName, parseMarker } from '../common/marker.ts';
 import type { UnitPlaces } from '../common/places.ts';
 import { versionOf } from '../java/look.ts';
+import { librariesOf } from '../java/places.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';
@@ -37,6 +38,7 @@ import {
 } from './places.ts';
 import { withRacks } from './racks.ts';
 import { registryPaths } from './registry.ts';
+import { statsProvidersIn } from './stats-provider.ts';
 
 type Input = ProfileInput<BookkeeperOptions>;
 
@@ -145,6 +147,11 @@ export const observe = async (
   return {
     missing,
     version,
+    statsProviders: await statsProvidersIn(
+      ports.files,
+      forPlan ? librariesOf(options, places) : [],
+      settings,
+    ),
     unit,
     listens,
     written,

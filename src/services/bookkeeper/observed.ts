@@ -7,6 +7,7 @@ import type { Reached } from '../zookeeper/reach.ts';
 import type { Server } from '../zookeeper/servers.ts';
 import type { Cookie } from './cookie.ts';
 import type { Listens } from './places.ts';
+import type { StatsProviders } from './stats-provider.ts';
 
 export interface BookieVolume extends Volume {
   /** BookKeeper's cookie in this directory; absent if there is none yet. */
@@ -30,6 +31,8 @@ export interface Observed {
   readonly missing: readonly string[];
   /** The installed version. A bookie does not report the version that it runs. */
   readonly version: Reading<string | undefined>;
+  /** Of the distribution in use, and of the one that it is to run. Empty in a check. */
+  readonly statsProviders: StatsProviders;
   readonly unit: Reading<UnitState>;
   /** Where the running process listens. It may have started with older options. */
   readonly listens: Listens;

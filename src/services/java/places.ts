@@ -23,6 +23,8 @@ interface Given {
   readonly user?: string | undefined;
   /** No option: `versioned` sets it for a server that runs another distribution than the image's. */
   readonly libraries?: string | undefined;
+  /** No option either: those that it is to run, while it is looked at. */
+  readonly wantedLibraries?: string | undefined;
 }
 
 /** `own`: the name of the service's own distribution. */
@@ -31,3 +33,9 @@ export const distributionOf = ({ layout, home, user, libraries }: Given, own: st
   const top = home ?? `/opt/${name}`;
   return { home: top, user: user ?? name, libraries: libraries ?? `${top}/lib` };
 };
+
+/** The jars in use, and those that an upgrade will bring. */
+export const librariesOf = ({ wantedLibraries }: Given, { libraries }: Distribution): readonly string[] => [
+  libraries,
+  wantedLibraries ?? libraries,
+];

@@ -18,10 +18,11 @@ interface Versionable {
   readonly version?: { readonly url: string; readonly sha256: string } | undefined;
 }
 
-const withLibraries = <O>(input: ProfileInput<O>, libraries: string | undefined): ProfileInput<O> => ({
-  ...input,
-  options: { ...input.options, libraries },
-});
+const withLibraries = <O>(
+  input: ProfileInput<O>,
+  libraries: string | undefined,
+  wantedLibraries?: string,
+): ProfileInput<O> => ({ ...input, options: { ...input.options, libraries, wantedLibraries } });
 
 const librariesIn = (unit = ''): string | undefined =>
   /^ExecStart=.* -cp [^\s:]+:(\S+)\/\* /m.exec(unit)?.[1];
@@ -99,10 +100,8 @@ export const versioned = <O extends Versionable, Seen extends object>(
     ],
     observe: async (input, base, ports, ctx) => {
       const releases = await releasesOf(profile.name, input.options, ports, ctx);
-      return {
-        ...(await profile.observe(withLibraries(input, inUse(releases)), base, ports, ctx)),
-        releases,
-      };
+      const given = withLibraries(input, inUse(releases), releases.wanted.libraries);
+      return { ...(await profile.observe(given, base, ports, ctx)), releases };
     },
     desired: (input, facts, observed) => {
       const { libraries, hold, stages } = chooseRelease(input, facts, observed.releases);

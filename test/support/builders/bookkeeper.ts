@@ -9,6 +9,7 @@ import type { BookieVolume, Observed } from '../../../src/services/bookkeeper/ob
 import { type BookkeeperOptions, optionsSchema } from '../../../src/services/bookkeeper/options.ts';
 import { unitName } from '../../../src/services/bookkeeper/places.ts';
 import { registryPaths } from '../../../src/services/bookkeeper/registry.ts';
+import { usualStatsProvider } from '../../../src/services/bookkeeper/stats-provider.ts';
 import type { Marker } from '../../../src/services/common/marker.ts';
 import type { ProfileInput } from '../../../src/services/profile.ts';
 import type { Reached } from '../../../src/services/zookeeper/reach.ts';
@@ -129,6 +130,7 @@ export const unit = (more: Partial<UnitState> = {}): UnitState => zookeeper.unit
 export const observed = (more: Partial<Observed> = {}): Observed => ({
   missing: [],
   version: known('4.17.2', at),
+  statsProviders: { '/opt/pulsar/lib': usualStatsProvider, '/opt/bookkeeper/lib': usualStatsProvider },
   unit: known(unit(), at),
   listens: { port: 3181, http_port: 8000, http_bind: '127.0.0.1' },
   written: [],

@@ -1,4 +1,5 @@
 /** Pulsar's own distribution and a Java to run it, as a host's image would have them. */
+import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensurePackages } from '../apt.ts';
 import { cached } from '../bed/cache.ts';
@@ -59,4 +60,60 @@ export const pulsarHome = async (): Promise<string> => {
       await must(argv, { timeoutMs: 300_000 });
     },
   });
+};
+
+/** What ZooKeeper, a bookie and a broker load. Maven's properties are those of Pulsar's own project. */
+const serverArtifacts = [
+  ['org.apache.pulsar', 'pulsar-broker', 'project.version'],
+  ['org.apache.bookkeeper.http', 'vertx-http-server', 'bookkeeper.version'],
+  ['org.apache.logging.log4j', 'log4j-core', 'log4j2.version'],
+  ['org.apache.logging.log4j', 'log4j-slf4j2-impl', 'log4j2.version'],
+  ['io.prometheus', 'simpleclient_log4j2', 'prometheus.version'],
+] as const;
+
+const coordinates = (group: string, artifact: string, version: string): string =>
+  `<groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version>`;
+
+const projectOf = (version: string): string =>
+  [
+    '<project><modelVersion>4.0.0</modelVersion>',
+    `<parent>${coordinates('org.apache.pulsar', 'pulsar', version)}</parent>`,
+    '<artifactId>servers</artifactId><dependencies>',
+    ...serverArtifacts.map(
+      ([group, artifact, property]) =>
+        `<dependency>${coordinates(group, artifact, `\${${property}}`)}</dependency>`,
+    ),
+    '</dependencies></project>',
+  ].join('\n');
+
+/**
+ * For a release of which Maven has the jars and not the archive: an archive of the servers' jars, in the versions that the release
+ * names. It has no scripts, no proxy and no provider of metrics.
+ */
+export const assembledArchive = async (version: string): Promise<string> => {
+  const name = `apache-pulsar-${version}`;
+  const folder = await cached({
+    name: 'pulsar-assembled',
+    inputs: projectOf(version),
+    build: async (draft) => {
+      await ensurePackages([['maven', '/usr/bin/mvn']]);
+      const [project, libraries] = [join(draft, 'pom.xml'), join(draft, name, 'lib')];
+      writeFileSync(project, projectOf(version));
+      mkdirSync(libraries, { recursive: true });
+      const goal = 'org.apache.maven.plugins:maven-dependency-plugin:2.8:copy-dependencies';
+      const how = ['-DincludeScope=runtime', '-Dmdep.prependGroupId=true', `-DoutputDirectory=${libraries}`];
+      await must(['mvn', '-B', '-ntp', '-f', project, goal, ...how], { timeoutMs: 600_000 });
+      // Pulsar's archives have a hyphen after the group.
+      for (const jar of readdirSync(libraries))
+        renameSync(
+          join(libraries, jar),
+          join(libraries, jar.replace(/^(org\.apache\.(?:pulsar|bookkeeper))\./, '$1-')),
+        );
+      await must(['tar', '-I', 'gzip -1', '-cf', join(draft, `${name}.tar.gz`), '-C', draft, name], {
+        timeoutMs: 300_000,
+      });
+      rmSync(join(draft, name), { recursive: true });
+    },
+  });
+  return join(folder, `${name}.tar.gz`);
 };

@@ -12,7 +12,7 @@ import { pulsarArchive } from './distribution.ts';
 import { pulsarImage, tagsOf, yaml } from './hosts.ts';
 import { untilAtRest, whileProgressing } from './rolls.ts';
 
-export const older = '3.3.6';
+export const [older, newer] = ['3.0.16', '4.2.4'];
 export const tokenKey = 'S3cret-pulsar-tokens-5d1e07b4a9c3f268';
 export const zones = ['eu-west-1a', 'eu-west-1b', 'eu-west-1c'] as const;
 /** A new ledger every five seconds. */
