@@ -9,7 +9,14 @@ import { operatorCertificates } from '../../support/pulsar/certificates.ts';
 import { pulsarClient, startCluster, wellAt } from '../../support/pulsar/cluster.ts';
 import { pulsarHome } from '../../support/pulsar/distribution.ts';
 import type { Lab } from '../../support/pulsar/lab.ts';
-import { configureAll, roll, securityFile, servers, setSecret } from '../../support/pulsar/secure.ts';
+import {
+  configureAll,
+  roll,
+  securityFile,
+  servers,
+  setSecret,
+  untilWritable,
+} from '../../support/pulsar/secure.ts';
 
 let distribution: string;
 let lab: Lab;
@@ -39,13 +46,7 @@ const send = async (message: string): Promise<void> => {
 
 /** Before each restart, every broker takes a message and every bookie an entry. */
 const change = async (): Promise<void> => {
-  const ailing = async () =>
-    (await lab.host(1).checkCluster()).filter(
-      ({ level, outcome }) => level === 'write' && outcome !== 'pass',
-    );
-  const { restarts, stops } = await roll(lab, () =>
-    expect.poll(ailing, { timeout: 60_000, interval: 1_000 }).toEqual([]),
-  );
+  const { restarts, stops } = await roll(lab, () => untilWritable(lab.host(1)));
   console.log(`${restarts.length} restarts: ${restarts.join(', ')}`);
   expect(stops).toEqual([]);
 };

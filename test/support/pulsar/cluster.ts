@@ -52,6 +52,21 @@ const brokerOptions = (place: LabPlace): JsonObject => ({
   settings: brokerSettings,
 });
 
+const optionsFor = { zookeeper: serverOptions, bookkeeper: bookieOptions, broker: brokerOptions };
+
+/** A cluster whose hosts all have this one service. */
+export const startGroup = (
+  distribution: string,
+  profile: keyof typeof optionsFor,
+  more: JsonObject,
+  size: 1 | 3,
+): Lab =>
+  makeLab((place) => {
+    layOut(distribution, join(place.dir, 'home'));
+    const client = { 'pulsar-client': { home: join(place.dir, 'home') } };
+    return { [profile]: { ...optionsFor[profile](place), ...more }, ...(profile === 'broker' && client) };
+  }, size);
+
 /** `brokers`: numbers of the hosts that have one. `more`: a host's further services. */
 export const startCluster = (
   distribution: string,

@@ -49,6 +49,8 @@ export class LabHost {
   readonly services: readonly LabService[];
   /** Governed restarts are carried out; else they stay pending. */
   mayRestart = false;
+  /** How far its agent's calendar is ahead of that of the servers, ms. */
+  aheadMs = 0;
   /** What its agent remembers. */
   state: AgentState = emptyState;
   /** What its secret has. */
@@ -122,7 +124,8 @@ export class LabHost {
   }
 
   base(): BaseFacts {
-    const at = clock.now();
+    const now = clock.now();
+    const at = { ...now, wall: now.wall + this.aheadMs };
     const { members, store, published } = this.#world;
     const zone = members.members.find(({ id }) => id === this.id)?.zone;
     const distribution = { id: 'debian', version: '12' };

@@ -1,5 +1,6 @@
 /** TLS and tokens in a lab: its secret, its options, and restarts in turn. */
 import { join } from 'node:path';
+import { expect } from 'vitest';
 import { tcpLines } from '../../../src/host/line/tcp.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { Secret } from '../../../src/model/secret.ts';
@@ -74,4 +75,11 @@ export const roll = async (
     restarts.push(`${next.name} ${next.host.id}`);
     await next.host.pass();
   }
+};
+
+/** Until every broker takes a message and every bookie an entry, when this host asks. */
+export const untilWritable = (host: LabHost): Promise<void> => {
+  const ailing = async () =>
+    (await host.checkCluster()).filter(({ level, outcome }) => level === 'write' && outcome !== 'pass');
+  return expect.poll(ailing, { timeout: 60_000, interval: 1_000 }).toEqual([]);
 };

@@ -111,16 +111,10 @@ describe('zones', () => {
     journey.hosts = journey.cluster.hosts;
     await untilAtRest(journey.hosts);
     expect(await foundBy(neighbour, 'bookkeeper', 'bookies')).toBe('3 of 3 writable');
-    // The emulator may list a new instance in its place. That has no host, and the agents rightly say that they do not hear it.
-    const ours = [id, ...journey.hosts.map(idOf)];
-    const isOfStranger = (because: string): boolean =>
-      because.startsWith('not heard: ') && !ours.some((one) => because.includes(one));
     const { stdout } = await agent(neighbour, 'check', '--cluster', '--format', 'json');
     const { verdicts } = JSON.parse(stdout) as CheckReport;
     expect(verdicts.length).toBeGreaterThan(10);
-    expect(verdicts.filter(({ outcome, because }) => outcome !== 'pass' && !isOfStranger(because))).toEqual(
-      [],
-    );
+    expect(verdicts.filter(({ outcome }) => outcome !== 'pass')).toEqual([]);
     expect(await restartsOf(journey.hosts, began)).toEqual([]);
   });
 

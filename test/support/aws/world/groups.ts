@@ -141,13 +141,20 @@ export async function createGroup(maker: Maker, spec: GroupSpec): Promise<Group>
   return { name: spec.name, arn, instances };
 }
 
-/** Answers the group that it belonged to. */
-export async function detach({ clients: { autoscaling } }: Maker, id: string): Promise<string | undefined> {
+/** After its hook the front door shows it in no group. For moto it is still a member, which moto would replace. */
+async function groupOf(maker: Maker, id: string): Promise<string | undefined> {
+  const hooked = await maker.control.send('lifecycle.show', { instance: id });
+  if (hooked?.state === 'Terminated') return (await tagsOf(maker, id))['aws:autoscaling:groupName'];
   const find = new DescribeAutoScalingInstancesCommand({ InstanceIds: [id] });
-  const { AutoScalingInstances: [found] = [] } = await autoscaling.send(find);
-  if (found?.AutoScalingGroupName === undefined) return undefined;
-  const { AutoScalingGroupName } = found;
-  await autoscaling.send(
+  const { AutoScalingInstances: [found] = [] } = await maker.clients.autoscaling.send(find);
+  return found?.AutoScalingGroupName;
+}
+
+/** Answers the group that it belonged to. */
+export async function detach(maker: Maker, id: string): Promise<string | undefined> {
+  const AutoScalingGroupName = await groupOf(maker, id);
+  if (AutoScalingGroupName === undefined) return undefined;
+  await maker.clients.autoscaling.send(
     new DetachInstancesCommand({
       AutoScalingGroupName,
       InstanceIds: [id],
