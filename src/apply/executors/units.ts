@@ -43,6 +43,15 @@ const lastWords = (unit: string, journal: readonly string[]): string => {
   return said.length === 0 ? 'its journal is empty' : `its journal ends: ${said.join(' / ')}`;
 };
 
+/** A few stack traces of Java have so many lines, and the cause is before them. */
+const JOURNAL_LINES = 200;
+const isFrame = (line: string): boolean => /^\s+(at |\.\.\. \d+ more)/.test(line);
+
+const lastLines = async (units: Units, unit: string, context: StepContext): Promise<readonly string[]> =>
+  (await units.journal(unit, JOURNAL_LINES, within(context, MANAGER_MS)))
+    .filter((line) => !isFrame(line))
+    .slice(-15);
+
 const failed = (what: string, job: JobResult): OperatorError => {
   const { unit } = job;
   const state = `${unit.active}, ${unit.sub}, result ${unit.result}`;
@@ -119,7 +128,7 @@ const rejecting =
   ({ units, files }: Deps): Executor<'files.reject'> =>
   async ({ record, ask }, context) => {
     const said = await Promise.all(
-      ask.map(async (unit) => lastWords(unit, await units.journal(unit, 15, within(context, MANAGER_MS)))),
+      ask.map(async (unit) => lastWords(unit, await lastLines(units, unit, context))),
     );
     const keys = await Promise.all(record.changed.map((path) => keysChangedIn(files, path)));
     const named =

@@ -19,7 +19,7 @@ import type { BookkeeperOptions } from './options.ts';
 import { keysIn, placesOf, unitName } from './places.ts';
 import { registryOf } from './registry.ts';
 import { fullFrom } from './space.ts';
-import { ensembleMembers, judgeZones } from './verdict-zones.ts';
+import { ensembleMembers, judgeZones, neededBookies } from './verdict-zones.ts';
 import {
   judgeBookies,
   judgeCopies,
@@ -43,7 +43,7 @@ export const judgeCluster = (
   const pause = clusterPause(base.roles, base.at);
   const servers = options.zookeeper === undefined ? ensembleMembers(config, base) : [];
   return [
-    ...(options.racks === undefined ? [] : [judgeZones(zookeeper.nodes, servers)]),
+    ...(options.racks === undefined ? [] : [judgeZones(zookeeper.nodes, servers, neededBookies(config))]),
     judgeBookies(registry),
     judgeCopies(registry, pause && pauseWords(pause)),
     judgeVersions(service, base, lastKnown(version)?.value, {

@@ -30,17 +30,27 @@ export const ensembleMembers = (
 };
 
 /** With one bookie, a message would have no second copy. */
-const leastBookies = 2;
+const twoCopies = 2;
+
+/** How many bookies a topic needs. The brokers of other groups are not known. */
+export const neededBookies = ({ services }: AgentConfig): number =>
+  Math.max(
+    twoCopies,
+    ...Object.values(services).flatMap(({ profile, options: { ensemble } }) =>
+      profile === 'broker' && typeof ensemble === 'number' ? [ensemble] : [],
+    ),
+  );
 
 /** `servers`: the members that run ZooKeeper. Empty if another cluster does. */
 export const judgeZones = (
   nodes: Znodes | undefined,
   servers: readonly Pick<Member, 'zone'>[],
+  leastBookies = twoCopies,
 ): Judgement => {
   const say = judge(
     'zones',
     'quorum',
-    'the loss of any one zone leaves two bookies and a quorum of ZooKeeper',
+    `the loss of any one zone leaves ${leastBookies} bookies and a quorum of ZooKeeper`,
     'that ledgers from before the racks were set are spread',
   );
   const racks = nodes && racksIn(nodes);

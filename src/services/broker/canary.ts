@@ -1,6 +1,6 @@
 /**
- * Has a broker take a message and deliver it, in the protocol of its clients (PulsarApi.proto). The topic is in the broker's
- * heartbeat namespace, which no other broker ever owns. The subscription is not durable, so nothing is retained.
+ * Has a broker answer a lookup, take a message and deliver it, in the protocol of its clients (PulsarApi.proto). The topic is in
+ * the broker's heartbeat namespace, which no other broker ever owns. The subscription is not durable, so nothing is retained.
  */
 import type { Lines } from '../../host/line/port.ts';
 import { decodeMessage, encodeMessage, type Field, type Message, sizedHead } from '../../lib/protobuf.ts';
@@ -25,11 +25,15 @@ const types = {
   closeProducer: 15,
   closeConsumer: 16,
   producerSuccess: 17,
+  lookup: 23,
+  lookupResponse: 24,
 } as const;
 
 /** Of ServerError: AuthenticationError and AuthorizationError. */
 const barring = [3n, 4n];
 const topicNotFound = 11n;
+/** Of LookupType. */
+const lookupFailed = 2n;
 /** Exclusive, Shared, Failover and Key_Shared. */
 const subscriptionKinds = [0, 1, 2, 3];
 /** Brokers send a client of this version nothing that it has to understand besides. */
@@ -100,6 +104,12 @@ const producerOf = (topic: string): Buffer =>
     [5, 1],
   ]);
 
+export const lookupOf = (topic: string): Buffer =>
+  commandOf(types.lookup, [
+    [1, topic],
+    [2, 0],
+  ]);
+
 const sendOf = (producer: string, wall: number, payload: Buffer): Buffer => {
   const key = encodeMessage([1, 'none'], [2, 'none']);
   const metadata = packetOf(encodeMessage([1, producer], [2, 0], [3, wall], [13, key]));
@@ -132,22 +142,31 @@ const subscribeOf = (topic: string, producer: string, kind: number): Buffer =>
     [8, 0],
   ]);
 
-const dialogue = (topic: string, wall: number, token: Secret | undefined): ((packet: Buffer) => Turn) => {
+/** `looksUp`: not behind a proxy, which has answered the lookup on another connection. */
+const dialogue = (
+  topic: string,
+  wall: number,
+  token: Secret | undefined,
+  looksUp: boolean,
+): ((packet: Buffer) => Turn) => {
   // The broker gives each producer a name of its own.
   let producer = '';
   /** The kinds of subscription that are left to try: a broker may allow only some. */
   let kinds: number[] = [];
   const payload = (): Buffer => Buffer.alloc(payloadBytes, `${producer} `);
-  const open = new Set(['receipt for a message', 'delivery of a message']);
-  const waiting = (had?: string): Turn => {
-    open.delete(had ?? '');
+  const open = new Set([
+    ...(looksUp ? ['answer to a lookup'] : []),
+    'producer',
+    'subscription',
+    'receipt for a message',
+    'delivery of a message',
+  ]);
+  const waiting = (had = '', send: Buffer = Buffer.alloc(0)): Turn => {
+    open.delete(had);
     const [awaits] = open;
-    return awaits === undefined ? { kind: 'done' } : { send: Buffer.alloc(0), awaits };
+    return awaits === undefined ? { kind: 'done' } : { send, awaits };
   };
-  const subscribing = (): Turn => ({
-    send: subscribeOf(topic, producer, kinds.shift() ?? 0),
-    awaits: 'subscription',
-  });
+  const subscribing = (): Turn => waiting('producer', subscribeOf(topic, producer, kinds.shift() ?? 0));
   return (packet) => {
     const end = 4 + packet.readUInt32BE(0);
     const base = decodeMessage(packet.subarray(4, end));
@@ -155,12 +174,16 @@ const dialogue = (topic: string, wall: number, token: Secret | undefined): ((pac
     const command = decodeMessage(base.bytes(type));
     switch (type) {
       case types.connected:
-        return { send: producerOf(topic), awaits: 'producer' };
+        return waiting('', Buffer.concat([...(looksUp ? [lookupOf(topic)] : []), producerOf(topic)]));
+      case types.lookupResponse:
+        return command.integer(3) === lookupFailed
+          ? errorOf(command, 6, token)
+          : waiting('answer to a lookup');
       case types.producerSuccess:
         [producer, kinds] = [command.bytes(2).toString(), [...subscriptionKinds]];
         return subscribing();
       case types.success:
-        return { send: sendOf(producer, wall, payload()), awaits: 'receipt for a message' };
+        return waiting('subscription', sendOf(producer, wall, payload()));
       case types.sendReceipt:
         return waiting('receipt for a message');
       case types.message:
@@ -186,7 +209,7 @@ export const messageCanary = (
   { wall, token }: { readonly wall: number; readonly token: Secret | undefined },
   ctx: CallContext,
 ): Promise<Canary> => {
-  const hear = dialogue(topicOf(name), wall, token);
+  const hear = dialogue(topicOf(name), wall, token, behind === undefined);
   return runCanary(
     lines,
     {

@@ -53,13 +53,14 @@ const tryBookies = (
 const versionsOf = ({ service }: Input, base: BaseFacts, { version }: Observed): Judgement =>
   judgeVersions(service, base, lastKnown(version)?.value);
 
-/** The verdicts on one observation. Pure. */
+/** The verdicts on one observation. `orphaned` is absent if ZooKeeper did not list all namespaces. Pure. */
 export const judgeAll = (
   input: Input,
   base: BaseFacts,
   observed: Observed,
   canary: Canary,
   stored: Stored = new Map(),
+  orphaned?: readonly string[],
 ): readonly Judgement[] => {
   const ground = groundOf(input, observed, stored);
   return [
@@ -67,7 +68,9 @@ export const judgeAll = (
     judgeHealth(canary, ground, barredBecause(base)),
     judgeZookeeper(observed.zookeeper),
     judgeMetadata(ground.metadata, clusterOf(input)),
-    judgeNamespaces(ground.metadata?.orphaned, 'public/default, if it has topics,'),
+    orphaned === undefined
+      ? judgeNamespaces(ground.metadata?.orphaned, 'public/default, if it has topics,')
+      : judgeNamespaces(orphaned, 'each namespace with topics'),
     judgeStorage(ground),
     versionsOf(input, base, observed),
   ];
@@ -78,13 +81,14 @@ export const check: Check<BrokerOptions> = (input, base, ports, ctx) =>
   timed(input.service, async () => {
     const observed = await look(input, base, ports, ctx);
     // Reading the jar takes this process's time, so it is done while the broker works.
-    const [canary, settings] = await Promise.all([
+    const [canary, orphaned, settings] = await Promise.all([
       ownCanary(input, base, observed, ports, ctx),
+      allOrphaned(readMore(ports.lines, observed.zookeeper, ctx), observed.zookeeper.nodes),
       checkSettings(ports.files, placesOf(input.options), keysIn, input.options.settings),
     ]);
     const isHeldUp = canary.kind === 'hangs' || canary.kind === 'refused';
     const stored = isHeldUp ? await tryBookies(input, base, observed, ports, ctx) : undefined;
-    return [...judgeAll(input, base, observed, canary, stored), ...settings];
+    return [...judgeAll(input, base, observed, canary, stored, orphaned), ...settings];
   });
 
 /** Tries every registered broker from this host. A broker that is healthy on its own host may still be unreachable. */
@@ -111,7 +115,7 @@ export const cluster: Check<BrokerOptions> = (input, base, ports, ctx) =>
         base.at.wall,
       ),
       tryBookies(input, base, observed, ports, ctx),
-      allOrphaned(read),
+      allOrphaned(read, observed.zookeeper.nodes),
     ]);
     const ground = groundOf(input, observed, stored);
     const hindrances = { barred: barredBecause(base), cause: elsewhere(ground) };

@@ -9,15 +9,20 @@ const preset = 'public/default';
 /** Their namespaces belong to brokers, and have no policies. */
 const ownTenants = ['pulsar', 'sla-monitor'];
 
-export const presetPaths: ZnodePaths['data'] = [`${topics}/${preset}`, `${policies}/${preset}`];
+export const namespacePaths: ZnodePaths = {
+  data: [`${topics}/${preset}`, `${policies}/${preset}`],
+  children: [topics],
+};
 
 /** Pulsar removes the topics' folder when a namespace is deleted on purpose. */
 export const orphanedPreset = ({ data }: Znodes): readonly string[] =>
   data[`${topics}/${preset}`] !== undefined && data[`${policies}/${preset}`] === undefined ? [preset] : [];
 
-/** Undefined if ZooKeeper does not answer. */
-export const allOrphaned = async (read: ReadMore): Promise<readonly string[] | undefined> => {
-  const top = await read({ children: [topics] });
+/** `top` has `namespacePaths`. Undefined if ZooKeeper does not answer. */
+export const allOrphaned = async (
+  read: ReadMore,
+  top: Znodes | undefined,
+): Promise<readonly string[] | undefined> => {
   const tenants = (top?.children[topics] ?? []).filter((tenant) => !ownTenants.includes(tenant));
   const nodes =
     top && (await read({ children: tenants.flatMap((one) => [`${topics}/${one}`, `${policies}/${one}`]) }));

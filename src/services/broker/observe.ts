@@ -15,7 +15,7 @@ import { messageCanary } from './canary.ts';
 import { brokerIn, type Observed, pathsFor } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
 import { type Listens, listensNames, placesOf, unitName } from './places.ts';
-import { agentToken, byOwnToken, isBarred, showing } from './token.ts';
+import { agentToken, byNewFiles, byOwnToken, isBarred, showing } from './token.ts';
 
 type Input = ProfileInput<BrokerOptions>;
 
@@ -119,5 +119,5 @@ export const observe = async (
   const seen = await look(input, base, ports, ctx);
   if (seen.version.kind === 'unknown' || !isUnproven(input.service, base.state, seen.unit)) return seen;
   const brief = { signal: ctx.signal, deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs) };
-  return { ...seen, canary: await ownCanary(input, base, seen, ports, brief) };
+  return { ...seen, canary: byNewFiles(input, base, await ownCanary(input, base, seen, ports, brief)) };
 };

@@ -8,7 +8,7 @@ import type { Reached } from '../zookeeper/reach.ts';
 import type { Server } from '../zookeeper/servers.ts';
 import type { ZnodePaths, Znodes } from '../zookeeper/znodes.ts';
 import type { Broker } from './canary.ts';
-import { orphanedPreset, presetPaths } from './namespaces.ts';
+import { namespacePaths, orphanedPreset } from './namespaces.ts';
 import type { Listens } from './places.ts';
 
 export interface Observed {
@@ -64,8 +64,13 @@ export const brokerIn = (nodes: Znodes | undefined, name: string): Broker | unde
 export const pathsFor = (cluster: string, own?: string): ZnodePaths => {
   const { data, children } = registryPaths();
   return {
-    data: [...data, ...marks(cluster), ...presetPaths, ...(own === undefined ? [] : [brokerPath(own)])],
-    children: [...children, brokersPath],
+    data: [
+      ...data,
+      ...marks(cluster),
+      ...namespacePaths.data,
+      ...(own === undefined ? [] : [brokerPath(own)]),
+    ],
+    children: [...children, ...namespacePaths.children, brokersPath],
   };
 };
 

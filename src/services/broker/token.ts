@@ -4,6 +4,9 @@ import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Secret, SecretBundle } from '../../model/secret.ts';
 import type { Canary } from '../common/canary.ts';
+import { hasServed } from '../common/desired-canary.ts';
+import type { Settings } from '../common/options.ts';
+import type { ProfileInput } from '../profile.ts';
 import { givenIn } from '../security/given.ts';
 
 /** The applications' token; undefined if the brokers need no authentication. */
@@ -41,4 +44,29 @@ export const barredBecause = (facts: Pick<Facts, 'secrets'>): string => {
   return lastKnown(facts.secrets) === undefined
     ? 'it asks for a token, and the secret was never read'
     : 'it asks for a token, and the secret has none: add the key pulsar-admin';
+};
+
+/**
+ * New files that lock out an agent which got in before would lock out clients too. The exception is a kind of login for which the
+ * agent has no token.
+ */
+export const byNewFiles = (
+  { service, options: { settings } }: ProfileInput<{ readonly settings: Settings }>,
+  facts: Pick<Facts, 'secrets' | 'state'>,
+  canary: Canary,
+): Canary => {
+  const hasNewFiles = (facts.state.stages[service]?.changed ?? []).length > 0;
+  if (
+    canary.kind !== 'barred' ||
+    canary.why !== undefined ||
+    !hasNewFiles ||
+    !hasServed(service, facts.state)
+  )
+    return canary;
+  if (!settings['authenticationProviders'])
+    return {
+      kind: 'refused',
+      because: 'it asks for a login, and its settings have no authenticationProviders',
+    };
+  return agentToken(facts) === undefined ? canary : { kind: 'refused', because: barredBecause(facts) };
 };

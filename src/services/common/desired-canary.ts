@@ -24,6 +24,10 @@ export const isUnproven = (
   unit.value.active === 'active' &&
   notes[keyOf(service)]?.['invocation'] !== unit.value.invocation;
 
+/** The last start that was tried let the agent in. */
+export const hasServed = (service: string, { notes }: Pick<AgentState, 'notes'>): boolean =>
+  notes[keyOf(service)]?.['done'] === true;
+
 /** `canary` is absent once this start has passed. A server that cannot be tried is not held against its settings. */
 export const untilServing = (until: string, unitName: string, canary: Canary | undefined): readonly Want[] =>
   canary !== undefined && 'because' in canary ? [waitFor('local', until, [unitName], canary.because)] : [];
@@ -34,8 +38,6 @@ export const servedStages = (
   canary: Canary | undefined,
 ): readonly DesiredStage[] => {
   if (unit.kind === 'unknown' || canary === undefined || 'because' in canary) return [];
-  const { invocation } = unit.value;
-  return [
-    noteStage(service, 'served', { [keyOf(service)]: { invocation } }, 'this start has passed its canary'),
-  ];
+  const note = { invocation: unit.value.invocation, done: canary.kind === 'done' };
+  return [noteStage(service, 'served', { [keyOf(service)]: note }, 'this start has passed its canary')];
 };

@@ -10,9 +10,10 @@ export const judgeHosts = (
   checks: readonly string[],
   { peers, members }: Pick<Facts, 'peers' | 'members'>,
   own: readonly Judgement[],
+  name = 'disks',
 ): Judgement => {
   const expected = `no host reports trouble with ${checks.join(' or ')}`;
-  const say = judge('disks', 'quorum', expected, 'anything of hosts in another group');
+  const say = judge(name, 'quorum', expected, 'anything of hosts in another group');
   const isIll = ({ check, outcome }: { readonly check: string; readonly outcome: string }): boolean =>
     checks.includes(check) && (outcome === 'fail' || outcome === 'degraded');
   const here = own.filter(isIll).map(({ check, found, because }) => `${check} ${found} (${because})`);

@@ -35,21 +35,26 @@ export interface Releases {
 /** Where a change begins. The unit may name a version that waits for its turn, and that nobody wants any more. */
 export const presentOf = ({ running, written }: Releases): Release | undefined => running ?? written;
 
-/** Pulsar's release policy: within a major version, or between one and the first release of the next. Not back to 2.x. */
+/** The settings are made for versions up to this major one. Pulsar 5 needs Java 21, and other interfaces for logins. */
+const newestMajor = 4;
+
+/** A step must be one that Pulsar's release policy allows, and that can be taken back. */
 export const obstacleOf = (from: string, to: string): string | undefined => {
   const [[fromMajor = 0, fromMinor = 0], [toMajor = 0, toMinor = 0]] = [
     from.split('.').map(Number),
     to.split('.').map(Number),
   ];
-  if (fromMajor === toMajor) return undefined;
-  if (toMajor < fromMajor && toMajor < 3) return 'its bookies could not read what later ones have written';
-  const isNext =
-    toMajor > fromMajor
-      ? toMajor === fromMajor + 1 && toMinor === 0
-      : fromMajor === toMajor + 1 && fromMinor === 0;
-  return isNext
-    ? undefined
-    : `Pulsar supports that only by way of ${toMajor > fromMajor ? fromMajor + 1 : fromMajor - (fromMinor === 0 ? 1 : 0)}.0`;
+  if (fromMajor === toMajor)
+    return fromMajor < 3 && Math.abs(toMinor - fromMinor) > 1
+      ? `Pulsar supports that only by way of ${fromMajor}.${fromMinor + Math.sign(toMinor - fromMinor)}`
+      : undefined;
+  if (toMajor < 3) return 'its bookies could not read what later ones have written';
+  if (fromMajor < 3) return 'a bookie could not go back if it failed';
+  if (toMajor > Math.max(fromMajor, newestMajor))
+    return `this agent knows Pulsar only up to ${newestMajor}.x`;
+  return Math.abs(toMajor - fromMajor) > 1
+    ? `Pulsar supports that only by way of ${fromMajor + Math.sign(toMajor - fromMajor)}.x`
+    : undefined;
 };
 
 const checksumIn = (options: JsonObject): unknown =>

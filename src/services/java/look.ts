@@ -3,7 +3,7 @@ import type { Files } from '../../host/files/port.ts';
 import { listIf } from '../common/look.ts';
 import type { Distribution } from './places.ts';
 
-/** `jar` is `bookkeeper-server` for org.apache.bookkeeper-bookkeeper-server-4.17.2.jar. */
+/** `jar` is a pattern: `bookkeeper-server` for org.apache.bookkeeper-bookkeeper-server-4.17.2.jar. */
 export const jarOf = async (
   files: Files,
   { libraries }: Pick<Distribution, 'libraries'>,

@@ -7,12 +7,12 @@ import { decodeMessage } from '../../lib/protobuf.ts';
 import { runningMs } from '../../lib/running.ts';
 import type { CallContext } from '../../model/call.ts';
 import { type Secret, withoutSecrets } from '../../model/secret.ts';
-import { commandOf, connectWith, messageCanary, topicOf } from '../broker/canary.ts';
+import { connectWith, lookupOf, messageCanary, topicOf } from '../broker/canary.ts';
 import { type Canary, canaryMs, runCanary, type Turn } from '../common/canary.ts';
 import type { Server } from '../zookeeper/servers.ts';
 import type { Route } from './observed.ts';
 
-const types = { connected: 3, error: 14, lookup: 23, lookupResponse: 24 } as const;
+const types = { connected: 3, error: 14, lookupResponse: 24 } as const;
 /** Of LookupType. A proxy follows redirections itself. */
 const connect = 1n;
 /** Of ServerError. */
@@ -48,13 +48,7 @@ const lookUp = async (
     const command = decodeMessage(base.bytes(type));
     if (type === types.connected) {
       awaits = 'answer to a lookup';
-      return {
-        send: commandOf(types.lookup, [
-          [1, topic],
-          [2, 1],
-        ]),
-        awaits,
-      };
+      return { send: lookupOf(topic), awaits };
     }
     // Only the greeting is the proxy's own decision. Later, a broker has refused the proxy, and would for every client.
     if (type === types.error)

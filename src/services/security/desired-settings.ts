@@ -78,11 +78,17 @@ const tokens = ({ goal, posture, paths }: SettingsInput): Settings => {
       authorizationEnabled: goal.tokens?.authorization ?? false,
       superUserRoles: [ownRole, proxyRole, ...anonymous, ...(goal.tokens?.super_users ?? [])].join(),
       proxyRoles: proxyRole,
+      // Later releases ask for the client's token by default, which a proxy that is upgraded after them does not send.
+      authenticateOriginalAuthData: false,
     }),
     brokerClientAuthenticationPlugin: tokenPlugin,
     brokerClientAuthenticationParameters: `file://${paths.token}`,
   };
 };
+
+/** Later releases verify names by default. Only the agents' own certificates are known to have them. */
+const anyName = ({ named }: Posture): Settings =>
+  named === true ? {} : { tlsHostnameVerificationEnabled: false };
 
 const broker = (input: SettingsInput): Settings => {
   const { posture, paths } = input;
@@ -93,6 +99,7 @@ const broker = (input: SettingsInput): Settings => {
       tlsTrustCertsFilePath: paths.trust,
       brokerClientTlsEnabled: posture.speaks.includes('broker'),
       brokerClientTrustCertsFilePath: paths.trust,
+      ...anyName(posture),
     }),
     ...(posture.speaks.includes('bookkeeper') && {
       bookkeeperTLSClientAuthentication: true,
@@ -117,6 +124,7 @@ const proxy = (input: SettingsInput): Settings => {
     ...(posture.speaks.includes('broker') && {
       tlsEnabledWithBroker: true,
       brokerClientTrustCertsFilePath: paths.trust,
+      ...anyName(posture),
     }),
     // With it, a client on the plain port is sent the broker's encrypted bytes.
     ...(hasTls(posture) && { proxyZeroCopyModeEnabled: false }),

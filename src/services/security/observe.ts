@@ -10,6 +10,7 @@ import { authoritiesIn, certificateOf } from './certificates.ts';
 import { connectedTo } from './connections.ts';
 import { secondKeyClass } from './desired-second-key.ts';
 import type { Goal } from './goal.ts';
+import { keyTypeTrouble } from './key-type.ts';
 import { type Keyed, type Material, noMaterial, type Paths } from './material.ts';
 import { notedIn, type Security } from './observed.ts';
 import { ownRole } from './options.ts';
@@ -17,7 +18,7 @@ import { acceptsOn, isPlain, type Posture } from './posture.ts';
 import { configuredMaterial } from './sources.ts';
 
 export { securely } from './transport.ts';
-export { judgeSecurity } from './verdicts.ts';
+export { judgeCertificates, judgeSecurity } from './verdicts.ts';
 
 const materialOn = async (files: Files, paths: Paths): Promise<Material> => {
   const [trust = '', own = '', token = '', ...keys] = await Promise.all(
@@ -60,6 +61,8 @@ export interface Subject {
   /** Its settings file, and the posture there. */
   readonly config: string;
   readonly written: Posture | undefined;
+  /** The folder of its jars. */
+  readonly libraries: string | undefined;
   readonly hasOwnLogins: boolean;
   /** Those that it does not share with TLS. */
   readonly plainPorts: readonly number[];
@@ -93,7 +96,7 @@ export const observeSecurity = async (
   ctx: CallContext,
   forCheck = false,
 ): Promise<Security> => {
-  const { goal, paths, written, plainPorts, hasOwnLogins } = subject;
+  const { goal, paths, written, libraries, plainPorts, hasOwnLogins } = subject;
   const { files } = ports;
   const { runs, invocation } = await processOf(subject, base, ports, ctx);
   const guarded = runs &&
@@ -106,12 +109,26 @@ export const observeSecurity = async (
       return { ...nothing, ...started, written, onDisk, trouble: undefined };
     const [link = 'tokens'] = goal.serves;
     const isClosing = acceptsOn(started.runs, link) === 'both' && acceptsOn(goal.posture, link) === 'secure';
-    const [{ material: configured, trouble }, plainClients, takesTwoKeys] = await Promise.all([
+    const [{ material, trouble }, plainClients, takesTwoKeys] = await Promise.all([
       configuredMaterial(goal, base, files),
       isClosing && plainPorts.length > 0 ? clientsAt(files, plainPorts) : [],
       files.exists(secondKeyClass(paths)),
     ]);
-    return { ...started, written, onDisk, configured, trouble, plainClients, takesTwoKeys };
+    const unreadable = await keyTypeTrouble(
+      files,
+      { profile: goal.profile, libraries },
+      material.certificates,
+    );
+    const configured = unreadable === undefined ? material : { ...material, certificates: [] };
+    return {
+      ...started,
+      written,
+      onDisk,
+      configured,
+      trouble: trouble ?? unreadable,
+      plainClients,
+      takesTwoKeys,
+    };
   } catch (error) {
     const trouble = {
       because: `its keys cannot be read: ${messageOf(error)}`,

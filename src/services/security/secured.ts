@@ -72,7 +72,9 @@ const lookOut = async <O>(
     found !== undefined &&
     found.accepts.tokens === undefined &&
     /^authenticationEnabled=true$/im.test(text ?? '');
-  const { observeSecurity, securely, judgeSecurity, agentTokenOf } = await import('./observe.ts');
+  const { observeSecurity, securely, judgeSecurity, judgeCertificates, agentTokenOf } = await import(
+    './observe.ts'
+  );
   const paths = pathsOf(home, goal.profile);
   const subject = {
     service,
@@ -80,6 +82,7 @@ const lookOut = async <O>(
     paths,
     config: home.config,
     written,
+    libraries: home.libraries,
     hasOwnLogins,
     plainPorts: ways.plainPorts?.(options) ?? [],
   };
@@ -91,16 +94,17 @@ const lookOut = async <O>(
     { ...ports, lines: securely(ports.lines, config, goal, security, base) },
     ctx,
   ];
-  return { security, given, judgements: judgeSecurity(goal, runs, base.at.wall) };
+  const local = judgeSecurity(goal, runs, base.at.wall);
+  return { security, given, local, cluster: judgeCertificates(service, goal, base, local) };
 };
 
 const checking =
-  <O>(ways: Ways<O>, check: Check<O>, isLocal: boolean): Check<O> =>
+  <O>(ways: Ways<O>, check: Check<O>, scope: 'local' | 'cluster'): Check<O> =>
   async (...asked) => {
-    const { given = asked, judgements = [] } = (await lookOut(ways, asked, true)) ?? {};
-    const own = judgements.map((one) => ({ service: asked[0].service, ...one, durationMs: 0 }));
-    const verdicts = await check(...given);
-    return isLocal && !verdicts.some((one) => one.check === 'drained') ? [...verdicts, ...own] : verdicts;
+    const look = await lookOut(ways, asked, true);
+    const own = (look?.[scope] ?? []).map((one) => ({ service: asked[0].service, ...one, durationMs: 0 }));
+    const verdicts = await check(...(look?.given ?? asked));
+    return verdicts.some((one) => one.check === 'drained') ? verdicts : [...verdicts, ...own];
   };
 
 export const secured = <O extends Securable, Seen extends object>(
@@ -154,6 +158,6 @@ export const secured = <O extends Securable, Seen extends object>(
       ...(security && { security: { ...security, ...partOf(config, service) } }),
     };
   },
-  check: checking(ways, profile.check, true),
-  ...(profile.cluster && { cluster: checking(ways, profile.cluster, false) }),
+  check: checking(ways, profile.check, 'local'),
+  ...(profile.cluster && { cluster: checking(ways, profile.cluster, 'cluster') }),
 });

@@ -1,5 +1,7 @@
 /** Checks that a server runs with the TLS and tokens that its options ask for, and that its certificate lasts. Pure. */
+import type { Facts } from '../../model/facts.ts';
 import { type Judgement, judge } from '../common/judgement.ts';
+import { judgeHosts } from '../common/verdict-hosts.ts';
 import type { Goal } from './goal.ts';
 import { type Accepts, acceptsOn, type Link, type Posture } from './posture.ts';
 
@@ -39,3 +41,12 @@ export const judgeSecurity = (goal: Goal, runs: Posture | undefined, wall: numbe
         ...goal.serves.flatMap((link) => judgeLink(goal, runs, link)),
         ...(runs.valid === undefined ? [] : [judgeCertificate(runs.valid, wall)]),
       ];
+
+/** For the check of the cluster, which would else pass until they have expired. `own`: of `judgeSecurity`. */
+export const judgeCertificates = (
+  service: string,
+  { tls }: Goal,
+  facts: Pick<Facts, 'peers' | 'members'>,
+  own: readonly Judgement[],
+): readonly Judgement[] =>
+  tls === undefined ? [] : [judgeHosts(service, ['certificate'], facts, own, 'certificates')];

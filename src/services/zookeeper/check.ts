@@ -4,13 +4,14 @@ import { type Judgement, judge, timed } from '../common/judgement.ts';
 import { judgeHosts } from '../common/verdict-hosts.ts';
 import { judgeProcess } from '../common/verdicts.ts';
 import { judgeVersions } from '../common/versions.ts';
+import { checkSettings } from '../java/settings.ts';
 import type { BaseFacts, Check, ProfileInput } from '../profile.ts';
 import { inForce, inQuorum } from './in-force.ts';
 import { type Ensemble, tellOf } from './members.ts';
 import { clientHost, observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import type { ZookeeperOptions } from './options.ts';
-import { unitName } from './places.ts';
+import { keysIn, placesOf, unitName } from './places.ts';
 import { isSpare } from './spare.ts';
 import { type Identity, judgeDisk, judgeIdentity, judgeListen, judgeServing } from './verdicts.ts';
 import { judgeEnsemble, judgeFollowers } from './verdicts-ensemble.ts';
@@ -78,12 +79,15 @@ export const check: Check<ZookeeperOptions> = (input, base, ports, ctx) =>
     const { options } = input;
     const observed = await observe(input, base, ports, ctx);
     const host = clientHost(options, base);
-    if (!options.write_probe || host === undefined || isSpare(input, base, observed))
-      return judgeAll(input, base, observed);
+    const found = [
+      ...judgeAll(input, base, observed),
+      ...(await checkSettings(ports.files, placesOf(options), keysIn, options.settings)),
+    ];
+    if (!options.write_probe || host === undefined || isSpare(input, base, observed)) return found;
     const brief = { signal: ctx.signal, deadlineMs: Math.min(writeMs, ctx.deadlineMs) };
     const port = observed.ports.client_port;
     const written = await ports.lines.ask({ host, port, ...askWrite() }, brief);
-    return [...judgeAll(input, base, observed), judgeWrite(written)];
+    return [...found, judgeWrite(written)];
   });
 
 export const cluster: Check<ZookeeperOptions> = (input, base, ports, ctx) =>

@@ -1,6 +1,6 @@
 /** The paths and unit name of a ZooKeeper server, depending on the layout of its distribution. */
 import { unitPlaces } from '../common/places.ts';
-import { type Distribution, distributionOf } from '../java/places.ts';
+import { type Distribution, distributionOf, type KeysIn } from '../java/places.ts';
 import type { ZookeeperOptions } from './options.ts';
 
 export const unit = unitPlaces('zookeeper');
@@ -27,4 +27,10 @@ export const placesOf = (options: ZookeeperOptions): Places => {
     myid: `${data}/myid`,
     initialize: `${log ?? data}/initialize`,
   };
+};
+
+/** Pulsar 4.0.10 and 4.2 have a patched jar. Keys that this class does not know become system properties, which others read. */
+export const keysIn: KeysIn = {
+  jar: 'zookeeper(?:-with-patched-admin)?',
+  classes: ['org/apache/zookeeper/server/quorum/QuorumPeerConfig'],
 };

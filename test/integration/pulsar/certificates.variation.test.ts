@@ -89,7 +89,11 @@ it('fails its checks once they have expired, as a client does, and restarts noth
   expect(verdicts.filter(({ check }) => check === 'certificate').map(({ outcome }) => outcome)).toEqual(
     servers.map(() => 'fail'),
   );
-  expect((await lab.host(1).checkCluster()).filter(({ outcome }) => outcome === 'fail')).not.toEqual([]);
+  const whole = await lab.host(1).checkCluster();
+  expect(whole.filter(({ outcome }) => outcome === 'fail')).not.toEqual([]);
+  expect(whole.filter(({ check }) => check === 'certificates').map(({ outcome }) => outcome)).toEqual(
+    servers.map(() => 'degraded'),
+  );
   await expect(client('produce', '-m', 'never')).rejects.toThrow();
   expect(starts()).toEqual(before);
 }, 400_000);

@@ -120,12 +120,13 @@ it('finds no key of the distribution misspelt, and names one that is', async () 
   for (const [service, file, slip, meant] of [
     ['broker', 'broker.conf', 'managedLedgerMaxEntriesPerLedgr', 'managedLedgerMaxEntriesPerLedger'],
     ['bookkeeper', 'bookkeeper.conf', 'journalSyncdata', 'journalSyncData'],
+    ['zookeeper', 'zookeeper.conf', 'maxClientCnxn', 'maxClientCnxns'],
   ] as const) {
     const { config } = first;
     const keys = [
       ...readFileSync(join(distribution, 'conf', file), 'utf8').matchAll(/^#? ?([a-z][\w.]+)=/gm),
     ].map(([, key = '']) => key);
-    expect(keys.length).toBeGreaterThan(100);
+    expect(keys.length).toBeGreaterThan(10);
     first.configure(service, { settings: Object.fromEntries([...keys, slip].map((key) => [key, 1])) });
     const { settings } = await lab.verdicts(1, service);
     first.configure(service, config.services[service]?.options ?? {});
@@ -172,6 +173,18 @@ it('finds a namespace that has lost its policies, and the remedy brings it back'
   await eventually(first, clients);
 });
 
+it("finds that in another namespace too, by the host's own check", async () => {
+  await admin(first, 'PUT', 'namespaces/public/other');
+  await pulsarClient(distribution, first, 'produce', '-m', 'hello', 'public/other/orders');
+  await client(first, 'delete', '/admin/policies/public/other');
+  expect((await lab.verdicts(1, 'broker'))['namespaces']).toMatchObject({
+    outcome: 'fail',
+    because: expect.stringMatching(/^public.other: /),
+  });
+  await admin(first, 'PUT', 'namespaces/public/other');
+  await eventually(first, clients);
+});
+
 it('names the one topic that cannot be read, and none whose consumers are slow or absent', async () => {
   const { experience: weaker, undo } = await loseLedger(first, 'broken');
   await note(rows, first, { ...clients, weaker }, 'one topic cannot be read', { [stuck]: 'fail: 1 stuck' });
@@ -186,14 +199,21 @@ it("tells of ZooKeeper's full disk before the outage", async () => {
   makeRoom();
 });
 
-it('does not take a broker for started that answers and takes no message', async () => {
-  first.configure('broker', { settings: { ...brokerSettings, enablePersistentTopics: false } });
+it.each([
+  [{ enablePersistentTopics: false }, 'Broker is unable to load persistent topic'],
+  [{ maxConcurrentLookupRequest: 0 }, 'Failed due to too many pending lookup requests'],
+  [{ authenticationEnabled: true }, 'it asks for a login, and its settings have no authenticationProviders'],
+])('does not take a broker for started that has %j, and serves no client', async (settings, because) => {
+  first.configure('broker', { settings: { ...brokerSettings, ...settings } });
   first.mayRestart = true;
+  // As the agent notes it when it has written the file.
+  const broker = { result: 'waiting', reason: '', at: 0, failures: 0, changed: ['broker.conf'] } as const;
+  first.state = { ...first.state, stages: { broker } };
   const until = async () =>
     (await first.pass()).map((want) => want.kind === 'wait' && `${want.until}: ${want.because}`);
   await expect
     .poll(until, { timeout: 120_000, interval: 1_000 })
-    .toEqual(['the broker takes and delivers a message: Broker is unable to load persistent topic']);
+    .toEqual([`the broker takes and delivers a message: ${because}`]);
   first.configure('broker', { settings: brokerSettings });
   await expect.poll(until, { timeout: 120_000, interval: 1_000 }).toEqual([]);
   first.mayRestart = false;

@@ -22,7 +22,7 @@ const archivePort = 8_099;
 /** What the steps change in the hosts' file. */
 export interface Wanted {
   readonly version?: { readonly url: string; readonly sha256: string } | undefined;
-  readonly tls?: { readonly plain: 'open' | 'closed' };
+  readonly tls?: { readonly plain: 'open' | 'closed'; readonly lifetime?: string };
   readonly tokens?: { readonly anonymous: 'allowed' | 'refused'; readonly super_users: readonly string[] };
   readonly brokerSettings?: object | undefined;
   readonly brokerStage?: { readonly timeout: string } | undefined;
@@ -89,6 +89,12 @@ export const untilFlowing = async (count: number, hosts = journey.hosts): Promis
   await whileProgressing(`${goal} messages are written and read`, hosts, isSo, said);
 };
 
+export const secretWith = (keys: object): object => ({
+  ...secrets,
+  'pulsar-tls': 'S3cret-pulsar-tls-83c6f0a1d47e92b5c0de',
+  ...keys,
+});
+
 const secondsSince = (at: number): number => Math.round((Date.now() - at) / 1000);
 
 const form = async (cluster: Cluster, archive: string, wanted: Wanted): Promise<void> => {
@@ -100,8 +106,7 @@ const form = async (cluster: Cluster, archive: string, wanted: Wanted): Promise<
     cwd: archivesOf(cluster),
     logFile: join(bed.directory, 'archives.log'),
   });
-  const keys = { 'pulsar-tls': 'S3cret-pulsar-tls-83c6f0a1d47e92b5c0de', 'pulsar-tokens': tokenKey };
-  await aws.world.putSecret(secretName, { ...secrets, ...keys });
+  await aws.world.putSecret(secretName, secretWith({ 'pulsar-tokens': tokenKey }));
   for (const [at, host] of hosts.entries()) await aws.world.setZone(idOf(host), zones[at] ?? '');
   await bed.bootAll();
   await untilAtRest(hosts);

@@ -16,11 +16,16 @@ const talker = (answer: (packet: Buffer) => readonly Buffer[]): FakeService => (
 export interface BrokerWays {
   /** It lets in only these. */
   readonly tokens?: readonly string[];
+  readonly lookups?: 'answers' | 'refuses' | 'holds';
   /** What it does with a message. */
   readonly send?: 'delivers' | 'holds' | 'refuses' | 'only receipts' | 'delivers another';
 }
 
-export const fakeBroker = ({ tokens, send = 'delivers' }: BrokerWays = {}): FakeService => {
+export const fakeBroker = ({
+  tokens,
+  lookups = 'answers',
+  send = 'delivers',
+}: BrokerWays = {}): FakeService => {
   const command = (type: number, fields: readonly Field[] = [], ...after: readonly Buffer[]): Buffer =>
     packetOf(packetOf(encodeMessage([1, type], [type, encodeMessage(...fields)])), ...after);
   return talker((packet) => {
@@ -36,6 +41,15 @@ export const fakeBroker = ({ tokens, send = 'delivers' }: BrokerWays = {}): Fake
               [3, 'who are you'],
             ])
           : command(3),
+      ];
+    if (type === 23 && lookups === 'answers') return [command(24, [[3, 1]])];
+    if (type === 23 && lookups === 'refuses')
+      return [
+        command(24, [
+          [3, 2],
+          [6, 14],
+          [7, 'too many lookups'],
+        ]),
       ];
     if (type === 5) return [command(17, [[2, 'orders-0-7']])];
     if (type === 4) return [command(13)];

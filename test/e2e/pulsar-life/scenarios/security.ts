@@ -1,7 +1,19 @@
-/** A plain cluster gets TLS and tokens beside what it has, its client moves over, and then the plain ways are closed. */
+/**
+ * A plain cluster gets TLS and tokens beside what it has, its client moves over, and then the plain ways are closed. Its
+ * certificates are renewed and its token key is replaced.
+ */
 import { describe, expect } from 'vitest';
+import { secretName } from '../../../support/cluster/cluster.ts';
 import { ailing } from '../../../support/pulsar/hosts.ts';
-import { change, journey, perLedger, step, tokenKey, untilFlowing } from '../../../support/pulsar/journey.ts';
+import {
+  change,
+  journey,
+  perLedger,
+  secretWith,
+  step,
+  tokenKey,
+  untilFlowing,
+} from '../../../support/pulsar/journey.ts';
 import { overlapping, restartsOf, untilAtRest } from '../../../support/pulsar/rolls.ts';
 import { tokenOf } from '../../../support/pulsar/token.ts';
 
@@ -32,17 +44,29 @@ const roll = async (plain: 'open' | 'closed', anonymous: 'allowed' | 'refused'):
   expect(overlapping(restarts)).toEqual([]);
 };
 
+const fileOf = async (name: string): Promise<string> =>
+  (await journey.brokers[0]?.readFile(`/opt/pulsar/conf/security/broker/${name}`)) ?? '';
+
+const logIn = async (key: string): Promise<void> => {
+  await journey.client.secure({ authority: await fileOf('trust.pem'), token: tokenOf(Buffer.from(key)) });
+  await untilFlowing(perLedger);
+};
+
+/** A reload makes the agents read the secret at once. */
+const rotate = async (keys: object): Promise<void> => {
+  await journey.cluster.aws.world.rotateSecret(secretName, secretWith(keys));
+  await change({});
+  await untilAtRest(journey.hosts);
+};
+
 describe('security', () => {
   step('TLS and tokens are offered, and the client takes them', async () => {
-    const { client, brokers, hosts } = journey;
-    const answering = hosts.map(({ name }) => name);
+    const answering = journey.hosts.map(({ name }) => name);
     expect(await ofStranger()).toEqual({ refusing: [], statuses: [200, 200], answering });
     await roll('open', 'allowed');
     // Who has not moved yet is still served.
     await untilFlowing(5);
-    const authority = (await brokers[0]?.readFile('/opt/pulsar/conf/security/broker/trust.pem')) ?? '';
-    await client.secure({ authority, token: tokenOf(Buffer.from(tokenKey)) });
-    await untilFlowing(perLedger);
+    await logIn(tokenKey);
   });
 
   step('plain ports are closed, and strangers refused', async () => {
@@ -53,5 +77,28 @@ describe('security', () => {
       answering: [],
     });
     for (const host of journey.hosts) expect(await ailing(host)).toEqual([]);
+  });
+
+  step('each server gets a new certificate', async () => {
+    const [began, before] = [Date.now(), await fileOf('certificate.pem')];
+    await change({ tls: { plain: 'closed', lifetime: '90d' } });
+    await untilAtRest(journey.hosts);
+    const restarts = await restartsOf(journey.hosts, began);
+    expect([restarts.length, overlapping(restarts)]).toEqual([8, []]);
+    expect(await fileOf('certificate.pem')).not.toBe(before);
+  });
+
+  step('the token key is replaced, and the old one refused', async () => {
+    const { client, brokers } = journey;
+    const next = 'S3cret-pulsar-tokens-next-7be1904c25d8';
+    await rotate({ 'pulsar-tokens': tokenKey, 'pulsar-tokens-other': next });
+    await logIn(next);
+    await rotate({ 'pulsar-tokens': next });
+    await client.secure({ authority: await fileOf('trust.pem'), token: tokenOf(Buffer.from(tokenKey)) });
+    const statuses: number[] = [];
+    for (const { address: broker } of brokers)
+      statuses.push((await client.http({ broker, path: '/admin/v2/clusters' })).status);
+    await logIn(next);
+    expect(statuses).toEqual([401, 401]);
   });
 });

@@ -1,14 +1,14 @@
-/** An upgrade that fails at its first server, one to the version of the image, and one beyond that. */
+/** An upgrade that fails at its first server, and then one to the version of the image. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect } from 'vitest';
 import type { Host } from '../../../support/bed/index.ts';
 import { must } from '../../../support/bed/run.ts';
 import { agent } from '../../../support/cluster/look.ts';
-import { assembledArchive } from '../../../support/pulsar/distribution.ts';
-import { ailing, foundBy, propertyOf } from '../../../support/pulsar/hosts.ts';
-import { change, journey, newer, offer, older, step, type Wanted } from '../../../support/pulsar/journey.ts';
-import { overlapping, restartsOf, untilAtRest, untilRejected } from '../../../support/pulsar/rolls.ts';
+import { ailing, propertyOf } from '../../../support/pulsar/hosts.ts';
+import { change, journey, offer, older, step } from '../../../support/pulsar/journey.ts';
+import { restartsOf, untilRejected } from '../../../support/pulsar/rolls.ts';
+import { upgrade, versions } from '../../../support/pulsar/upgrade.ts';
 
 /** It passes for Pulsar by the name of its only jar. */
 const hollowArchive = async (): Promise<string> => {
@@ -18,23 +18,6 @@ const hollowArchive = async (): Promise<string> => {
   writeFileSync(join(directory, name, 'lib/org.apache.pulsar-pulsar-broker-4.0.7.jar'), '');
   await must(['tar', '-czf', archive, '-C', directory, name]);
   return archive;
-};
-
-const versions = (): Promise<readonly (string | undefined)[]> =>
-  Promise.all(journey.brokers.map((host) => foundBy(host, 'broker', 'versions')));
-
-const upgrade = async (to: string, version: Wanted['version'], last?: Host): Promise<void> => {
-  const { hosts } = journey;
-  const began = Date.now();
-  await change({ version }, last);
-  await untilAtRest(hosts);
-  const restarts = await restartsOf(hosts, began);
-  expect(restarts.map(({ service }) => service).join(' ')).toBe(
-    'zookeeper zookeeper zookeeper bookkeeper bookkeeper bookkeeper broker broker',
-  );
-  expect(overlapping(restarts)).toEqual([]);
-  expect(await versions()).toEqual([to, to]);
-  for (const host of hosts) expect(await ailing(host)).toEqual([]);
 };
 
 describe('upgrade', () => {
@@ -59,9 +42,5 @@ describe('upgrade', () => {
 
   step('the next major version goes to ZooKeeper, the bookies and the brokers, one at a time', () =>
     upgrade('4.0.8', undefined, tried),
-  );
-
-  step('a later minor version follows, which lacks the class that gave the bookies their metrics', async () =>
-    upgrade(newer, offer(journey.cluster, await assembledArchive(newer))),
   );
 });

@@ -6,6 +6,7 @@ import { describeText, Secret } from '../../../../src/model/secret.ts';
 import { emptyState } from '../../../../src/model/state.ts';
 import { messageCanary } from '../../../../src/services/broker/canary.ts';
 import { desired } from '../../../../src/services/broker/desired.ts';
+import { byNewFiles } from '../../../../src/services/broker/token.ts';
 import { type Canary, packetOf } from '../../../../src/services/common/canary.ts';
 import { isUnproven } from '../../../../src/services/common/desired-canary.ts';
 import * as by from '../../../support/builders/broker.ts';
@@ -29,6 +30,13 @@ it.each([
   ['delivers another', { kind: 'hangs', because: 'no delivery of a message within 0.02 s' }],
 ] as const)('a broker that %s', async (send, canary) => {
   expect((await tried(fakeBroker({ send }))).canary).toEqual(canary);
+});
+
+it.each([
+  ['refuses', { kind: 'refused', because: 'too many lookups' }],
+  ['holds', { kind: 'hangs', because: 'no answer to a lookup within 0.02 s' }],
+] as const)('a broker that would deliver, and %s lookups', async (lookups, canary) => {
+  expect((await tried(fakeBroker({ lookups }))).canary).toEqual(canary);
 });
 
 it('shows a token of any length, which stays a secret until it is sent', async () => {
@@ -66,4 +74,25 @@ it('holds a start until its canary has passed, and asks for none once that is no
   const state = { ...emptyState, notes: notes ?? {} };
   const isOpen = (more = {}) => isUnproven('broker', state, known(by.unit(more), instant(0)));
   expect([isOpen(), isOpen({ invocation: 'a later start' })]).toEqual([false, true]);
+});
+
+const providers = { authenticationProviders: 'com.example.Kerberos' };
+const lockedOut = { settings: providers, hasToken: true, changed: ['broker.conf'], done: true };
+
+it.each([
+  ['refuse the token with which it got in', lockedOut, 'refused'],
+  ['ask for a login of no kind', { ...lockedOut, settings: {}, hasToken: false }, 'refused'],
+  ['ask for a login for which it has no token', { ...lockedOut, hasToken: false }, 'barred'],
+  ['keep it out as the old ones did', { ...lockedOut, done: false }, 'barred'],
+  ['are the old ones', { ...lockedOut, changed: [] }, 'barred'],
+])('holds against a start only files that lock the agent out: those that %s', (_, given, kind) => {
+  const { settings, hasToken, changed, done } = given;
+  const token = { username: 'admin', password: new Secret('token', '1', 'x') };
+  const secrets = known(
+    { name: 's', version: '1', credentials: hasToken ? { 'pulsar-admin': token } : {} },
+    instant(0),
+  );
+  const stages = { broker: { result: 'waiting', reason: '', at: 0, failures: 0, changed } } as const;
+  const state = { ...emptyState, stages, notes: { 'broker.served': { invocation: 'before', done } } };
+  expect(byNewFiles(by.input({ settings }), { secrets, state }, { kind: 'barred' }).kind).toBe(kind);
 });

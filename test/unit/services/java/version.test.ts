@@ -21,11 +21,14 @@ it.each([
   ['3.3.6', '4.0.8', undefined],
   ['4.0.8', '4.1.2', undefined],
   ['4.0.8', '3.0.9', undefined],
-  ['2.11.4', '3.0.9', undefined],
-  ['3.0.9', '4.1.2', 'by way of 4.0'],
-  ['4.1.2', '3.0.9', 'by way of 4.0'],
-  ['5.0.0', '3.0.9', 'by way of 4.0'],
-  ['2.11.4', '4.0.8', 'by way of 3.0'],
+  ['3.2.4', '4.2.4', undefined],
+  ['4.2.4', '3.2.4', undefined],
+  ['2.10.6', '2.11.4', undefined],
+  ['5.0.0', '5.0.1', undefined],
+  ['2.8.4', '2.11.4', 'by way of 2.9'],
+  ['5.0.0', '3.0.9', 'by way of 4.x'],
+  ['4.2.4', '5.0.1', 'only up to 4.x'],
+  ['2.11.4', '3.0.9', 'could not go back'],
   ['3.0.9', '2.11.4', 'could not read'],
 ])('from %s to %s: %s', (from, to, words) => {
   expect(obstacleOf(from, to)).toEqual(words && expect.stringContaining(words));
@@ -100,19 +103,19 @@ it('does not wait for a spare, which has no server to change', () => {
 });
 
 it('refuses a step that Pulsar does not support, and the server stays as it is', () => {
-  const far = { ...ready, wanted: { ...ready.wanted, version: '4.1.2' } };
+  const far = { ...ready, wanted: { ...ready.wanted, version: '5.0.1' } };
   expect(choose('zookeeper', far)).toMatchObject({ libraries: '/old/lib', hold: { kind: 'refuse' } });
 });
 
 it('takes a version that still waits for its turn out of the unit at once when it is withdrawn', () => {
-  const running = { libraries: '/old/lib', version: '2.11.4' };
-  const withdrawn = { written: { libraries: '/bad/lib', version: '3.0.9' }, running };
+  const running = { libraries: '/old/lib', version: '2.10.6' };
+  const withdrawn = { written: { libraries: '/bad/lib', version: '2.11.4' }, running };
   const waiting = [notYet, notYet, notYet];
   expect(choose('bookkeeper', { ...withdrawn, wanted: running }, waiting)).toMatchObject({
     libraries: '/old/lib',
     stages: [],
   });
-  const another = { ...withdrawn, archive, wanted: { libraries: '/new/lib', version: '3.0.10' } };
+  const another = { ...withdrawn, archive, wanted: { libraries: '/new/lib', version: '2.10.7' } };
   expect(choose('bookkeeper', another, waiting)).toMatchObject({
     libraries: '/old/lib',
     hold: { kind: 'wait' },
