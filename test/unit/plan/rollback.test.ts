@@ -236,6 +236,20 @@ describe('a server that starts and ends again and again', () => {
     expect(host.state.rejected?.['db']?.because).toContain('its journal ends: db.service: it did not work');
   });
 
+  it('is told with the cause that stands before its stack traces', async () => {
+    const trace = [
+      ...Array.from({ length: 40 }, () => '\tat org.example.Main.start(Main.java:1)'),
+      '\t... 3 more',
+    ];
+    const journal = ['ERROR no key', ...trace, 'java.lang.Exception: shutdown', ...trace];
+    host.units.journal = async (_, lines) => journal.slice(-lines);
+    crash(3);
+    await host.pass([wanted]);
+    expect(host.state.rejected?.['db']?.because).toContain(
+      'ends: ERROR no key / java.lang.Exception: shutdown',
+    );
+  });
+
   it('keeps them, once it answers with them', async () => {
     crash(3);
     await host.pass([wanted]);

@@ -1,6 +1,8 @@
 /** One look at a host: its disks, its unit, the bookie's own word and ZooKeeper's, all in memory. */
 
 import { describe, expect, it } from 'vitest';
+import { emptyState } from '../../../../src/model/state.ts';
+import { check } from '../../../../src/services/bookkeeper/check.ts';
 import { observe } from '../../../../src/services/bookkeeper/observe.ts';
 import { unitName } from '../../../../src/services/bookkeeper/places.ts';
 import { encodeMarker } from '../../../../src/services/common/marker.ts';
@@ -20,7 +22,7 @@ const srvr = 'Zookeeper version: 3.9.4-x, built\nZxid: 0x1\nMode: follower\n';
 const folder = { type: 'directory' } as const;
 
 /** A bookie in use; `said` is its own word. */
-const host = (said: FakeRoute = { body: '{"running":true,"readOnly":false}' }) => {
+const host = (said: FakeRoute = { body: '{"running":true,"readOnly":false}' }, registered = [1, 2]) => {
   const files = new FakeFiles(new FakeClock());
   for (const path of [by.ledgers, by.journal]) {
     files
@@ -32,14 +34,18 @@ const host = (said: FakeRoute = { body: '{"running":true,"readOnly":false}' }) =
   const jars = ['bookkeeper-common-4.17.2', 'bookkeeper-server-4.17.2', 'bookkeeper-server-tests-4.17.2'];
   files.put('/opt/pulsar/lib', '', folder);
   for (const jar of jars) files.put(`/opt/pulsar/lib/org.apache.bookkeeper-${jar}.jar`, '');
-  const tree = by.register(by.initialised(), 1, 2);
+  const tree = by.register(by.initialised(), ...registered);
   const lines = new FakeLines().on('10.0.0.1:2181', {
     says: (line) => (line === 'srvr' ? srvr : tree.says(line)),
   });
   const units = new FakeUnits(new FakeClock()).put(unitName, { active: 'active' });
   const http = new FakeHttp().on(state, said);
   const ports = { files, lines, units, http, processes: noProcesses, sql: new FakeSql() };
-  return { ...ports, look: (options = {}) => observe(by.input(options), facts(), ports, within(2_000)) };
+  return {
+    ...ports,
+    tree,
+    look: (options = {}) => observe(by.input(options), facts(), ports, within(2_000)),
+  };
 };
 
 describe('a look', () => {
@@ -103,4 +109,18 @@ describe('a look', () => {
     await elsewhere.look({ http_bind: '0.0.0.0' });
     expect(elsewhere.http.calls.at(-1)?.url).toContain('//127.0.0.1:8000/');
   });
+});
+
+it('raises no alarm for a bookie that was drained, as it does for one that is merely down', async () => {
+  const failing = async (state: typeof emptyState) => {
+    const ports = host('refused', [2, 3]);
+    ports.units.put(unitName, { active: 'inactive' });
+    const verdicts = await check(by.input(), facts(1, { state }), ports, within(2_000));
+    return verdicts
+      .filter(({ outcome, level }) => outcome !== 'pass' && level !== 'quorum')
+      .map((one) => one.check);
+  };
+  const drain = { reason: 'new disks', by: 'ada', since: 0, until: facts().at.wall + 1 };
+  expect(await failing({ ...emptyState, drain })).toEqual([]);
+  expect(await failing(emptyState)).toContain('process');
 });

@@ -154,11 +154,10 @@ it("holds it against a broker if it refuses the agent's own token, and not if it
 it.each([
   ['3.0.16', false],
   ['3.2.0', true],
-])("gives a running broker of Pulsar %s the agents' own certificate: %s", async (version, isGiven) => {
+])("gives a broker of Pulsar %s the agents' own certificate: %s", async (version, isGiven) => {
   const { host, pass } = brokerHost();
   host.files.put('/opt/pulsar/lib', '', { type: 'directory' });
   host.files.put(`/opt/pulsar/lib/org.apache.pulsar-pulsar-broker-${version}.jar`, '');
-  await pass({});
   const { wants, settings } = await pass({ tls: { plain: 'open' } });
   expect(settings.includes('tlsKeyFilePath=')).toBe(isGiven);
   expect(wants.filter(({ kind }) => kind === 'refuse')).toMatchObject(

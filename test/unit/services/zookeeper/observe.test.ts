@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Units } from '../../../../src/host/units/port.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import { encodeMarker, parseMarker } from '../../../../src/services/common/marker.ts';
+import { judgeAll } from '../../../../src/services/zookeeper/check.ts';
 import { observe } from '../../../../src/services/zookeeper/observe.ts';
 import * as by from '../../../support/builders/zookeeper.ts';
 import { timed, within } from '../../../support/contract/limits.ts';
@@ -139,3 +140,21 @@ it('knows nothing of a unit that systemd does not tell of', async () => {
   expect(seen.unit).toEqual(unknown('hostkeel-zookeeper.service: systemd said nothing'));
   expect(known(seen, by.facts().at).value.srvr.kind).toBe('refused');
 });
+
+it.each(['/data', '/log'])(
+  'names %s in the check of the disk, if that is the fuller volume',
+  async (full) => {
+    const files = new FakeFiles(new FakeClock()).put('/data', '', folder).put('/log', '', folder);
+    files.space = async (path) => ({
+      freeBytes: path === full ? 7 : 50,
+      totalBytes: 100,
+      device: path.length,
+    });
+    const options = { data: '/data', log: '/log' };
+    const verdicts = judgeAll(by.input(options), by.facts(), await look({ files, options }));
+    expect(verdicts.find(({ check }) => check === 'disk')).toMatchObject({
+      found: '7 % free',
+      expected: `10 % of ${full} are free`,
+    });
+  },
+);
