@@ -43,7 +43,6 @@ const host = (said: FakeRoute = { body: '{"running":true,"readOnly":false}' }, r
   const ports = { files, lines, units, http, processes: noProcesses, sql: new FakeSql() };
   return {
     ...ports,
-    tree,
     look: (options = {}) => observe(by.input(options), facts(), ports, within(2_000)),
   };
 };
