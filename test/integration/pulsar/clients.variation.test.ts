@@ -129,7 +129,7 @@ it('finds no key of the distribution misspelt, and names one that is', async () 
     expect(keys.length).toBeGreaterThan(10);
     first.configure(service, { settings: Object.fromEntries([...keys, slip].map((key) => [key, 1])) });
     const { settings } = await lab.verdicts(1, service);
-    first.configure(service, config.services[service]?.options ?? {});
+    first.configure(service, { settings: {}, ...config.services[service]?.options });
     expect(settings).toMatchObject({
       outcome: 'degraded',
       found: slip,

@@ -69,7 +69,7 @@ export class LabService {
   async bring(want: UnitWant, mayRestart: boolean): Promise<void> {
     if (want.name !== this.places.unitName) return this.#bringOther(want);
     if (!want.running) {
-      await this.process?.stop();
+      await this.#stop();
       return;
     }
     const isRunning = this.process?.running === true;
@@ -78,8 +78,16 @@ export class LabService {
     this.awaitsTurn = isOld && !may && want.restart === 'governed';
     this.hasTurn = false;
     if (isRunning && !(isOld && may)) return;
-    await this.process?.stop();
+    await this.#stop();
     this.start(want.cold);
+  }
+
+  /** As systemd does it, with the shortest timeout of the units: a bookie without ZooKeeper does not end by itself. */
+  async #stop(): Promise<void> {
+    const { process } = this;
+    const timer = setTimeout(() => void process?.stop('SIGKILL'), 30_000);
+    await process?.stop();
+    clearTimeout(timer);
   }
 
   /** No shell, the flags from its environment file. */
