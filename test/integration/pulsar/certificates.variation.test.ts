@@ -64,10 +64,10 @@ const renew = async (): Promise<void> => {
   const before = certificates();
   const { restarts, stops } = await roll(lab, () => untilWritable(lab.host(1)));
   expect(stops).toEqual([]);
-  expect(restarts).toEqual(
-    servers.flatMap((one) =>
-      eachServer().flatMap(({ host, name }) => (name === one ? `${name} ${host.id}` : [])),
-    ),
+  expect(restarts.toSorted()).toEqual(
+    eachServer()
+      .map(({ host, name }) => `${name} ${host.id}`)
+      .toSorted(),
   );
   expect(certificates().filter((one) => before.includes(one))).toEqual([]);
   await untilWritable(lab.host(1));

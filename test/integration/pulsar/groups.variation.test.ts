@@ -44,7 +44,13 @@ const change = async (plain: 'open' | 'closed'): Promise<void> => {
   await client('produce', '-m', plain);
 };
 
-const foundOfTls = () => Promise.all(groups.map(async (group) => (await group.verdicts(1))['tls']?.found));
+/** What the servers of all groups run with, each kind once. */
+const foundOfTls = async () => {
+  const verdicts = await Promise.all(groups.flatMap(({ hosts }) => hosts.map((host) => host.check())));
+  const found = verdicts.flat().flatMap(({ check, found }) => (check === 'tls' ? found : []));
+  expect(found).toHaveLength(7);
+  return [...new Set(found)];
+};
 
 it("serves a client, and the check of the cluster on a broker's host tries all three tiers", async () => {
   await client('produce', '-m', 'subscribed');
@@ -58,11 +64,11 @@ it("serves a client, and the check of the cluster on a broker's host tries all t
 
 it('opens TLS for one group after the other', async () => {
   await change('open');
-  expect(await foundOfTls()).toEqual(servers.map(() => 'TLS and plain'));
+  expect(await foundOfTls()).toEqual(['TLS and plain']);
 }, 1_800_000);
 
 it('closes the plain ports, and has every message', async () => {
   await change('closed');
-  expect(await foundOfTls()).toEqual(servers.map(() => 'TLS only'));
+  expect(await foundOfTls()).toEqual(['TLS only']);
   expect(await consume(2)).toEqual(['content:open', 'content:closed']);
 }, 1_800_000);

@@ -46,7 +46,7 @@ const isUp = (stops: readonly Want[]): boolean =>
   stops.every((stop) => stop.kind === 'wait' && stop.idle === true);
 
 /**
- * Gives one server at a time its turn, while all are up, until none asks for one. `between` is called before each turn. Answers
+ * Gives one server at a time its turn, while all are up, until no restart is due. `between` is called before each turn. Answers
  * who has restarted, and what is still waited for.
  */
 export const roll = async (
@@ -62,7 +62,9 @@ export const roll = async (
       stops = [];
       for (const host of lab.hosts) stops.push(...(await host.pass()));
       calm = isUp(stops.filter(({ kind }) => kind !== 'refuse')) ? calm + 1 : 0;
-      return calm >= 2;
+      const services = lab.hosts.flatMap((host) => host.services);
+      const held = services.flatMap(({ heldBecause }) => heldBecause ?? []);
+      return calm >= 2 && (held.length === 0 || services.some(({ awaitsTurn }) => awaitsTurn));
     };
     await lab.until(`all are up after ${restarts.at(-1)}`, isCalm, 200_000);
     const all = [...servers, 'pulsar-proxy'].flatMap((name) =>

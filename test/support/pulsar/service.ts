@@ -15,6 +15,8 @@ export class LabService {
   starts = 0;
   /** It waits for a turn to restart. */
   awaitsTurn = false;
+  /** Why its restart, which is due, may not even ask for a turn. */
+  heldBecause: string | undefined;
   /** Its next governed restart is carried out, whatever its host may. */
   hasTurn = false;
   /** Its further units, which end by themselves. */
@@ -76,6 +78,7 @@ export class LabService {
     const isOld = isRunning && want.cold !== this.#cold;
     const may = want.restart === 'free' || mayRestart || (this.hasTurn && want.restart === 'governed');
     this.awaitsTurn = isOld && !may && want.restart === 'governed';
+    this.heldBecause = isOld && !may && want.restart === 'held' ? want.restartBecause : undefined;
     this.hasTurn = false;
     if (isRunning && !(isOld && may)) return;
     await this.#stop();
