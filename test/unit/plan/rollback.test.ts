@@ -242,7 +242,7 @@ describe('a server that starts and ends again and again', () => {
       '\t... 3 more',
     ];
     const journal = ['ERROR no key', ...trace, 'java.lang.Exception: shutdown', ...trace];
-    host.units.journal = async (_, lines) => journal.slice(-lines);
+    host.units.journal = async (_: string, lines = 0) => journal.slice(-lines);
     crash(3);
     await host.pass([wanted]);
     expect(host.state.rejected?.['db']?.because).toContain(
