@@ -55,7 +55,7 @@ const withoutLogs = async (host: Host): Promise<Undo> => {
 const onlyAgents = { ready: 'clients are served, and only an agent looks at disks and ledgers' };
 
 /** Takes the first ledger of a new topic out of ZooKeeper, and opens none before. */
-const withUnreadableTopic = async (host: Host): Promise<Undo> => {
+const withUnreadableTopic = async (host: Host, other: Host): Promise<Undo> => {
   const topic = 'persistent/public/default/broken';
   const ask = (method: string, path: string) => brokerAnswer(host, method, `${topic}${path}`);
   await ask('PUT', '/subscription/waiting');
@@ -63,6 +63,10 @@ const withUnreadableTopic = async (host: Host): Promise<Undo> => {
   await ask('PUT', '/unload');
   const [, ledger = ''] = /"ledgerId":(\d+)/.exec(await ask('GET', '/internalStats')) ?? [];
   await deleteZnode(host, ledgerPath(ledger));
+  // The check learns of a backlog from statistics that a broker gathers once a minute.
+  const statistics = () =>
+    Promise.all([host, other].map((one) => brokerAnswer(one, 'GET', 'broker-stats/topics')));
+  await untilSaid(async () => (await statistics()).join(), /"waiting":\{[^}]*"msgBacklog":200/);
   return () => ask('DELETE', '?force=true');
 };
 
@@ -128,6 +132,6 @@ export const ofData: readonly BrokenState[] = [
     clients('one topic cannot be read', 'first', 'fail broker/topics', {
       ready: "a broker's own health uses another topic",
     }),
-    ({ first }) => withUnreadableTopic(first),
+    ({ first, second }) => withUnreadableTopic(first, second),
   ),
 ];
