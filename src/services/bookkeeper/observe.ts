@@ -3,6 +3,7 @@ import type { Files } from '../../host/files/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown, type Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
+import type { Canary } from '../common/canary.ts';
 import { isUnproven, startCanaryMs } from '../common/desired-canary.ts';
 import {
   askItself,
@@ -101,6 +102,20 @@ export const processOf = (
   return lookAtProcess({ service, unitName, path, names: listensNames, listens }, base, ports, ctx);
 };
 
+/** Undefined once this start has passed it. */
+const startCanary = (
+  { service }: Input,
+  { identity, state, at }: BaseFacts,
+  { unit, listens }: Pick<Observed, 'unit' | 'listens'>,
+  { lines }: ServicePorts,
+  ctx: CallContext,
+): Promise<Canary> | undefined => {
+  const host = lastKnown(identity)?.value.address;
+  if (host === undefined || !isUnproven(service, state, unit)) return undefined;
+  const brief = { ...ctx, deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs) };
+  return storeCanary(lines, { host, port: listens.port }, at.wall, brief);
+};
+
 /** Never throws, unless the caller aborts. `started`: lets a caller share its own look at the process. A check runs the canary itself, and has no use for the units that copy ledgers. */
 export const observe = async (
   input: Input,
@@ -122,7 +137,6 @@ export const observe = async (
   const lastEnd = async ({ unitName: name }: UnitPlaces) =>
     endedBecause(await attempt(base.at, () => unitOf(ports.units, name, ctx)), ports, ctx);
   const places = placesOf(options);
-  const host = lastKnown(base.identity)?.value.address;
   const [missing, version, { said: state, silent }, zookeeper, ended, copyingEnded, recoveringEnded, canary] =
     await Promise.all([
       missingOf(ports.files, [options.java, places.libraries]),
@@ -137,12 +151,7 @@ export const observe = async (
       endedBecause(unit, ports, ctx),
       forPlan ? lastEnd(copyingUnit) : undefined,
       forPlan ? lastEnd(lostUnit) : undefined,
-      forPlan && host !== undefined && isUnproven(input.service, base.state, unit)
-        ? storeCanary(ports.lines, { host, port: listens.port }, base.at.wall, {
-            ...ctx,
-            deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs),
-          })
-        : undefined,
+      forPlan ? startCanary(input, base, { unit, listens }, ports, ctx) : undefined,
     ]);
   return {
     missing,
