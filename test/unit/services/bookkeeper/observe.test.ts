@@ -3,9 +3,11 @@
 import { describe, expect, it } from 'vitest';
 import { emptyState } from '../../../../src/model/state.ts';
 import { check } from '../../../../src/services/bookkeeper/check.ts';
+import { bookkeeperProfile } from '../../../../src/services/bookkeeper/index.ts';
 import { observe } from '../../../../src/services/bookkeeper/observe.ts';
 import { unitName } from '../../../../src/services/bookkeeper/places.ts';
 import { encodeMarker } from '../../../../src/services/common/marker.ts';
+import { versioned } from '../../../../src/services/java/versioned.ts';
 import * as by from '../../../support/builders/bookkeeper.ts';
 import { facts } from '../../../support/builders/zookeeper.ts';
 import { timed, within } from '../../../support/contract/limits.ts';
@@ -122,4 +124,18 @@ it('raises no alarm for a bookie that was drained, as it does for one that is me
   const drain = { reason: 'new disks', by: 'ada', since: 0, until: facts().at.wall + 1 };
   expect(await failing({ ...emptyState, drain })).toEqual([]);
   expect(await failing(emptyState)).toContain('process');
+});
+
+it('finds the provider of metrics also in the distribution that it is to be upgraded to', async () => {
+  const ports = host();
+  const next = '/opt/pulsar-releases/aaaaaaaaaaaa/lib';
+  ports.files
+    .put(next, '', folder)
+    .put(`${next}/org.apache.pulsar-pulsar-bookkeeper-prometheus-metrics-provider-4.2.4.jar`, '');
+  const input = by.input({ version: { url: 'https://example.com/pulsar.tar.gz', sha256: 'a'.repeat(64) } });
+  const { statsProviders } = await versioned(bookkeeperProfile).observe(input, facts(), ports, within(2_000));
+  expect(statsProviders).toEqual({
+    '/opt/pulsar/lib': null,
+    [next]: expect.stringContaining('org.apache.pulsar.'),
+  });
 });

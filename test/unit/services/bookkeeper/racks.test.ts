@@ -2,14 +2,11 @@
 import { expect, it } from 'vitest';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { known, lastKnown } from '../../../../src/model/reading.ts';
+import { judgeCluster } from '../../../../src/services/bookkeeper/check.ts';
 import { rackStages } from '../../../../src/services/bookkeeper/desired-rack.ts';
 import { withRacks } from '../../../../src/services/bookkeeper/racks.ts';
 import { registryPaths } from '../../../../src/services/bookkeeper/registry.ts';
-import {
-  ensembleMembers,
-  judgeZones,
-  neededBookies,
-} from '../../../../src/services/bookkeeper/verdict-zones.ts';
+import { ensembleMembers, judgeZones } from '../../../../src/services/bookkeeper/verdict-zones.ts';
 import * as by from '../../../support/builders/bookkeeper.ts';
 import { facts } from '../../../support/builders/zookeeper.ts';
 import { instant, list, members } from '../../../support/membership/build.ts';
@@ -81,9 +78,11 @@ it.each([
 
 it('wants as many bookies left as the brokers spread a topic over', () => {
   const entries = [...'aabc'].map((rack, at) => [by.idOf(at + 1), { rack }]);
-  const { nodes } = seen({ default: Object.fromEntries(entries) }, 1, 2, 3, 4);
-  const outcomeWith = (options: { readonly ensemble?: number }) =>
-    judgeZones(nodes, [], neededBookies(by.configOf('broker', options, ['bookkeeper']))).outcome;
+  const observed = by.observed({ zookeeper: seen({ default: Object.fromEntries(entries) }, 1, 2, 3, 4) });
+  const outcomeWith = (options: { readonly ensemble?: number }) => {
+    const input = { ...by.input({ racks: 'zone' }), config: by.configOf('broker', options, ['bookkeeper']) };
+    return judgeCluster(input, facts(), observed).find(({ check }) => check === 'zones')?.outcome;
+  };
   expect([outcomeWith({}), outcomeWith({ ensemble: 3 })]).toEqual(['pass', 'degraded']);
 });
 

@@ -164,3 +164,7 @@ it.each([
     isGiven ? [] : [{ because: expect.stringContaining('Pulsar 3.0.16 reads only RSA keys') }],
   );
 });
+
+it("asks a proxy for no client's token, whatever the default of its version", async () => {
+  expect((await brokerHost().pass(closed)).settings).toContain('\nauthenticateOriginalAuthData=false\n');
+});
