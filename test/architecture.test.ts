@@ -50,7 +50,9 @@ describe('architecture', () => {
     const asking = sources()
       .filter(isPure)
       .filter((f) =>
-        /\bDate\.now\b|new Date\(\)|Math\.random|process\.|\basync\b|\bawait\b|performance\./.test(codeOf(f)),
+        /\bDate\.now\b|new Date\(\)|Math\.random|process\.|\basync (\(|<|function|\w+ =>|#?\w+\()|\bawait\b|performance\./.test(
+          codeOf(f),
+        ),
       );
     expect(asking).toEqual([]);
   });

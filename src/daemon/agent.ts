@@ -66,7 +66,7 @@ export interface PresentAgent {
  */
 const newsOf = (status: PeerStatus | undefined): string =>
   JSON.stringify({ status }, (key, value: unknown) =>
-    ['stableForMs', 'executed', 'lagSeconds', 'dataBytes', 'at'].includes(key) ? undefined : value,
+    ['stableForMs', 'executed', 'gtids', 'lagSeconds', 'dataBytes', 'at'].includes(key) ? undefined : value,
   );
 
 export class Agent<L extends Loaded, A extends Assembled> implements PresentAgent {

@@ -21,6 +21,14 @@ export interface HolderTerms {
   readonly named?: true;
 }
 
+/** What is decided once, when a cluster forms. It stands in the first claim and in the data, and so in every backup. */
+export interface Origin {
+  /** The generation of defaults that the cluster gets. A cluster without an origin keeps those of release 0.2.0. */
+  readonly defaults: number;
+  /** Its data came from a server that no agent had set up. */
+  readonly adopted: boolean;
+}
+
 export interface WriterEntry {
   readonly v: 1;
   readonly epoch: number;
@@ -35,6 +43,12 @@ export interface WriterEntry {
   readonly adopted?: boolean;
   /** The terms of the holder's lease, by which its successor waits. Release f010111 wrote none. */
   readonly terms?: HolderTerms;
+  /** Only in the claims of a cluster that had no primary yet. */
+  readonly origin?: Origin;
+  /** The holder acknowledges a commit only after so many other voters have received it, for the whole epoch. */
+  readonly lossless?: { readonly acks: number };
+  /** The holder opens even if it cannot prove that it has every acknowledged commit, and why it may. */
+  readonly unproved?: 'given-up' | 'takeover';
   /** The claimant's executed GTID set. */
   readonly baseGtid: string;
   /** Number of the voter list in force. */
@@ -42,10 +56,24 @@ export interface WriterEntry {
   readonly at: string;
 }
 
+/** Whether a new primary has every commit that the one before acknowledged (the successor rule in docs/roles.md). */
+export type Handover =
+  /** `primary`: it has all that the old primary had once it was read-only. `replicas`: all that the witnesses received. */
+  | { readonly kind: 'complete'; readonly by: 'primary' | 'replicas' }
+  | {
+      readonly kind: 'unproved';
+      /** `async`: the old primary did not wait for replicas, or not always. Otherwise as in the claim. */
+      readonly why: 'async' | 'given-up' | 'takeover';
+      /** What the old primary has beyond the new one, for people. Absent if its agent did not tell. */
+      readonly lacks?: string;
+    };
+
 export interface OpenedEntry {
   readonly v: 1;
   readonly epoch: number;
   readonly previousClosed: 'none' | 'ack' | 'gone' | 'lease';
+  /** Absent for a cluster's first primary, and in entries of releases up to 0.2.0. */
+  readonly handover?: Handover;
   readonly at: string;
 }
 

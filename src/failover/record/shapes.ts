@@ -70,6 +70,9 @@ const writerShape = shape({
   takeover: added((v) => typeof v === 'boolean'),
   adopted: added((v) => typeof v === 'boolean'),
   terms: added(termsShape),
+  origin: added(shape({ defaults: isNumber, adopted: (v) => typeof v === 'boolean' })),
+  lossless: added(shape({ acks: isNumber })),
+  unproved: added(isText),
   baseGtid: isText,
   voters: isNumber,
   at: isText,
@@ -78,6 +81,7 @@ const openedShape = shape({
   v: isVersion,
   epoch: isNumber,
   previousClosed: (v) => ['none', 'ack', 'gone', 'lease'].includes(String(v)),
+  handover: added(shape({ kind: isText, lacks: added(isText) })),
   at: isText,
 });
 const votersShape = shape({

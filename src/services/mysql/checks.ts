@@ -6,6 +6,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Serving, Verdict } from '../../model/verdict.ts';
 import { type Judgement, timed } from '../common/judgement.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
+import { askBriefly } from './ask-server.ts';
 import { checkBackups } from './backup-seen.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { dialects } from './dialect/index.ts';
@@ -13,11 +14,12 @@ import { saysOpen } from './dialect/rows.ts';
 import { findErrant } from './errant.ts';
 import { holdOf, tellHold } from './log-hold.ts';
 import { names, parseMarker } from './marker.ts';
-import { askBriefly, bounded, observe, observedDialect } from './observe.ts';
+import { bounded, observe, observedDialect } from './observe.ts';
 import type { Observed } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 import { recordedRole } from './recorded-role.ts';
 import { judgeServing } from './serving.ts';
+import { judgeContents } from './verdict-contents.ts';
 import {
   judgeDisk,
   judgeErrant,
@@ -96,6 +98,7 @@ const judgeAll = async (
     judgeErrant(server, role, writersExecuted, { errant }, isOpen),
     judgeReadOnly(server, role),
     judgeSettings(server),
+    ...judgeContents(input, base, observed, role),
     judgeDisk(observed.datadir, input.options.datadir, hold && tellHold(hold, base.at.wall)),
     ...(await checkBackups(input.options, ports.files, base.at)),
   ];

@@ -10,6 +10,7 @@ import { giverOf, givesCopies } from './copies.ts';
 import { lacksBaseline } from './desired/adoption.ts';
 import { backupStages } from './desired/backup-timer.ts';
 import { tellBeginning } from './desired/beginning.ts';
+import { contentStages } from './desired/contents.ts';
 import { errantStages } from './desired/errant.ts';
 import { leftCopyStages } from './desired/left-copy.ts';
 import { logExpiryStages } from './desired/log-expiry.ts';
@@ -81,6 +82,7 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
   desired: (input, facts, observed) => [
     ...desired(input, facts, observed),
     ...errantStages(input, facts, observed),
+    ...contentStages(input, facts, observed),
     ...forgetStages(input, facts, observed),
     ...backupStages(input, facts, observed),
     ...leftCopyStages(input, observed),

@@ -1,16 +1,15 @@
 /** Looks at this host's server: its program, unit, data directory, and what it says over the local socket. */
-import type { Row } from '../../host/sql/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
-import type { Text } from '../../model/secret.ts';
 import { attempt, unitOf, within } from '../common/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
+import { askServer } from './ask-server.ts';
 import { observeLeftOut } from './clones.ts';
+import { observeContents } from './contents/observe.ts';
 import { copyTool, observeCopy, observeSource } from './copies.ts';
 import { removingUnit } from './desired/removal.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { chooseDialect, dialects } from './dialect/index.ts';
-import { text } from './dialect/rows.ts';
 import { observeLacking } from './lacking.ts';
 import { observeLeftCopy } from './left-copy.ts';
 import { isFetched } from './marker.ts';
@@ -21,9 +20,8 @@ import { observePackage } from './observe-package.ts';
 import { isPortTaken } from './observe-port.ts';
 import { observeSettings } from './observe-settings.ts';
 import { observeTimers } from './observe-timers.ts';
-import type { AccountRow, Observed, ServerState } from './observed.ts';
+import type { Observed, ServerState } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
-import { withoutLostProbe } from './probe.ts';
 import { observeReach } from './reach.ts';
 import { watchedSince } from './watched.ts';
 
@@ -31,67 +29,6 @@ import { watchedSince } from './watched.ts';
 const callMs = 1_500;
 
 export const bounded = (ctx: CallContext, ms = callMs): CallContext => within(ctx, ms);
-
-/** Lists the agent's own tables, because querying a missing table is an error. */
-const tablesQuestion: Text = [
-  "SELECT table_name AS name FROM information_schema.tables WHERE table_schema = 'hostkeel'",
-];
-const identityQuestion: Text = ['SELECT cluster, incarnation FROM hostkeel.identity LIMIT 1'];
-const accountsQuestion: Text = ['SELECT purpose, username, tag, grants FROM hostkeel.account'];
-
-const accountOf = (row: Row): AccountRow => ({
-  purpose: text(row, 'purpose'),
-  username: text(row, 'username'),
-  tag: text(row, 'tag'),
-  grants: text(row, 'grants'),
-});
-
-/** Reads the server over one connection, which is enough for a load balancer's probe. Rejects when it does not answer. */
-export const askBriefly = async (
-  { sql }: Pick<ServicePorts, 'sql'>,
-  dialect: Dialect,
-  socket: string,
-  ctx: CallContext,
-): Promise<ServerState & { readonly tables: ReadonlySet<string> }> => {
-  const questions = [dialect.replicationQuestion, tablesQuestion, ...dialect.questions];
-  const [replicationRows, tables, ...answers] = await sql.query({ socket }, questions, ctx);
-  const replication = dialect.readReplication(replicationRows ?? [], answers);
-  return {
-    ...dialect.readServer(answers),
-    ...(replication === undefined ? {} : { replication }),
-    accounts: [],
-    tables: new Set((tables ?? []).map((row) => text(row, 'name'))),
-  };
-};
-
-/** Also reads the agent's own tables. Rejects when the server does not answer. */
-const askServer = async (
-  ports: Pick<ServicePorts, 'sql'>,
-  dialect: Dialect,
-  socket: string,
-  ctx: CallContext,
-): Promise<ServerState> => {
-  const { tables, ...server } = await askBriefly(ports, dialect, socket, ctx);
-  const own = [
-    ...(tables.has('identity') ? [identityQuestion] : []),
-    ...(tables.has('account') ? [accountsQuestion] : []),
-  ];
-  const rows = own.length === 0 ? [] : await ports.sql.query({ socket }, own, ctx);
-  const identity = tables.has('identity') ? rows[0]?.[0] : undefined;
-  const recorded = (tables.has('account') ? (rows.at(-1) ?? []) : []).map(accountOf);
-  const accounts = await withoutLostProbe(recorded, async (q) =>
-    (await ports.sql.query({ socket }, [q], ctx)).flat(),
-  );
-  const ours = new Set(accounts.map(({ username }) => `'${username}'@'%'`));
-  return {
-    ...server,
-    bypass: server.bypass.filter((grantee) => !ours.has(grantee)),
-    ...(identity === undefined
-      ? {}
-      : { identity: { cluster: text(identity, 'cluster'), incarnation: text(identity, 'incarnation') } }),
-    accounts,
-  };
-};
 
 /** Whether old data is being deleted. False when unknown: starting the deletion again does no harm. */
 const isRemoving = async (ports: ServicePorts, service: string, ctx: CallContext): Promise<boolean> => {
@@ -184,7 +121,12 @@ export const observe = async (
   ]);
   const stopped = unit.kind === 'known' && !['active', 'reloading'].includes(unit.value.active);
   // A server that runs outside its unit still counts: its answer decides whether it must be closed.
-  const server = await attempt(base.at, () => askServer(ports, dialect, options.socket, ctx));
+  const run = {
+    socket: options.socket,
+    start: lastKnown(unit)?.value.invocation ?? '',
+    boot: base.host.bootId,
+  };
+  const server = await attempt(base.at, () => askServer(ports, dialect, run, ctx));
   const because = stopped ? `${dialect.unit} is ${unit.value.active}` : undefined;
   const isDown = unit.kind === 'known' && ['inactive', 'failed'].includes(unit.value.active);
   const isTaken = isDown && server.kind === 'unknown' && (await isPortTaken(ports.files, options.port));
@@ -224,6 +166,7 @@ export const observe = async (
     ...(whole.kind === 'known'
       ? {
           lacking: await observeLacking(input, base, ports),
+          ...(await observeContents(input, base, ports, { dialect, server: whole.value }, ctx)),
           ...(await observeLogs(ports, dialect, options.socket, whole.value, datadir, base.at.wall, ctx)),
         }
       : {}),

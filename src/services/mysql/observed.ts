@@ -1,8 +1,10 @@
 /** The types of one observation of this host's server. Whatever could not be read is unknown, with the reason. */
 import type { CopyProgress } from '../../model/copy.ts';
 import type { Reading } from '../../model/reading.ts';
+import type { Origin } from '../../model/roles.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Parsed } from '../common/marker-file.ts';
+import type { Contents } from './contents/observed.ts';
 import type { InitRecord, Marker } from './marker.ts';
 
 export type DialectName = 'mariadb' | 'mysql';
@@ -47,6 +49,8 @@ export interface ReplicationState {
   readonly error: string;
   readonly applierError: string;
   readonly received: Received;
+  /** The GTIDs that the receiver reports. On MariaDB they include what a start of replication has dropped since. */
+  readonly retrieved?: string;
   /** Tries each second to reach its source, for as long as that takes. */
   readonly persistent: boolean;
   /** Set only when starting the applier alone would delete the relay log: it must then be told where to resume. */
@@ -78,6 +82,28 @@ export interface SettingsState {
   readonly overruling?: string;
 }
 
+/** Semi-synchronous replication. The source's side is switched by `semiSyncSource`. */
+export interface SemiSyncState {
+  /** The source's side is on, and has not fallen back to asynchronous commits. */
+  readonly active: boolean;
+  /** It never falls back. */
+  readonly waitsForever: boolean;
+  /** How many replicas must acknowledge a commit. */
+  readonly acks: number;
+  /** How many replicas that acknowledge are connected. One that was cut off still counts for minutes. */
+  readonly replicas: number;
+  /** The age of the oldest client's statement that waits for an acknowledgement, s; absent if none waits. */
+  readonly waitingSeconds?: number;
+  /** Commits since the server's start that were answered without an acknowledgement although the source's side was on. */
+  readonly unacknowledged: number;
+  /** The replica's side is on. That takes effect when the receiver connects. */
+  readonly replica: boolean;
+  /** The receiver acknowledges. */
+  readonly acknowledges: boolean;
+  /** Values that change when the relay log may have been dropped. While one of them stays the same, it was not. */
+  readonly relayMarks: readonly string[];
+}
+
 export interface ServerState {
   readonly version: string;
   readonly serverUuid?: string;
@@ -96,6 +122,10 @@ export interface ServerState {
   readonly semiSyncSource: boolean;
   /** MySQL: it was started without the plugin of semi-synchronous replication. */
   readonly lacksSemiSync?: true;
+  /** Absent without that plugin, and in a brief reading. */
+  readonly semiSync?: SemiSyncState;
+  /** The row of hostkeel.origin. Data of a cluster that a release up to 0.2.0 formed has none. */
+  readonly origin?: Origin;
   /** The expiry of binary logs in seconds; 0 for never. */
   readonly logExpiry?: number;
   /** The path prefix of the binary logs; absent when the server writes none. */
@@ -201,6 +231,10 @@ export interface Observed {
   readonly oldLogs?: readonly OldLog[];
   /** Whether this server's own binary logs begin with the first transaction; absent while not known. */
   readonly ownLogs?: SourceLogs;
+  /** In this reading the server had received all that the primary had. Only asked while it is to become a witness. */
+  readonly caughtUp?: true;
+  /** Events, tables and accounts in the server; absent while it does not answer. */
+  readonly contents?: Contents;
   /** Messages about lines that must be removed from a server's option files before it is adopted. */
   readonly unfitLines?: readonly string[];
 }

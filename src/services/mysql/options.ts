@@ -52,9 +52,15 @@ export const optionsSchema = z.strictObject({
     .regex(/^[\w.:*-]+$/, 'an address')
     .default('0.0.0.0'),
   durability: z
-    .enum(['default', 'semi-sync'])
-    .default('default')
-    .describe('semi-sync: a commit is acknowledged when one replica has it'),
+    .enum(['lossless', 'semi-sync', 'async', 'default'])
+    .optional()
+    .describe(
+      `whether a commit waits for a replica: always, for up to 10 s, or never (async, default); absent: lossless in a new cluster of three or more, else async (${docPage('durability')})`,
+    ),
+  allow_read_only_writers: z
+    .boolean()
+    .default(false)
+    .describe('MariaDB: remote accounts may keep READ_ONLY ADMIN, and so write on a replica'),
   fencing: z
     .enum(['strict', 'fast'])
     .default('strict')
@@ -136,18 +142,16 @@ const namedTwice = (actions: MysqlOptions['actions']): readonly string[] =>
     same.length === 1 ? [] : [`actions: ${same.length} are named ${name}: give each a name of its own`],
   );
 
-/** With semi-sync a commit waits for a replica, so the probe could fail on a healthy disk. */
-const probeProblems = ({ write_probe, durability }: MysqlOptions): readonly string[] =>
-  write_probe !== undefined && durability === 'semi-sync'
-    ? [
-        'write_probe: not with durability semi-sync: without replicas nothing is committed on the best of disks',
-      ]
+/** With fast fencing Orchestrator opens a successor before anybody has compared what the replicas received. */
+const durabilityProblems = ({ durability, fencing }: MysqlOptions): readonly string[] =>
+  durability === 'lossless' && fencing === 'fast'
+    ? ['durability: lossless needs fencing: strict; set that, or durability: semi-sync']
     : [];
 
 /** Reports settings that the agent manages itself, and values that the server cannot read or has no memory for. */
 export const problemsOf = ({ options, config }: ProfileInput<MysqlOptions>): readonly string[] => [
   ...namedTwice(options.actions),
-  ...probeProblems(options),
+  ...durabilityProblems(options),
   ...backupProblems(options),
   ...Object.entries(options.settings).flatMap(([key, value]) => {
     const problem = problemOf(key, value, config.host.memoryBytes);

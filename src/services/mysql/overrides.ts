@@ -2,8 +2,14 @@
 import type { RunningSetting } from './dialect/running.ts';
 import type { Override } from './observed.ts';
 
-/** The agent changes these while the server runs. The check `read-only` covers them. */
-const moving: readonly string[] = ['read_only', 'super_read_only'];
+/** The agent changes these by the server's role, or without a restart. The checks `read-only` and `durability` cover them. */
+const moving: readonly string[] = [
+  'read_only',
+  'super_read_only',
+  'relay_log_recovery',
+  'rpl_semi_sync_slave_enabled',
+  'rpl_semi_sync_replica_enabled',
+];
 
 const bare = (name: string): string => name.replace(/^(loose|maximum)_/, '');
 

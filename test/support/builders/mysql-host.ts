@@ -39,6 +39,8 @@ export const host = () => {
   const sql = new AnsweringSql()
     .on('SHOW SLAVE STATUS', [])
     .on('information_schema.tables', [])
+    .on('rpl_semi_sync%', [])
+    .on('semi-sync ACK', [])
     .on('@@version', [serverRow])
     .on('user_privileges', []);
   // The profile asks for no more than these.

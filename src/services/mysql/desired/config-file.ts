@@ -26,7 +26,7 @@ const named = (_key: string, value: string | number | boolean): string => writte
 const ours: typeof named = (key, value) => (isAge(key) ? '0' : written(value));
 
 /** The agent's settings, then the operator's. reserved.ts keeps the operator from setting those that the agent manages. */
-export const settingsOf = (input: ConfigInput, textOf = ours): ReadonlyMap<string, string> => {
+const coldSettings = (input: ConfigInput, textOf: typeof named): ReadonlyMap<string, string> => {
   const { dialect, options, address, memoryBytes, marker } = input;
   const decided = marker?.decided === true;
   const settings = new Map(
@@ -43,6 +43,9 @@ export const settingsOf = (input: ConfigInput, textOf = ours): ReadonlyMap<strin
     settings.set(variableName(key), textOf(key, value));
   return settings;
 };
+
+export const settingsOf = (input: ConfigInput): ReadonlyMap<string, string> =>
+  new Map([...coldSettings(input, ours), ...input.dialect.nextStart]);
 
 const lines = (settings: ReadonlyMap<string, string>): readonly string[] =>
   [...settings].map(([key, value]) => `${key} = ${value}`);
@@ -81,4 +84,4 @@ export const settingsFiles = (input: ConfigInput): readonly FileWant[] => [
  * file, so that an upgrade of the agent causes no restart.
  */
 export const coldOf = (input: ConfigInput): string =>
-  fingerprintOf([configFile(input, settingsOf(input, named)), unitFile(input)]);
+  fingerprintOf([configFile(input, coldSettings(input, named)), unitFile(input)]);

@@ -14,12 +14,14 @@ import { adoptionWants } from './adoption.ts';
 import { applyWants } from './apply-received.ts';
 import { awaitsData } from './beginning.ts';
 import { driftWants } from './drift.ts';
+import { fenceWant } from './fence.ts';
 import { followWants } from './follow.ts';
 import { leaseWait } from './lease-wait.ts';
+import { lostAckWants } from './lost-ack.ts';
 import { recordStage } from './record-stage.ts';
 import { noteKeys } from './role-input.ts';
 import { serverIdWants } from './server-id.ts';
-import { create, effected, evenPaused, notAfter, note, refuse, sql, waitFor } from './steps.ts';
+import { create, effected, notAfter, note, refuse, sql, waitFor } from './steps.ts';
 import { readBack, rewriteMarker, type Turn, turnOf } from './turn.ts';
 
 const noteOpening = (turn: Turn, epoch: number, phase: 'opening' | 'open'): Want => {
@@ -99,6 +101,7 @@ const serveWants = (turn: Turn, epoch: number, noted: boolean): readonly Want[] 
   return [
     ...first,
     ...semiSyncWants(turn, true),
+    ...lostAckWants(turn),
     ...(statements.length === 0 ? [] : [sql(stage, 'accounts', input.options.socket, statements, because)]),
   ];
 };
@@ -195,9 +198,5 @@ export const closeWants = (
   if (typeof turn === 'string') return [];
   const decision = decideRole(turn.present.role);
   if (decision.kind !== 'close') return [];
-  return [
-    evenPaused(
-      sql(closeStage(input.service), 'close', input.options.socket, turn.dialect.close, decision.because),
-    ),
-  ];
+  return [fenceWant({ ...turn, stage: closeStage(input.service) }, decision.because)];
 };

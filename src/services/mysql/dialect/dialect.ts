@@ -43,6 +43,8 @@ export interface Dialect {
   /** Option lines that come after all others. They take effect at the next start, and cause no restart. */
   readonly lastSettings: readonly string[];
   readonly settings: (input: SettingsInput) => readonly (readonly [key: string, value: string])[];
+  /** Settings that override those above. They are not worth a restart, so they take effect at the next start. */
+  readonly nextStart: readonly (readonly [key: string, value: string])[];
   /** Makes the system tables in an empty directory, as the server's own user. */
   readonly initialise: (dataDirectory: string, sqlFile: string) => readonly string[];
   /** What `sqlFile` holds. */

@@ -81,6 +81,7 @@ const readReplication: Dialect['readReplication'] = (rows, answers) => {
     error: text(row, 'Last_IO_Error') || text(row, 'Last_SQL_Error'),
     applierError: text(row, 'Last_SQL_Error'),
     received: mariadbReceived(row, answers[0]?.[0]),
+    retrieved: text(row, 'Gtid_IO_Pos').replaceAll(/\s/g, ''),
     persistent: number(row, 'Connect_Retry') <= 1,
     ...(relay === undefined ? {} : { relay }),
   };
@@ -182,6 +183,7 @@ export const mariadb: Dialect = {
   closed: { options: ['--read-only=ON'], sql: 'SET GLOBAL read_only = ON;\n' },
   lastSettings: [],
   settings,
+  nextStart: [],
   initialise: (dataDirectory) => [
     '/usr/bin/mariadb-install-db',
     '--no-defaults',

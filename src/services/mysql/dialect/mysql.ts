@@ -11,6 +11,15 @@ import { mysqlUnit } from './mysql-unit.ts';
 import { mysqlReceived } from './received.ts';
 import { column, flag, number, strangers, text, thread } from './rows.ts';
 
+const semiSyncPlugins = ['plugin_load_add', 'semisync_source.so;semisync_replica.so'] as const;
+
+const nextStart: Dialect['nextStart'] = [
+  // The relay log may hold the only other copy of an acknowledged commit.
+  ['relay_log_recovery', 'OFF'],
+  // The record, not this host's option, decides whether the server acknowledges.
+  semiSyncPlugins,
+];
+
 const settings = (input: SettingsInput): readonly (readonly [string, string])[] => [
   ...common(input),
   ['super_read_only', 'ON'],
@@ -26,9 +35,10 @@ const settings = (input: SettingsInput): readonly (readonly [string, string])[] 
   ['loose_mysqlx', 'OFF'],
   // The package's default directory need not exist; without one the server refuses to start.
   ['secure_file_priv', 'NULL'],
+  ...(input.options.durability === 'lossless' ? [semiSyncPlugins] : []),
   ...(input.options.durability === 'semi-sync'
     ? ([
-        ['plugin_load_add', 'semisync_source.so;semisync_replica.so'],
+        semiSyncPlugins,
         ['loose_rpl_semi_sync_replica_enabled', 'ON'],
         ['loose_rpl_semi_sync_source_wait_point', 'AFTER_SYNC'],
       ] as const)
@@ -92,6 +102,7 @@ const readReplication: Dialect['readReplication'] = (rows) => {
     error: text(row, 'Last_IO_Error') || text(row, 'Last_SQL_Error'),
     applierError: text(row, 'Last_SQL_Error'),
     received: mysqlReceived(row),
+    retrieved: text(row, 'Retrieved_Gtid_Set').replaceAll(/\s/g, ''),
     // By default the replica gives up after ten tries from 8.4 on, and after a day in earlier versions.
     persistent: number(row, 'Connect_Retry') <= 1 && number(row, 'Source_Retry_Count') >= 86_400,
   };
@@ -172,6 +183,7 @@ export const mysql: Dialect = {
   // New members clone the data with it. If it is missing, the server warns and starts, but loads no plugin named later.
   lastSettings: ['plugin_load_add = mysql_clone.so'],
   settings,
+  nextStart,
   initialise: (dataDirectory, sqlFile) => [
     '/usr/sbin/mysqld',
     '--no-defaults',

@@ -44,6 +44,8 @@ const host = (self: string, row: Row = {}, replication: readonly Row[] = []) => 
   const sql = new AnsweringSql()
     .on('SHOW SLAVE STATUS', replication)
     .on('information_schema.tables', [])
+    .on('rpl_semi_sync%', [])
+    .on('semi-sync ACK', [])
     .on('@@version', [answer])
     .on('user_privileges', [])
     .on('system_variables', [])

@@ -22,15 +22,17 @@ describe('a host with a server', () => {
     });
   });
 
-  it('is asked over its socket as the system’s root, once where the agent wrote nothing yet', async () => {
+  it('is asked over its socket as the system’s root', async () => {
     const { sql, look } = host();
     await look({ socket: '/run/db/s.sock' });
     await look({ socket: '/run/db/s.sock' });
     expect(sql.calls.map(({ endpoint, statements }) => [endpoint, statements.length])).toEqual([
       [{ socket: '/run/db/s.sock' }, 4],
+      [{ socket: '/run/db/s.sock' }, 3],
       // For its settings: not again within a minute.
       [{ socket: '/run/db/s.sock' }, 1],
       [{ socket: '/run/db/s.sock' }, 4],
+      [{ socket: '/run/db/s.sock' }, 3],
     ]);
   });
 
@@ -40,7 +42,9 @@ describe('a host with a server', () => {
     sql.on('hostkeel.identity', [{ cluster: 'orders', incarnation: 'inc-1' }]);
     const server = await answered(look());
     expect(server.identity).toEqual({ cluster: 'orders', incarnation: 'inc-1' });
-    expect(sql.calls[1]?.statements).toEqual(['SELECT cluster, incarnation FROM hostkeel.identity LIMIT 1']);
+    expect(sql.calls[1]?.statements.filter((s) => s.includes('hostkeel.'))).toEqual([
+      'SELECT cluster, incarnation FROM hostkeel.identity LIMIT 1',
+    ]);
   });
 
   it('tells the accounts that were recorded, also where the identity is missing', async () => {

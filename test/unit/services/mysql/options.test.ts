@@ -17,7 +17,7 @@ describe('the options of a server', () => {
       datadir: '/var/lib/mysql',
       port: 3306,
       bind: '0.0.0.0',
-      durability: 'default',
+      allow_read_only_writers: false,
       fencing: 'strict',
       adopt: false,
       restart_replicas: true,
@@ -29,7 +29,7 @@ describe('the options of a server', () => {
     });
   });
 
-  it('have a write probe only when it is asked for, and not where a commit waits for a replica', () => {
+  it('have a write probe only when it is asked for, with any durability', () => {
     const options = optionsSchema.parse({ write_probe: {} });
     expect(options.write_probe).toEqual({ interval_seconds: 5, timeout_seconds: 3, failures: 3 });
     const problemsWith = (durability: string) =>
@@ -39,9 +39,7 @@ describe('the options of a server', () => {
         config: config(),
       });
     expect(problemsWith('default')).toEqual([]);
-    expect(problemsWith('semi-sync')).toEqual([
-      'write_probe: not with durability semi-sync: without replicas nothing is committed on the best of disks',
-    ]);
+    expect(problemsWith('semi-sync')).toEqual([]);
     for (const wrong of [{ timeout_seconds: 1 }, { failures: 1 }, { interval_seconds: 0 }, { every: 1 }])
       expect(optionsSchema.safeParse({ write_probe: wrong }).success, JSON.stringify(wrong)).toBe(false);
   });

@@ -1,0 +1,43 @@
+/** Tells a cluster that this release formed from an older one, and derives the durability that it is to have. Pure. */
+import { newestVoters } from '../../membership/listed.ts';
+import type { Origin, RoleRecord } from '../../model/roles.ts';
+
+/** The generation of defaults of a cluster that forms now. */
+export const currentDefaults = 1;
+
+export type Durability = 'lossless' | 'semi-sync' | 'async';
+
+/** The option `durability`. */
+export type DurabilityOption = Durability | 'default' | undefined;
+
+/** The origin of the first claim that opened, or of the newest one while none has. */
+export const originOf = (record: RoleRecord | undefined): Origin | undefined => {
+  const [first] = record?.opened ?? [];
+  return record?.writers.findLast(({ epoch }) => first === undefined || epoch === first.epoch)?.origin;
+};
+
+export const isNewCluster = (record: RoleRecord | undefined): boolean => originOf(record) !== undefined;
+
+/** With fewer voters, a lossless primary would take no commit while its only replica is away. */
+export const leastVoters = 3;
+
+/** The size that the cluster was meant to have. A list of voters is shorter while a host is replaced. */
+const sizeOf = (record: RoleRecord | undefined): number =>
+  Math.max(0, ...(record?.voters ?? []).map(({ members }) => members.length));
+
+interface Choice {
+  readonly option: DurabilityOption;
+  readonly fencing: 'strict' | 'fast';
+}
+
+/** The durability that the configuration asks for. What is in force is in the record. */
+export const wantedDurability = (
+  { option, fencing }: Choice,
+  record: RoleRecord | undefined,
+  isNew = isNewCluster(record),
+): Durability => {
+  const isAlone = record !== undefined && newestVoters(record)?.members.length === 1;
+  if (option === 'lossless') return isAlone ? 'async' : option;
+  if (option !== undefined) return option === 'default' ? 'async' : option;
+  return isNew && fencing === 'strict' && sizeOf(record) >= leastVoters ? 'lossless' : 'async';
+};

@@ -1,0 +1,37 @@
+/**
+ * Decides whether the witnesses that report are enough to prove a successor (the successor rule in docs/roles.md). A commit
+ * that w of n replicas acknowledged is on at least one of any n - w + 1 of them. Pure.
+ */
+import { newestVoters } from '../../membership/listed.ts';
+import type { RoleRecord, Voter, WriterEntry } from '../../model/roles.ts';
+import type { DurabilityReport } from './report.ts';
+
+export interface Witnesses {
+  readonly present: readonly Voter[];
+  /** The voters that may have acknowledged commits, and do not vouch for them. */
+  readonly absent: readonly Voter[];
+  readonly enough: boolean;
+}
+
+/** The number of the newest list that dropped a voter since the epoch began; 0 if none did. */
+export const lastRemoval = ({ voters }: RoleRecord, since: WriterEntry): number =>
+  voters.findLast(
+    (list, i) => list.number > since.voters && list.members.length < (voters[i - 1]?.members.length ?? 0),
+  )?.number ?? 0;
+
+/**
+ * `opened`: the old primary's epoch. `witnessOf`: what a voter reports. A former voter is not asked, so one witness must have
+ * caught up with the primary since the last one left.
+ */
+export const witnessesOf = (
+  record: RoleRecord,
+  opened: WriterEntry,
+  witnessOf: (voter: Voter) => DurabilityReport['witness'],
+): Witnesses => {
+  const replicas = (newestVoters(record)?.members ?? []).filter((v) => v.instance !== opened.holder.instance);
+  const present = replicas.filter((voter) => witnessOf(voter)?.epoch === opened.epoch);
+  const absent = replicas.filter((voter) => !present.includes(voter));
+  const removal = lastRemoval(record, opened);
+  const isCurrent = present.some((voter) => (witnessOf(voter)?.voters ?? 0) >= removal);
+  return { present, absent, enough: isCurrent && absent.length < (opened.lossless?.acks ?? 0) };
+};

@@ -1,0 +1,80 @@
+/** Reads the state of this host's server over its local socket. */
+import type { Row } from '../../host/sql/port.ts';
+import type { CallContext } from '../../model/call.ts';
+import type { Text } from '../../model/secret.ts';
+import type { ServicePorts } from '../profile.ts';
+import type { Dialect } from './dialect/dialect.ts';
+import { flag, number, text } from './dialect/rows.ts';
+import { type Run, readSemiSync, semiSyncQuestions } from './dialect/semi-sync.ts';
+import type { AccountRow, ServerState } from './observed.ts';
+import { withoutLostProbe } from './probe.ts';
+
+/** Lists the agent's own tables, because querying a missing table is an error. */
+const tablesQuestion: Text = [
+  "SELECT table_name AS name FROM information_schema.tables WHERE table_schema = 'hostkeel'",
+];
+
+const ownQuestions = {
+  identity: 'SELECT cluster, incarnation FROM hostkeel.identity LIMIT 1',
+  origin: 'SELECT defaults, adopted FROM hostkeel.origin LIMIT 1',
+  account: 'SELECT purpose, username, tag, grants FROM hostkeel.account',
+};
+
+const accountOf = (row: Row): AccountRow => ({
+  purpose: text(row, 'purpose'),
+  username: text(row, 'username'),
+  tag: text(row, 'tag'),
+  grants: text(row, 'grants'),
+});
+
+/** Reads the server over one connection, which is enough for a load balancer's probe. Rejects when it does not answer. */
+export const askBriefly = async (
+  { sql }: Pick<ServicePorts, 'sql'>,
+  dialect: Dialect,
+  socket: string,
+  ctx: CallContext,
+): Promise<ServerState & { readonly tables: ReadonlySet<string> }> => {
+  const questions = [dialect.replicationQuestion, tablesQuestion, ...dialect.questions];
+  const [replicationRows, tables, ...answers] = await sql.query({ socket }, questions, ctx);
+  const replication = dialect.readReplication(replicationRows ?? [], answers);
+  return {
+    ...dialect.readServer(answers),
+    ...(replication === undefined ? {} : { replication }),
+    accounts: [],
+    tables: new Set((tables ?? []).map((row) => text(row, 'name'))),
+  };
+};
+
+/** Also reads semi-synchronous replication and the agent's own tables. Rejects when the server does not answer. */
+export const askServer = async (
+  ports: Pick<ServicePorts, 'sql'>,
+  dialect: Dialect,
+  { socket, ...run }: Omit<Run, 'source'> & { readonly socket: string },
+  ctx: CallContext,
+): Promise<ServerState> => {
+  const { tables, ...server } = await askBriefly(ports, dialect, socket, ctx);
+  const own = Object.entries(ownQuestions).filter(([table]) => tables.has(table));
+  const questions = [...own.map(([, question]) => [question]), ...semiSyncQuestions];
+  const answers = await ports.sql.query({ socket }, questions, ctx);
+  const rowsOf = (table: keyof typeof ownQuestions) =>
+    answers[own.findIndex(([name]) => name === table)] ?? [];
+  const [[identity], [origin]] = [rowsOf('identity'), rowsOf('origin')];
+  const accounts = await withoutLostProbe(rowsOf('account').map(accountOf), async (q) =>
+    (await ports.sql.query({ socket }, [q], ctx)).flat(),
+  );
+  const ours = new Set(accounts.map(({ username }) => `'${username}'@'%'`));
+  const source = server.replication?.host ?? '';
+  const semiSync = readSemiSync(dialect.name, answers.slice(own.length), { ...run, source });
+  return {
+    ...server,
+    bypass: server.bypass.filter((grantee) => !ours.has(grantee)),
+    ...(identity === undefined
+      ? {}
+      : { identity: { cluster: text(identity, 'cluster'), incarnation: text(identity, 'incarnation') } }),
+    ...(origin === undefined
+      ? {}
+      : { origin: { defaults: number(origin, 'defaults'), adopted: flag(origin, 'adopted') } }),
+    ...(semiSync === undefined ? {} : { semiSync }),
+    accounts,
+  };
+};

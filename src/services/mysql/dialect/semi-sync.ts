@@ -1,0 +1,116 @@
+/** The SQL of semi-synchronous replication in both dialects: how to switch its two sides, and how to read them. Pure. */
+import type { Row } from '../../../host/sql/port.ts';
+import type { Text } from '../../../model/secret.ts';
+import type { DialectName, SemiSyncState } from '../observed.ts';
+import { text } from './rows.ts';
+
+const words = {
+  mariadb: { source: 'rpl_semi_sync_master', replica: 'rpl_semi_sync_slave', thread: 'SLAVE IO_THREAD' },
+  mysql: { source: 'rpl_semi_sync_source', replica: 'rpl_semi_sync_replica', thread: 'REPLICA IO_THREAD' },
+} as const;
+
+/** The largest time-out that the servers take, ms. */
+const forever = '18446744073709551615';
+
+/** How a primary waits. Without `acks` it keeps the server's own time-out of 10 s, and then stops waiting. */
+export interface Waiting {
+  readonly acks?: number;
+}
+
+/** Turns the source's side on. A commit then becomes visible only after it was acknowledged. */
+export const startWaiting = (dialect: DialectName, { acks }: Waiting): readonly Text[] => {
+  const { source } = words[dialect];
+  const settings = [
+    `timeout = ${acks === undefined ? 'DEFAULT' : forever}`,
+    "wait_point = 'AFTER_SYNC'",
+    ...(dialect === 'mariadb'
+      ? ['wait_no_slave = 1']
+      : ['wait_no_replica = 1', `wait_for_replica_count = ${acks ?? 1}`]),
+    'enabled = 1',
+  ];
+  return settings.map((setting) => [`SET GLOBAL ${source}_${setting}`]);
+};
+
+/** Turns the source's side off. Commits that are waiting are answered with OK. */
+export const stopWaiting = (dialect: DialectName): readonly Text[] => [
+  [`SET GLOBAL ${words[dialect].source}_enabled = 0`],
+];
+
+/** Switches the replica's side for the receiver's next connection. */
+export const acknowledge = (dialect: DialectName, on: boolean): readonly Text[] => [
+  // A receiver that stops tries to tell its source, by default for 5 s. That would delay each failover.
+  ...(on && dialect === 'mariadb' ? [['SET GLOBAL rpl_semi_sync_slave_kill_conn_timeout = 1']] : []),
+  [`SET GLOBAL ${words[dialect].replica}_enabled = ${on ? 1 : 0}`],
+];
+
+export const stopReceiver = (dialect: DialectName): Text => [`STOP ${words[dialect].thread}`];
+
+/** On MariaDB this drops the relay log, unless the applier runs. */
+export const startReceiver = (dialect: DialectName): Text => [`START ${words[dialect].thread}`];
+
+/** The statements with which MariaDB may drop its relay log. */
+const dropping = ['com_start_slave', 'com_start_all_slaves', 'com_change_master', 'com_reset'];
+
+export const semiSyncQuestions: readonly Text[] = [
+  ["SHOW GLOBAL VARIABLES WHERE variable_name LIKE 'rpl_semi_sync%' OR variable_name = 'relay_log_recovery'"],
+  [
+    "SHOW GLOBAL STATUS WHERE variable_name LIKE 'rpl_semi_sync%'",
+    ` OR variable_name IN (${dropping.map((name) => `'${name}'`).join(', ')})`,
+  ],
+  [
+    "SELECT MAX(IF(state LIKE 'Waiting for semi-sync ACK%' AND user <> 'system user', time, NULL)) AS waiting,",
+    " MAX(IF(command = 'Slave_SQL', id, NULL)) AS applier FROM information_schema.processlist",
+  ],
+];
+
+/** What a relay log's lifetime depends on. */
+export interface Run {
+  /** This start of the server. */
+  readonly start: string;
+  /** This boot of the host. */
+  readonly boot: string;
+  /** The host that the server replicates from. */
+  readonly source: string;
+}
+
+/**
+ * MariaDB drops its relay log at a restart, and when replication starts with both threads stopped. MySQL keeps it through
+ * both, unless it is told to recover it. Neither syncs it, so it is not trusted after a reboot.
+ */
+const marksOf = (dialect: DialectName, value: (name: string) => string, applier: string, run: Run) => {
+  if (dialect === 'mysql')
+    return [`${value('relay_log_recovery') === 'OFF' ? run.boot : run.start} from ${run.source}`];
+  const commands = `${run.start} commands ${dropping.map(value).join(' ')}`;
+  return applier === '' ? [commands] : [commands, `${run.start} applier ${applier}`];
+};
+
+/** `answers`: the results of `semiSyncQuestions`. Undefined unless the server has both sides. */
+export const readSemiSync = (
+  dialect: DialectName,
+  [variables = [], status = [], processes = []]: readonly (readonly Row[])[],
+  run: Run,
+): SemiSyncState | undefined => {
+  const values = new Map(
+    [...variables, ...status].map((row) => [text(row, 'Variable_name').toLowerCase(), text(row, 'Value')]),
+  );
+  const { source, replica } = words[dialect];
+  if (!values.has(`${source}_enabled`) || !values.has(`${replica}_enabled`)) return undefined;
+  const value = (name: string): string => values.get(name) ?? '';
+  const [threads] = processes;
+  const waiting = text(threads, 'waiting');
+  const withoutReplicas = value(`${source}_wait_no_${dialect === 'mariadb' ? 'slave' : 'replica'}`);
+  return {
+    active: value(`${source}_status`) === 'ON',
+    waitsForever:
+      value(`${source}_timeout`) === forever &&
+      value(`${source}_wait_point`) === 'AFTER_SYNC' &&
+      withoutReplicas === 'ON',
+    acks: Number(value(`${source}_wait_for_replica_count`) || 1),
+    replicas: Number(value(`${source}_clients`)),
+    ...(waiting === '' ? {} : { waitingSeconds: Number(waiting) }),
+    unacknowledged: Number(value(`${source}_no_tx`)),
+    replica: value(`${replica}_enabled`) === 'ON',
+    acknowledges: value(`${replica}_status`) === 'ON',
+    relayMarks: marksOf(dialect, value, text(threads, 'applier'), run),
+  };
+};
