@@ -1,8 +1,8 @@
 /** Searches an image for what the build machine, its users and its services have left behind. */
 import type { Files } from '../host/files/port.ts';
 import type { Entry, FileState } from '../model/files.ts';
-import type { ImageFinding, ImageSpec } from '../model/image.ts';
-import { secretIn } from './secrets.ts';
+import type { FindingKind, ImageFinding, ImageSpec } from '../model/image.ts';
+import { type FoundSecret, secretsIn } from './secrets.ts';
 import { traceOf } from './traces.ts';
 
 /** Directories that the kernel provides, or that each boot recreates. */
@@ -62,13 +62,51 @@ const dataIn = async (files: Files, { data }: ImageSpec): Promise<readonly Image
   return (await Promise.all(findings)).flat();
 };
 
-const reasonsIn = async (files: Files, { path, type }: Entry): Promise<readonly ImageFinding[]> => {
-  const trace = traceOf(path);
+/**
+ * Whether a package brought the same text under the same name. Installers copy such files to where no package owns them, as
+ * grub-install does with its lists of commands. Outside /boot and /usr a copy is configuration, whose default password is in use.
+ */
+const isCopy = async (
+  files: Files,
+  brought: readonly string[],
+  path: string,
+  text: string,
+): Promise<boolean> => {
+  if (!forPackages.test(path)) return false;
+  const name = path.slice(path.lastIndexOf('/'));
+  for (const original of brought.filter((other) => other.endsWith(name)))
+    if ((await files.text(original).catch(() => undefined)) === text) return true;
+  return false;
+};
+
+const secretsOf = async (
+  files: Files,
+  brought: readonly string[],
+  { path, type }: Entry,
+): Promise<readonly FoundSecret[]> => {
   const text = type === 'file' ? await files.text(path) : undefined;
-  const secret = text === undefined ? undefined : secretIn(path, text);
+  if (text === undefined) return [];
+  const found = secretsIn(path, text);
+  return found.length > 0 && (await isCopy(files, brought, path, text)) ? [] : found;
+};
+
+/** One secret is reason enough. Accepting its kind uncovers the next. */
+const reasonsIn = async (
+  files: Files,
+  { acceptedFindings }: ImageSpec,
+  brought: readonly string[],
+  entry: Entry,
+): Promise<readonly ImageFinding[]> => {
+  const { path } = entry;
+  const counts = (kind: FindingKind): boolean =>
+    !acceptedFindings.some((it) => it.path === path && it.kind === kind);
+  const trace = counts('server-data') ? traceOf(path) : undefined;
+  const secret = (await secretsOf(files, brought, entry)).find(({ kind }) => counts(kind));
   return [
-    ...(trace === undefined ? [] : [{ subject: path, found: `it is ${trace.what}` }]),
-    ...(secret === undefined ? [] : [{ subject: path, found: `it holds ${secret}` }]),
+    ...(trace === undefined
+      ? []
+      : [{ subject: path, found: `it is ${trace.what}`, kind: 'server-data' as const }]),
+    ...(secret === undefined ? [] : [{ subject: path, found: `it holds ${secret.what}`, kind: secret.kind }]),
   ];
 };
 
@@ -83,7 +121,7 @@ export const lookForRemains = async (
   const clear: string[] = [];
   const refuse: ImageFinding[] = [...(await dataIn(files, spec))];
   for await (const entry of filesBelow(files, '/', skipped)) {
-    if (traceOf(entry.path)?.fate !== 'clear') refuse.push(...(await reasonsIn(files, entry)));
+    if (traceOf(entry.path)?.fate !== 'clear') refuse.push(...(await reasonsIn(files, spec, brought, entry)));
     else if ((await lastingLog(files, entry.path))?.size !== 0) clear.push(entry.path);
   }
   // It must be empty. Absent or `uninitialized` means a first boot, at which systemd applies presets: machine-id(5).

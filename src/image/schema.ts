@@ -1,7 +1,7 @@
 /** The image specification's shape and defaults. */
 import * as z from 'zod';
 import { absolutePath, name, parsed, text } from '../config/values.ts';
-import { type ImageSpec, specPath } from '../model/image.ts';
+import { findingKinds, type ImageSpec, specPath } from '../model/image.ts';
 
 const octal = parsed(
   'text or number',
@@ -92,7 +92,7 @@ const units = z.strictObject({
   disabled: z.array(unit).prefault([]).describe('data services: only the agent starts them'),
 });
 
-export const imageSchema = z.strictObject({
+const written = z.strictObject({
   image: name('the name of the image'),
   packages: z.array(packageSpec).prefault([]),
   archives: z
@@ -109,6 +109,15 @@ export const imageSchema = z.strictObject({
     .array(absolutePath('a file of a package'))
     .prefault([])
     .describe('changed on purpose since their packages were installed, as by a hardened source image'),
+  accepted_findings: z
+    .array(z.strictObject({ path: absolutePath('the file'), kind: z.enum(findingKinds) }))
+    .prefault([])
+    .describe('what only looks like a secret, or like the data of a server'),
   units: units.prefault({}),
   kernel: kernel.prefault({}),
-}) satisfies z.ZodType<ImageSpec>;
+});
+
+export const imageSchema = written.transform(({ accepted_findings, ...rest }) => ({
+  ...rest,
+  acceptedFindings: accepted_findings,
+})) satisfies z.ZodType<ImageSpec>;

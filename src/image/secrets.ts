@@ -1,7 +1,13 @@
 /** Detects secrets in the text of a file, and names their kind. Pure. */
+import type { FindingKind } from '../model/image.ts';
 import { parseBundle } from '../providers/secrets/parse.ts';
 
-type Rule = readonly [shape: RegExp, what: string];
+export interface FoundSecret {
+  readonly kind: FindingKind;
+  readonly what: string;
+}
+
+type Rule = readonly [FoundSecret, ...shapes: RegExp[]];
 
 /** Key names that suggest a secret. `passwd` alone is the user database, `PWD` a directory, and `bypass` a word. */
 const key =
@@ -48,11 +54,14 @@ const sample = /[.-](sample|example)\b[^/]*$/;
 const manual = /\/(node_modules|\w+-packages)\/.*\.(md|rst|html)$/;
 
 const secrets: readonly Rule[] = [
-  [/-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----/, 'a private key'],
-  [/\b(AKIA|ASIA)(?!\w{9}EXAMPLE\b)[A-Z0-9]{16}\b/, 'an AWS access key'],
-  [/\b(gh[posu]_\w{30,}|github_pat_\w{30,}|xox[abprs]-[\w-]{20,}|npm_\w{30,})/, 'an access token'],
-  // A signed JWT, as Pulsar's brokers take it: header, claims, signature.
-  [/(?<![\w-])eyJ[\w-]{8,}\.eyJ[\w-]{4,}\.[\w-]{8,}/, 'an access token'],
+  [{ kind: 'private-key', what: 'a private key' }, /-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----/],
+  [{ kind: 'access-key', what: 'an AWS access key' }, /\b(AKIA|ASIA)(?!\w{9}EXAMPLE\b)[A-Z0-9]{16}\b/],
+  [
+    { kind: 'token', what: 'an access token' },
+    /\b(gh[posu]_\w{30,}|github_pat_\w{30,}|xox[abprs]-[\w-]{20,}|npm_\w{30,})/,
+    // A signed JWT, as Pulsar's brokers take it: header, claims, signature.
+    /(?<![\w-])eyJ[\w-]{8,}\.eyJ[\w-]{4,}\.[\w-]{8,}/,
+  ],
 ];
 
 const hasPassword = (path: string, text: string): boolean => {
@@ -74,13 +83,15 @@ const isBundle = (text: string): boolean => {
   }
 };
 
-/** Returns the kind of secret that the text holds, never the secret itself. */
-export const secretIn = (path: string, text: string): string | undefined => {
+/** Returns each kind of secret that the text holds, the most specific first. Never the secret itself. */
+export const secretsIn = (path: string, text: string): readonly FoundSecret[] => {
   if (/^\/etc\/g?shadow-?$/.test(path))
-    return /^[^:]+:\$/m.test(text) ? 'the password of a user, which every host would share' : undefined;
-  if (manual.test(path)) return undefined;
-  const found = secrets.find(([shape]) => shape.test(text))?.[1];
-  if (found !== undefined) return found;
-  if (isBundle(text)) return "the passwords of a cluster's agents";
-  return hasPassword(path, text) ? 'a password' : undefined;
+    return /^[^:]+:\$/m.test(text)
+      ? [{ kind: 'password', what: 'the password of a user, which every host would share' }]
+      : [];
+  if (manual.test(path)) return [];
+  const found = secrets.filter(([, ...shapes]) => shapes.some((shape) => shape.test(text))).map(([it]) => it);
+  if (isBundle(text)) found.push({ kind: 'agent-credentials', what: "the passwords of a cluster's agents" });
+  if (hasPassword(path, text)) found.push({ kind: 'password', what: 'a password' });
+  return found;
 };

@@ -34,6 +34,17 @@ export interface KernelSpec {
   readonly noatime: readonly string[];
 }
 
+/** What a file must not hold or be. A specification accepts a finding by this word and the file's path. */
+export const findingKinds = [
+  'password',
+  'private-key',
+  'access-key',
+  'token',
+  'agent-credentials',
+  'server-data',
+] as const;
+export type FindingKind = (typeof findingKinds)[number];
+
 /** The validated image specification. */
 export interface ImageSpec {
   readonly image: string;
@@ -46,6 +57,8 @@ export interface ImageSpec {
   readonly files: readonly (Place & { readonly content: string })[];
   /** Files of packages that somebody else changed on purpose, before the image was made. */
   readonly accepted: readonly string[];
+  /** Findings that a person has judged harmless. */
+  readonly acceptedFindings: readonly { readonly path: string; readonly kind: FindingKind }[];
   readonly units: { readonly enabled: readonly string[]; readonly disabled: readonly string[] };
   readonly kernel: KernelSpec;
 }
@@ -68,4 +81,6 @@ export interface ImageFinding {
   /** `package mariadb-server`, a path, a unit, a kernel setting. */
   readonly subject: string;
   readonly found: string;
+  /** Present if a specification can accept it. The subject is then a path. */
+  readonly kind?: FindingKind;
 }

@@ -15,6 +15,16 @@ const good = ({ image, removed }: ImageReport): string =>
     ? `${image}: as its specification says`
     : `${image}: sealed, ${counted(removed.length, 'file')} of this machine removed`;
 
+/** YAML to paste. A JSON string is a YAML string, whatever the path contains. */
+const howToAccept = (findings: readonly ImageFinding[]): readonly string[] => {
+  const entries = findings.flatMap(({ subject, kind }) =>
+    kind === undefined ? [] : [`  - { path: ${JSON.stringify(subject)}, kind: ${kind} }`],
+  );
+  if (entries.length === 0) return [];
+  const advice = 'If a finding is harmless, add its line to the specification and apply that again:';
+  return ['', advice, 'accepted_findings:', ...entries];
+};
+
 export const imageText = (report: ImageReport, style: Style): string => {
   const { image, findings, removed } = report;
   if (findings.length === 0) return `${style.good(good(report))}\n`;
@@ -22,5 +32,6 @@ export const imageText = (report: ImageReport, style: Style): string => {
     removed === undefined
       ? `${image}: ${counted(findings.length, 'difference')}`
       : `${image}: not sealed, nothing was removed: ${counted(findings.length, 'reason')}`;
-  return `${[style.bad(head), ...findings.map((f) => `  ${f.subject}: ${f.found}`)].join('\n')}\n`;
+  const lines = findings.map((f) => `  ${f.subject}: ${f.found}`);
+  return `${[style.bad(head), ...lines, ...howToAccept(findings)].join('\n')}\n`;
 };

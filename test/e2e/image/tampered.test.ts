@@ -56,7 +56,8 @@ it('verify names each change, and the seal refuses for the same reasons', async 
   const sealed = await agent(host, 'image', 'seal');
   expect([verified.code, sealed.code]).toEqual([1, 4]);
   for (const { stdout } of [verified, sealed]) {
-    const lines = stdout
+    const [listed = ''] = stdout.split('\n\n');
+    const lines = listed
       .trim()
       .split('\n')
       .slice(1)
@@ -64,6 +65,16 @@ it('verify names each change, and the seal refuses for the same reasons', async 
     expect(lines.toSorted()).toEqual(told.toSorted());
   }
   expect(await host.readFile('/root/.ssh/id_ed25519')).toBe(key);
+
+  const accepting = verified.stdout.slice(verified.stdout.indexOf('accepted_findings:'));
+  await host.writeFile('/root/image.yaml', `${spec}${accepting}`);
+  const { stdout } = await agent(host, 'image', 'verify', '/root/image.yaml');
+  expect(stdout).toBe(
+    `small: 3 differences\n${told
+      .slice(0, 3)
+      .map((line) => `  ${line}\n`)
+      .join('')}`,
+  );
 }, 600_000);
 
 it('a volume keeps the options that fstab gives it, and reading on it writes nothing', async () => {

@@ -18,6 +18,8 @@ import { lookForRemains } from '../../../src/image/look.ts';
 import { readRecord } from '../../../src/image/record.ts';
 import { clearTraces } from '../../../src/image/seal.ts';
 import { type ImageSpec, recordPath } from '../../../src/model/image.ts';
+import { imageText } from '../../../src/report/image.ts';
+import { styled } from '../../../src/report/style.ts';
 import { load, yaml } from './sample.ts';
 
 let root = '';
@@ -115,13 +117,41 @@ describe('what an image may not carry', () => {
       '/usr/local/x.env',
       '/usr/share/x.env',
     ];
-    for (const path of places) put(path, 'APP_PASSWORD=c0rrect-horse\n');
+    for (const path of places) put(path, `APP_PASSWORD=c0rrect-horse\nPLACE=${path}\n`);
     const { refuse } = await look(['/usr/share/x.env', '/usr/local/x.env']);
     expect(refuse.map(({ subject }) => subject)).toEqual([
       '/app/x.env',
       '/boot/x.env',
       '/usr/lib/x.env',
       '/usr/local/x.env',
+    ]);
+  });
+
+  it("is not in a copy of a package's file beside the packages, unless somebody has changed that copy", async () => {
+    const brought = [
+      '/usr/lib/grub/i386-pc/command.lst',
+      '/usr/lib/grub/x86_64-efi/command.lst',
+      '/usr/share/app/app.conf',
+      '/usr/share/gone/app.conf',
+    ];
+    const [pc, efi] = ['password: password\n', 'lsefi: lsefi\npassword: password\n'];
+    put('/usr/lib/grub/i386-pc/command.lst', pc);
+    put('/usr/lib/grub/x86_64-efi/command.lst', efi);
+    put('/boot/grub/i386-pc/command.lst', pc);
+    put('/boot/grub2/x86_64-efi/command.lst', efi);
+    put('/usr/share/app/app.conf', 'password = changeme\n');
+    put('/usr/lib/app/app.conf', 'password = changeme\n');
+    put('/etc/app.conf', 'password = changeme\n');
+    put('/boot/app.conf', 'password = c0rrect-horse\n');
+    // No package brought the first of these.
+    put('/usr/share/own/own.conf', 'password = c0rrect-horse\n');
+    put('/boot/own.conf', 'password = c0rrect-horse\n');
+    const { refuse } = await look(brought);
+    expect(refuse.map(({ subject }) => subject)).toEqual([
+      '/boot/app.conf',
+      '/boot/own.conf',
+      '/etc/app.conf',
+      '/usr/share/own/own.conf',
     ]);
   });
 
@@ -152,5 +182,51 @@ describe('what an image may not carry', () => {
       '/srv/long.conf: it holds a password',
       '/srv/mysql/auto.cnf: it is the identity of a MySQL server',
     ]);
+  });
+});
+
+describe('a finding that the specification accepts', () => {
+  const key = ['-----BEGIN OPENSSH', 'PRIVATE KEY-----\n'].join(' ');
+  const password = 'password=c0rrect-horse\n';
+  const left = async (more: string): Promise<readonly string[]> => {
+    spec = await load(`${yaml}${more}`);
+    return (await look()).refuse.map(({ subject, found }) => `${subject}: ${found}`);
+  };
+
+  it('hides no other kind in that file, and nothing in another file', async () => {
+    put('/etc/a', `${key}${password}`);
+    put('/etc/b', key);
+    expect(await left('accepted_findings: [{ path: /etc/a, kind: private-key }]\n')).toEqual([
+      '/etc/a: it holds a password',
+      '/etc/b: it holds a private key',
+    ]);
+  });
+
+  it('is not one in a file that is only accepted as changed', async () => {
+    put('/etc/a', password);
+    expect(await left('accepted: [/etc/a]\n')).toEqual(['/etc/a: it holds a password']);
+  });
+
+  it('is never what lies in a data directory', async () => {
+    put('/var/lib/server/ibdata1');
+    expect(await left('accepted_findings: [{ path: /var/lib/server, kind: server-data }]\n')).toHaveLength(1);
+  });
+
+  it('is gone once the printed lines are in the specification, which the image carries', async () => {
+    put('/opt/app/raft/index.html');
+    put('/etc/odd, "name" #1: {x}/db_password', password);
+    put('/etc/token', `ghp_${'a'.repeat(36)}`);
+    const { refuse: findings } = await look();
+    expect(findings.map(({ kind }) => kind)).toEqual(['password', 'token', 'server-data']);
+    const text = imageText({ schema: 'hostkeel/image-verify/1', image: 'orders', findings }, styled(false));
+    const printed = text.slice(text.indexOf('accepted_findings:'));
+    put('/etc/hostkeel/image.yaml', `${yaml}${printed}`);
+    expect(await left(printed)).toEqual([]);
+  });
+
+  it('has a known kind', async () => {
+    await expect(left('accepted_findings: [{ path: /etc/a, kind: all }]\n')).rejects.toMatchObject({
+      problems: [{ subject: 'accepted_findings[0].kind', message: expect.stringContaining('private-key') }],
+    });
   });
 });

@@ -1,11 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { secretIn } from '../../../src/image/secrets.ts';
+import { secretsIn } from '../../../src/image/secrets.ts';
 
 const key = ['-----BEGIN OPENSSH', 'PRIVATE KEY-----'].join(' ');
 const pgp = ['-----BEGIN PGP', 'PRIVATE KEY BLOCK-----'].join(' ');
 const jwt = ['eyJhbGciOiJIUzI1NiJ9', 'eyJzdWIiOiJhZG1pbiJ9', 'c2lnbmVkLWJ5LW5vYm9keQ'].join('.');
 
-describe('secretIn', () => {
+const secretIn = (path: string, text: string): string | undefined => secretsIn(path, text)[0]?.what;
+
+describe('secretsIn', () => {
   it.each([
     ['/root/.ssh/id_rsa', `${key}\nabc`, 'a private key'],
     ['/root/backup.asc', `${pgp}\n\nabc`, 'a private key'],
