@@ -7,6 +7,8 @@ packages:
   # openark's build, which no repository of Debian's has. Give its package to Packer (-var packages=…), or name its url and sha256
   # here. Percona's is percona-orchestrator, from Percona's repository: see mysql-orchestrator.percona.debian-12.yaml.
   - { name: orchestrator, version: "1:3.2.6*" }
+# Its package brings none.
+users: [{ name: orchestrator, home: /var/lib/orchestrator }]
 data:
   - { path: /var/lib/mysql, owner: mysql, mode: "0755" }
   - { path: /var/lib/orchestrator, owner: orchestrator, mode: "0750" }

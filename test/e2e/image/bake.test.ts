@@ -46,6 +46,13 @@ describe('packer build', () => {
     expect(existsSync(join(root, 'usr/sbin/mariadbd'))).toBe(true);
   });
 
+  it("keeps the boot loader's lists, which read like passwords", () => {
+    for (const platform of ['i386-pc', 'x86_64-efi']) {
+      const list = join(bed.host('first').root, 'boot/grub', platform, 'command.lst');
+      expect(readFileSync(list, 'utf8')).toContain('\npassword: password\n');
+    }
+  });
+
   it('makes none when its verification finds something: a secret, told without its value', async () => {
     const maker = await bed.addHost({ name: 'maker', memoryMb: 2048 });
     // As cloud-init does it at the first boot, before ssh starts.

@@ -3,6 +3,7 @@ import {
   type Image,
   mariadbImage,
   mysqlServerImage,
+  packageFiles,
   withAgent,
   withPackages,
   withPrograms,
@@ -10,7 +11,7 @@ import {
 } from '../bed/index.ts';
 import { type Baked, baked, forClusters } from '../image/baked.ts';
 import { sourceImage } from '../image/source.ts';
-import { buildOrchestratorDeb } from '../orchestrator/index.ts';
+import { buildOrchestratorDeb, orchestratorNeeds } from '../orchestrator/index.ts';
 import { perconaImage } from '../percona/image.ts';
 
 export type ServerName = 'mariadb' | 'mysql';
@@ -30,7 +31,8 @@ export const installingImage = async (
   const deb = await buildOrchestratorDeb();
   const server = await (name === 'mysql' ? mysqlServerImage() : mariadbImage());
   const equipped = tools.length === 0 ? server : await withPackages(server, 'tools', tools);
-  return withRepository(await withAgent(equipped, dist), [deb]);
+  const needed = await packageFiles(server, orchestratorNeeds);
+  return withRepository(await withAgent(equipped, dist), [deb, ...needed]);
 };
 
 export const bakedCluster = async (): Promise<Baked> =>

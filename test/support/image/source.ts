@@ -1,4 +1,4 @@
-/** What a bake begins with: a Debian host with SSH, the agent or none, and a repository that has what the images list. */
+/** What a bake begins with: a Debian host with SSH and a boot loader's files, the agent or none, and a repository that has what the images list. */
 import {
   baseImage,
   type Image,
@@ -7,21 +7,29 @@ import {
   withPackages,
   withRepository,
 } from '../bed/index.ts';
-import { buildOrchestratorDeb } from '../orchestrator/index.ts';
+import { buildOrchestratorDeb, orchestratorNeeds } from '../orchestrator/index.ts';
 
 /** As Debian's own images have it. */
 const admin = `
 useradd --create-home --shell /bin/bash admin
 echo 'admin ALL=(ALL) NOPASSWD:ALL' > /etc/sudoers.d/90-cloud-init-users`;
 
+/**
+ * Debian's images run grub-install for both platforms, which copies modules and their lists to where no package owns them.
+ * It needs a disk; grub-mknetdir makes the same copies without one.
+ */
+const grub = ['grub2-common', 'grub-pc-bin', 'grub-efi-amd64-bin'];
+const bootLoader = `
+grub-mknetdir --net-directory=/ --subdir=boot/grub`;
+
 const reachable = async (): Promise<Image> =>
-  withPackages(await baseImage(), 'ssh', ['openssh-server', 'sudo'], admin);
+  withPackages(await baseImage(), 'ssh', ['openssh-server', 'sudo', ...grub], admin + bootLoader);
 
 /** For the image of MySQL and Orchestrator. */
 export const sourceImage = async (): Promise<Image> => {
   const image = await reachable();
   const debs = [
-    ...(await packageFiles(image, ['mariadb-server', 'mariadb-backup'])),
+    ...(await packageFiles(image, ['mariadb-server', 'mariadb-backup', ...orchestratorNeeds])),
     await buildOrchestratorDeb(),
   ];
   return withRepository(await withAgent(image), debs);

@@ -1,2 +1,2 @@
 /** What suites and the bed use of the stand-in. */
-export { buildOrchestratorDeb, buildStandin } from './build.ts';
+export { buildOrchestratorDeb, buildStandin, orchestratorNeeds } from './build.ts';

@@ -1,11 +1,18 @@
 /** Hosts without a server or Orchestrator, whose repository has both under Percona's names and as Percona packages them. */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { cached, type Image, mysqlServerImage, withAgent, withRepository } from '../bed/index.ts';
+import {
+  cached,
+  type Image,
+  mysqlServerImage,
+  packageFiles,
+  withAgent,
+  withRepository,
+} from '../bed/index.ts';
 import { layerByScript } from '../bed/overlay.ts';
 import { must } from '../bed/run.ts';
 import { digestOf } from '../orchestrator/digest.ts';
-import { buildOrchestratorDeb } from '../orchestrator/index.ts';
+import { buildOrchestratorDeb, orchestratorNeeds } from '../orchestrator/index.ts';
 
 const packaging = join(import.meta.dirname, 'server');
 const serverDeb = 'var/cache/percona-server-server.deb';
@@ -33,7 +40,7 @@ const withoutServer = async (image: Image): Promise<string> =>
 const edit = (path: string, from: RegExp, to: string): void =>
   writeFileSync(path, readFileSync(path, 'utf8').replace(from, to));
 
-/** Percona's brings no account, its unit names none, and it does not provide `orchestrator`. */
+/** Percona's has another name, and does not provide `orchestrator`. */
 const orchestratorDeb = async (): Promise<string> => {
   const deb = await buildOrchestratorDeb();
   const name = 'percona-orchestrator.deb';
@@ -44,8 +51,6 @@ const orchestratorDeb = async (): Promise<string> => {
       const tree = join(draft, basename(deb, '.deb'));
       await must(['dpkg-deb', '--raw-extract', deb, tree]);
       edit(join(tree, 'DEBIAN/control'), /^Package: .*/, 'Package: percona-orchestrator');
-      edit(join(tree, 'lib/systemd/system/orchestrator.service'), /^(User|Group)=.*\n/gm, '');
-      rmSync(join(tree, 'DEBIAN/postinst'));
       await must(['dpkg-deb', '--root-owner-group', '-Znone', '--build', tree, join(draft, name)]);
       rmSync(tree, { recursive: true });
     },
@@ -54,8 +59,13 @@ const orchestratorDeb = async (): Promise<string> => {
 };
 
 export const perconaImage = async (dist?: string): Promise<Image> => {
-  const image = await withAgent(await mysqlServerImage(), dist);
+  const server = await mysqlServerImage();
+  const image = await withAgent(server, dist);
   const layer = await withoutServer(image);
-  const debs = [join(layer, serverDeb), await orchestratorDeb()];
+  const debs = [
+    join(layer, serverDeb),
+    await orchestratorDeb(),
+    ...(await packageFiles(server, orchestratorNeeds)),
+  ];
   return withRepository({ ...image, layers: [layer, ...image.layers] }, debs);
 };

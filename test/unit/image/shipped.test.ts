@@ -9,6 +9,8 @@ const packer = join(import.meta.dirname, '../../../packer');
 const everywhere = { sysctl: { 'vm.swappiness': '1' }, hugepages: 'madvise' };
 
 const server = {
+  // No package of Orchestrator makes it.
+  users: [{ name: 'orchestrator' }],
   data: [
     { path: '/var/lib/mysql', owner: 'mysql' },
     { path: '/var/lib/orchestrator', owner: 'orchestrator', mode: 0o750 },
@@ -51,7 +53,6 @@ const safety: { readonly [file: string]: object } = {
   },
   'mysql-orchestrator.percona.debian-12.yaml': {
     ...server,
-    users: [{ name: 'orchestrator' }],
     files: [
       {
         path: '/etc/mysql/mysql.conf.d/zz-baked.cnf',
