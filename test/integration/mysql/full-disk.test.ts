@@ -1,5 +1,5 @@
 /** A real MariaDB on a disk without a free byte: its commits wait, and what the agent runs removes binary logs all the same. */
-import { mkdtempSync, rmSync, utimesSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -12,23 +12,27 @@ import { observeOldLogs } from '../../../src/services/mysql/old-logs.ts';
 import * as by from '../../support/builders/mysql.ts';
 import { inputOf, living } from '../../support/builders/mysql-stages.ts';
 import { type Alone, startAlone } from '../../support/mysql/alone.ts';
+import { until } from '../../support/mysql/ask.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'hk-full-'));
+const [disk, errorLog] = [join(top, 'disk'), join(top, 'error.log')];
 const limits = { signal: new AbortController().signal, deadlineMs: 60_000 };
 const files = diskFiles({ root: '/', state: join(top, 'state') });
 let server: Alone;
 
 beforeAll(async () => {
-  expect(await runChild(['mount', '-t', 'tmpfs', '-o', 'size=400m', 'tmpfs', top], limits)).toMatchObject({
+  mkdirSync(disk);
+  expect(await runChild(['mount', '-t', 'tmpfs', '-o', 'size=400m', 'tmpfs', disk], limits)).toMatchObject({
     code: 0,
   });
-  server = await startAlone(top);
+  // Temporary files lie elsewhere: the server removes them when it likes, which would make room.
+  server = await startAlone(disk, ['--binlog-format=ROW', `--log-error=${errorLog}`, `--tmpdir=${top}`]);
 }, 180_000);
 
 afterAll(async () => {
   await server?.stop();
   // The log of the server is still open here.
-  await runChild(['umount', '--lazy', top], limits);
+  await runChild(['umount', '--lazy', disk], limits);
   rmSync(top, { recursive: true, force: true });
 });
 
@@ -62,24 +66,47 @@ const bring = async (
   return steps.map(({ kind }) => kind);
 };
 
+const logs = async (): Promise<readonly string[]> =>
+  (await files.list(server.datadir)).filter((name) => /^binlog\.\d+$/.test(name)).toSorted();
+
+/** The data directory is a sparse copy. Its holes get blocks first: InnoDB aborts when it cannot write within a file. */
+const fillDisk = async (): Promise<void> => {
+  const allocate =
+    'for f in ib* shop/*.ibd; do fallocate --keep-size --length "$(stat -c %s "$f")" "$f"; done';
+  const argv = ['sh', '-ec', `cd "$0"; ${allocate}`, server.datadir];
+  expect(await runChild(argv, limits)).toMatchObject({ code: 0 });
+  await runChild(['dd', 'if=/dev/zero', `of=${join(disk, 'filler')}`, 'bs=64k'], limits);
+  expect((await files.space(disk)).freeBytes).toBe(0);
+};
+
 it('gets room by the oldest binary logs', { timeout: 120_000 }, async () => {
-  await server.query(['CREATE DATABASE shop', 'CREATE TABLE shop.t (a LONGBLOB)']);
-  const write = "INSERT INTO shop.t VALUES (REPEAT('x', 4000000))";
+  await server.query([
+    'CREATE DATABASE shop',
+    'CREATE TABLE shop.big (a LONGBLOB)',
+    'CREATE TABLE shop.small (a BLOB)',
+  ]);
+  const write = "INSERT INTO shop.big VALUES (REPEAT('x', 4000000))";
   for (let i = 0; i < 3; i += 1) await server.query([write, 'FLUSH BINARY LOGS']);
   expect(await bring({ freeBytes: 2 ** 40, totalBytes: 2 ** 41 })).toEqual(['command.run']);
-
-  await runChild(['dd', 'if=/dev/zero', `of=${join(top, 'filler')}`, 'bs=64k'], limits);
-  const waits = server.query([write]).catch(() => undefined);
-  expect((await files.space(top)).freeBytes).toBe(0);
-  const [oldest = '', ...others] = (await files.list(server.datadir)).filter((name) =>
-    /^binlog\.\d+$/.test(name),
-  );
+  const all = await logs();
+  const current = all.at(-1) ?? '';
+  // The server keeps the logs before its last checkpoint, and cannot write one while a commit waits.
+  const isCheckpointed = async () => readFileSync(join(server.datadir, current)).includes(current);
+  await until('the newest log has its own checkpoint', isCheckpointed, 30_000);
   const old = by.now.wall / 1_000 - 3_600;
-  for (const name of [oldest, ...others.slice(0, -1)]) utimesSync(join(server.datadir, name), old, old);
+  for (const name of all.slice(0, -1)) utimesSync(join(server.datadir, name), old, old);
+
+  await fillDisk();
+  // The row fits into its table's first page, and not into the log's last block. Whenever it goes on, it takes next to no room.
+  const waits = server.query(["INSERT INTO shop.small VALUES (REPEAT('x', 5000))"]).catch(() => undefined);
+  const isWaiting = async () =>
+    readFileSync(errorLog, 'utf8').includes(`Disk is full writing './${current}'`);
+  await until('the commit waits for room', isWaiting, 30_000);
 
   expect(await bring()).toEqual(['command.run', 'sql.run']);
-  expect(await files.list(server.datadir)).not.toContain(oldest);
-  expect((await files.space(top)).freeBytes).toBeGreaterThan(12e6);
+  expect(await logs()).toEqual([current]);
+  // The spare file, and the three rows less a margin.
+  expect((await files.space(disk)).freeBytes).toBeGreaterThan(16 * 2 ** 20 + 11e6);
   await server.stop();
   await waits;
 });
