@@ -71,7 +71,9 @@ export const status: Part = {
     'and Chromium share its processors with whatever else runs there. A load above the number of processors lengthens every time.',
   grouped: async (cluster, { rounds }) => {
     const load = await startLoad(cluster);
-    const busy = await measure(load.writer, 'the primary, while a client writes', rounds).finally(load.stop);
+    const busy = await measure(load.writer, 'the primary, while a client writes', rounds).finally(() =>
+      load.stop(),
+    );
     const [replica = load.writer] = cluster.hosts.filter((host) => host !== load.writer);
     const others = cluster.hosts.filter((host) => host !== replica).map(({ name }) => name);
     await cluster.bed.partition([replica.name], [...others, 'bridge']);

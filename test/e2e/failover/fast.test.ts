@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import type { Host } from '../../support/bed/index.ts';
-import { type Load, type Seen, startLoad } from '../../support/client/load.ts';
+import { describeSeen, faultsOf, type Load, type Seen, startLoad } from '../../support/client/load.ts';
 import { untilWhole } from '../../support/cluster/blank.ts';
 import { agentYaml, type Cluster } from '../../support/cluster/cluster.ts';
 import {
@@ -20,7 +20,6 @@ import {
 import { topEpoch } from '../../support/cluster/record.ts';
 import { settledCluster } from '../../support/cluster/standing.ts';
 import { variation } from '../../support/runner/variation.ts';
-import { describeGaps } from '../../support/watch/watch.ts';
 
 const yamlAtBoot = agentYaml.replace(
   /( +)profile: (mysql|orchestrator)\n/g,
@@ -51,13 +50,11 @@ const overlapOf = ({ verdict }: Seen): number => {
 /** One is open, and recorded; how long two were is told, and no more than the rule lets them be. */
 const end = async (what: string, load: Load, lost: Host): Promise<Host> => {
   const seen = await load.stop();
-  const { writer, losses, outageMs } = seen;
+  const { writer } = seen;
   const overlap = overlapOf(seen);
-  console.log(
-    `${what}: ${outageMs} ms without an acknowledged row, two servers open for ${overlap} ms, ${losses.ofOld.length} rows of the lost writer; ${describeGaps(seen.verdict)}`,
-  );
+  console.log(describeSeen(`${what}, two servers open for ${overlap} ms`, seen));
   expect(overlap).toBeLessThanOrEqual(defaultTerms.leaseMs + defaultTerms.closeMs);
-  expect(losses.ofNew).toEqual([]);
+  expect(faultsOf(seen, 'fast')).toEqual([]);
   expect(writer).not.toBe(lost);
   expect(await topEpoch(cluster.aws)).toMatchObject({ holder: writer.instanceId, opened: true });
   await cluster.aws.assertNoUnknownActions();

@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Aws } from '../../support/aws/index.ts';
 import type { Host } from '../../support/bed/index.ts';
-import { startLoad } from '../../support/client/load.ts';
+import { faultsOf, startLoad } from '../../support/client/load.ts';
 import { agentYaml, type Cluster, hurried, idOf, prepareHost } from '../../support/cluster/cluster.ts';
 import { forgetLogs } from '../../support/cluster/logs.ts';
 import { agent, sentenceOf, sql, until, untilConverged } from '../../support/cluster/look.ts';
@@ -97,9 +97,9 @@ it('opens and tags another writer while EC2 says nothing of that zone', async ()
   const at = Date.now();
   await lost.pullPlug();
   await load.untilAcknowledged(at, rest);
-  const { writer, losses, verdict } = await load.stop();
-  expect(verdict.violations.filter((v) => v.includes('took writes'))).toEqual([]);
-  expect([losses.ofNew, losses.ofOld]).toEqual([[], []]);
+  const seen = await load.stop(rest);
+  const { writer } = seen;
+  expect(faultsOf(seen)).toEqual([]);
   const pages = await aws.calls.count({ action: 'GetParametersByPath', host: writer.address });
   expect(pages).toBeLessThanOrEqual(1 + Math.floor((Date.now() - at) / 60_000));
   expect(await writer.readFile('/var/lib/hostkeel/record.json')).toContain('ticket-done/50');

@@ -4,7 +4,9 @@
  */
 import { afterEach, expect, it } from 'vitest';
 import type { Host } from '../../support/bed/index.ts';
-import { lossesOf, numbersOn, outageOf, startClient } from '../../support/client/client.ts';
+import { faultsIn } from '../../support/client/books.ts';
+import { closeBooks, openLedger } from '../../support/client/ledger.ts';
+import { outageOf } from '../../support/client/pauses.ts';
 import type { Cluster } from '../../support/cluster/cluster.ts';
 import { agent, untilConverged } from '../../support/cluster/look.ts';
 import {
@@ -33,19 +35,21 @@ const replace = async (all: Cluster, old: readonly Host[], yaml: string): Promis
   const launched = await Promise.all(old.map((_, i) => layNewcomer(all, 4 + i, yaml)));
   const present = [...all.hosts.filter((host) => !old.includes(host)), ...launched];
   await Promise.all(launched.map((host) => launch(all, host)));
-  const client = await startClient({ bed: all.bed, hosts: [...all.hosts, ...launched] });
+  const ledger = await openLedger({ bed: all.bed, hosts: [...all.hosts, ...launched] });
   await Promise.all([
     ...old.map((host) => terminate(all, host)),
     ...launched.map((host) => enter(all, host)),
   ]);
   await untilAllVote(all, present);
   await untilConverged(present);
-  const rows = await client.stop();
+  const notes = await ledger.stop();
   const writer = await writerOf(present);
   await untilStreamed(present, 'after they were replaced');
   const seconds = Math.round((Date.now() - started) / 1_000);
-  console.log(`${old.length} replaced after ${seconds} s; ${outageOf(rows)} ms without an acknowledged row`);
-  expect(lossesOf(rows, writer, await numbersOn(writer))).toEqual({ ofNew: [], ofOld: [] });
+  console.log(
+    `${old.length} replaced after ${seconds} s; ${outageOf(notes.rows)} ms without an acknowledged row`,
+  );
+  expect(faultsIn(await closeBooks(notes, writer, present))).toEqual([]);
   const { stdout } = await agent(writer, 'failovers');
   expect(stdout).toContain('epoch 2');
   expect(stdout).not.toContain('epoch 3');

@@ -4,13 +4,12 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../support/bed/index.ts';
-import { type Load, startLoad } from '../../support/client/load.ts';
+import { describeSeen, faultsOf, type Load, startLoad } from '../../support/client/load.ts';
 import { untilWhole } from '../../support/cluster/blank.ts';
 import { agentYaml, type Cluster } from '../../support/cluster/cluster.ts';
 import { topEpoch, untilEpoch } from '../../support/cluster/record.ts';
 import { signalServer } from '../../support/cluster/server.ts';
 import { settledCluster } from '../../support/cluster/standing.ts';
-import { describeGaps } from '../../support/watch/watch.ts';
 
 /** From the second loss on, ms: until Orchestrator sees it, the fence, and ten seconds of a writer without replicas. */
 const openAgainMs = 60_000;
@@ -42,10 +41,10 @@ describe('with semi-synchronous replication', () => {
   const end = async (what: string, load: Load, lost: Host): Promise<void> => {
     await lost.boot();
     await untilWhole(cluster.hosts);
-    const { writer, losses, outageMs, verdict } = await load.stop();
-    console.log(`${what}: ${outageMs} ms without an acknowledged row; ${describeGaps(verdict)}`);
-    expect(verdict.violations.filter((v) => v.includes('took writes'))).toEqual([]);
-    expect([losses.ofNew, losses.ofOld]).toEqual([[], []]);
+    const seen = await load.stop(cluster.hosts);
+    const { writer } = seen;
+    console.log(describeSeen(what, seen));
+    expect(faultsOf(seen)).toEqual([]);
     expect(await topEpoch(cluster.aws)).toMatchObject({ holder: writer.instanceId, opened: true });
   };
 

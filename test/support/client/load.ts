@@ -1,18 +1,22 @@
-/** A cluster under load: a client that writes all the time, a watcher that looks at every host, and what both saw. */
+/** A cluster under load: a ledger of clients, a watcher that looks at every host, and what both saw. */
 import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { sentenceOf, until } from '../cluster/look.ts';
-import { writerOf } from '../cluster/standing.ts';
+import { streamsFrom, writerOf } from '../cluster/standing.ts';
 import type { Verdict } from '../watch/judge.ts';
-import { startWatch } from '../watch/watch.ts';
-import { type Losses, lossesOf, numbersOn, outageOf, startClient } from './client.ts';
-import type { Row } from './row.ts';
+import { describeGaps, startWatch } from '../watch/watch.ts';
+import { type Books, describeBooks, faultsIn, type Guarantee, type Lost } from './books.ts';
+import { closeBooks, type LedgerOptions, openLedger } from './ledger.ts';
+import { outageOf } from './pauses.ts';
+import { isAcknowledged, type Row } from './row.ts';
 
 export interface Seen {
   /** Who writes at the end. */
   readonly writer: Host;
   readonly rows: readonly Row[];
-  readonly losses: Losses;
+  readonly books: Books;
+  /** Acknowledged rows that the writer lacks. */
+  readonly losses: Lost;
   /** Longest time without an acknowledged row, ms. */
   readonly outageMs: number;
   readonly verdict: Verdict;
@@ -24,41 +28,62 @@ export interface Load {
   rows(): readonly Row[];
   /** A row that one of these acknowledged after that instant of the wall clock. */
   untilAcknowledged(after: number, by: readonly Host[], timeoutMs?: number): Promise<void>;
-  /** Ends it. Rejects unless exactly one server is open then. */
-  stop(): Promise<Seen>;
+  /**
+   * Ends it. Rejects unless exactly one server is open then. `survivors`: who must have that one's rows; by default all
+   * that replicate from it.
+   */
+  stop(survivors?: readonly Host[]): Promise<Seen>;
+}
+
+export interface LoadOptions extends LedgerOptions {
+  /** Two writers are always watched for; this also watches for a leader that is alone. */
+  readonly raft?: boolean;
 }
 
 const said = async (hosts: readonly Host[]): Promise<string> =>
   (await Promise.all(hosts.map(async (h) => `${h.name}: ${await sentenceOf(h)}`))).join('; ');
 
-const acknowledgedBy = (rows: readonly Row[]): string | undefined =>
-  rows.findLast((row) => row.acknowledged === true)?.host;
+const followersOf = async (writer: Host, hosts: readonly Host[]): Promise<readonly Host[]> => {
+  const sources = await Promise.all(hosts.map((h) => streamsFrom(h).catch(() => undefined)));
+  return hosts.filter((_, i) => sources[i] === writer.address);
+};
 
-/** Resolves once a row is acknowledged. Two writers are always watched for; `raft` also watches for a leader that is alone. */
-export const startLoad = async (cluster: Cluster, { raft = false } = {}): Promise<Load> => {
-  const client = await startClient(cluster);
-  const watch = await startWatch(cluster, { primary: true, raft });
+/** Resolves once a row is acknowledged. */
+export const startLoad = async (cluster: Cluster, options: LoadOptions = {}): Promise<Load> => {
+  const ledger = await openLedger(cluster, options);
+  const watch = await startWatch(cluster, { primary: true, raft: options.raft ?? false });
   const untilAcknowledged: Load['untilAcknowledged'] = (after, by, timeoutMs = 60_000) =>
     until(
       `a row is acknowledged by ${by.map((h) => h.name).join(' or ')}`,
       async () =>
-        client.rows().some((r) => r.acknowledged && r.at > after && by.some((h) => h.address === r.host)),
+        ledger.rows().some((r) => isAcknowledged(r) && r.at > after && by.some((h) => h.address === r.host)),
       () => said(by),
       timeoutMs,
     );
-  await untilAcknowledged(0, cluster.hosts);
-  const writer = cluster.hosts.find((h) => h.address === acknowledgedBy(client.rows()));
-  if (writer === undefined) throw new Error('a row was acknowledged by nobody of the cluster');
+  await untilAcknowledged(0, [ledger.writer]);
   return {
-    writer,
-    rows: client.rows,
+    writer: ledger.writer,
+    rows: ledger.rows,
     untilAcknowledged,
-    stop: async () => {
-      const rows = await client.stop();
+    stop: async (survivors) => {
+      const notes = await ledger.stop();
       const verdict = await watch.stop();
-      const last = await writerOf(cluster.hosts.filter((h) => h.leaderPid() !== undefined));
-      const losses = lossesOf(rows, last, await numbersOn(last));
-      return { writer: last, rows, losses, outageMs: outageOf(rows), verdict };
+      const running = cluster.hosts.filter((h) => h.leaderPid() !== undefined);
+      const writer = await writerOf(running);
+      const replicas = survivors?.filter((h) => h !== writer) ?? (await followersOf(writer, running));
+      const books = await closeBooks(notes, writer, replicas);
+      const { rows } = notes;
+      return { writer, rows, books, losses: books.missing, outageMs: outageOf(rows), verdict };
     },
   };
 };
+
+/** What the clients and the watcher saw that breaks the guarantee: every scenario expects none. */
+export const faultsOf = ({ books, verdict }: Seen, guarantee: Guarantee = 'lossless'): readonly string[] => [
+  ...faultsIn(books, guarantee),
+  ...(guarantee === 'fast' ? [] : verdict.violations.filter((v) => v.includes('took writes'))),
+];
+
+/** For the log. */
+export const describeSeen = (what: string, { books, outageMs, verdict }: Seen): string =>
+  `${what}: ${describeBooks(books)}; ${outageMs} ms without an acknowledged row; ${describeGaps(verdict)}`;

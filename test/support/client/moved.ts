@@ -5,8 +5,7 @@ import { type Cluster, idOf } from '../cluster/cluster.ts';
 import { agent, untilConverged } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
 import { untilTopologyIs, writerOf } from '../cluster/standing.ts';
-import { describeGaps } from '../watch/watch.ts';
-import type { Load, Seen } from './load.ts';
+import { describeSeen, faultsOf, type Load, type Seen } from './load.ts';
 
 export interface Cast {
   readonly writer: Host;
@@ -27,11 +26,10 @@ export const switchover = (on: Host, to: Host, ...more: readonly string[]): Prom
 /** No acknowledged row may be missing, whoever acknowledged it. */
 export const endMoved = async (cluster: Cluster, what: string, load: Load): Promise<Seen> => {
   await untilConverged(cluster.hosts);
-  const seen = await load.stop();
-  const { writer, losses, outageMs, verdict } = seen;
-  console.log(`${what}: ${outageMs} ms without an acknowledged row; ${describeGaps(verdict)}`);
-  expect(verdict.violations.filter((v) => v.includes('took writes'))).toEqual([]);
-  expect(losses).toEqual({ ofNew: [], ofOld: [] });
+  const seen = await load.stop(cluster.hosts);
+  const { writer } = seen;
+  console.log(describeSeen(what, seen));
+  expect(faultsOf(seen)).toEqual([]);
   expect(await topEpoch(cluster.aws)).toMatchObject({ holder: writer.instanceId, opened: true });
   await untilTopologyIs(cluster, writer);
   await cluster.aws.assertNoUnknownActions();

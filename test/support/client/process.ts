@@ -1,81 +1,135 @@
 /**
- * A client's process in a bed's network: writes numbered rows through whoever answers `/primary` with 200, as behind a
- * load balancer, and says one line for each row: what it asked, and whether that was acknowledged. argv: JSON of `Login`.
+ * The clients' process in a bed's network. Each client keeps its connection, writes numbered rows, reads the newest, and
+ * says what came of it, one line of JSON each. argv: JSON of `Plan`.
  */
-import { get } from 'node:http';
+import { openSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
-import mysql2, { type Connection } from 'mysql2/promise';
-import { betweenMs, type Login, type Row } from './row.ts';
+import mysql2, { type Connection, type RowDataPacket } from 'mysql2/promise';
+import { balancerOf } from './balancer.ts';
+import { type Entry, numbers, type Outcome, type Plan, type Row } from './row.ts';
 
-const { hosts, user, password, first } = JSON.parse(process.argv[2] ?? '') as Login;
+const plan = JSON.parse(process.argv[2] ?? '') as Plan;
+const { user, password, first, home, betweenMs } = plan;
+const primary = balancerOf(plan.hosts);
 
-/** Not by fetch, which takes several times the processor's time, for each row. */
-const isPrimary = (host: string): Promise<boolean> =>
-  new Promise((resolve) => {
-    const asking = get({ host, port: 8701, path: '/primary' }, (answer) =>
-      resolve(answer.resume().statusCode === 200),
-    );
-    const late = setTimeout(() => asking.destroy(), 400);
-    asking.on('error', () => resolve(false)).once('close', () => clearTimeout(late));
+const say = (entry: Entry): void => void process.stdout.write(`${JSON.stringify(entry)}\n`);
+const wordsOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** No cut in the network comes between. By a descriptor: another process may get the PID once the host is off. */
+const socketPath = `/proc/self/fd/${openSync(`/proc/${home.pid}`, 'r')}/root/run/mysqld/mysqld.sock`;
+
+interface Session {
+  readonly id: number;
+  readonly host: string;
+  readonly to: Connection;
+  isOpen: boolean;
+}
+
+let sessions = 0;
+let next = first;
+
+const connect = async (isLocal: boolean): Promise<Session> => {
+  const host = isLocal ? home.address : await primary();
+  if (host === undefined) throw new Error('no primary');
+  const where = isLocal ? { socketPath } : { host, enableKeepAlive: false };
+  const to = await mysql2.createConnection({ ...where, user, password, connectTimeout: 1_000 });
+  const session = { id: ++sessions, host, to, isOpen: true };
+  to.on('error', () => {
+    session.isOpen = false;
   });
-
-let session: { readonly host: string; readonly to: Connection } | undefined;
-
-/** For so long a balancer believes its last look, ms. A real one looks far less often. */
-const believedMs = 200;
-let lookedAt = 0;
-
-/** Whom it writes to is asked first: the others only when that is the primary no longer. */
-const primary = async (): Promise<string | undefined> => {
-  const host = session?.host;
-  if (host !== undefined && performance.now() - lookedAt < believedMs) return host;
-  lookedAt = performance.now();
-  if (host !== undefined && (await isPrimary(host))) return host;
-  const answers = await Promise.all(hosts.map(async (h) => ({ h, is: await isPrimary(h) })));
-  return answers.find((a) => a.is)?.h;
+  return session;
 };
 
-const drop = (): void => {
-  session?.to.destroy();
-  session = undefined;
-};
+/** Read-only, or no privilege. Any other error may come after the commit. */
+const refusals: readonly unknown[] = [1290, 1836, 1142];
 
-/** Balancers look again and again; a connection to whom they no longer name is given up. */
-const sessionTo = async (host: string): Promise<Connection> => {
-  if (session?.host === host) return session.to;
-  drop();
-  const to = await mysql2.createConnection({ host, user, password, connectTimeout: 1_000 });
-  to.on('error', drop);
-  session = { host, to };
-  return to;
-};
+/** Rows that are sent and have no answer yet. */
+const waiting = new Map<number, Omit<Row, 'outcome' | 'at'>>();
 
-const inTime = <T>(work: Promise<T>): Promise<T> =>
-  Promise.race([
-    work,
-    sleep(1_000).then(() => {
-      throw new Error('no answer within 1 s');
-    }),
-  ]);
-
-const write = async (n: number): Promise<Row> => {
-  const host = await primary();
-  if (host === undefined) return { n, at: Date.now(), because: 'no primary' };
+/** True where the connection is still of use; so with `read`. */
+const write = async ({ id, host, to }: Session): Promise<boolean> => {
+  const row = { n: next++, host, connection: id, sent: Date.now() };
+  waiting.set(row.n, row);
   try {
-    const connection = await inTime(sessionTo(host));
-    await inTime(connection.query('INSERT INTO client.numbers (n) VALUES (?)', [n]));
-    return { n, at: Date.now(), host, acknowledged: true };
+    await to.query('INSERT INTO client.numbers (n) VALUES (?)', [row.n]);
+    say({ row: { ...row, outcome: 'acknowledged', at: Date.now() } });
+    return true;
   } catch (error) {
-    drop();
-    return { n, at: Date.now(), host, because: error instanceof Error ? error.message : String(error) };
+    const outcome: Outcome = refusals.includes((error as { errno?: number }).errno) ? 'refused' : 'in doubt';
+    say({ row: { ...row, outcome, at: Date.now(), because: wordsOf(error) } });
+    return false;
+  } finally {
+    waiting.delete(row.n);
   }
 };
 
-// It ends by a signal, at which Node writes none.
-flushCompileCache();
+const newest = `SELECT n FROM client.numbers WHERE n BETWEEN ${first} AND ${first + numbers - 1}
+  AND @@global.read_only = 0 ORDER BY n DESC LIMIT ${4 * (plan.clients + plan.local)}`;
 
-for (let n = first; ; n += 1) {
-  process.stdout.write(`${JSON.stringify(await write(n))}\n`);
-  await sleep(betweenMs);
+const read = ({ host, to }: Session): Promise<boolean> =>
+  to.query<RowDataPacket[]>(newest).then(
+    ([found]) => {
+      say({ read: { host, rows: found.map((row) => Number(row['n'])) } });
+      return true;
+    },
+    () => false,
+  );
+
+/** ms after which a client without an answer connects anew to the same primary: its host may have booted meanwhile. */
+const patienceMs = 5_000;
+
+/**
+ * A client that has no answer goes on elsewhere, as a pool would, but never hangs up: an OK that comes late, when the
+ * server is fenced or stopped, is a promise as any other.
+ */
+const answered = async (session: Session, isLocal: boolean, work: Promise<boolean>): Promise<boolean> => {
+  const began = Date.now();
+  for (;;) {
+    const { promise: late, resolve } = Promise.withResolvers<undefined>();
+    const timer = setTimeout(resolve, 250, undefined);
+    const answer = await Promise.race([work, late]).finally(() => clearTimeout(timer));
+    if (answer !== undefined) return answer;
+    if (Date.now() - began > patienceMs) return false;
+    if (!isLocal && ((await primary()) ?? session.host) !== session.host) return false;
+  }
+};
+
+/** It reads first: what a fence has just made visible is seen by whoever connects anew. */
+const use = async (session: Session, isLocal: boolean): Promise<void> => {
+  for (let turn = 0; session.isOpen; turn += 1) {
+    const isRead = turn % 5 === 0;
+    const work = isRead ? read(session) : write(session);
+    if (!(await answered(session, isLocal, work))) return void work.then(() => session.to.destroy());
+    if (!isRead && betweenMs > 0) await sleep(betweenMs);
+  }
+};
+
+const client = async (isLocal: boolean, afterMs: number): Promise<never> => {
+  await sleep(afterMs);
+  for (;;) {
+    const sent = Date.now();
+    const session = await connect(isLocal).catch((error) => {
+      say({ row: { n: next++, outcome: 'unsent', sent, at: Date.now(), because: wordsOf(error) } });
+    });
+    if (session !== undefined) await use(session, isLocal);
+    // A local one that is refused has nowhere else to go.
+    await sleep(isLocal && Date.now() - sent < 250 ? 250 : 30);
+  }
+};
+
+if (plan.idle) {
+  const { to, host } = await connect(true);
+  say({ idle: { host } });
+  to.once('error', () => say({ idle: { host, disconnectedAt: Date.now() } }));
 }
+
+process.once('SIGTERM', () => {
+  for (const row of waiting.values())
+    say({ row: { ...row, outcome: 'in doubt', at: Date.now(), because: 'no answer until the end' } });
+  flushCompileCache();
+  process.exit(0);
+});
+
+const all = plan.clients + plan.local;
+await Promise.all(Array.from({ length: all }, (_, i) => client(i >= plan.clients, (i * betweenMs) / all)));

@@ -5,14 +5,13 @@
 import { expect } from 'vitest';
 import type { TimelineEntry } from '../../../src/report/timeline.ts';
 import type { Host } from '../bed/index.ts';
-import { type Load, type Seen, startLoad } from '../client/load.ts';
+import { describeSeen, faultsOf, type Load, type LoadOptions, type Seen, startLoad } from '../client/load.ts';
 import { agentYaml, type Cluster, type ClusterOptions, formedCluster } from '../cluster/cluster.ts';
 import { isRefused, refusalIn, sentenceOf, statusOf, until, untilConverged } from '../cluster/look.ts';
 import { copyPrograms } from '../cluster/next.ts';
 import { topEpoch } from '../cluster/record.ts';
 import { untilTopologyIs, writerOf } from '../cluster/standing.ts';
 import { timelineOf } from '../cluster/timeline.ts';
-import { describeGaps } from '../watch/watch.ts';
 import { untilAgreed } from './agreement.ts';
 
 const toldFile = '/var/lib/told';
@@ -110,12 +109,6 @@ const expectWholeStory = async (
   expect(await writer.readFile(toldFile)).toMatch(new RegExp(`^orders/[^/]+/${epoch}$`, 'm'));
 };
 
-const describeEnd = (what: string, { outageMs, losses, refusal, verdict }: Ended): string => {
-  const rows = `${losses.ofOld.length} rows of the lost writer alone`;
-  const lost = refusal === undefined ? 'which follows' : `which is refused: ${refusal}`;
-  return `${what}: ${outageMs} ms without an acknowledged row, ${rows}, ${lost}; ${describeGaps(verdict)}`;
-};
-
 export interface LossesOptions extends Pick<ClusterOptions, 'name' | 'dist'> {
   /** What each host of a new cluster needs besides. */
   readonly prepare?: (host: Host) => Promise<void>;
@@ -158,11 +151,11 @@ export class Losses {
   }
 
   /** Resolves once the writer acknowledges rows; on a new cluster when the loss before this one did not end well. */
-  async begin(): Promise<Loss> {
+  async begin(options: LoadOptions = {}): Promise<Loss> {
     if (this.#isUnderWay) await this.down();
     this.#isUnderWay = true;
     const cluster = await this.whole();
-    const load = await startLoad(cluster);
+    const load = await startLoad(cluster, options);
     const { epoch } = await topEpoch(cluster.aws);
     const before = load.writer;
     return { cluster, load, before, epoch, others: cluster.hosts.filter((h) => h !== before) };
@@ -180,9 +173,8 @@ export class Losses {
     const { epoch } = await topEpoch(cluster.aws);
     const refusal = seen.writer === before ? undefined : refusalIn(await statusOf(before));
     const ended: Ended = { ...seen, epoch, refusal };
-    console.log(describeEnd(what, ended));
-    expect(seen.verdict.violations.filter((v) => v.includes('took writes'))).toEqual([]);
-    expect(seen.losses.ofNew).toEqual([]);
+    console.log(describeSeen(what, seen));
+    expect(faultsOf(seen, 'async')).toEqual([]);
     if (seen.losses.ofOld.length > 0) expect(refusal).toMatch(/ lacks: [0-9-]+.*; seen since \d/);
     await untilAgreed(cluster, seen.writer, refusal === undefined ? undefined : before);
     if (epoch > loss.epoch) await expectWholeStory(loss, ended, besides);

@@ -1,6 +1,6 @@
 /** What is wrong with a replacement of all hosts, and its figures as a table. Pure. */
 import { tableOf } from '../../bench/table.ts';
-import type { Pause } from '../client/client.ts';
+import type { Pause } from '../client/pauses.ts';
 import { longestGapMs } from '../watch/judge.ts';
 
 export interface Replaced {

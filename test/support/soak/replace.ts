@@ -5,8 +5,9 @@
 import { parseArgs } from 'node:util';
 import { machineLine } from '../../bench/machine.ts';
 import type { Host } from '../bed/index.ts';
-import { stallIn } from '../client/client.ts';
-import { startLoad } from '../client/load.ts';
+import { missingIn } from '../client/books.ts';
+import { faultsOf, startLoad } from '../client/load.ts';
+import { stallIn } from '../client/pauses.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ServerName } from '../cluster/images.ts';
 import { untilConverged } from '../cluster/look.ts';
@@ -87,13 +88,14 @@ const findingsOf = async (cluster: Cluster, bytes: number): Promise<Findings> =>
   for (const [host, next] of pairs) replaced.push(await replaceOne(cluster, host, next, bytes));
   await untilAllVote(cluster, launched);
   await untilConverged(launched);
-  const { rows, losses, outageMs, verdict } = await load.stop();
+  const seen = await load.stop(launched);
+  const { rows, books, outageMs, verdict } = seen;
   await cluster.aws.assertNoUnknownActions();
   return {
     ...{ bytes, replaced, outageMs, stall: stallIn(rows) },
-    acknowledged: rows.filter((r) => r.acknowledged === true).length,
-    missing: losses.ofNew.length + losses.ofOld.length,
-    violations: verdict.violations,
+    acknowledged: books.count.acknowledged,
+    missing: missingIn(books),
+    violations: [...new Set([...verdict.violations, ...faultsOf(seen)])],
     unseenMs: unseenIn(verdict),
     voters: (await votersOf(cluster)).map((list) => list.length),
     switchovers: (await topEpoch(cluster.aws)).epoch - before.epoch,

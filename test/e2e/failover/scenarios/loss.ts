@@ -30,7 +30,7 @@ describe('the loss of the writer', () => {
     expect((await before.exec(['kill', '-CONT', pid])).stderr).toMatch(/no such process/i);
     const { writer, rows } = await losses.end('mysqld stopped', loss, recovered);
     expect(others).toContain(writer);
-    const acknowledged = rows.filter((r) => r.host === before.address && r.acknowledged === true);
+    const acknowledged = rows.filter((r) => r.host === before.address && r.outcome === 'acknowledged');
     expect(acknowledged.filter((r) => r.at > at + 1_000)).toEqual([]);
     // The events came out of Orchestrator's sandbox.
     for (const host of others)

@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { DrillReport } from '../../../../src/report/drill.ts';
 import type { Host } from '../../../support/bed/index.ts';
-import { type Load, startLoad } from '../../../support/client/load.ts';
+import { describeSeen, faultsOf, type Load, startLoad } from '../../../support/client/load.ts';
 import { holdTable } from '../../../support/cluster/held.ts';
 import { agent, sentenceOf, sql, until, untilConverged } from '../../../support/cluster/look.ts';
 import { type NextVersion, nextBuild, upgradeHost } from '../../../support/cluster/next.ts';
@@ -11,7 +11,6 @@ import { cluster } from '../../../support/cluster/shared.ts';
 import { untilStreamed, writerOf } from '../../../support/cluster/standing.ts';
 import { withVariations } from '../../../support/runner/suites.ts';
 import { variation } from '../../../support/runner/variation.ts';
-import { describeGaps } from '../../../support/watch/watch.ts';
 
 // Built before any load runs.
 beforeAll(async () => {
@@ -54,10 +53,10 @@ const lose = async ({ writer, untilAcknowledged }: Load): Promise<void> => {
 /** Everybody agrees; nobody else was open, and no row of the present writer is missing. */
 const end = async (what: string, load: Load): Promise<void> => {
   await untilConverged(cluster.hosts, 120_000);
-  const { writer, losses, outageMs, verdict } = await load.stop();
-  console.log(`${what}: ${outageMs} ms without an acknowledged row; ${describeGaps(verdict)}`);
-  expect(verdict.violations.filter((v) => v.includes('took writes'))).toEqual([]);
-  expect(losses.ofNew).toEqual([]);
+  const seen = await load.stop(cluster.hosts);
+  const { writer } = seen;
+  console.log(describeSeen(what, seen));
+  expect(faultsOf(seen, 'async')).toEqual([]);
   expect((await topEpoch(cluster.aws)).holder).toBe(writer.instanceId);
 };
 

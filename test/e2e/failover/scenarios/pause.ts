@@ -57,7 +57,7 @@ describe('a cluster that is paused', () => {
       await untilSeenDead(other);
       expect(Date.now()).toBeLessThan(end);
       await load.untilAcknowledged(0, [other], 120_000);
-      const first = load.rows().find((r) => r.acknowledged && r.host === other.address);
+      const first = load.rows().find((r) => r.outcome === 'acknowledged' && r.host === other.address);
       expect(first?.at).toBeGreaterThan(end);
       await on.boot();
       await losses.end('paused by a host that is off', loss);

@@ -1,7 +1,8 @@
 /** The writer is gone and Orchestrator recovers nothing: a person promotes a replica. The lost host stays off. */
 import { describe, expect, it } from 'vitest';
 import type { ExecResult, Host } from '../../../support/bed/index.ts';
-import { numbersOn } from '../../../support/client/client.ts';
+import { numbersOn } from '../../../support/client/ledger.ts';
+import { describeSeen, faultsOf } from '../../../support/client/load.ts';
 import { strikeAt } from '../../../support/cluster/crashes.ts';
 import { agent, sentenceOf, until } from '../../../support/cluster/look.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
@@ -14,7 +15,6 @@ import {
 import { timelineOf } from '../../../support/cluster/timeline.ts';
 import type { Loss } from '../../../support/failover/loss.ts';
 import { losses, twoOf } from '../../../support/failover/shared.ts';
-import { describeGaps } from '../../../support/watch/watch.ts';
 
 // Not after a pause: for two minutes after one every agent switches recoveries on again.
 describe('a writer that is terminated while nobody recovers', () => {
@@ -71,10 +71,9 @@ describe('a writer that is terminated while nobody recovers', () => {
     );
     await untilTopologyIs({ hosts: [most, less] }, most);
 
-    const seen = await load.stop();
-    console.log(`promoted by a person: ${seen.outageMs} ms without a row; ${describeGaps(seen.verdict)}`);
-    expect(seen.verdict.violations.filter((v) => v.includes('took writes'))).toEqual([]);
-    expect(seen.losses.ofNew).toEqual([]);
+    const seen = await load.stop([most, less]);
+    console.log(describeSeen('promoted by a person', seen));
+    expect(faultsOf(seen, 'async')).toEqual([]);
     const record = { epoch: epoch + 1, holder: most.instanceId, reason: 'promote', opened: true };
     expect(await topEpoch(aws)).toMatchObject({ ...record, previousClosed: 'gone' });
     const claimed = (await timelineOf(most, epoch + 1)).find(({ what }) => what === 'claimed');

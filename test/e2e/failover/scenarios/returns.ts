@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { countSet, parseGtidSet } from '../../../../src/lib/gtid-set.ts';
 import { withNames } from '../../../../src/membership/names.ts';
 import type { Host } from '../../../support/bed/index.ts';
-import { numbersOn } from '../../../support/client/client.ts';
-import { type Load, startLoad } from '../../../support/client/load.ts';
+import { numbersOn } from '../../../support/client/ledger.ts';
+import { describeSeen, faultsOf, type Load, startLoad } from '../../../support/client/load.ts';
 import { castOf, endMoved, switchover } from '../../../support/client/moved.ts';
 import { idOf } from '../../../support/cluster/cluster.ts';
 import { agent, isRefused, sql, statusOf, until, untilConverged } from '../../../support/cluster/look.ts';
@@ -22,7 +22,6 @@ import {
   writerOf,
 } from '../../../support/cluster/standing.ts';
 import { variation } from '../../../support/runner/variation.ts';
-import { describeGaps } from '../../../support/watch/watch.ts';
 
 const rest = (lost: Host): readonly Host[] => cluster.hosts.filter((h) => h !== lost);
 
@@ -152,12 +151,9 @@ describe('a lost writer with rows of its own', () => {
     expect(await sql(lost, 'SELECT @@read_only')).toBe('1');
     expect(await isClosedAtStart(lost)).toBe(true);
     const told = await load.stop();
-    console.log(
-      `returned with ${told.losses.ofOld.length} rows of its own: ${told.outageMs} ms without an acknowledged row; ${describeGaps(told.verdict)}`,
-    );
+    console.log(describeSeen('returned with rows of its own', told));
     expect(told.writer).toBe(writer);
-    expect(told.verdict.violations.filter((v) => v.includes('took writes'))).toEqual([]);
-    expect(told.losses.ofNew).toEqual([]);
+    expect(faultsOf(told, 'async')).toEqual([]);
     // They are what is refused: all there, and nowhere else.
     const { ofOld } = told.losses;
     expect(ofOld.length).toBeGreaterThan(0);

@@ -1,12 +1,11 @@
 /** With `durability: semi-sync` a lost writer of MySQL takes no acknowledged row with it. */
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../support/bed/index.ts';
-import { type Load, startLoad } from '../../../support/client/load.ts';
+import { describeSeen, faultsOf, type Load, startLoad } from '../../../support/client/load.ts';
 import { sql, until, untilSettled } from '../../../support/cluster/look.ts';
 import { signalServer } from '../../../support/cluster/server.ts';
 import { cluster } from '../../../support/cluster/shared.ts';
 import { writerOf } from '../../../support/cluster/standing.ts';
-import { describeGaps } from '../../../support/watch/watch.ts';
 
 const numberOf = (host: Host, status: string): Promise<string> =>
   sql(
@@ -25,11 +24,18 @@ const untilWaits = (): Promise<void> =>
     async () => numberOf(await writerOf(cluster.hosts), 'clients'),
   );
 
+const untilCommitsWait = (writer: Host): Promise<void> =>
+  until(
+    'commits wait',
+    async () => Number(await numberOf(writer, 'wait_sessions')) >= 3,
+    () => numberOf(writer, 'wait_sessions'),
+  );
+
 const end = async (what: string, load: Load): Promise<Host> => {
-  const { writer, losses, outageMs, verdict } = await load.stop();
-  console.log(`${what}: ${outageMs} ms without an acknowledged row; ${describeGaps(verdict)}`);
-  expect(verdict.violations.filter((v) => v.includes('took writes'))).toEqual([]);
-  expect(losses).toEqual({ ofNew: [], ofOld: [] });
+  const seen = await load.stop();
+  const { writer } = seen;
+  console.log(describeSeen(what, seen));
+  expect(faultsOf(seen)).toEqual([]);
   return writer;
 };
 
@@ -59,12 +65,7 @@ describe('a writer that waits for replicas', () => {
     const rest = cluster.hosts.filter((h) => h !== second);
     // What it writes from here on reaches nobody: without the wait these rows would be lost.
     await cluster.bed.partition([second.name], [...rest.map((h) => h.name)]);
-    const alone = off.rows().length;
-    await until(
-      'some rows are tried alone',
-      async () => off.rows().length > alone + 1,
-      async () => `${off.rows().length - alone} rows`,
-    );
+    await untilCommitsWait(second);
     const at = Date.now();
     await second.pullPlug();
     await cluster.bed.heal();

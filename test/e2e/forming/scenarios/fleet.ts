@@ -1,6 +1,6 @@
 /** An operator looks at a MySQL cluster through SSM, and restarts its servers one after another. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startLoad } from '../../../support/client/load.ts';
+import { faultsOf, startLoad } from '../../../support/client/load.ts';
 import { agent } from '../../../support/cluster/look.ts';
 import { cluster } from '../../../support/cluster/shared.ts';
 import { writerOf } from '../../../support/cluster/standing.ts';
@@ -57,12 +57,9 @@ describe('an operator', () => {
         'primary switchover first',
         'replica 1 to go',
       ]);
-      const { writer, losses, verdict } = await load.stop();
-      expect(writer).not.toBe(load.writer);
-      expect([losses, verdict.violations.filter((v) => v.includes('took writes'))]).toEqual([
-        { ofNew: [], ofOld: [] },
-        [],
-      ]);
+      const seen = await load.stop(cluster.hosts);
+      expect(seen.writer).not.toBe(load.writer);
+      expect(faultsOf(seen)).toEqual([]);
     },
     900_000,
   );

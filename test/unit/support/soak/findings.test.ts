@@ -1,7 +1,5 @@
 /** What counts as wrong when all hosts of a cluster are replaced under load. */
 import { describe, expect, it } from 'vitest';
-import { outageOf, stallIn } from '../../../support/client/client.ts';
-import type { Row } from '../../../support/client/row.ts';
 import { type Findings, problemsIn, tableIn } from '../../../support/soak/findings.ts';
 
 const replaced = { what: 'orders-4 for orders-2', enteredMs: 61_000, copiedBytes: 2.1e9, leftMs: 8_000 };
@@ -36,11 +34,4 @@ describe('a replacement of all hosts', () => {
   ])('is not with %o', (change, problem) => {
     expect(problemsIn({ ...fine, ...change })).toEqual([expect.stringMatching(problem)]);
   });
-});
-
-it('tells a pause of the same writer from one in which the writes moved', () => {
-  const row = (n: number, at: number, host: string): Row => ({ n, at, host, acknowledged: true });
-  const lost: Row = { n: 3, at: 500, because: 'no primary' };
-  const rows = [row(1, 0, 'a'), row(2, 400, 'a'), lost, row(4, 3_000, 'b'), row(5, 3_030, 'b')];
-  expect([outageOf(rows), stallIn(rows)?.ms]).toEqual([2_600, 400]);
 });

@@ -1,0 +1,115 @@
+/** Clients that write and read all the time and note what they were told, and the closing of their books. */
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Host } from '../bed/index.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { sql } from '../cluster/look.ts';
+import { write, writerOf } from '../cluster/standing.ts';
+import { type Books, booksOf, type Notes, type Stock, unequalOf } from './books.ts';
+import { type Entry, type Idle, numbers, type Plan, type Read, type Row } from './row.ts';
+
+export const accounts = {
+  plain: { user: 'client', grant: 'INSERT, SELECT ON client.*' },
+  'all privileges': { user: 'owner', grant: 'ALL PRIVILEGES ON *.*' },
+} as const;
+
+const password = 'client-of-the-test';
+
+export interface LedgerOptions {
+  /** Clients beside the hosts, who ask for `/primary` when they must connect anew. Default 3. */
+  readonly clients?: number;
+  /** Further clients on the primary's own host. They know only its server, and stay with it when it is cut off. Default 0. */
+  readonly local?: number;
+  /** Between two rows of one client, ms. Default 90: the hosts need the processors. */
+  readonly betweenMs?: number;
+  /** Default plain. */
+  readonly account?: keyof typeof accounts;
+  /** A connection to the primary that asks nothing, and has to end before another server takes the writes. Default false. */
+  readonly idle?: boolean;
+}
+
+export interface Ledger {
+  /** Who was the primary at the beginning. */
+  readonly writer: Host;
+  /** So far, in the order of their answers. */
+  rows(): readonly Row[];
+  /** Ends the clients. What has no answer by then is in doubt. */
+  stop(): Promise<Notes>;
+}
+
+/** Table and account come to the other servers by replication. */
+const welcome = (hosts: readonly Host[], account: keyof typeof accounts): Promise<void> => {
+  const { user, grant } = accounts[account];
+  return write(
+    hosts,
+    'CREATE DATABASE IF NOT EXISTS client',
+    'CREATE TABLE IF NOT EXISTS client.numbers (n BIGINT PRIMARY KEY)',
+    `CREATE USER IF NOT EXISTS '${user}'@'%' IDENTIFIED BY '${password}'`,
+    `GRANT ${grant} TO '${user}'@'%'`,
+  );
+};
+
+let next = 1;
+
+/** Resolves at the clients' first word. Rows of different ledgers never have the same number. */
+export const openLedger = async (
+  { bed, hosts }: Pick<Cluster, 'bed' | 'hosts'>,
+  { clients = 3, local = 0, betweenMs = 90, account = 'plain', idle = false }: LedgerOptions = {},
+): Promise<Ledger> => {
+  await welcome(hosts, account);
+  const writer = await writerOf(hosts);
+  const pid = writer.leaderPid();
+  if (pid === undefined) throw new Error(`${writer.name} is off`);
+  const plan: Plan = {
+    ...{ hosts: hosts.map((h) => h.address), home: { address: writer.address, pid } },
+    ...{ user: accounts[account].user, password, first: next, clients, local, idle, betweenMs },
+  };
+  next += numbers;
+  const argv = [process.execPath, join(import.meta.dirname, 'process.ts'), JSON.stringify(plan)];
+  const child = bed.spawnInNamespace(argv);
+  if (child.stdout === null || child.stderr === null) throw new Error('the clients have no output to read');
+  const ended = once(child, 'close');
+  const errors: string[] = [];
+  child.stderr.on('data', (part: Buffer) => errors.push(part.toString()));
+  const notes: { rows: Row[]; reads: Read[]; idle?: Idle } = { rows: [], reads: [] };
+  const lines = createInterface({ input: child.stdout });
+  lines.on('line', (line) => {
+    const entry = JSON.parse(line) as Entry;
+    if ('row' in entry) notes.rows.push(entry.row);
+    else if ('read' in entry) notes.reads.push(entry.read);
+    else notes.idle = entry.idle;
+  });
+  const died = (): Error => new Error(`the clients died: ${errors.join('').slice(-1500)}`);
+  await Promise.race([once(lines, 'line'), ended]);
+  if (child.exitCode !== null) throw died();
+  return {
+    writer,
+    rows: () => notes.rows,
+    stop: async () => {
+      if (child.exitCode !== null || child.signalCode !== null) throw died();
+      child.kill('SIGTERM');
+      await ended;
+      return notes;
+    },
+  };
+};
+
+/** Numbers that are in the table of this server. */
+export const numbersOn = async (host: Host): Promise<ReadonlySet<number>> => {
+  const text = await sql(host, 'SELECT n FROM client.numbers');
+  return new Set(text === '' ? [] : text.split('\n').map(Number));
+};
+
+const stockOf = async (host: Host): Promise<Stock> => ({ host: host.address, rows: await numbersOn(host) });
+
+/** ms that replicas have to catch up; what differs then is in the books. */
+const catchUpMs = 30_000;
+
+export const closeBooks = async (notes: Notes, writer: Host, replicas: readonly Host[]): Promise<Books> => {
+  for (const end = Date.now() + catchUpMs; ; await sleep(250)) {
+    const [primary, others] = [await stockOf(writer), await Promise.all(replicas.map(stockOf))];
+    if (unequalOf(primary, others).length === 0 || Date.now() > end) return booksOf(notes, primary, others);
+  }
+};
