@@ -58,3 +58,31 @@ describe.concurrent('a dead master with one replica down', () => {
       ),
   );
 });
+
+// No recording shows it; Percona's 3.2.6 does the same. The agents must keep Orchestrator from it.
+test('a MariaDB replica loses what it has received and not applied', { timeout: playsMs }, () =>
+  onStage(
+    'hooks-dead-master-semisync-one-replica-down-master-side-only',
+    { options: semisync('nowhere') },
+    async ({ lab }) => {
+      const [master, locked, deaf] = [lab.database(1), lab.database(2), lab.database(3)];
+      await locked.run('lock table app.t read');
+      await master.run('set global rpl_semi_sync_master_enabled=1', 'insert into app.t values (2), (3)');
+      await deaf.run('stop slave io_thread');
+      for (const id of [75, 76, 77]) await master.run(`insert into app.t values (${id})`);
+      const [waited] = await master.sql("show status like 'Rpl_semi_sync_master_yes_tx'");
+      expect(waited?.['Value']).toBe('4');
+      await master.kill();
+      await deaf.run('start slave io_thread');
+      // Who stopped the receiver first, and let the applier go on, would have every row.
+      await until('Orchestrator stops the replica', 30, async () => {
+        const threads = JSON.stringify(await locked.sql('show processlist'));
+        return /stop slave/i.test(threads) || !threads.includes('Slave_IO');
+      });
+      await locked.run('unlock tables');
+      await lab.waitForHook('PostFailoverProcesses');
+      for (const replica of [locked, deaf])
+        expect(await replica.sql('select id from app.t where id = 77')).toEqual([]);
+    },
+  ),
+);

@@ -53,7 +53,7 @@ func (r *Recoverer) regroup(a *attempt, failed model.Key) (*model.Instance, []mo
 	return chosen, lost, nil
 }
 
-// stopped stops all replicas nicely, at the same time, and answers those that could be read; the others are left alone.
+// stopped stops all replicas at the same time, and answers those that could be read; the others are left alone.
 func (r *Recoverer) stopped(master model.Key) []model.Instance {
 	known := r.store.ReplicasOf(master)
 	answers := make([]*model.Instance, len(known))
@@ -62,7 +62,7 @@ func (r *Recoverer) stopped(master model.Key) []model.Instance {
 		all.Add(1)
 		go func() {
 			defer all.Done()
-			answers[i], _ = r.topology.StopNicely(known[i].Key)
+			answers[i], _ = r.topology.StopForRegroup(known[i].Key)
 		}()
 	}
 	all.Wait()

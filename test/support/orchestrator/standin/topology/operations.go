@@ -11,7 +11,7 @@ import (
 )
 
 // staleAfter is how long a stopping SQL thread may stand still before it counts as stuck.
-const staleAfter = 3 * time.Second
+const staleAfter = 10 * time.Second
 
 // connectingTime is how long a started replica may take until both threads run.
 const connectingTime = 2 * time.Second
@@ -47,15 +47,18 @@ func (t *Topology) StartReplication(key model.Key) error {
 	return nil
 }
 
-// StopNicely lets the SQL thread finish what was received, unless it stands still, and stops both threads.
-func (t *Topology) StopNicely(key model.Key) (*model.Instance, error) {
-	if err := t.exec(key, "stop slave io_thread", "start slave sql_thread"); err != nil {
-		return nil, err
+// StopForRegroup stops both threads. MySQL's SQL thread may first finish what was received, unless it stands still.
+// MariaDB's may not: what it has received and not applied is dropped when it is started or pointed elsewhere.
+func (t *Topology) StopForRegroup(key model.Key) (*model.Instance, error) {
+	if i, known := t.store.Instance(key); known && i.FlavorName != "MariaDB" {
+		if err := t.exec(key, "stop slave io_thread", "start slave sql_thread"); err != nil {
+			return nil, err
+		}
+		if _, err := t.WaitForSQLThread(key, staleAfter); err != nil {
+			journal.Warning("StopReplicationNicely(%s): %s", key, err)
+		}
 	}
-	if _, err := t.WaitForSQLThread(key, staleAfter); err != nil {
-		journal.Warning("StopReplicationNicely(%s): %s", key, err)
-	}
-	if err := t.exec(key, "stop slave"); err != nil {
+	if err := t.StopReplication(key); err != nil {
 		return nil, err
 	}
 	return t.Read(key)
