@@ -21,6 +21,7 @@ import { heldByPause } from '../plan/pause.ts';
 import type { RoleStore } from '../providers/roles/port.ts';
 import { describeStep } from '../report/step.ts';
 import type { Adapters } from './adapters.ts';
+import { serverKiller } from './kill.ts';
 
 declare const HOSTKEEL_FAULTS: boolean | undefined;
 
@@ -116,6 +117,7 @@ export const createEngine = (options: EngineOptions): Engine => {
     users,
     processes,
     sql,
+    kill: serverKiller(units, processes),
     http,
     download,
     cloud: options.ports.cloud,

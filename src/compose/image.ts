@@ -91,7 +91,7 @@ const open = ({ paths, env, signal, doing, onBug }: ImageOptions, spec: ImageSpe
   const state = stateHolder({ load: async () => emptyState, save: async () => {} }, emptyState);
   const cloud = { tag: notHere, release: notHere, prolong: notHere };
   const executors = {
-    ...makeExecutors({ ...ports, cloud, store: notHere, times: timings }),
+    ...makeExecutors({ ...ports, cloud, store: notHere, kill: notHere, times: timings }),
     ...(paths.root === '/' ? {} : noArchives(paths.root)),
   };
   const ctx = { signal, deadlineMs: lookMs };

@@ -15,22 +15,29 @@ export interface WriteProbe {
   readonly failures: number;
 }
 
+/** What it takes to close a local server. */
+export interface Closable {
+  readonly unit: string;
+  /** Identifies this start of the server: the invocation id of its unit. */
+  readonly start: string;
+  /** The server's local socket. */
+  readonly socket: string;
+  /**
+   * The statements that close the server, one list per step of the ladder, to be run in order. They contain no secrets.
+   * After each step, the connections whose ids it returned in a column `disconnect` are killed.
+   */
+  readonly closing: readonly (readonly string[])[];
+}
+
 /** A local server that the guard watches. It is writable, or as the recorded primary may become so at any moment. */
-export interface Guarded {
+export interface Guarded extends Closable {
   readonly service: string;
   /** The epoch that it holds; 0 when it is open and holds none. */
   readonly epoch: number;
   /** When a server without an epoch is closed, ms since boot. No proof delays it (the closing rule in docs/roles.md). */
   readonly until?: number;
-  /** Identifies this start of the server: the invocation id of its unit. */
-  readonly start: string;
   /** The server was seen writable. */
   readonly open: boolean;
-  readonly unit: string;
-  /** The server's local socket. */
-  readonly socket: string;
-  /** The statements that close the server, one list per step of the ladder, to be run in order. They contain no secrets. */
-  readonly closing: readonly (readonly string[])[];
   readonly note: ClosedNote;
   /** Absent unless a probe is configured. */
   readonly probe?: WriteProbe;

@@ -2,6 +2,7 @@
 
 import type { NewFile } from './files.ts';
 import type { Archive, ExactPackage } from './image.ts';
+import type { Closable } from './lease.ts';
 import type { Text } from './secret.ts';
 import type { AgentState, EffectRef, RejectedRecord, Renamed } from './state.ts';
 
@@ -117,6 +118,8 @@ export interface StepKinds {
     readonly statements: readonly Text[];
     readonly notAfter?: number;
   };
+  /** Runs the steps of closing, and kills the server if they fail or take longer than `withinMs`. */
+  'server.close': Closable & { readonly withinMs: number };
   'api.call': {
     readonly method: 'GET' | 'POST' | 'PUT';
     readonly url: string;

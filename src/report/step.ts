@@ -30,6 +30,7 @@ const describers: { readonly [K in StepKind]: (step: StepOf<K>) => string } = {
   'cloud.prolong': (s) => `prolong the hook ${s.hook} for ${s.instance}`,
   'cloud.release': (s) => `complete the hook ${s.hook}: the group need not wait for ${s.instance}`,
   'sql.run': (s) => `run SQL: ${s.statements.map(describeText).join('; ')}`,
+  'server.close': (s) => `make ${s.unit} read-only and disconnect its clients, or else kill it`,
   'api.call': (s) => `${s.method} ${s.url}`,
   'store.create': (s) => `create ${s.key} in the role store`,
   'state.note': () => 'note in the own state',

@@ -24,7 +24,7 @@ const rows = readFileSync(join(import.meta.dirname, 'recorded-roles.txt'), 'utf8
 
 /** Of what is wanted, with its reasons: the first that fits. */
 const phrases: readonly (readonly [RegExp, string])[] = [
-  [/sql\.run\/close/, 'closes'],
+  [/server\.close\/close/, 'closes'],
   [/store\.create\/writer/, 'claims'],
   [/sql\.run\/apply/, 'applies'],
   [/sql\.run\/(follow|start)/, 'is set up'],

@@ -1,4 +1,5 @@
 /** Maps each kind of step to its executor. */
+import type { LadderPorts } from '../../failover/effects/ladder.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { Files } from '../../host/files/port.ts';
 import type { Downloads, Http } from '../../host/http/port.ts';
@@ -11,6 +12,7 @@ import type { Cloud } from '../../providers/cloud/port.ts';
 import type { RoleStore } from '../../providers/roles/port.ts';
 import type { Executors } from '../executor.ts';
 import { callExecutors } from './calls.ts';
+import { closeExecutors } from './close.ts';
 import { fileExecutors } from './files.ts';
 import { judgeExecutors } from './judge.ts';
 import { softwareExecutors } from './software.ts';
@@ -24,6 +26,7 @@ export interface ApplyPorts {
   readonly users: Users;
   readonly processes: Processes;
   readonly sql: Sql;
+  readonly kill: LadderPorts['kill'];
   readonly http: Http;
   readonly download: Downloads;
   readonly cloud: Pick<Cloud, 'tag' | 'release' | 'prolong'>;
@@ -37,5 +40,6 @@ export const makeExecutors = (ports: ApplyPorts): Executors => ({
   ...unitExecutors(ports),
   ...softwareExecutors(ports),
   ...callExecutors(ports),
+  ...closeExecutors(ports),
   ...judgeExecutors(ports),
 });

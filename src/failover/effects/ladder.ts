@@ -8,14 +8,15 @@ import type { Clock } from '../../host/clock/port.ts';
 import type { Row, Sql } from '../../host/sql/port.ts';
 import { budget, type Limits, withDeadline } from '../../lib/deadline.ts';
 import { messageOf } from '../../lib/message.ts';
-import type { Guarded } from '../../model/lease.ts';
+import type { Closable } from '../../model/lease.ts';
 import { meansOpen } from '../../model/read-only.ts';
+import type { Text } from '../../model/secret.ts';
 
 export interface LadderPorts {
   readonly clock: Clock;
   readonly sql: Sql;
   /** Sends SIGKILL to the unit, unless it has restarted meanwhile. Rejects if the signal could not be sent. */
-  readonly kill: (guarded: Guarded, limits: Limits) => Promise<void>;
+  readonly kill: (server: Closable, limits: Limits) => Promise<void>;
 }
 
 export interface Climbed {
@@ -37,6 +38,10 @@ const killMs = 300;
 const firstShare = 0.6;
 /** Timeout of the first query of read_only, ms. It takes no lock, and a hung server must not use up the steps' time. */
 const lookMs = 200;
+/** The later steps are tried twice. While they fail within `repeatMs`, which a wait for a lock does not, up to `attempts` times. */
+const [attempts, repeatMs] = [4, 800];
+/** The server's error for a connection that has ended by itself. */
+const unknownThread = 1094;
 
 /** A signal that never aborts: closing goes on even if the agent is stopping. */
 const always = (): AbortSignal => new AbortController().signal;
@@ -45,13 +50,18 @@ const look = 'SELECT @@global.read_only AS closed';
 /** A server that does not report itself writable counts as closed by somebody else. */
 const saysOpen = ([rows]: readonly (readonly Row[])[]): boolean => meansOpen(rows?.[0]?.['closed']);
 
+const killsOf = (answers: readonly (readonly Row[])[]): readonly Text[] =>
+  answers
+    .flat()
+    .flatMap(({ disconnect }) => (disconnect === undefined ? [] : [[`KILL CONNECTION ${disconnect}`]]));
+
 /**
  * Reads read_only twice: before the first step, which locks may block, and within it, where a slow machine has more time to
  * answer. The first step is repeated at the end. By then the clients that held locks are gone, and an opening that was in
  * progress may have undone the first try.
  */
 const bySql = async (
-  { closing, socket }: Guarded,
+  { closing, socket }: Closable,
   sql: Sql,
   left: (cap?: number) => Limits,
   wasOpen: () => void,
@@ -68,14 +78,26 @@ const bySql = async (
   const firstMs = left().deadlineMs * firstShare;
   if (saysOpen(await rung([look, ...first], firstMs).catch(() => []))) wasOpen();
   const finish = async (): Promise<void> => {
-    for (const statements of [...rest, first]) await rung(statements);
+    for (const statements of [...rest, first]) {
+      const kills = killsOf(await rung(statements));
+      if (kills.length > 0) await sql.query({ socket }, kills, left(), [unknownThread]);
+    }
   };
+  const atFirst = left().deadlineMs;
   // Another closing at the same moment kills this one's connection with the clients'. That is no reason to kill the server.
-  await finish().catch((error: unknown) => (left().deadlineMs > 0 ? finish() : Promise.reject(error)));
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await finish();
+    } catch (error) {
+      const { deadlineMs } = left();
+      const mayRepeat = attempt === 1 || (attempt < attempts && atFirst - deadlineMs < repeatMs);
+      if (deadlineMs <= 0 || !mayRepeat) throw error;
+    }
+  }
 };
 
 /** Closes the server. Returns within `closeMs` (F), whatever hangs. */
-export const climb = async (guarded: Guarded, ports: LadderPorts, closeMs: number): Promise<Climbed> => {
+export const climb = async (server: Closable, ports: LadderPorts, closeMs: number): Promise<Climbed> => {
   const { clock, sql, kill } = ports;
   const started = clock.now().mono;
   const ms = (): number => clock.now().mono - started;
@@ -84,7 +106,7 @@ export const climb = async (guarded: Guarded, ports: LadderPorts, closeMs: numbe
   try {
     const left = budget(limits, () => clock.now().mono);
     await withDeadline(limits, async () => {
-      await bySql(guarded, sql, left, () => {
+      await bySql(server, sql, left, () => {
         wasOpen = true;
       });
     });
@@ -93,7 +115,7 @@ export const climb = async (guarded: Guarded, ports: LadderPorts, closeMs: numbe
     const because = messageOf(error);
     const last = { signal: always(), deadlineMs: killMs };
     try {
-      await withDeadline(last, (signal) => kill(guarded, { ...last, signal }));
+      await withDeadline(last, (signal) => kill(server, { ...last, signal }));
       return { by: 'kill', wasOpen, because, ms: ms() };
     } catch (second) {
       return { by: 'nothing', wasOpen, because: `${because}; ${messageOf(second)}`, ms: ms() };

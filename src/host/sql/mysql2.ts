@@ -68,12 +68,14 @@ const one = async (
   connection: Connection,
   endpoint: SqlEndpoint,
   statement: Text,
+  harmless: readonly number[] = [],
 ): Promise<readonly Row[]> => {
   try {
     const [rows] = await connection.query(reveal(statement));
     // A statement without a result set returns a header instead of rows.
     return Array.isArray(rows) ? (rows as readonly Row[]).map((row) => ({ ...row })) : [];
   } catch (error) {
+    if (harmless.includes(causeOf(error).errno ?? 0)) return [];
     throw statementTrouble(endpoint, statement, error);
   }
 };
@@ -83,6 +85,7 @@ const talk = async (
   endpoint: SqlEndpoint,
   statements: readonly Text[],
   ctx: CallContext,
+  harmless?: readonly number[],
 ): Promise<readonly (readonly Row[])[]> => {
   const connection = await connect(endpoint, ctx);
   const destroy = (): void => connection.destroy();
@@ -94,7 +97,7 @@ const talk = async (
     const answers: (readonly Row[])[] = [];
     // A password is written with escapes, which an operator's sql_mode may switch off.
     if (statements.some(hasSecret)) await one(connection, endpoint, ["SET SESSION sql_mode = ''"]);
-    for (const statement of statements) answers.push(await one(connection, endpoint, statement));
+    for (const statement of statements) answers.push(await one(connection, endpoint, statement, harmless));
     return answers;
   } finally {
     ctx.signal.removeEventListener('abort', destroy);
@@ -104,10 +107,10 @@ const talk = async (
 
 /** One deadline for connecting and all statements together. */
 export const mysql2Sql = (clock: Clock): Sql => ({
-  async query(endpoint, statements, ctx) {
+  async query(endpoint, statements, ctx, harmless) {
     const started = clock.now().mono;
     try {
-      return await withDeadline(ctx, (signal) => talk(endpoint, statements, { ...ctx, signal }));
+      return await withDeadline(ctx, (signal) => talk(endpoint, statements, { ...ctx, signal }, harmless));
     } catch (error) {
       if (error instanceof DeadlineExceeded) throw lateTrouble(endpoint, clock.now().mono - started);
       throw error;

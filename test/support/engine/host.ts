@@ -3,6 +3,7 @@
 import { makeExecutors } from '../../../src/apply/executors/index.ts';
 import { applyPlan } from '../../../src/apply/run.ts';
 import type { ApplyDeps, StepEvent } from '../../../src/apply/stage.ts';
+import { serverKiller } from '../../../src/compose/kill.ts';
 import { inspect } from '../../../src/facts/inspect.ts';
 import type { Downloads } from '../../../src/host/http/port.ts';
 import { type StateHolder, stateHolder } from '../../../src/host/state/holder.ts';
@@ -68,6 +69,7 @@ export class EngineHost {
   }
 
   readonly executors = makeExecutors({
+    kill: serverKiller(this.units, this.processes),
     clock: this.clock,
     files: this.files,
     units: this.units,

@@ -167,9 +167,13 @@ export class SurroundedHost {
   /** All that a pass does here. */
   async #close(wants: readonly Want[]): Promise<void> {
     for (const want of wants) {
-      if (want.kind !== 'do' || want.step.kind !== 'sql.run' || !want.step.id.endsWith('close')) continue;
-      const { target, statements } = want.step;
-      await this.server.ports.sql.query(target, statements, {} as never);
+      if (want.kind !== 'do' || want.step.kind !== 'server.close') continue;
+      const { socket, closing } = want.step;
+      await this.server.ports.sql.query(
+        { socket },
+        closing.flat().map((s) => [s]),
+        {} as never,
+      );
       this.said.push(want.step.because);
     }
   }

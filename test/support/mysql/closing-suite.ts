@@ -1,6 +1,7 @@
 /** Closing a real writer that a client's lock keeps open, the same for every dialect. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { Prober } from '../../../src/daemon/write-probe.ts';
+import { climb } from '../../../src/failover/effects/ladder.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import type { Text } from '../../../src/model/secret.ts';
 import { dialects } from '../../../src/services/mysql/dialect/index.ts';
@@ -53,6 +54,10 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
       ]);
     });
     afterAll(() => lab.stop());
+    const close = async () => {
+      const server = { ...guardedServer(), closing: dialect.closing, socket: writer.socket };
+      expect(await climb(server, writer.ladder, 20_000)).toMatchObject({ by: 'read_only' });
+    };
     const executed = async () => String((await first(writer, words[dialect.name].executed))['g']);
     beforeEach(() =>
       run(
@@ -70,16 +75,16 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
     });
 
     it('is closed by rungs: the first gives up after a second, and does it once the client is gone', async () => {
-      const [close = [], kill = []] = dialect.closing.map((rung) => rung.map((statement) => [statement]));
+      const [readOnly = [], kill = []] = dialect.closing.map((rung) => rung.map((statement) => [statement]));
       const { ended } = await hold(writer);
       const replicas = await column(writer, dumping);
       const started = performance.now();
-      await expect(run(writer, close)).rejects.toThrow(/lock wait timeout|max_statement_time/i);
+      await expect(run(writer, readOnly)).rejects.toThrow(/lock wait timeout|max_statement_time/i);
       expect(performance.now() - started).toBeLessThan(1_500);
       expect(await isReadOnly(writer)).toBe(false);
       await run(writer, kill);
       expect(await ended).toBeInstanceOf(Error);
-      await run(writer, close);
+      await run(writer, readOnly);
       expect(await isReadOnly(writer)).toBe(true);
       expect(replicas).toHaveLength(2);
       // MariaDB's replicas are not even disconnected.
@@ -87,9 +92,9 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
       await until('replicas again', async () => (await column(writer, dumping)).length === 2);
     });
 
-    it('is closed by one list, and clients may come again, but not write', async () => {
+    it('is closed by the ladder, and clients may come again, but not write', async () => {
       const { ended } = await hold(writer);
-      await run(writer, dialect.close);
+      await close();
       expect(await ended).toBeInstanceOf(Error);
       expect(await isReadOnly(writer)).toBe(true);
       await expect(run(writer, [['INSERT INTO app.t VALUES (1)']], 'app')).rejects.toThrow(/read.only/i);
@@ -173,7 +178,7 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
     });
 
     it('is closed also when nobody is there', async () => {
-      await run(writer, dialect.close);
+      await close();
       expect(await isReadOnly(writer)).toBe(true);
     });
   });

@@ -5,6 +5,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ownStatus } from '../../../src/daemon/own-status.ts';
+import { climb, type LadderPorts } from '../../../src/failover/effects/ladder.ts';
 import { decodeRecord } from '../../../src/failover/record/entries.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { runChild } from '../../../src/host/processes/child.ts';
@@ -60,6 +61,7 @@ export class LabHost {
   mortal = false;
   /** Ids of the steps before which it died. */
   readonly deaths: string[] = [];
+  readonly ladder: LadderPorts = { clock, sql: sqlPort, kill: () => this.process.stop('SIGKILL') };
   #cold = '';
   readonly #world: World;
   readonly #programs: Programs;
@@ -213,6 +215,9 @@ export class LabHost {
     switch (step.kind) {
       case 'sql.run':
         await sqlPort.query(step.target, step.statements, ctx);
+        return;
+      case 'server.close':
+        await climb(step, this.ladder, step.withinMs);
         return;
       case 'command.run': {
         const argv = this.#programs.translate(step.argv);

@@ -138,7 +138,7 @@ export const describeServers = (name: string, programs: () => Promise<Programs>)
       await replica.query('SET GLOBAL read_only = 0');
       await replica.pass();
       expect(await isReadOnly(replica)).toBe(true);
-      expect(replica.steps.at(-1)).toMatch(/sql\.run\/close|state\.note/);
+      expect(replica.steps.at(-1)).toMatch(/server\.close\/close|state\.note/);
       await lab.settle();
     });
 

@@ -1,27 +1,66 @@
 /**
- * The SQL that fences a server (the closing rule in docs/roles.md), in two steps: set read-only, then disconnect clients.
- * The first step may fail while a statement holds locks; it is then retried after the second. Pure.
+ * The SQL that fences a server (the closing rule in docs/roles.md), as the steps that failover/effects/ladder.ts runs: set
+ * read-only, then disconnect clients. The first step may fail while a statement holds locks; it is then retried after the
+ * second. An error in a later step gets the server killed. Pure.
+ *
+ * The steps stand in the lease file, where a program of an earlier release may find them. So they decide in SQL what is safe.
  */
+import { encodeText } from '../../../model/secret.ts';
+import type { DialectName } from '../observed.ts';
 
-/**
- * Two timeouts apply. lock_wait_timeout counts for each of the two locks that the statement takes. max_statement_time covers
- * the whole statement, and expires before the caller gives up on the answer.
- */
-const mariadbReadOnly = [
-  'SET SESSION lock_wait_timeout = 1',
-  'SET SESSION max_statement_time = 0.9',
-  'SET GLOBAL read_only = 1',
+type Steps = readonly (readonly string[])[];
+
+const quote = (value: string): string => `'${encodeText(value, 'sql')}'`;
+
+/** MySQL has no IF outside of stored programs. */
+const when = (condition: string, statement: string): readonly string[] => [
+  `SET @statement = IF(${condition}, ${quote(statement)}, 'DO 0')`,
+  'PREPARE conditional FROM @statement',
+  'EXECUTE conditional',
 ];
 
+/** An operator's sql_mode may change the syntax and switch escapes off. */
+const plainSyntax = "SET SESSION sql_mode = ''";
+
+/** A server that was started with the scheduler DISABLED refuses the statement. */
+const stopEvents = when("@@global.event_scheduler = 'ON'", 'SET GLOBAL event_scheduler = OFF');
+
+/** All but the server's own threads, replicas, which write nothing and can still fetch what was committed, and `spared`. */
+const clients = (spared: readonly string[]): string =>
+  `FROM information_schema.processlist WHERE id <> CONNECTION_ID()
+    AND CAST(user AS BINARY) NOT IN (${['system user', 'event_scheduler', ...spared].map(quote).join(', ')})
+    AND command NOT IN ('Daemon', 'Binlog Dump', 'Binlog Dump GTID')`;
+
 /**
- * Kills every connection except the server's own threads and replicas, which write nothing and can still fetch what was
- * committed. It is one statement, so that a connection that ends by itself meanwhile does not abort the rest.
+ * Two timeouts apply. lock_wait_timeout counts for each of the two locks that a statement takes. max_statement_time covers
+ * the whole statement, and expires before the caller gives up on the answer.
  */
-const mariadbKill = `BEGIN NOT ATOMIC
+const mariadbPatience = ['SET SESSION lock_wait_timeout = 1', 'SET SESSION max_statement_time = 0.9'];
+const mariadbReadOnly = [...mariadbPatience, 'SET GLOBAL read_only = 1'];
+
+/**
+ * One commit waits for the acknowledgement on behalf of its whole group. If its connection is killed, the others are answered
+ * with OK. read_only does not stop privileged accounts, so clients are killed under the global read lock: it is granted only
+ * when no commit waits, and lets none begin. An applier that waits keeps the lock from being granted, but is not killed, and
+ * no commit gets past it.
+ */
+const mariadbNoCommits = when(
+  `@@global.rpl_semi_sync_master_enabled AND NOT EXISTS (SELECT 1 FROM information_schema.processlist
+    WHERE user = 'system user' AND state LIKE 'Waiting for semi-sync ACK%')`,
+  'FLUSH TABLES WITH READ LOCK',
+);
+
+/** The kills are one statement, so that a connection that ends by itself meanwhile does not abort the rest. */
+const mariadbDisconnect = (spared: readonly string[]): readonly string[] => [
+  plainSyntax,
+  ...mariadbPatience,
+  ...mariadbNoCommits,
+  'SET SESSION max_statement_time = 0',
+  ...stopEvents,
+  `BEGIN NOT ATOMIC
   DECLARE done INT DEFAULT 0;
   DECLARE client BIGINT;
-  DECLARE clients CURSOR FOR SELECT id FROM information_schema.processlist WHERE id <> CONNECTION_ID()
-    AND user NOT IN ('system user', 'event_scheduler') AND command NOT IN ('Daemon', 'Binlog Dump');
+  DECLARE clients CURSOR FOR SELECT id ${clients(spared)};
   DECLARE CONTINUE HANDLER FOR NOT FOUND SET done = 1;
   DECLARE CONTINUE HANDLER FOR 1094 BEGIN END;
   OPEN clients;
@@ -31,31 +70,46 @@ const mariadbKill = `BEGIN NOT ATOMIC
     FETCH clients INTO client;
   END WHILE;
   CLOSE clients;
-END`;
+END`,
+];
 
-/** offline_mode disconnects all who may not administer connections. That includes replicas, which return in a second. */
-const [offline, online] = ['SET GLOBAL offline_mode = 1', 'SET GLOBAL offline_mode = 0'];
+const mysqlPatience = 'SET SESSION lock_wait_timeout = 1';
+const superReadOnly = 'SET GLOBAL super_read_only = 1';
+const mysqlReadOnly = [mysqlPatience, superReadOnly];
 
-const mysqlReadOnly = ['SET SESSION lock_wait_timeout = 1', 'SET GLOBAL super_read_only = 1'];
+/** The variable exists only with the plugin. */
+const mysqlWaits = `EXISTS (SELECT 1 FROM performance_schema.global_variables
+    WHERE variable_name = 'rpl_semi_sync_source_enabled' AND variable_value = 'ON')`;
 
-export const closing = {
-  mariadb: [mariadbReadOnly, [mariadbKill]],
-  mysql: [mysqlReadOnly, [offline, online]],
-} as const;
+/** super_read_only is granted only when no commit waits, and lets none begin. */
+const mysqlQuiet = [plainSyntax, mysqlPatience, ...when(mysqlWaits, superReadOnly), ...stopEvents];
+
+/** MySQL has no loop outside of stored programs: the ladder kills the connections that this statement names. */
+const mysqlClients = (spared: readonly string[]): string =>
+  `SELECT id AS disconnect ${clients(spared)} AND command <> 'Killed'`;
 
 /**
- * The same as one list, which stops at its first error. Clients are disconnected first, because one that holds locks would
- * block read_only. Semi-sync is turned off last: a client that waits for a replica must lose its connection, not be told
- * that its rows are safe.
+ * offline_mode disconnects at once all who may not administer connections. That includes replicas, which return in a second.
  */
-export const close = {
-  mariadb: [
-    mariadbKill,
-    ...mariadbReadOnly,
-    'SET SESSION max_statement_time = 0',
-    mariadbKill,
-    'SET GLOBAL rpl_semi_sync_master_enabled = 0',
-  ],
-  // No client can connect until the server is read-only.
-  mysql: [offline, ...mysqlReadOnly, online],
-} as const;
+const [offline, online] = ['SET GLOBAL offline_mode = 1', 'SET GLOBAL offline_mode = 0'];
+
+/** Semi-sync stays on: an account that writes despite read_only must not be told that its rows are safe. */
+export const closing = {
+  mariadb: [mariadbReadOnly, mariadbDisconnect([])],
+  mysql: [mysqlReadOnly, [...mysqlQuiet, offline, online, mysqlClients([])]],
+} as const satisfies Record<DialectName, Steps>;
+
+/**
+ * For a former primary that is read-only. Replicas and the accounts `spared` stay connected, as do connections that have not
+ * logged in yet, which may be theirs. Semi-sync is switched off last.
+ */
+export const disconnecting = (dialect: DialectName, spared: readonly string[]): Steps => {
+  const stay = ['unauthenticated user', ...spared];
+  return dialect === 'mariadb'
+    ? [mariadbReadOnly, [...mariadbDisconnect(stay), 'SET GLOBAL rpl_semi_sync_master_enabled = 0']]
+    : [
+        mysqlReadOnly,
+        [...mysqlQuiet, mysqlClients(stay)],
+        when(mysqlWaits, 'SET GLOBAL rpl_semi_sync_source_enabled = 0'),
+      ];
+};

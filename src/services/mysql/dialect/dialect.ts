@@ -66,9 +66,7 @@ export interface Dialect {
   readonly readLogs: (rows: readonly Row[]) => SourceLogs | undefined;
   /** Makes the server writable. */
   readonly open: readonly Text[];
-  /** Disconnects clients and makes the server read-only. Waits at most 1 s for other sessions' locks. */
-  readonly close: readonly Text[];
-  /** The same in two steps, for callers that run them separately: set read-only, then disconnect clients. */
+  /** The steps that fence the server: set read-only, then disconnect clients. Each waits at most 1 s for a lock. */
   readonly closing: readonly (readonly string[])[];
   /** Switches the source side of semi-synchronous replication. It is on only on the writer (the rejoin rule). */
   readonly semiSync: (on: boolean) => readonly Text[];

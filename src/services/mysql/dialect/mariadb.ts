@@ -5,7 +5,7 @@ import { isBefore } from '../../../lib/version.ts';
 import { encodeSecret, encodeText, type Text } from '../../../model/secret.ts';
 import { beyond, countBehind, nameBeyond, parseBinlogState } from '../gtid/mariadb-state.ts';
 import type { RelayPosition, ReplicationState, SourceLogs } from '../observed.ts';
-import { close, closing } from './closing.ts';
+import { closing } from './closing.ts';
 import { common, pair } from './common.ts';
 import type { AccountPurpose, Dialect, ServerBase, SettingsInput } from './dialect.ts';
 import { mariadbReceived, mariadbRelay } from './received.ts';
@@ -205,7 +205,6 @@ export const mariadb: Dialect = {
   logsQuestion: ['SHOW BINLOG EVENTS LIMIT 4'],
   readLogs,
   open: [['SET GLOBAL read_only = 0']],
-  close: close.mariadb.map((statement) => [statement]),
   closing: closing.mariadb,
   semiSync: (on) => [[`SET GLOBAL rpl_semi_sync_master_enabled = ${on ? 1 : 0}`]],
   forget: () => [],

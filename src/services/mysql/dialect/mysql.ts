@@ -4,7 +4,7 @@ import type { Row } from '../../../host/sql/port.ts';
 import { countSet, formatSet, parseGtidSet, subtractSets } from '../../../lib/gtid-set.ts';
 import { encodeSecret, encodeText, type Text } from '../../../model/secret.ts';
 import type { ReplicationState, SourceLogs } from '../observed.ts';
-import { close, closing } from './closing.ts';
+import { closing } from './closing.ts';
 import { common, pair } from './common.ts';
 import type { AccountPurpose, Dialect, ServerBase, SettingsInput, Source } from './dialect.ts';
 import { mysqlUnit } from './mysql-unit.ts';
@@ -208,7 +208,6 @@ export const mysql: Dialect = {
   readLogs,
   // An interrupted closing may have left the server in offline_mode.
   open: [['SET GLOBAL offline_mode = 0'], ['SET GLOBAL super_read_only = 0'], ['SET GLOBAL read_only = 0']],
-  close: close.mysql.map((statement) => [statement]),
   closing: closing.mysql,
   semiSync: (on) => [[`SET GLOBAL rpl_semi_sync_source_enabled = ${on ? 1 : 0}`]],
   forget: (variables) => variables.map((name) => [`RESET PERSIST IF EXISTS \`${name}\``]),

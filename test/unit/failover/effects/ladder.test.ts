@@ -10,6 +10,7 @@ type Answer = 'done' | 'fails' | 'hangs';
 /** F for these tests, ms: 300 of it are for the kill. */
 const closeMs = 700;
 
+const always: readonly Answer[] = Array(9).fill('fails');
 const look = 'SELECT @@global.read_only AS closed';
 const [readOnly, clients] = ['SET GLOBAL read_only = 1', 'KILL CLIENTS'];
 const first = `${look}; ${readOnly}`;
@@ -61,8 +62,8 @@ describe('the ladder', () => {
   });
 
   for (const [name, answers] of Object.entries({
-    'the first rung fails each time': { [first]: ['fails'], [readOnly]: ['fails', 'fails'] },
-    'clients cannot be ended': { [clients]: ['fails', 'fails'] },
+    'the first rung fails each time': { [first]: ['fails'], [readOnly]: always },
+    'clients cannot be ended': { [clients]: always },
   } as const)) {
     it(`kills the server when ${name}`, async () => {
       const { run, killed } = ladder(answers);
@@ -101,8 +102,12 @@ describe('the ladder', () => {
     expect([asked.slice(2), killed]).toEqual([[clients, clients, readOnly], []]);
   });
 
+  it('does not kill a server because another closing has cut its connection twice', async () => {
+    expect(await ladder({ [clients]: ['fails', 'fails'] }).run()).toMatchObject({ by: 'read_only' });
+  });
+
   it('tells that it was open also when only the kill closes it', async () => {
-    expect(await ladder({ [clients]: ['fails', 'fails'] }).run()).toMatchObject({
+    expect(await ladder({ [clients]: always }).run()).toMatchObject({
       by: 'kill',
       wasOpen: true,
     });

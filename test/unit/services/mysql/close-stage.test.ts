@@ -22,7 +22,7 @@ const stages = (want: Want) => {
   return [stage('proxy', [want]), ...desired({ ...input, config }, living('i-2'), open)];
 };
 
-const close = 'mysql/close/sql.run/close';
+const close = 'mysql/close/server.close/close';
 
 describe('a server that is open and may not be', () => {
   it.each([

@@ -90,7 +90,7 @@ describe('the stage of a server', () => {
   it('has a stage of its own for closing, when the server is open and may not be', () => {
     const open = by.observed('i-2', { server: by.server('i-2', { readOnly: false, blank: false }) });
     const stage = closeStageOf(living('i-2'), open);
-    expect(told(stage?.wants ?? [])).toEqual(['mysql/close/sql.run/close']);
+    expect(told(stage?.wants ?? [])).toEqual(['mysql/close/server.close/close']);
     expect(stage?.wants[0]).toMatchObject({ step: { because: 'epoch 1 is held by i-1' } });
   });
 });

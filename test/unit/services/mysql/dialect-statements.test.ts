@@ -30,57 +30,27 @@ describe('letting writes in', () => {
 });
 
 describe('keeping writes out', () => {
-  it('begins with the clients of MariaDB: one that holds locks would keep it from closing', () => {
-    const [first, ...rest] = texts(mariadb.close);
-    expect(first).toContain('KILL CONNECTION client');
-    expect(rest).toEqual([
-      'SET SESSION lock_wait_timeout = 1',
-      'SET SESSION max_statement_time = 0.9',
-      'SET GLOBAL read_only = 1',
-      'SET SESSION max_statement_time = 0',
-      first,
-      'SET GLOBAL rpl_semi_sync_master_enabled = 0',
-    ]);
-  });
-
-  it('tells nobody that rows are safe which no replica has: semi-sync ends when all clients are gone', () => {
-    const list = texts(mariadb.close);
-    expect(list.findLastIndex((s) => s.includes('KILL'))).toBeLessThan(
-      list.findIndex((s) => s.includes('semi_sync')),
-    );
-  });
-
-  it('lets nobody into MySQL before it is closed', () => {
-    expect(texts(mysql.close)).toEqual([
-      'SET GLOBAL offline_mode = 1',
-      'SET SESSION lock_wait_timeout = 1',
-      'SET GLOBAL super_read_only = 1',
-      'SET GLOBAL offline_mode = 0',
-    ]);
-  });
-
   it.each([
     [mariadb, 'SET GLOBAL read_only = 1', 'KILL CONNECTION'],
     [mysql, 'SET GLOBAL super_read_only = 1', 'offline_mode = 1'],
   ])('by rungs waits one second for locks, and then ends the clients: $name', (dialect, close, kill) => {
     const [first, second, ...rest] = dialect.closing;
     expect([first?.[0], first?.at(-1), rest]).toEqual(['SET SESSION lock_wait_timeout = 1', close, []]);
-    expect(second?.[0]).toContain(kill);
+    expect(second?.join()).toContain(kill);
   });
 
   it('leaves MySQL online, closed', () => {
-    expect([mysql.closing.at(-1)?.at(-1), texts(mysql.close).at(-1)]).toEqual([
+    expect(mysql.closing.flat().findLast((s) => s.includes('offline_mode'))).toBe(
       'SET GLOBAL offline_mode = 0',
-      'SET GLOBAL offline_mode = 0',
-    ]);
+    );
   });
 
-  const kill = mariadb.closing[1]?.[0] ?? '';
+  const kill = mariadb.closing[1]?.at(-1) ?? '';
 
   it('spares replicas, the server itself, and the connection that asks', () => {
     expect(kill).toContain('id <> CONNECTION_ID()');
-    expect(kill).toContain("user NOT IN ('system user', 'event_scheduler')");
-    expect(kill).toContain("command NOT IN ('Daemon', 'Binlog Dump')");
+    expect(kill).toContain("NOT IN ('system user', 'event_scheduler')");
+    expect(kill).toContain("command NOT IN ('Daemon', 'Binlog Dump', 'Binlog Dump GTID')");
   });
 
   it('goes on when a connection ended by itself meanwhile', () => {

@@ -28,9 +28,9 @@ describe('a server that is open and may not be', () => {
   it('is closed by a stage of its own, even in a pause, and its role waits for that', () => {
     const [, second] = stagesOf(living('i-2'), stray);
     expect(stepOf(closing(living('i-2'), stray), '/close')).toMatchObject({
-      kind: 'sql.run',
+      kind: 'server.close',
       evenPaused: true,
-      target: { socket: '/run/mysqld/mysqld.sock' },
+      socket: '/run/mysqld/mysqld.sock',
       because: 'epoch 1 is held by i-1',
     });
     expect(waitOf(second.wants)).toEqual({
@@ -48,7 +48,7 @@ describe('a server that is open and may not be', () => {
       secrets: unknown('throttled'),
       peers: [],
     });
-    expect(told(closing(alone, stray))).toEqual(['mysql/close/sql.run/close']);
+    expect(told(closing(alone, stray))).toEqual(['mysql/close/server.close/close']);
   });
 
   it('is closed when no epoch was ever claimed', () => {
@@ -68,7 +68,7 @@ describe('a server that is open and may not be', () => {
 
   it('is closed over the socket that the operator named', () => {
     const wants = closing(living('i-2'), stray, { socket: '/run/db/db.sock' });
-    expect(stepOf(wants, '/close')).toMatchObject({ target: { socket: '/run/db/db.sock' } });
+    expect(stepOf(wants, '/close')).toMatchObject({ socket: '/run/db/db.sock' });
   });
 });
 

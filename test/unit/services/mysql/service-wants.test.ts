@@ -138,7 +138,9 @@ describe('data that is in use', () => {
       server,
       datadir: by.marked('i-2', { dialect: 'mysql' }),
     });
-    expect(told(closeStageOf(living('i-2'), observed)?.wants ?? [])).toEqual(['mysql/close/sql.run/close']);
+    expect(told(closeStageOf(living('i-2'), observed)?.wants ?? [])).toEqual([
+      'mysql/close/server.close/close',
+    ]);
     expect(told(wants(observed, living('i-2')))).toEqual([
       'refuse: /var/lib/mysql was made by mysql, and here is mariadb',
     ]);
