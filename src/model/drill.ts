@@ -6,6 +6,10 @@ import type { Objection, Place } from './switchover.ts';
 /** The settings that affect a failover. Each service of this host contributes its own part. */
 export interface DrillSettings {
   readonly fencing?: 'strict' | 'fast';
+  /** The option as it is written. */
+  readonly durability?: string;
+  /** The command with which root runs SQL on a server, up to the statement. */
+  readonly client?: string;
   readonly roleStore?: RolesConfig['provider'];
   /** The transactions of `b` that are not in `a`; undefined if either set cannot be parsed. */
   readonly lacks?: (a: string, b: string) => readonly string[] | undefined;
@@ -18,6 +22,12 @@ export interface DrillSettings {
   readonly unrecovered?: (address: string) => string | undefined;
   /** Addresses that the arbiter may not promote. */
   readonly barred?: readonly string[];
+}
+
+/** A problem that blocks a failover, and where it lies if that is known. */
+export interface Block extends Objection {
+  readonly part?: 'store' | 'recoveries' | 'agents' | 'raft' | 'servers';
+  readonly instances?: readonly string[];
 }
 
 export interface DrillAction {
@@ -85,8 +95,10 @@ export interface Drill {
   readonly writer: Voter;
   /** The likeliest first. Orchestrator chooses the successor, so every case must end well. */
   readonly cases: readonly DrillCase[];
+  /** The recorded epoch is lossless. Otherwise the loss of its primary can lose commits. */
+  readonly lossless: boolean;
   /** The problems that block every case. */
-  readonly blocks: readonly Objection[];
+  readonly blocks: readonly Block[];
   /** The problems that only slow the failover down, or leave a host behind. */
   readonly concerns: readonly Objection[];
 }

@@ -67,6 +67,25 @@ export interface Problem {
   readonly because: string;
   /** What to type, or where to look. */
   readonly remedy: string;
+  /** The index, among the problems, of the one that this follows from. It then has that one's remedy. */
+  readonly cause?: number;
+}
+
+type Durability = 'lossless' | 'semi-sync' | 'async';
+
+export interface OverviewDurability {
+  /** What the primary does with a commit. `semi-sync` that has fallen back is `async`. Absent: its agent does not tell. */
+  readonly inForce?: Durability;
+  /** What the primary's configuration asks for. */
+  readonly wanted?: Durability;
+  /** Commits wait for replicas, or would if there were any. Absent: not known. */
+  readonly commitsWait?: boolean;
+  /** How many replicas are known to acknowledge. */
+  readonly acknowledging: number;
+  /** In a lossless epoch: how many must. */
+  readonly acks?: number;
+  /** In a lossless epoch: how many replicas are known to hold all that they acknowledged. */
+  readonly witnesses?: number;
 }
 
 export interface Overview {
@@ -90,6 +109,8 @@ export interface Overview {
   readonly epoch?: number;
   /** Whether the loss of the primary (for Pulsar: of any one host) would be survived now; absent: not known. */
   readonly survives?: boolean;
+  /** Absent if there is no primary. */
+  readonly durability?: OverviewDurability;
   /** A failover or a switchover is under way. */
   readonly moving?: true;
   readonly members: readonly OverviewMember[];

@@ -104,13 +104,17 @@ export const drillText = ({ outcome, reasons, drill }: DrillReport): string => {
       outcome === 'refused' ? 'nothing can be rehearsed here:' : 'what would happen cannot be told now:',
       reasons,
     ).join('\n');
-  const { what, of, writer, epoch, cases, blocks, concerns } = drill;
+  const { what, of, writer, epoch, cases, blocks, concerns, lossless } = drill;
   const of_ = of.instance === writer.instance ? `${name(of)}, the writer of epoch ${epoch}` : name(of);
+  const mayLose = what === 'loss' && of.instance === writer.instance && !lossless;
+  const loss = mayLose ? `, but commits could be lost: epoch ${epoch} is not lossless` : '';
   return [
     `rehearsed, and nothing done: ${what === 'loss' ? 'the loss of' : 'a takeover from'} ${of_}`,
     ...cases.flatMap(caseText),
     ...section('blocked now:', blocks),
     ...section('also:', concerns),
-    outcome === 'one-writer' ? 'the chain ends with one writer' : 'the chain would not end with one writer',
+    outcome === 'one-writer'
+      ? `the chain ends with one writer${loss}`
+      : 'the chain would not end with one writer',
   ].join('\n');
 };

@@ -4,6 +4,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Overview } from '../../src/model/overview.ts';
 import type { EpochReport } from '../../src/report/epochs.ts';
+import { groupsOf } from '../../src/report/overview/groups.ts';
 import { headline } from '../../src/report/overview/text.ts';
 import { pulsarOverview } from '../support/overview/pulsar.ts';
 import { serviceOverviews } from '../support/overview/services.ts';
@@ -91,11 +92,14 @@ describe('the page', () => {
   });
 
   it.each(forced)('shows what the agent says of the state %s, on a phone too', async (name, overview) => {
-    const { sentence, members, problems } = overview;
+    const { sentence, members } = overview;
+    const problems = groupsOf(overview);
     await change({ ...overview, cluster: name });
     expect((await verdictOf(page)).toLowerCase()).toBe(`${headline(overview)}: ${sentence}`.toLowerCase());
     if (overview.survives !== true) expect(`${await page.title()} ${await text()}`).not.toMatch(/healthy/i);
     expect(await page.locator('.because').allInnerTexts()).toEqual(problems.map(({ because }) => because));
+    const consequences = problems.flatMap((group) => group.consequences ?? []);
+    expect(await page.locator('.so').allInnerTexts()).toEqual(consequences.map((one) => `so: ${one}`));
     expect(await page.locator('.remedy code').allInnerTexts()).toEqual(problems.map(({ remedy }) => remedy));
     for (const { instance, name: host, state, health, note = '' } of members) {
       const card = await cardOf(page, instance)

@@ -1,7 +1,7 @@
 /** Finds the current problems that would keep any successor from becoming writable. Pure. */
 import { isFields } from '../../lib/json.ts';
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
-import type { DrillSettings } from '../../model/drill.ts';
+import type { Block, DrillSettings } from '../../model/drill.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
@@ -10,7 +10,7 @@ import { type SwitchoverLook, seenAt } from '../switchover/look.ts';
 import type { DrillInput } from './case.ts';
 
 /** Orchestrator's raft needs its own majority. A node is counted out only if its agent reports it outside the quorum. */
-const withoutRaft = ({ statuses, list }: SwitchoverLook, heard: readonly Voter[]): readonly Objection[] => {
+const withoutRaft = ({ statuses, list }: SwitchoverLook, heard: readonly Voter[]): readonly Block[] => {
   const isOut = ({ instance }: Voter): boolean =>
     Object.values(statuses.get(instance)?.services ?? {}).some(
       ({ raft }) => isFields(raft) && raft['quorum'] !== true,
@@ -22,14 +22,18 @@ const withoutRaft = ({ statuses, list }: SwitchoverLook, heard: readonly Voter[]
     {
       because: `Orchestrator would be left without a quorum: it takes no part on ${names}`,
       remedy: 'agent check orchestrator there',
+      part: 'raft',
+      instances: out.map(({ instance }) => instance),
     },
   ];
 };
 
-export const nobodyToPromote: Objection = {
+export const nobodyToPromote = ({ list, writer }: SwitchoverLook): Block => ({
   because: 'Orchestrator may promote nobody',
   remedy: 'bring a voter that follows the writer: agent peers',
-};
+  part: 'servers',
+  instances: list.members.map(({ instance }) => instance).filter((id) => id !== writer.instance),
+});
 
 /** Why Orchestrator would not recover a dead primary. */
 const unrecovered = (
@@ -62,7 +66,7 @@ export const blocksOf = (
   input: Pick<DrillInput, 'facts' | 'settings'>,
   look: SwitchoverLook,
   lost: Voter | undefined,
-): readonly Objection[] => {
+): readonly Block[] => {
   const { view, statuses, list, facts } = look;
   const record = lastKnown(facts.roles)?.value;
   const { roles } = input.facts;
@@ -75,6 +79,7 @@ export const blocksOf = (
           {
             because: `the role store does not answer (${roles.because}): nobody claims`,
             remedy: 'agent doctor says why',
+            part: 'store' as const,
           },
         ]
       : []),
@@ -83,6 +88,7 @@ export const blocksOf = (
           {
             because: 'the recoveries of Orchestrator are disabled for all clusters',
             remedy: 'agent resume --cluster, or enable-global-recoveries in Orchestrator',
+            part: 'recoveries' as const,
           },
         ]
       : []),
@@ -92,6 +98,8 @@ export const blocksOf = (
           {
             because: `${heard.length} of ${list.members.length} voters' agents would be left that answer, ${needed} are needed`,
             remedy: 'start the others: agent peers',
+            part: 'agents' as const,
+            instances: rest.map(({ instance }) => instance),
           },
         ]),
     ...withoutRaft(look, heard),

@@ -10,12 +10,16 @@ import { decideSwitchover, lookOf } from '../switchover/decide.ts';
 import type { SwitchoverLook } from '../switchover/look.ts';
 import { aboutLeader, blocksOf, nobodyToPromote } from './blocks.ts';
 import { type DrillInput, rehearse, withoutReplica, worldOf } from './case.ts';
+import { withoutAcknowledgers, withoutWitnesses } from './lossless.ts';
 import { successorsOf } from './successors.ts';
 import type { DrillWorld } from './world.ts';
 
+const drillOf = ({ writer, top }: SwitchoverLook) =>
+  ({ kind: 'drill', writer, epoch: top.epoch, lossless: top.lossless !== undefined }) as const;
+
 const takeoverDrill = (input: DrillInput, look: SwitchoverLook, world: DrillWorld): DrillDecision => {
-  const { writer, top, list } = look;
-  const common = { kind: 'drill', what: 'takeover', of: writer, writer, epoch: top.epoch } as const;
+  const { writer, list } = look;
+  const common = { ...drillOf(look), what: 'takeover', of: writer } as const;
   const plan = decideSwitchover({ ...input, facts: look.facts });
   if (plan.kind === 'unknown') return plan;
   const blocks = blocksOf(input, look, undefined);
@@ -34,24 +38,32 @@ const lossDrill = (
   world: DrillWorld,
   lost: Voter,
 ): DrillDecision => {
-  const { writer, top } = look;
-  const common = { kind: 'drill', what: 'loss', of: lost, writer, epoch: top.epoch } as const;
-  if (lost.instance !== writer.instance) {
+  const common = { ...drillOf(look), what: 'loss', of: lost } as const;
+  if (lost.instance !== look.writer.instance) {
     const [only, blocks] = [withoutReplica(input, look, world, lost), blocksOf(input, look, lost)];
     // The primary stays, so no claim is needed.
     const cases = [only];
     const concerns = [...aboutLeader(look, lost), ...(only.ends ? blocks : [])];
-    return { ...common, cases, blocks: only.ends ? [] : blocks, concerns };
+    return {
+      ...common,
+      cases,
+      blocks: [...(only.ends ? [] : blocks), ...withoutAcknowledgers(look, lost)],
+      concerns,
+    };
   }
   const { possible, excluded, concerns } = successorsOf(look, input.settings);
-  const cases = possible.map((to) => rehearse(input, look, world, to));
+  const { passing, blocks: unproved } = withoutWitnesses(look);
+  const blocks = [
+    ...(possible.length === 0 ? [nobodyToPromote(look), ...excluded] : []),
+    ...blocksOf(input, look, lost),
+    ...unproved,
+  ];
+  if (blocks.length === 0 && passing !== undefined)
+    return { kind: 'unknown', because: passing.because, remedy: passing.remedy };
   return {
     ...common,
-    cases,
-    blocks: [
-      ...(possible.length === 0 ? [nobodyToPromote, ...excluded] : []),
-      ...blocksOf(input, look, lost),
-    ],
+    cases: possible.map((to) => rehearse(input, look, world, to)),
+    blocks,
     concerns: [...(possible.length === 0 ? [] : excluded), ...concerns, ...aboutLeader(look, lost)],
   };
 };

@@ -8,20 +8,23 @@ import { lookOf } from '../switchover/decide.ts';
 import { blocksOf, nobodyToPromote } from './blocks.ts';
 import type { DrillInput } from './case.ts';
 import { remembering } from './decide.ts';
+import { type Unproved, withoutWitnesses } from './lossless.ts';
 import { successorsOf } from './successors.ts';
 
 export type Outlook =
-  | { readonly kind: 'seen'; readonly successors: readonly Voter[]; readonly blocks: readonly Objection[] }
+  | ({ readonly kind: 'seen'; readonly successors: readonly Voter[] } & Unproved)
   | { readonly kind: 'unknown'; readonly reasons: readonly Objection[] };
 
 export const outlookOf = (input: Omit<DrillInput, 'graceful' | 'veto'>): Outlook => {
   const look = lookOf({ ...input, facts: remembering(input.facts) });
   if ('kind' in look) return { kind: 'unknown', reasons: look.kind === 'refuse' ? look.reasons : [look] };
   const { possible } = successorsOf(look, input.settings);
-  const blocks = blocksOf(input, look, look.writer);
+  const unproved = withoutWitnesses(look);
+  const nobody = possible.length === 0 ? [nobodyToPromote(look)] : [];
   return {
     kind: 'seen',
     successors: possible,
-    blocks: possible.length === 0 ? [...blocks, nobodyToPromote] : blocks,
+    ...unproved,
+    blocks: [...blocksOf(input, look, look.writer), ...nobody, ...unproved.blocks],
   };
 };

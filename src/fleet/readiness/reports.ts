@@ -36,7 +36,14 @@ const overview = z.object({
   survives: z.boolean().exactOptional(),
   moving: z.literal(true).exactOptional(),
   members: z.array(member),
-  problems: z.array(z.object({ severity: outcome.exclude(['pass']), because: text, remedy: text })),
+  problems: z.array(
+    z.object({
+      severity: outcome.exclude(['pass']),
+      because: text,
+      remedy: text,
+      cause: z.number().exactOptional(),
+    }),
+  ),
 }) satisfies z.ZodType<Overview>;
 
 const pause = z.object({ by: text, reason: text }).exactOptional();

@@ -1,7 +1,8 @@
 /** The whole page: the verdict, what is wrong, the picture, the last failovers. */
 import { useErrorBoundary, useLayoutEffect } from 'preact/hooks';
-import type { Overview, Problem } from '../../model/overview.ts';
+import type { Overview } from '../../model/overview.ts';
 import type { Outcome } from '../../model/verdict.ts';
+import { type Group, groupsOf } from '../../report/overview/groups.ts';
 import type { PageData } from '../data.ts';
 import { type Feed, useFeed } from './feed.ts';
 import { iconOf, Mark } from './mark.tsx';
@@ -14,11 +15,11 @@ interface Said {
   readonly outcome: Outcome;
   readonly word: string;
   readonly sentence: string;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly Group[];
   readonly doing?: string;
 }
 
-const unknown = (word: string, sentence: string, problems: readonly Problem[] = []): Said => ({
+const unknown = (word: string, sentence: string, problems: readonly Group[] = []): Said => ({
   outcome: 'unknown',
   word,
   sentence,
@@ -41,7 +42,8 @@ const saidOf = ({ last, silence }: Feed): Said => {
   }
   if (last === undefined) return unknown('Asking', 'Waiting for the first answer of the agent.');
   const { overview, headline } = last.data;
-  return { ...overview, word: headline.replace(/^./, (first) => first.toUpperCase()) };
+  const word = headline.replace(/^./, (first) => first.toUpperCase());
+  return { ...overview, problems: groupsOf(overview), word };
 };
 
 const Verdict = ({ said, cluster }: { readonly said: Said; readonly cluster: string }) => {
@@ -66,11 +68,16 @@ const Problems = ({ problems }: Pick<Said, 'problems'>) => (
   <section class="wrong">
     <h2>What is wrong</h2>
     <ul class="panel problems">
-      {problems.map(({ severity, because, remedy }, index) => (
+      {problems.map(({ severity, because, remedy, consequences = [] }, index) => (
         <li key={index} class="problem">
           <Mark of={severity} />
           <div>
             <p class="because">{because}</p>
+            {consequences.map((consequence) => (
+              <p key={consequence} class="so">
+                so: {consequence}
+              </p>
+            ))}
             <p class="remedy">
               <span>Remedy</span>
               <code>{remedy}</code>

@@ -2,10 +2,11 @@
 import { staleAfterMs } from '../../failover/role/voters.ts';
 import type { OverviewMember, Problem } from '../../model/overview.ts';
 import type { About, AilingCheck, PeerStatus } from '../../model/peer.ts';
+import { type Finding, type Matter, on } from './causes.ts';
 import { type Host, type OwnDetails, onHost, problemOf } from './input.ts';
 
 /** A problem, and the few words for the host's row. */
-export interface Ailment extends Problem {
+export interface Ailment extends Finding {
   readonly note: string;
   /** It is a stage's wait. */
   readonly waits?: true;
@@ -21,6 +22,13 @@ const ailment = (
   ...problemOf(host, severity, why === undefined ? note : `${note}: ${why}`, remedy),
   note,
 });
+
+const linked = (
+  { member }: Host,
+  found: Ailment,
+  is: readonly Matter[],
+  after: readonly Matter[] = [],
+): Ailment => ({ ...found, is: on([member.id], ...is), after: on([member.id], ...after) });
 
 /** What the cloud says explains a silence better than the network does. */
 const silent = (host: Host): Ailment => {
@@ -40,7 +48,7 @@ const silent = (host: Host): Ailment => {
     'fail',
     'its agent does not answer',
     host.silence,
-    onHost('systemctl status hostkeel', host),
+    `${onHost('systemctl start --no-block hostkeel', host)} # if it runs, look at the network; replace a dead host`,
   );
 };
 
@@ -53,32 +61,22 @@ export const ofAgent = (
   own: OwnDetails | undefined,
 ): readonly Ailment[] => {
   const found: Ailment[] = [];
-  if (about?.failing === true)
-    found.push(
-      ailment(host, 'fail', 'its agent fails', own?.failure, onHost('journalctl -u hostkeel -n 20', host)),
-    );
-  else if (host.status !== undefined && about?.checkedMs !== undefined && isStuck(host.status))
-    found.push(
-      ailment(
-        host,
-        'degraded',
-        'its agent is busy or hangs',
-        undefined,
-        onHost('systemctl status hostkeel', host),
-      ),
-    );
-  if (about?.unfenced === true)
-    found.push(
-      ailment(
-        host,
-        'fail',
-        'it cannot be the primary',
-        own?.unfenced,
-        onHost('systemctl cat hostkeel hostkeel-close', host),
-      ),
-    );
+  const cause = (matter: Matter, one: Ailment, after: readonly Matter[] = []) =>
+    found.push(linked(host, one, [matter], after));
+  const there = (command: string): string => onHost(command, host);
+  if (about?.failing === true) {
+    const remedy = there('journalctl -u hostkeel -n 20');
+    cause('agent', ailment(host, 'fail', 'its agent fails', own?.failure, remedy), ['disk']);
+  } else if (host.status !== undefined && about?.checkedMs !== undefined && isStuck(host.status)) {
+    const remedy = there('systemctl status hostkeel');
+    cause('agent', ailment(host, 'degraded', 'its agent is busy or hangs', undefined, remedy));
+  }
+  if (about?.unfenced === true) {
+    const remedy = there('systemctl cat hostkeel hostkeel-close');
+    cause('unfenced', ailment(host, 'fail', 'it cannot be the primary', own?.unfenced, remedy));
+  }
   if (host.status?.paused === true)
-    found.push(ailment(host, 'degraded', 'its agent is paused', undefined, onHost('agent resume', host)));
+    cause('paused', ailment(host, 'degraded', 'its agent is paused', undefined, there('agent resume')));
   if (about?.refused === true)
     found.push(
       ailment(
@@ -102,19 +100,23 @@ const ofStages = (host: Host, { stages }: About, own: OwnDetails | undefined): r
   stages.map(({ name, result, waitsFor }) => {
     const detail = own?.stages.find((stage) => stage.name === name);
     const remedy = detail?.remedy ?? onHost(own === undefined ? 'agent status' : 'agent explain', host);
-    if (result === 'failed') return ailment(host, 'fail', `${name} failed`, detail?.reason, remedy);
+    // A service's stages are called `service` and `service/part`.
+    const [service = name, part = ''] = name.split('/');
+    if (result === 'failed') {
+      const failed = ailment(host, 'fail', `${name} failed`, detail?.reason, remedy);
+      const errant: readonly Matter[] = ['role', 'errant'].includes(part) ? [`errant ${service}`] : [];
+      return linked(host, failed, [`stage ${name}`], [...errant, 'disk']);
+    }
     const note = waitsFor ? `waits for ${waitsFor}` : `${name} waits`;
-    return {
-      ...problemOf(host, 'degraded', `${name} ${detail?.reason ?? (waitsFor ? note : 'waits')}`, remedy),
-      note,
-      waits: true,
-    };
+    const because = `${name} ${detail?.reason ?? (waitsFor ? note : 'waits')}`;
+    const waiting = { ...problemOf(host, 'degraded', because, remedy), note, waits: true } as const;
+    return linked(host, waiting, [], detail?.remedy ? [] : [`down ${service}`, `role ${service}`]);
   });
 
 export const nameOfCheck = ({ service, check }: Pick<AilingCheck, 'service' | 'check'>): string =>
   `${service}/${check}`;
 
-const detailOf = (check: AilingCheck, own: OwnDetails | undefined): string | undefined => {
+export const detailOf = (check: AilingCheck, own: OwnDetails | undefined): string | undefined => {
   const verdict = own?.verdicts.find((v) => nameOfCheck(v) === nameOfCheck(check));
   // A look may have found what the last cycle did not.
   return verdict?.outcome === check.outcome ? `${verdict.found} (${verdict.because})` : undefined;
@@ -123,7 +125,6 @@ const detailOf = (check: AilingCheck, own: OwnDetails | undefined): string | und
 /** Checks whose name alone would not tell a reader what is wrong. */
 const checkWords: { readonly [check: string]: string } = {
   disk: 'its disk is short of space',
-  errant: 'it has errant transactions',
 };
 
 const noteOfCheck = (check: AilingCheck): string =>
@@ -144,25 +145,40 @@ const wrongChecks = (
       : [],
   );
 
+/** What a check stands for, and what would explain it. */
+const mattersOf = (check: AilingCheck): readonly [is: readonly Matter[], after: readonly Matter[]] => {
+  const { service, level, outcome } = check;
+  if (check.check === 'disk') return [outcome === 'fail' ? ['disk'] : [], []];
+  if (check.check === 'process')
+    return [
+      ['process', `down ${service}`],
+      ['paused', 'disk', `stage ${service}`],
+    ];
+  if (check.check === 'read-only' && outcome === 'fail') return [[], [`role ${service}`]];
+  return [[], level === 'self' ? [] : [`down ${service}`]];
+};
+
+/** Checks of the whole that a host's absence explains. */
+const mattersOfWhole = ({ service, check }: AilingCheck): readonly Matter[] => {
+  if (check === 'topology') return ['silent', 'absent'];
+  return ['quorum', 'leader', 'storage'].includes(check) ? ['silent', `down ${service}`] : [];
+};
+
 /** `details` are this host's own; `covered`: checks for which others speak. */
 export const ailmentsOf = (
   host: Host,
   details: OwnDetails,
   covered: readonly string[],
 ): readonly Ailment[] => {
-  if (host.status === undefined) return [silent(host)];
+  if (host.status === undefined) return [linked(host, silent(host), ['silent'])];
   const [{ about }, own] = [host.status, host.self ? details : undefined];
   const checks = wrongChecks(host, covered)
     .filter((check) => !isOfWhole(check))
-    .map((check) =>
-      ailment(
-        host,
-        check.outcome,
-        noteOfCheck(check),
-        detailOf(check, own),
-        onHost(`agent check ${check.service}`, host),
-      ),
-    );
+    .map((check) => {
+      const remedy = onHost(`agent check ${check.service}`, host);
+      const found = ailment(host, check.outcome, noteOfCheck(check), detailOf(check, own), remedy);
+      return linked(host, found, ...mattersOf(check));
+    });
   return [
     ...ofAgent(host, about, own),
     ...checks,
@@ -171,8 +187,9 @@ export const ailmentsOf = (
 };
 
 /** Every host that runs a service makes its checks of the whole: each is told once, by this host where it can. */
-export const quorumProblems = (hosts: readonly Host[], details: OwnDetails): readonly Problem[] => {
-  const found = new Map<string, Problem>();
+export const quorumProblems = (hosts: readonly Host[], details: OwnDetails): readonly Finding[] => {
+  const found = new Map<string, Finding>();
+  const all = hosts.map(({ member }) => member.id);
   for (const host of hosts.toSorted((a, b) => Number(b.self) - Number(a.self)))
     for (const check of wrongChecks(host, []).filter(isOfWhole)) {
       const detail = host.self ? detailOf(check, details) : undefined;
@@ -181,6 +198,7 @@ export const quorumProblems = (hosts: readonly Host[], details: OwnDetails): rea
           severity: check.outcome,
           because: `${noteOfCheck(check)}${detail === undefined ? ` on ${host.name}` : `: ${detail}`}`,
           remedy: onHost(`agent check ${check.service}`, host),
+          after: check.check === 'recoveries' ? ['cluster pause'] : on(all, ...mattersOfWhole(check)),
         });
     }
   return [...found.values()];

@@ -66,6 +66,36 @@ const serviceSamples = ({ services = [] }: Overview): readonly Sample[] => {
   ];
 };
 
+/** A code once given keeps its meaning for ever. */
+const durabilityCodes = { lossless: 0, 'semi-sync': 1, async: 2, unknown: 3 } as const;
+
+const durabilitySamples = ({ durability }: Overview): readonly Sample[] => {
+  if (durability === undefined) return [];
+  const { inForce = 'unknown', commitsWait, acknowledging, witnesses } = durability;
+  return [
+    gauge(
+      'cluster_durability',
+      'What the primary does with a commit: 0 lossless, 1 semi-sync, 2 async, 3 unknown.',
+      durabilityCodes[inForce],
+    ),
+    gauge(
+      'cluster_commits_waiting',
+      '1 when commits wait for an acknowledgement, or too few replicas are known to give one.',
+      commitsWait === false ? 0 : 1,
+    ),
+    gauge('cluster_replicas_acknowledging', 'Replicas that are known to acknowledge commits.', acknowledging),
+    ...(witnesses === undefined
+      ? []
+      : [
+          gauge(
+            'cluster_witnesses',
+            'Replicas that are known to hold all that they acknowledged.',
+            witnesses,
+          ),
+        ]),
+  ];
+};
+
 export const overviewSamples = (overview: Overview): readonly Sample[] => [
   ...serviceSamples(overview),
   gauge(
@@ -87,4 +117,5 @@ export const overviewSamples = (overview: Overview): readonly Sample[] => [
           streamsOf(overview).streaming,
         ),
       ]),
+  ...durabilitySamples(overview),
 ];

@@ -7,6 +7,7 @@ import type { Outcome } from '../../model/verdict.ts';
 import { counted } from '../style.ts';
 import { type Ailment, ailmentsOf, quorumProblems, stateOf } from './ailments.ts';
 import { judgeAlone } from './alone.ts';
+import { type Cause, type Finding, withCauses } from './causes.ts';
 import { type Host, hostsOf, type Judged, type OverviewInput, partsOf, problemOf } from './input.ts';
 import { leftBehind } from './left.ts';
 import { judgePulsar, pulsarProfiles } from './pulsar.ts';
@@ -28,8 +29,13 @@ const judge = (input: OverviewInput, hosts: readonly Host[]): Judged => {
 };
 
 /** What is wrong around the hosts. */
-const surroundings = ({ facts }: OverviewInput, hosts: readonly Host[]): readonly Problem[] => {
-  const degraded = (because: string, remedy: string): Problem => ({ severity: 'degraded', because, remedy });
+const surroundings = ({ facts }: OverviewInput, hosts: readonly Host[]): readonly Finding[] => {
+  const degraded = (because: string, remedy: string, ...is: readonly Cause[]): Finding => ({
+    severity: 'degraded',
+    because,
+    remedy,
+    is,
+  });
   const readings = {
     'the group': facts.members,
     'the secret': facts.secrets,
@@ -40,7 +46,13 @@ const surroundings = ({ facts }: OverviewInput, hosts: readonly Host[]): readonl
   return [
     ...Object.entries(readings).flatMap(([what, reading]) =>
       reading.kind === 'unknown'
-        ? [degraded(`this host cannot read ${what}: ${reading.because}`, 'agent doctor')]
+        ? [
+            degraded(
+              `this host cannot read ${what}: ${reading.because}`,
+              'agent doctor',
+              ...(reading === facts.roles ? (['role store'] as const) : []),
+            ),
+          ]
         : [],
     ),
     ...(pause === undefined
@@ -49,6 +61,7 @@ const surroundings = ({ facts }: OverviewInput, hosts: readonly Host[]): readonl
           degraded(
             `${pause.by} paused the cluster until ${pause.until}: ${pause.reason}`,
             'agent resume --cluster',
+            'cluster pause',
           ),
         ]),
     ...(hosts.length < wanted
@@ -152,7 +165,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
   const services = input.here === undefined ? [] : judgeServices({ ...input.here, ...input.details });
   const self = hosts.find((host) => host.self);
   if (input.here?.alone === true && self !== undefined) return aloneOverview(input, self, services);
-  const { problems: left, ...remarks } = leftBehind(input.records, input.profiles);
+  const { problems: left, remarks: kept = [] } = leftBehind(input.records, input.profiles);
   const local = [...services.flatMap(({ unseen }) => unseen), ...left].flatMap(
     ({ severity, because, remedy }) =>
       self === undefined ? [] : [problemOf(self, severity, because, remedy)],
@@ -160,18 +173,20 @@ export const overviewOf = (input: OverviewInput): Overview => {
   const names = Object.fromEntries(hosts.map(({ member, name }) => [member.id, name]));
   const judged = judge(input, hosts);
   const seen = hosts.map((host) => ({ host, ailments: newsOf(host, input, judged) }));
-  const problems = worstFirst([
-    ...seen.flatMap(({ ailments }) => ailments.map(({ note: _, waits: __, ...problem }) => problem)),
+  const findings = worstFirst<Finding>([
+    ...seen.flatMap(({ ailments }) => ailments),
     ...judged.problems,
     ...local,
     ...quorumProblems(hosts, input.details),
     ...surroundings(input, hosts),
-  ]).map((problem) => ({
+  ]);
+  const problems = withCauses(findings).map((problem) => ({
     ...problem,
     because: withNames(problem.because, names),
     remedy: withNames(problem.remedy, names),
   }));
-  const { epoch, survives, moving } = judged;
+  const { epoch, survives, moving, durability } = judged;
+  const remarks = [...(judged.remarks ?? []).map((remark) => withNames(remark, names)), ...kept];
   const ages = hosts.flatMap(({ status }) => status?.about?.checkedMs ?? []);
   return {
     cluster: input.own.cluster,
@@ -181,6 +196,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ...(ages.length === 0 ? {} : { checkedMs: Math.max(...ages) }),
     ...(epoch === undefined ? {} : { epoch }),
     ...(survives === undefined ? {} : { survives }),
+    ...(durability && { durability }),
     ...(moving && { moving }),
     ...(judged.writerless && { writerless: true }),
     members: seen.map(({ host, ailments }) =>
@@ -188,7 +204,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ),
     ...(services.length === 0 ? {} : { services: services.map(({ row }) => row) }),
     problems,
-    ...remarks,
+    ...(remarks.length === 0 ? {} : { remarks }),
   };
 };
 

@@ -12,6 +12,7 @@ import type { PeerStatus } from '../../model/peer.ts';
 import type { StageResult } from '../../model/plan.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Verdict } from '../../model/verdict.ts';
+import type { Finding } from './causes.ts';
 import type { ServicesInput } from './services.ts';
 
 /** What only this host knows of itself: peers are told no reasons. */
@@ -57,7 +58,11 @@ export interface Host {
 
 /** What a kind of cluster makes of its hosts. */
 export interface Judged
-  extends Pick<Overview, 'sentence' | 'epoch' | 'survives' | 'moving' | 'problems' | 'writerless'> {
+  extends Pick<
+    Overview,
+    'sentence' | 'epoch' | 'survives' | 'moving' | 'writerless' | 'durability' | 'remarks'
+  > {
+  readonly problems: readonly Finding[];
   /** Clients get what they come for; undefined when this host cannot tell. */
   readonly serves: boolean | undefined;
   /** What it knows better than the checks do, by instance. */

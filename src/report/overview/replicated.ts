@@ -1,84 +1,14 @@
-/** A cluster with one primary: who writes, who streams, and whether the primary's loss would be survived. Pure. */
-import { outlookOf } from '../../failover/drill/outlook.ts';
+/** A cluster with one primary: who writes, who streams, and what its loss would cost. Pure. */
 import { highestWriter, openedOf } from '../../failover/record/epochs.ts';
+import { statusesOf } from '../../failover/switchover/look.ts';
 import { quorumOf } from '../../membership/digest.ts';
 import { newestVoters } from '../../membership/listed.ts';
-import type { Problem } from '../../model/overview.ts';
 import { lastKnown } from '../../model/reading.ts';
-import type { Objection } from '../../model/switchover.ts';
-import { isStuck } from './ailments.ts';
+import { on } from './causes.ts';
+import { type JudgedDurability, judgeDurability } from './durability.ts';
 import type { Host, Judged, OverviewInput } from './input.ts';
-import { coveredChecks, failsCheck, primaryOf, replicaOf, type Server } from './servers.ts';
-
-/** `intended`: the configuration wants no more. */
-type Survival =
-  | { readonly survives: true }
-  | { readonly survives: false; readonly intended: string }
-  | { readonly survives: false | undefined; readonly reason: Objection };
-
-const unexplained: Objection = { because: 'no reason is known', remedy: 'agent drill' };
-
-/** An agent stores its acknowledgement in a cycle: not while its cycles fail, on a full disk for instance, or one hangs. */
-const canVote = ({ status }: Host): boolean =>
-  status !== undefined && status.about?.failing !== true && !isStuck(status);
-
-/** By what its agent tells: without a quorum, Orchestrator itself tells nothing. */
-const lacksOrchestrator = ({ profiles }: OverviewInput, host: Host): boolean =>
-  Object.entries(profiles).some(
-    ([service, profile]) => profile === 'orchestrator' && failsCheck(host, service, 'process'),
-  );
-
-const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
-  const no = (because: string): Survival => ({
-    survives: false,
-    reason: { because, remedy: 'mend the hosts above' },
-  });
-  const able = replicas.filter(({ host }) => canVote(host));
-  if (able.length < quorumOf(voters))
-    return no(
-      `${able.length} of ${voters} agents would be left that can vote, and a quorum is ${quorumOf(voters)}`,
-    );
-  if (!replicas.some(({ serves }) => serves)) return no('no replica has what the primary writes');
-  const outlook = outlookOf({ ...input.failover, facts: input.facts, own: input.own });
-  const [block] = outlook.kind === 'seen' ? outlook.blocks : [];
-  if (block !== undefined) return { survives: false, reason: block };
-  const left = replicas.filter(({ host }) => !lacksOrchestrator(input, host)).length;
-  if (left < quorumOf(voters))
-    return no(`${left} of ${voters} Orchestrators would be left, and a quorum is ${quorumOf(voters)}`);
-  if (outlook.kind === 'unknown') return { survives: undefined, reason: outlook.reasons[0] ?? unexplained };
-  const named = replicas.filter(({ host }) =>
-    outlook.successors.some(({ instance }) => instance === host.member.id),
-  );
-  // Orchestrator chooses, and knows nothing of these.
-  const trap = named.find(
-    ({ host, serves }) => serves && (!canVote(host) || host.status?.about?.unfenced === true),
-  );
-  if (trap !== undefined) return no(`Orchestrator may promote ${trap.host.name}, which would stay read-only`);
-  return named.some(({ sound }) => sound)
-    ? { survives: true }
-    : no('no replica that may be promoted is sound');
-};
-
-const survivalOf = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
-  if (voters === 1 && replicas.length === 0) return { survives: false, intended: 'it is the only server' };
-  if (!Object.values(input.profiles).includes('orchestrator'))
-    return { survives: false, intended: 'no Orchestrator is configured' };
-  return foreseen(input, replicas, voters);
-};
-
-const survivalText = (survival: Survival): string => {
-  if (survival.survives === true) return 'would be survived';
-  if ('intended' in survival) return `would not be survived: ${survival.intended}`;
-  return `${survival.survives === false ? 'would NOT be survived' : 'may or may not be survived'}: ${survival.reason.because}`;
-};
-
-const survivalProblems = (survival: Survival): readonly Problem[] => {
-  if (!('reason' in survival)) return [];
-  const { because, remedy } = survival.reason;
-  return survival.survives === false
-    ? [{ severity: 'degraded', because: `no failover now: ${because}`, remedy }]
-    : [{ severity: 'unknown', because: `no failover is certain now: ${because}`, remedy }];
-};
+import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
+import { type Survival, survivalOf, survivalProblems, survivalText } from './survival.ts';
 
 const streamText = (replicas: readonly Server[]): string => {
   if (replicas.length === 0) return '';
@@ -181,6 +111,48 @@ const withoutPrimary = ({ facts }: OverviewInput, holder: string | undefined): W
   return { serves: false, survives: false, sentence, problems };
 };
 
+/** Of a primary that is writable. */
+const withWrites = (
+  { host: { name } }: Server,
+  replicas: readonly Server[],
+  survival: Survival,
+  { told, waiting, losses, problems }: JudgedDurability,
+): Whole => {
+  const all = [...problems, ...survivalProblems(survival)];
+  const survives = survival.survives === undefined ? {} : { survives: survival.survives };
+  if (told.commitsWait === true)
+    return {
+      serves: false,
+      survives: false,
+      sentence: `Commits wait on ${name}: ${waiting}.`,
+      problems: all,
+    };
+  const writes =
+    waiting === undefined ? 'takes the writes' : `is writable, but commits may wait (${waiting})`;
+  const sentence = `${name} ${writes}${streamText(replicas)}, and the loss of ${name} ${survivalText(survival, losses)}.`;
+  return { serves: true, sentence, ...survives, problems: all };
+};
+
+/** A restored primary, while its first replica is being filled. */
+const awaitingReplica = ({ host }: Server, replicas: readonly Server[], service: string): Whole => ({
+  serves: false,
+  survives: false,
+  sentence: `Commits wait: the primary ${host.name} stays read-only until a replica has the data and acknowledges.`,
+  problems: [
+    {
+      severity: 'fail',
+      instance: host.member.id,
+      because: `${host.name}: it stays read-only until a replica acknowledges`,
+      remedy: 'agent status --watch',
+      is: on([host.member.id], `role ${service}`),
+      after: on(
+        replicas.map((replica) => replica.host.member.id),
+        'absent',
+      ),
+    },
+  ],
+});
+
 export const judgeReplicated = (input: OverviewInput, hosts: readonly Host[], service: string): Judged => {
   const record = lastKnown(input.facts.roles)?.value;
   const top = record && highestWriter(record);
@@ -189,27 +161,28 @@ export const judgeReplicated = (input: OverviewInput, hosts: readonly Host[], se
   const primary = holder && primaryOf(holder, service);
   const replicas = hosts
     .filter((host) => host !== holder && (service in host.services || voting.includes(host.member.id)))
-    .map((host) => replicaOf(host, service, holder, hosts));
+    .map((host) => replicaOf(host, service, holder, hosts, input));
   const servers = [...(primary === undefined ? [] : [primary]), ...replicas];
+  const voters = replicas.filter(({ host }) => voting.includes(host.member.id));
+  const reports = record &&
+    top && { record, top, service, statuses: statusesOf(input), now: input.facts.at.wall };
+  const { settings } = input.failover;
+  const durability = reports && primary && judgeDurability({ reports, settings, primary, replicas: voters });
   const steady = (): Whole => {
-    if (primary === undefined) return withoutPrimary(input, top?.holder.instance);
+    if (primary === undefined || durability === undefined) return withoutPrimary(input, top?.holder.instance);
     if (!primary.serves) return withoutWrites(primary, servers, voting.length);
-    const voters = replicas.filter(({ host }) => voting.includes(host.member.id));
-    const survival = survivalOf(input, voters, voting.length);
-    return {
-      serves: true,
-      sentence: `${primary.host.name} takes the writes${streamText(replicas)}, and the loss of ${primary.host.name} ${survivalText(survival)}.`,
-      ...(survival.survives === undefined ? {} : { survives: survival.survives }),
-      problems: survivalProblems(survival),
-    };
+    return withWrites(primary, replicas, survivalOf(input, voters, voting.length), durability);
   };
-  const whole = moving(input, hosts, primary) ?? steady();
+  const awaiting = primary && durability?.awaitsReplica && awaitingReplica(primary, voters, service);
+  const whole = awaiting ?? moving(input, hosts, primary) ?? steady();
+  // While the writes move, servers stop and change their source as they should.
+  const ailing = whole.moving ? [] : awaiting ? replicas : servers;
   return {
     ...whole,
     ...(top && { epoch: top.epoch }),
+    ...(durability && { durability: durability.told, remarks: durability.remarks }),
     rows: new Map(servers.map(({ host, row }) => [host.member.id, row])),
-    // While the writes move, servers stop and change their source as they should.
-    problems: [...(whole.moving ? [] : servers.flatMap(({ problems }) => problems)), ...whole.problems],
+    problems: [...ailing.flatMap(({ problems }) => problems), ...whole.problems],
     covers: coveredChecks.map((check) => `${service}/${check}`),
   };
 };

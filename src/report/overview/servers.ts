@@ -1,8 +1,19 @@
 /** Each database server beside the recorded primary: what it does now, and what is wrong with that. Pure. */
-import { publishedBy } from '../../failover/role/voters.ts';
-import type { OverviewMember, Problem } from '../../model/overview.ts';
+import type { OverviewMember } from '../../model/overview.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
-import { type Host, onHost, partsOf, problemOf } from './input.ts';
+import type { Finding } from './causes.ts';
+import { type Host, type OverviewInput, onHost, partsOf } from './input.ts';
+import {
+  down,
+  errant,
+  filling,
+  findingOf,
+  isDown,
+  misplaced,
+  slow,
+  toldBy,
+  whyNotStreaming,
+} from './troubles.ts';
 
 export interface Server {
   readonly host: Host;
@@ -11,13 +22,11 @@ export interface Server {
   readonly serves: boolean;
   /** It would lose nothing and bring nothing foreign as the next primary. */
   readonly sound: boolean;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly Finding[];
 }
 
 /** Checks that the look at each server stands for: that is newer than they are. */
-export const coveredChecks = ['process', 'replication', 'lag', 'gtid-gap'];
-
-const toldBy = ({ status }: Host, service: string) => publishedBy(status && { ...status, status }, service);
+export const coveredChecks = ['process', 'replication', 'lag', 'gtid-gap', 'errant', 'durability'];
 
 export const failsCheck = ({ status }: Host, service: string, name: string): boolean =>
   status?.about?.checks.some((c) => c.service === service && c.check === name && c.outcome === 'fail') ===
@@ -31,20 +40,6 @@ const partsAs = (host: Host, service: string, role: string): OverviewMember['par
   ];
 };
 
-/** Without a look of this moment: by the last one of its agent. */
-const isDown = (host: Host, service: string): boolean =>
-  host.status?.serving === undefined
-    ? toldBy(host, service).readOnly === undefined
-    : host.status.serving.silent === 'down';
-
-const slow = (host: Host, service: string): Problem =>
-  problemOf(
-    host,
-    'degraded',
-    'its server did not answer within half a second',
-    onHost(`agent check ${service}`, host),
-  );
-
 export const primaryOf = (host: Host, service: string): Server => {
   const { status } = host;
   const lease = status?.about?.lease;
@@ -55,28 +50,9 @@ export const primaryOf = (host: Host, service: string): Server => {
     return { ...server, serves: true, row: { ...row, state: 'writable' } };
   if (status.serving?.silent === 'slow')
     return { ...server, row: { ...row, state: 'slow' }, problems: [slow(host, service)] };
-  const [state, why] = isDown(host, service)
-    ? ['down', 'its server does not answer']
-    : [
-        'read-only',
-        lease === 'lost' ? 'it has lost its lease, and is read-only' : 'the primary is read-only',
-      ];
-  return {
-    ...server,
-    row: { ...row, state },
-    problems: [problemOf(host, 'fail', why, onHost('agent explain', host))],
-  };
-};
-
-/** State, and what is wrong. */
-const whyNotStreaming = (host: Host, service: string): readonly [string, Problem['severity'], string] => {
-  const { awaitsData, blank, readOnly, replicatesFrom } = toldBy(host, service);
-  if (host.services[service]?.['rebuilds'] === true) return ['rebuilding', 'degraded', 'it is being rebuilt'];
-  if (awaitsData || (blank === true && replicatesFrom === undefined))
-    return ['joining', 'degraded', 'it waits for its data'];
-  if (isDown(host, service)) return ['down', 'fail', 'its server does not answer'];
-  if (readOnly === false) return ['writable', 'fail', 'it is writable, and the record names another primary'];
-  return ['stopped', 'fail', 'it does not replicate from the primary'];
+  const why = lease === 'lost' ? 'it has lost its lease, and is read-only' : 'the primary is read-only';
+  const trouble = isDown(host, service) ? down(host, service) : misplaced(host, service, 'read-only', why);
+  return { ...server, row: { ...row, state: trouble.state }, problems: [findingOf(host, trouble)] };
 };
 
 /** Seconds; undefined when it does not stream from the primary. */
@@ -93,37 +69,38 @@ export const replicaOf = (
   service: string,
   primary: Host | undefined,
   hosts: readonly Host[],
+  input: OverviewInput,
 ): Server => {
   const parts = partsAs(host, service, primary === undefined ? service : 'replica');
   const server = { host, serves: false, sound: false, problems: [] };
   if (host.status === undefined || primary === undefined) return { ...server, row: { parts } };
   const lagSeconds = lagBehind(host, service, primary);
-  const errant = failsCheck(host, service, 'errant');
+  const filled = lagSeconds === undefined ? filling(host, service) : undefined;
+  const isErrant = filled === undefined && failsCheck(host, service, 'errant');
+  const astray = isErrant ? [findingOf(host, errant(host, service, input))] : [];
+  const note = isErrant && { state: 'errant', note: 'it has errant transactions' };
   if (lagSeconds === undefined) {
-    const [state, severity, why] = whyNotStreaming(host, service);
+    const trouble = filled ?? whyNotStreaming(host, primary, service, input);
     const { replicatesFrom } = toldBy(host, service);
     const source = hosts.find(
       ({ member }) => replicatesFrom !== undefined && member.address === replicatesFrom,
     );
-    const row = { parts, state, streams: false, ...(source && { follows: source.member.id }) };
-    // The agent leaves alone what a person has stopped.
-    const start = state === 'stopped' ? ' # if a person stopped it, run START REPLICA in SQL there' : '';
-    return {
-      ...server,
-      row,
-      problems: [problemOf(host, severity, why, onHost('agent explain', host) + start)],
-    };
+    const state = { state: trouble.state, ...(trouble.state === 'stopped' && note) };
+    const row = { parts, ...state, streams: false, ...(source && { follows: source.member.id }) };
+    return { ...server, row, problems: [...astray, findingOf(host, trouble)] };
   }
   const lags = lagSeconds > maxLagSeconds;
+  const state = lags ? 'lagging' : 'streaming';
+  const [because, remedy] = [`it is ${lagSeconds} s behind`, onHost(`agent check ${service}`, host)];
   const late = host.status.serving?.silent === 'slow' ? [slow(host, service)] : [];
-  const state = errant ? 'errant' : lags ? 'lagging' : 'streaming';
   return {
     host,
     serves: true,
-    sound: !errant && !failsCheck(host, service, 'disk'),
-    row: { parts, state, follows: primary.member.id, streams: true, lagSeconds },
-    problems: lags
-      ? [problemOf(host, 'degraded', `it is ${lagSeconds} s behind`, onHost(`agent check ${service}`, host))]
-      : late,
+    sound: !isErrant && !failsCheck(host, service, 'disk'),
+    row: { parts, state, follows: primary.member.id, streams: true, lagSeconds, ...note },
+    problems: [
+      ...astray,
+      ...(lags ? [findingOf(host, { state, severity: 'degraded', because, remedy })] : late),
+    ],
   };
 };

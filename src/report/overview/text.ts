@@ -1,9 +1,10 @@
 /** The overview for people: a table, one sentence, and what is wrong. Pure. */
 import { columns } from '../../lib/columns.ts';
 import { unnamedCluster } from '../../model/config.ts';
-import type { Overview, OverviewMember, Problem } from '../../model/overview.ts';
+import type { Overview, OverviewMember } from '../../model/overview.ts';
 import type { Outcome } from '../../model/verdict.ts';
 import type { Style } from '../style.ts';
+import { type Group, groupsOf } from './groups.ts';
 import { serviceColumns } from './service-table.ts';
 
 /** Hosts and servers write these texts: none of them may move a terminal's cursor, or begin a line of its own. */
@@ -66,8 +67,12 @@ const serviceLines = (overview: Overview, style: Style): readonly string[] => {
 const paragraph = (head: string, text: string): readonly string[] =>
   text.split('\n').map((line, i) => `${i === 0 ? head : '     '}${printable(line)}`);
 
-export const problemLines = ({ severity, because, remedy }: Problem, style: Style): readonly string[] => [
+export const problemLines = (
+  { severity, because, remedy, consequences = [] }: Group,
+  style: Style,
+): readonly string[] => [
   ...paragraph(`${colourOf(severity, style)(severity === 'fail' ? '!!' : ' !')} `, because),
+  ...consequences.flatMap((consequence) => paragraph('   so: ', consequence)),
   ...paragraph('   remedy: ', remedy),
 ];
 
@@ -79,6 +84,8 @@ export const overviewLines = (overview: Overview, style: Style): readonly string
     ...serviceLines(overview, style),
     `${colourOf(outcome, style)(`${subject} is ${headline(overview)}.`)} ${printable(sentence)}`,
     ...(doing === undefined ? [] : [`this host is working: ${printable(doing)}`]),
-    ...(problems.length === 0 ? [] : ['', ...problems.flatMap((problem) => problemLines(problem, style))]),
+    ...(problems.length === 0
+      ? []
+      : ['', ...groupsOf(overview).flatMap((problem) => problemLines(problem, style))]),
   ];
 };

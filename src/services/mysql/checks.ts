@@ -20,6 +20,7 @@ import type { MysqlOptions } from './options.ts';
 import { recordedRole } from './recorded-role.ts';
 import { judgeServing } from './serving.ts';
 import { judgeContents } from './verdict-contents.ts';
+import { judgeDurability } from './verdict-durability.ts';
 import {
   judgeDisk,
   judgeErrant,
@@ -97,6 +98,7 @@ const judgeAll = async (
     judgeGap(server, role, writersExecuted, dialect),
     judgeErrant(server, role, writersExecuted, { errant }, isOpen),
     judgeReadOnly(server, role),
+    judgeDurability(input, base, observed, role),
     judgeSettings(server),
     ...judgeContents(input, base, observed, role),
     judgeDisk(observed.datadir, input.options.datadir, hold && tellHold(hold, base.at.wall)),

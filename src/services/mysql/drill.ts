@@ -1,10 +1,15 @@
-/** The server settings that `agent drill` needs to simulate a failover. Pure. */
+/** The server settings that `agent drill` and `agent status` need to foresee a failover. Pure. */
 import type { DrillSettings } from '../../model/drill.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { ProfileInput } from '../profile.ts';
 import { dialects } from './dialect/index.ts';
-import type { Observed } from './observed.ts';
-import { type MysqlOptions, tagsOf } from './options.ts';
+import type { DialectName, Observed } from './observed.ts';
+import { type MysqlOptions, optionsSchema, tagsOf } from './options.ts';
+
+const clientOf = (dialect: DialectName, { socket }: MysqlOptions): string =>
+  socket === optionsSchema.shape.socket.parse(undefined)
+    ? `${dialect} -e`
+    : `${dialect} --socket='${socket.replaceAll("'", "'\\''")}' -e`;
 
 export const drill = (
   input: ProfileInput<MysqlOptions>,
@@ -12,6 +17,8 @@ export const drill = (
   { dialect }: Observed,
 ): DrillSettings => ({
   fencing: input.options.fencing,
+  ...(input.options.durability && { durability: input.options.durability }),
+  client: clientOf(dialect, input.options),
   roleStore: input.config.roles.provider,
   lacks: (a, b) => dialects[dialect].errant(b, a),
   tags: tagsOf(input).length > 0,

@@ -20,6 +20,7 @@ const allPass = {
   'gtid-gap': 'pass',
   errant: 'pass',
   'read-only': 'pass',
+  durability: 'pass',
   settings: 'pass',
 };
 

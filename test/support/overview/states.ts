@@ -1,4 +1,7 @@
 /** A cluster of three, well and in forced states, as the agent of one host sees it: orders-1 is the primary. */
+import type { Durability } from '../../../src/failover/lossless/origin.ts';
+import type { DurabilityReport } from '../../../src/failover/lossless/report.ts';
+import type { DrillSettings } from '../../../src/model/drill.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { Overview } from '../../../src/model/overview.ts';
@@ -17,24 +20,46 @@ export interface Forced {
   readonly about?: Partial<About>;
   readonly server?: JsonObject;
   readonly raft?: JsonObject;
+  /** `none`: its agent is of an older release. */
+  readonly durability?: { readonly [K in keyof DurabilityReport]?: DurabilityReport[K] | undefined } | 'none';
 }
 
 export interface State {
   /** Who looks; default: the primary. */
   readonly self?: string;
   readonly hosts?: { readonly [instance: string]: Forced | 'silent' };
+  /** What is in force; default: lossless. */
+  readonly durability?: Durability;
+  /** An earlier release formed the cluster. */
+  readonly earlier?: true;
+  readonly settings?: DrillSettings;
   readonly facts?: Partial<Facts>;
   readonly details?: Partial<OwnDetails>;
   readonly profiles?: OverviewInput['profiles'];
 }
 
-export const statusIn = (id: string, forced: Forced = {}): PeerStatus => {
+const reportIn = (isPrimary: boolean, inForce: Durability, forced: Forced['durability']): JsonObject => {
+  if (forced === 'none') return {};
+  const durability = {
+    wanted: inForce,
+    capable: true,
+    commits: isPrimary ? inForce : 'async',
+    acknowledges: !isPrimary && inForce !== 'async',
+    stalled: false,
+    ...(!isPrimary && inForce === 'lossless' ? { witness: { epoch: 1, voters: 1 } } : {}),
+    ...forced,
+  };
+  return JSON.parse(JSON.stringify({ durability }));
+};
+
+export const statusIn = (id: string, forced: Forced = {}, inForce: Durability = 'lossless'): PeerStatus => {
   const isPrimary = id === 'i-1';
   const raft = { known: true, state: id === 'i-3' ? 'Leader' : 'Follower', quorum: true };
   const server = {
     ...(isPrimary ? writing : following),
     executed: 'a',
     received: 'applied',
+    ...reportIn(isPrimary, inForce, forced.durability),
     ...forced.server,
   };
   const told = by.peerStatus(id, {}, server);
@@ -58,7 +83,13 @@ export const statusIn = (id: string, forced: Forced = {}): PeerStatus => {
   };
 };
 
-const record = by.record({ writers: [by.writerEntry(1, 'i-1')], opened: [by.openedEntry(1)] });
+export const recordIn = ({ durability = 'lossless', earlier }: State = {}) => {
+  const first = by.writerEntry(1, 'i-1', {
+    ...(earlier ? {} : { origin: { defaults: 1, adopted: false } }),
+    ...(durability === 'lossless' ? { lossless: { acks: 1 } } : {}),
+  });
+  return by.record({ writers: [first], opened: [by.openedEntry(1)] });
+};
 
 const group = {
   ...by.members(),
@@ -70,7 +101,7 @@ const group = {
 export const inputIn = (state: State = {}): OverviewInput => {
   const { self = 'i-1', hosts = {}, profiles = { mysql: 'mysql', orchestrator: 'orchestrator' } } = state;
   const told = (id: string): PeerStatus | undefined =>
-    hosts[id] === 'silent' ? undefined : statusIn(id, hosts[id]);
+    hosts[id] === 'silent' ? undefined : statusIn(id, hosts[id], state.durability);
   const others = by.ids.filter((id) => id !== self);
   const own = told(self) ?? statusIn(self);
   const servers = by.ids.map((id) => seen(id, id === 'i-1' ? undefined : 'i-1', { readOnly: id !== 'i-1' }));
@@ -78,7 +109,7 @@ export const inputIn = (state: State = {}): OverviewInput => {
   return {
     facts: by.facts(self, {
       members: known(group, by.now),
-      roles: known(record, by.now),
+      roles: known(recordIn(state), by.now),
       peers: others.map((id) => {
         const status = told(id);
         return status === undefined ? by.silent(id) : { instance: id, address: by.addressOf(id), status };
@@ -91,7 +122,10 @@ export const inputIn = (state: State = {}): OverviewInput => {
     details: { stages: [], verdicts: [], ...state.details },
     profiles,
     remembered: new Map(others.map((id) => [id, told(id) ?? statusIn(id)])),
-    failover: { errant: (_, has, writers) => lacks(writers, has), settings: { lacks } },
+    failover: {
+      errant: (_, has, writers) => lacks(writers, has),
+      settings: { lacks, client: 'mariadb -e', ...state.settings },
+    },
   };
 };
 
@@ -108,20 +142,69 @@ const idle = { primary: false, replica: false };
 
 export const stopped: Forced = {
   status: { serving: idle },
-  server: { lagSeconds: null },
+  server: { lagSeconds: null, halted: 'stopped' },
+  durability: { acknowledges: false },
   about: {
     checks: [ailing('replication')],
     stages: [{ name: 'mysql/role', result: 'waiting', waitsFor: 'i-1 (10.0.0.1)' }],
   },
 };
 export const paused: Forced = { status: { paused: true } };
-export const errant: Forced = { server: { executed: 'a,x' }, about: { checks: [ailing('errant')] } };
+export const errant: Forced = {
+  server: { executed: 'a,x' },
+  about: { checks: [ailing('errant')], stages: [{ name: 'mysql/errant', result: 'failed' }] },
+};
+/** It came back with transactions that its successor lacks. */
+export const oldPrimary: Forced = {
+  status: { serving: idle },
+  server: { executed: 'a,x', replicatesFrom: null, lagSeconds: null },
+  durability: { acknowledges: false, witness: undefined },
+  about: {
+    checks: [ailing('replication'), ailing('errant')],
+    stages: [{ name: 'mysql/role', result: 'failed' }],
+  },
+};
+export const rejoining: Forced = {
+  ...oldPrimary,
+  server: { ...oldPrimary.server, rejoins: true },
+  about: { ...oldPrimary.about, stages: [{ name: 'mysql/role', result: 'waiting', waitsFor: 'the server' }] },
+};
+export const restarted: Forced = { durability: { witness: undefined } };
+export const behind: Forced = { status: { serving: { ...idle, replica: true, lagSeconds: 95 } } };
+export const empty: Forced = {
+  status: { serving: { ...idle, silent: 'down' } },
+  server: { awaitsData: true },
+  durability: 'none',
+  about: { stages: [{ name: 'mysql', result: 'waiting', waitsFor: 'i-2 (10.0.0.2)' }] },
+};
 export const full: Forced = { about: { failing: true, checks: [ailing('disk', 'fail', 'self')] } };
 export const withoutRaft: Forced = {
   raft: { known: false, because: 'connection refused' },
   about: { checks: [ailing('process', 'fail', 'process', 'orchestrator')] },
 };
-export const serverDown: Forced = { status: { serving: { ...idle, silent: 'down' } } };
+export const serverDown: Forced = {
+  status: { serving: { ...idle, silent: 'down' } },
+  about: {
+    checks: [ailing('process', 'fail', 'process'), ailing('listen', 'fail', 'listen')],
+    stages: [{ name: 'mysql', result: 'waiting', waitsFor: 'mariadb.service' }],
+  },
+};
+const missesOne: Forced = { about: { checks: [ailing('topology', 'degraded', 'member', 'orchestrator')] } };
+const wants = { durability: { wanted: 'lossless', acknowledges: true } } as const;
+
+const refusing: StageResult = {
+  name: 'mysql/role',
+  service: 'mysql',
+  required: true,
+  result: 'failed',
+  reason: 'this server has transactions that the writer i-1 lacks: 0-2-4745 to 0-2-5751',
+  remedy: 'look at them (mariadb-binlog …), apply what matters on the writer, then: agent rebuild',
+  exit: 'refused',
+  durationMs: 1,
+  done: [],
+  waitingFor: [],
+  pending: [],
+};
 
 const copying: StageResult = {
   name: 'mysql',
@@ -140,7 +223,7 @@ export const states = {
   healthy: {},
   'replication-stopped-on-one': { hosts: { 'i-2': stopped } },
   'replication-stopped-on-all': { hosts: { 'i-2': stopped, 'i-3': stopped } },
-  lagging: { hosts: { 'i-3': { status: { serving: { ...idle, replica: true, lagSeconds: 95 } } } } },
+  lagging: { hosts: { 'i-3': behind } },
   'no-quorum': {
     hosts: { 'i-2': 'silent', 'i-3': 'silent' },
     facts: { arbiter: unknown('raft has no leader') },
@@ -167,17 +250,42 @@ export const states = {
   'dead-agent': { hosts: { 'i-3': 'silent' } },
   'dead-agent-of-primary': { self: 'i-2', hosts: { 'i-1': 'silent' } },
   'primary-down': { self: 'i-2', hosts: { 'i-1': serverDown, 'i-2': stopped, 'i-3': stopped } },
-  'role-store-silent': { facts: { roles: unknown('SSM did not answer within 5 s', known(record, by.now)) } },
-  joining: {
-    self: 'i-3',
+  'role-store-silent': {
+    facts: { roles: unknown('SSM did not answer within 5 s', known(recordIn(), by.now)) },
+  },
+  joining: { self: 'i-3', hosts: { 'i-3': empty }, details: { stages: [copying] } },
+  'dead-server': { hosts: { 'i-1': missesOne, 'i-3': serverDown } },
+  'broken-replica': { hosts: { 'i-2': { ...stopped, server: { lagSeconds: null, halted: 'broken' } } } },
+  'errant-old-primary': { hosts: { 'i-2': oldPrimary } },
+  'errant-old-primary-itself': { self: 'i-2', hosts: { 'i-2': oldPrimary }, details: { stages: [refusing] } },
+  rejoining: { hosts: { 'i-2': rejoining } },
+  'witness-soon': { hosts: { 'i-2': restarted } },
+  'witness-behind': { hosts: { 'i-2': { ...restarted, ...behind } } },
+  restored: {
     hosts: {
-      'i-3': {
-        status: { serving: { ...idle, silent: 'down' } },
-        server: { awaitsData: true },
-        about: { stages: [{ name: 'mysql', result: 'waiting', waitsFor: 'i-2 (10.0.0.2)' }] },
+      'i-1': {
+        status: { serving: idle },
+        server: { readOnly: true },
+        about: { checks: [ailing('read-only', 'fail', 'write')] },
       },
+      'i-2': { ...empty, about: {} },
+      'i-3': { ...empty, about: {} },
     },
-    details: { stages: [copying] },
+  },
+  'waiting-switched-off': { hosts: { 'i-1': { durability: { commits: 'async' } } } },
+  async: { durability: 'async' },
+  'async-fast': { durability: 'async', settings: { fencing: 'fast' } },
+  'async-stopped-on-all': { durability: 'async', hosts: { 'i-2': stopped, 'i-3': stopped } },
+  'semi-sync': { durability: 'semi-sync' },
+  'semi-sync-fallen-back': {
+    durability: 'semi-sync',
+    hosts: { 'i-1': { durability: { commits: 'async' } } },
+  },
+  earlier: { durability: 'async', earlier: true },
+  'earlier-needs-switchover': {
+    durability: 'async',
+    earlier: true,
+    hosts: { 'i-1': { durability: { wanted: 'lossless', capable: false } }, 'i-2': wants, 'i-3': wants },
   },
   switchover: {
     hosts: { 'i-1': { about: { switchesTo: 'i-2' }, status: { serving: idle }, server: { readOnly: true } } },

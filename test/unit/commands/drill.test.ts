@@ -31,6 +31,7 @@ const ended: Drill = {
   of: lost,
   writer: lost,
   epoch: 1,
+  lossless: true,
   blocks: [],
   concerns: [objection],
   cases: [

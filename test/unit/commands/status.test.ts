@@ -26,7 +26,7 @@ const routesOf = (overview: Overview, more: Partial<View> = {}) =>
 describe('agent status', () => {
   it.each([
     ['healthy', 0, 'pass'],
-    ['replication-stopped-on-all', 1, 'degraded'],
+    ['async-stopped-on-all', 1, 'degraded'],
     ['primary-down', 1, 'fail'],
     ['cut-off', 3, 'unknown'],
   ] as const)('of a cluster that is %s exits %i, as text and as JSON', async (state, code, outcome) => {

@@ -12,6 +12,7 @@ import { judgeProof } from '../../../src/services/common/verdict-proof.ts';
 import { profiles } from '../../../src/services/index.ts';
 import { dialects } from '../../../src/services/mysql/dialect/index.ts';
 import { snapshotOf } from '../../support/builders/daemon.ts';
+import { durabilityCheck } from '../../support/overview/durability.ts';
 import { overviewIn } from '../../support/overview/states.ts';
 import { main, sourceOf } from './sample.ts';
 
@@ -54,6 +55,7 @@ describe('docs/configuration.md', () => {
     const judged = [
       judgeBackup(look, 1, 3_600_000),
       judgeProof({ look, verify: 1, began: 0, now: 3_600_000 }),
+      durabilityCheck({}),
     ];
     const verdicts = judged.map((verdict) => ({ ...verdict, service: 'mysql', durationMs: 0 }));
     const snapshot = snapshotOf(undefined, { verdicts });

@@ -75,7 +75,7 @@ it('agent status shows the cluster on every host, and on the primary that replic
   }
   try {
     for (const host of replicas) await sql(host, 'STOP REPLICA');
-    const doomed = `0 of 2 replicas stream, and the loss of ${writer.name} would NOT be survived`;
+    const doomed = 'no failover now: no replica has what the primary writes';
     await untilAnswered(writer, ['status'], 1, doomed);
     await untilAnswered(writer, ['check', 'mysql'], 1, 'fail mysql/failover: ');
   } finally {

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { decideDrill } from '../../../../src/failover/drill/decide.ts';
 import { known } from '../../../../src/model/reading.ts';
 import { drillReport } from '../../../../src/report/drill.ts';
+import { groupsOf } from '../../../../src/report/overview/groups.ts';
 import { overviewOf } from '../../../../src/report/overview/index.ts';
 import { headline, overviewLines } from '../../../../src/report/overview/text.ts';
 import { plain } from '../../../../src/report/style.ts';
@@ -34,20 +35,40 @@ const pairs = Object.entries(ailments).flatMap(([a, second]) =>
 );
 
 describe('the overview of a primary with two replicas', () => {
-  it.each(pairs)(
-    'tells whether its loss would be survived with one $a and one $b',
-    ({ a, b, second, third }) => {
+  describe.each(['async', 'lossless'] as const)('with durability: %s', (durability) => {
+    it.each(pairs)('tells whether its loss would be survived with one $a and one $b', (pair) => {
+      const { a, b, second, third } = pair;
       const hosts = { 'i-2': second.host, 'i-3': third.host };
-      for (const self of [
-        'i-1',
-        ...Object.entries(hosts).flatMap(([id, host]) => (host === 'silent' ? [] : [id])),
-      ]) {
-        const overview = overviewIn({ self, hosts });
-        expect(overview.survives, self).toBe(second.votes && third.votes && (second.fit || third.fit));
-        expect(overview.outcome, self).toBe(a === 'well' && b === 'well' ? 'pass' : 'degraded');
+      const isProved = durability === 'async' || ![a, b].includes('down');
+      const waits = durability === 'lossless' && [a, b].every((one) => one === 'down' || one === 'stopped');
+      const outcome = waits ? 'fail' : a === 'well' && b === 'well' ? 'pass' : 'degraded';
+      const heard = Object.entries(hosts).flatMap(([id, host]) => (host === 'silent' ? [] : [id]));
+      for (const self of ['i-1', ...heard]) {
+        const overview = overviewIn({ self, hosts, durability });
+        const mayFailOver = second.votes && third.votes && (second.fit || third.fit);
+        expect(overview.survives, self).toBe(mayFailOver && isProved);
+        expect(overview.outcome, self).toBe(outcome);
       }
-    },
-  );
+    });
+
+    it.each(pairs)('has one line for each ailing host with one $a and one $b', ({ a, b, second, third }) => {
+      const hosts = { 'i-2': second.host, 'i-3': third.host };
+      const ailing = [...(a === 'well' ? [] : ['i-2']), ...(b === 'well' ? [] : ['i-3'])];
+      const causes = groupsOf(overviewIn({ hosts, durability })).map(({ instance }) => instance);
+      expect(causes.toSorted()).toEqual(ailing);
+    });
+
+    it.each(pairs)(
+      'promises no more than the whole rehearsal with one $a and one $b',
+      ({ second, third }) => {
+        const input = inputIn({ hosts: { 'i-2': second.host, 'i-3': third.host }, durability });
+        const isPromised = overviewOf(input).survives === true;
+        const ends = () =>
+          drillReport(decideDrill({ ...input, ...input.failover, graceful: false, veto: '' })).outcome;
+        expect(!isPromised || ends() === 'one-writer').toBe(true);
+      },
+    );
+  });
 
   it('goes by the look of this moment, not by what the last cycle published', () => {
     const justStopped = { status: { serving: { primary: false, replica: false } } };
@@ -130,14 +151,6 @@ describe('the overview of a primary with two replicas', () => {
       outcome: 'degraded',
       survives: true,
     });
-  });
-
-  it.each(pairs)('promises no more than the whole rehearsal with one $a and one $b', ({ second, third }) => {
-    const input = inputIn({ hosts: { 'i-2': second.host, 'i-3': third.host } });
-    const isPromised = overviewOf(input).survives === true;
-    const ends = () =>
-      drillReport(decideDrill({ ...input, ...input.failover, graceful: false, veto: '' })).outcome;
-    expect(!isPromised || ends() === 'one-writer').toBe(true);
   });
 
   it('says who is becoming the primary while an epoch is not open', () => {

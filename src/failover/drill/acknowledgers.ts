@@ -1,0 +1,141 @@
+/**
+ * Reads from the agents' reports which replicas acknowledge commits and which are witnesses, and says why the others are not.
+ * For status, checks and the drill: no role rests on it. Pure.
+ */
+import { newestVoters } from '../../membership/listed.ts';
+import type { PeerStatus } from '../../model/peer.ts';
+import type { RoleRecord, Voter, WriterEntry } from '../../model/roles.ts';
+import { durabilityIn } from '../lossless/report.ts';
+import { witnessesOf } from '../lossless/witnesses.ts';
+import { openedOf } from '../record/epochs.ts';
+import { staleAfterMs, successorLagSeconds } from '../role/voters.ts';
+import { publishedOf } from '../switchover/look.ts';
+
+export interface Reports {
+  readonly record: RoleRecord;
+  /** The primary's epoch. */
+  readonly top: WriterEntry;
+  readonly service: string;
+  readonly statuses: ReadonlyMap<string, PeerStatus>;
+  /** Unix ms. */
+  readonly now: number;
+}
+
+export interface Acknowledger {
+  readonly voter: Voter;
+  /** Undefined: its agent has not told. */
+  readonly acknowledges: boolean | undefined;
+  /** Why it does not acknowledge, or else why it is no witness if it is none. */
+  readonly because: string;
+  /** It needs only seconds to acknowledge, and to become a witness. */
+  readonly soon: boolean;
+}
+
+/** The time that replicas get to turn to a new primary and to report that, ms. */
+const settlingMs = 15_000;
+
+const isSettling = ({ record, top, now }: Reports): boolean =>
+  now - Date.parse(openedOf(record, top.epoch)?.at ?? top.at) < settlingMs;
+
+const votersOf = ({ record }: Reports): readonly Voter[] => newestVoters(record)?.members ?? [];
+
+/** A hung agent's report is worth no more than a dead agent's silence. */
+const statusOf = ({ statuses }: Reports, { instance }: Voter): PeerStatus | undefined => {
+  const status = statuses.get(instance);
+  return (status?.ageMs ?? 0) > staleAfterMs ? undefined : status;
+};
+
+const isDown = (status: PeerStatus | undefined): boolean => status?.serving?.silent === 'down';
+
+const reportOf = (reports: Reports, voter: Voter) => {
+  const status = statusOf(reports, voter);
+  return isDown(status) ? undefined : durabilityIn(status?.services[reports.service]);
+};
+
+const acknowledgerOf = (reports: Reports, voter: Voter): Acknowledger => {
+  const say = (acknowledges: boolean | undefined, because: string, soon = false): Acknowledger => ({
+    voter,
+    acknowledges,
+    because,
+    soon,
+  });
+  const [status, report] = [statusOf(reports, voter), reportOf(reports, voter)];
+  if (status === undefined) return say(undefined, 'its agent does not answer');
+  const told = publishedOf(reports, voter.instance);
+  if (told.awaitsData || (told.blank === true && told.replicatesFrom === undefined))
+    return say(false, 'it has no data yet');
+  const streams = status.serving?.replica === true;
+  if (report === undefined) {
+    if (isDown(status)) return say(false, 'its server does not answer');
+    if (told.readOnly !== undefined) return say(undefined, 'its agent is of an older release');
+    // An agent that has not looked at its server yet publishes nothing of it.
+    return streams || told.dialect === undefined
+      ? say(undefined, 'its agent has not looked at its server yet', true)
+      : say(false, 'its server does not answer');
+  }
+  const primary = votersOf(reports).find(({ instance }) => instance === reports.top.holder.instance);
+  const acts = status.paused !== true && report.capable;
+  if (report.acknowledges && told.replicatesFrom === primary?.address) {
+    const lag = status.serving?.lagSeconds ?? told.lagSeconds ?? Number.POSITIVE_INFINITY;
+    const because = 'it has not caught up since it restarted or began to follow';
+    return say(true, because, acts && lag <= successorLagSeconds);
+  }
+  const isOutdated = streams && told.lagSeconds === undefined;
+  return acts && (isOutdated || isSettling(reports))
+    ? say(undefined, 'it does not acknowledge yet', true)
+    : say(false, 'it does not acknowledge');
+};
+
+export interface Acknowledgers {
+  /** The voters but for the primary. */
+  readonly replicas: readonly Acknowledger[];
+  /** How many are known to acknowledge. */
+  readonly count: number;
+  /** Whether as many acknowledge as a lossless commit needs. Undefined: that depends on agents that have not told. */
+  readonly enough: boolean | undefined;
+  /** Enough do, or will within seconds. */
+  readonly soon: boolean;
+}
+
+export const acknowledgersOf = (reports: Reports): Acknowledgers => {
+  const { holder, lossless } = reports.top;
+  const replicas = votersOf(reports)
+    .filter(({ instance }) => instance !== holder.instance)
+    .map((voter) => acknowledgerOf(reports, voter));
+  const suffice = (counts: (one: Acknowledger) => boolean): boolean =>
+    replicas.filter(counts).length >= (lossless?.acks ?? 1);
+  const may = suffice(({ acknowledges }) => acknowledges !== false) ? undefined : false;
+  return {
+    replicas,
+    count: replicas.filter(({ acknowledges }) => acknowledges === true).length,
+    enough: suffice(({ acknowledges }) => acknowledges === true) || may,
+    soon: suffice(({ acknowledges, soon }) => acknowledges === true || soon),
+  };
+};
+
+export interface Testimony {
+  readonly witnesses: number;
+  /** Whether a successor could be proved now. Undefined: not yet, but within seconds. */
+  readonly enough: boolean | undefined;
+  /** The replicas on which that depends. */
+  readonly missing: readonly Acknowledger[];
+}
+
+/** For a lossless epoch. */
+export const testimonyOf = (reports: Reports): Testimony => {
+  const { record, top } = reports;
+  const { replicas } = acknowledgersOf(reports);
+  const witnessOf = (voter: Voter) => reportOf(reports, voter)?.witness;
+  const { present, absent, enough } = witnessesOf(record, top, witnessOf);
+  const witnesses = present.length;
+  if (enough) return { witnesses, enough, missing: [] };
+  const caughtUp = { epoch: top.epoch, voters: newestVoters(record)?.number ?? 0 };
+  const isSoon = (voter: Voter): boolean => replicas.some((one) => one.voter === voter && one.soon);
+  const later = witnessesOf(record, top, (voter) => (isSoon(voter) ? caughtUp : witnessOf(voter)));
+  const lacking = later.enough ? absent : later.absent;
+  const missing =
+    lacking.length > 0
+      ? replicas.filter(({ voter }) => lacking.includes(voter))
+      : replicas.map((one) => ({ ...one, because: 'it has not caught up since a voter left' }));
+  return { witnesses, enough: later.enough ? undefined : false, missing };
+};

@@ -1,0 +1,60 @@
+/** What a lossless epoch adds to a drill: a successor needs witnesses, and a primary needs replicas that acknowledge. Pure. */
+import { nameOfVoter } from '../../membership/digest.ts';
+import type { Block } from '../../model/drill.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { Voter } from '../../model/roles.ts';
+import type { SwitchoverLook } from '../switchover/look.ts';
+import { type Acknowledger, acknowledgersOf, type Reports, testimonyOf } from './acknowledgers.ts';
+
+const reportsOf = ({ facts, top, service, statuses }: SwitchoverLook): Reports | undefined => {
+  const record = lastKnown(facts.roles)?.value;
+  return record && top.lossless && { record, top, service, statuses, now: facts.at.wall };
+};
+
+const instancesOf = (replicas: readonly Acknowledger[]): readonly string[] =>
+  replicas.map(({ voter }) => voter.instance);
+
+/** Each replica with its reason. */
+export const reasonsOf = (replicas: readonly Acknowledger[]): string =>
+  replicas.map(({ voter, because }) => `${nameOfVoter(voter)}: ${because}`).join('; ');
+
+/** `passing`: it ends by itself within seconds, so it is no reason for an alarm. */
+export interface Unproved {
+  readonly blocks: readonly Block[];
+  readonly passing?: Block;
+}
+
+/** Whether a successor could be proved to have every acknowledged commit (the successor rule in docs/roles.md). */
+export const withoutWitnesses = (look: SwitchoverLook): Unproved => {
+  const reports = reportsOf(look);
+  const testimony = reports && testimonyOf(reports);
+  if (testimony === undefined || testimony.enough === true) return { blocks: [] };
+  const { missing, enough } = testimony;
+  const names = missing.map(({ voter }) => nameOfVoter(voter)).join(', ');
+  const about = { part: 'servers', instances: instancesOf(missing) } as const;
+  if (enough === undefined) {
+    const because = `${names} ${missing.length === 1 ? 'is no witness' : 'are no witnesses'} of all acknowledged commits yet`;
+    return { blocks: [], passing: { because, remedy: 'agent status --watch # it takes seconds', ...about } };
+  }
+  const because = `nobody would be promoted, for want of a witness of all acknowledged commits (${reasonsOf(missing)})`;
+  const remedy = 'agent status --watch # a replica is a witness once it acknowledges and has caught up';
+  return { blocks: [{ because, remedy, ...about }] };
+};
+
+/** Whether commits would wait after the loss of a replica. */
+export const withoutAcknowledgers = (look: SwitchoverLook, lost: Voter): readonly Block[] => {
+  const reports = reportsOf(look);
+  if (reports === undefined) return [];
+  const left = acknowledgersOf(reports).replicas.filter(({ voter }) => voter.instance !== lost.instance);
+  const idle = left.filter(({ acknowledges, soon }) => acknowledges !== true && !soon);
+  if (left.length - idle.length >= (look.top.lossless?.acks ?? 1)) return [];
+  const why = idle.length === 0 ? '' : ` (${reasonsOf(idle)})`;
+  return [
+    {
+      because: `commits would wait: too few replicas would be left that acknowledge them${why}`,
+      remedy: 'agent status',
+      part: 'servers',
+      instances: instancesOf(idle),
+    },
+  ];
+};

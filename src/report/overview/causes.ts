@@ -1,0 +1,52 @@
+/** Finds for each problem the one that causes it, so that a reader gets one line and one remedy for one cause. Pure. */
+import type { Problem } from '../../model/overview.ts';
+
+/**
+ * What can be the matter with a host. `server`: anything with its database server; `absent`: that server does not answer.
+ * `down`, `role` and `errant` are of a service: it does not run, it does not play its
+ * role, it has errant transactions. `stage` is of a stage that has failed.
+ */
+export type Matter =
+  | 'silent'
+  | 'agent'
+  | 'paused'
+  | 'unfenced'
+  | 'disk'
+  | 'process'
+  | 'server'
+  | 'absent'
+  | `${'down' | 'role' | 'errant' | 'stage'} ${string}`;
+
+export type Cause = `${string}: ${Matter}` | 'role store' | 'cluster pause';
+
+export interface Finding extends Problem {
+  /** The causes that this problem stands for. */
+  readonly is?: readonly Cause[];
+  /** The causes that would explain it, the likeliest first. */
+  readonly after?: readonly Cause[];
+}
+
+export const on = (instances: readonly string[], ...matters: readonly Matter[]): readonly Cause[] =>
+  matters.flatMap((matter) => instances.map((instance): Cause => `${instance}: ${matter}`));
+
+const rootOf = (all: readonly Finding[], finding: Finding, seen: readonly Finding[] = []): Finding => {
+  const path = [...seen, finding];
+  const [cause] = (finding.after ?? []).flatMap((name) =>
+    all.filter((other) => other.is?.includes(name) === true && !path.includes(other)),
+  );
+  return cause === undefined ? finding : rootOf(all, cause, path);
+};
+
+/** Keeps the order. A consequence points to its first cause, and takes that one's remedy. */
+export const withCauses = (findings: readonly Finding[]): readonly Problem[] =>
+  findings.map((finding) => {
+    const { severity, instance, because } = finding;
+    const root = rootOf(findings, finding);
+    return {
+      severity,
+      ...(instance === undefined ? {} : { instance }),
+      because,
+      remedy: root.remedy,
+      ...(root === finding ? {} : { cause: findings.indexOf(root) }),
+    };
+  });

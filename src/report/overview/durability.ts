@@ -1,0 +1,208 @@
+/** What a cluster does to keep its commits: what is in force, what that gives up, and whether commits wait. Pure. */
+import {
+  type Acknowledgers,
+  acknowledgersOf,
+  type Reports,
+  testimonyOf,
+} from '../../failover/drill/acknowledgers.ts';
+import { reasonsOf } from '../../failover/drill/lossless.ts';
+import { isNewCluster, leastVoters } from '../../failover/lossless/origin.ts';
+import { type DurabilityReport, durabilityIn } from '../../failover/lossless/report.ts';
+import type { DrillSettings } from '../../model/drill.ts';
+import type { OverviewDurability } from '../../model/overview.ts';
+import { docPage } from '../../model/remedies.ts';
+import { type Finding, on } from './causes.ts';
+import { type Host, onHost, problemOf } from './input.ts';
+import { failsCheck, type Server } from './servers.ts';
+import { toldBy } from './troubles.ts';
+
+export interface DurabilityInput {
+  readonly reports: Reports;
+  readonly settings: DrillSettings;
+  readonly primary: Server;
+  /** The other voters. */
+  readonly replicas: readonly Server[];
+}
+
+export interface JudgedDurability {
+  readonly told: OverviewDurability;
+  /** What a failover would give up now. */
+  readonly losses: readonly string[];
+  /** Why commits wait, or may. */
+  readonly waiting?: string;
+  /** The primary is read-only until a replica has the data. */
+  readonly awaitsReplica?: true;
+  readonly problems: readonly Finding[];
+  readonly remarks: readonly string[];
+}
+
+const reportOf = ({ status }: Host, service: string): DurabilityReport | undefined =>
+  durabilityIn(status?.services[service]);
+
+/** A report from before the primary opened says nothing about its commits. */
+const openReport = ({ primary, reports: { service, top } }: DurabilityInput): DurabilityReport | undefined =>
+  toldBy(primary.host, service).readOnly === false && primary.host.status?.acknowledged === top.epoch
+    ? reportOf(primary.host, service)
+    : undefined;
+
+const namesOf = (hosts: readonly Host[]): string => hosts.map(({ name }) => name).join(', ');
+
+const overlap = ({ fencing }: DrillSettings): readonly string[] =>
+  fencing === 'fast' ? ['two servers could take writes for some seconds (fencing: fast)'] : [];
+
+const tooFew = ({ count }: Acknowledgers, acks: number, verb: string): string =>
+  count === 0 ? `no replica ${verb}` : `they need ${acks} replicas, and only ${count} ${verb}`;
+
+const idleOf = ({ replicas }: Acknowledgers) => replicas.filter(({ acknowledges }) => acknowledges !== true);
+
+const afterReplicas = (acknowledgers: Acknowledgers): Finding['after'] & {} =>
+  on(
+    idleOf(acknowledgers).map(({ voter }) => voter.instance),
+    'silent',
+    'server',
+    'agent',
+    'paused',
+  );
+
+type Waiting = Pick<JudgedDurability, 'waiting' | 'problems'> & { readonly waits: boolean | undefined };
+
+/** Of a writable primary in a lossless epoch. */
+const waitingOf = (input: DurabilityInput, acknowledgers: Acknowledgers, acks: number): Waiting => {
+  const { host } = input.primary;
+  const { service } = input.reports;
+  const isStalled = openReport(input)?.stalled === true;
+  const { enough, soon } = acknowledgers;
+  if (enough === true && !isStalled) return { waits: false, problems: [] };
+  if (enough === true) {
+    const waiting = 'a commit has had no acknowledgement for some seconds, although replicas are connected';
+    const remedy = `${onHost(`agent check ${service}`, host)} # if it lasts, look at the replicas' network and disks`;
+    return { waits: true, waiting, problems: [problemOf(host, 'fail', waiting, remedy)] };
+  }
+  const idle = idleOf(acknowledgers);
+  // The primary's own check also knows how many replicas are connected.
+  const waits = enough === false || isStalled || (!soon && failsCheck(host, service, 'durability'));
+  const waiting = tooFew(acknowledgers, acks, waits ? 'acknowledges' : 'is known to acknowledge');
+  const first = input.replicas.find((server) => server.host.member.id === idle[0]?.voter.instance);
+  const problem: Finding = {
+    severity: waits ? 'fail' : soon ? 'unknown' : 'degraded',
+    because: `commits ${waits ? 'wait' : 'may wait'}: ${waiting}`,
+    remedy: soon ? 'agent status --watch # it takes seconds' : onHost('agent explain', first?.host ?? host),
+    after: afterReplicas(acknowledgers),
+  };
+  return { waits: waits || undefined, waiting, problems: [problem] };
+};
+
+const judgeLossless = (input: DurabilityInput, acks: number): JudgedDurability => {
+  const { primary, reports, replicas } = input;
+  const acknowledgers = acknowledgersOf(reports);
+  const wanted = reportOf(primary.host, reports.service)?.wanted;
+  const inForce = openReport(input)?.commits ?? 'lossless';
+  const told = {
+    inForce,
+    ...(wanted && { wanted }),
+    acks,
+    acknowledging: acknowledgers.count,
+    witnesses: testimonyOf(reports).witnesses,
+  };
+  const remarks =
+    wanted === undefined || wanted === 'lossless'
+      ? []
+      : [`durability: ${wanted} is not in force yet: ${primary.host.name} has to begin a new epoch`];
+  const quiet = {
+    told: { ...told, commitsWait: false },
+    losses: overlap(input.settings),
+    problems: [],
+    remarks,
+  };
+  if (!primary.serves) {
+    const isReadOnly = primary.row.state === 'read-only' && primary.row.lease !== 'lost';
+    const heard = replicas.filter(({ host }) => host.status !== undefined);
+    const isFilling = heard.length > 0 && heard.every(({ row }) => row.state === 'joining');
+    if (!isReadOnly || !isFilling) return quiet;
+    return { ...quiet, told: { ...told, commitsWait: true }, awaitsReplica: true };
+  }
+  if (inForce !== 'lossless') {
+    const because = 'somebody has switched off its waiting for replicas, and the epoch is to be lossless';
+    const remedy = `${onHost('agent explain', primary.host)} # its agent switches it on again`;
+    const problem = problemOf(primary.host, 'fail', because, remedy);
+    return {
+      ...quiet,
+      losses: [`its last commits could be lost: ${primary.host.name} does not wait for replicas now`],
+      problems: [{ ...problem, after: on([primary.host.member.id], 'paused', 'agent') }],
+    };
+  }
+  const { waits, ...waiting } = waitingOf(input, acknowledgers, acks);
+  return { ...quiet, ...waiting, told: { ...told, ...(waits === undefined ? {} : { commitsWait: waits }) } };
+};
+
+/** What keeps a cluster from the lossless epoch that a host's configuration asks for. */
+const awaited = ({ primary, replicas, reports }: DurabilityInput, acknowledgers: Acknowledgers): string => {
+  const { service } = reports;
+  const hosts = [primary, ...replicas].map(({ host }) => host);
+  const those = (is: (report: DurabilityReport | undefined, host: Host) => boolean) =>
+    hosts.filter((host) => is(reportOf(host, service), host));
+  const older = those((report, host) => report === undefined && toldBy(host, service).readOnly !== undefined);
+  if (older.length > 0) return `upgrade the agent on ${namesOf(older)}, which is of an older release`;
+  const unwilling = those((report) => report !== undefined && report.wanted !== 'lossless');
+  if (unwilling.length > 0) return `set it on ${namesOf(unwilling)} too, then: systemctl reload hostkeel`;
+  const unable = those((report, host) => report?.capable === false && host !== primary.host);
+  if (unable.length > 0) return `${namesOf(unable)} will restart with the semi-sync plugins, one at a time`;
+  if (reportOf(primary.host, service)?.capable === false)
+    return `${primary.host.name} has to restart with the semi-sync plugins, which takes one switchover: agent switchover --yes`;
+  const idle = idleOf(acknowledgers);
+  return idle.length > 0
+    ? `it waits for replicas that acknowledge (${reasonsOf(idle)})`
+    : `${primary.host.name} is about to begin a new epoch`;
+};
+
+const remarksOf = (input: DurabilityInput, acknowledgers: Acknowledgers): readonly string[] => {
+  const { primary, replicas, reports, settings } = input;
+  if ([primary, ...replicas].some(({ host }) => reportOf(host, reports.service)?.wanted === 'lossless'))
+    return [`durability: lossless is not in force yet: ${awaited(input, acknowledgers)}`];
+  // No earlier release took `async`, so whoever wrote it has chosen.
+  const isChosen = isNewCluster(reports.record) || settings.durability === 'async';
+  if (isChosen || replicas.length + 1 < leastVoters) return [];
+  const options =
+    settings.fencing === 'fast' ? 'fencing: strict and durability: lossless' : 'durability: lossless';
+  return [
+    `an earlier release formed this cluster, and it can lose commits: set ${options} on every host, then: systemctl reload hostkeel (${docPage('durability')})`,
+  ];
+};
+
+const judgeLossy = (input: DurabilityInput): JudgedDurability => {
+  const { primary, reports } = input;
+  const [report, acknowledgers] = [openReport(input), acknowledgersOf(reports)];
+  const told = {
+    ...(report && { inForce: report.commits, wanted: report.wanted }),
+    commitsWait: false,
+    acknowledging: acknowledgers.count,
+  };
+  const hasFallen = report?.wanted === 'semi-sync' && report.capable && report.commits === 'async';
+  const fallen = 'semi-sync has fallen back to async';
+  const why = hasFallen ? fallen : report?.commits === 'async' ? 'durability: async' : 'it is not lossless';
+  const loss =
+    report?.commits === 'semi-sync'
+      ? 'commits could be lost (durability: semi-sync falls back to async after 10 s without a replica)'
+      : `its last commits could be lost (${why})`;
+  const problem: Finding = {
+    ...problemOf(
+      primary.host,
+      'degraded',
+      fallen,
+      'agent status --watch # it ends when a replica has caught up',
+    ),
+    after: afterReplicas(acknowledgers),
+  };
+  return {
+    told,
+    losses: [loss, ...overlap(input.settings)],
+    // A cluster of an earlier release keeps its health.
+    problems: hasFallen && primary.serves && isNewCluster(reports.record) ? [problem] : [],
+    remarks: remarksOf(input, acknowledgers),
+  };
+};
+
+export const judgeDurability = (input: DurabilityInput): JudgedDurability => {
+  const { lossless } = input.reports.top;
+  return lossless === undefined ? judgeLossy(input) : judgeLossless(input, lossless.acks);
+};

@@ -1,0 +1,97 @@
+/** Whether the loss of a writable primary would be survived now, and how that is said. Pure. */
+import { outlookOf } from '../../failover/drill/outlook.ts';
+import { quorumOf } from '../../membership/digest.ts';
+import type { Block } from '../../model/drill.ts';
+import { isStuck } from './ailments.ts';
+import { type Cause, type Finding, on } from './causes.ts';
+import type { Host, OverviewInput } from './input.ts';
+import { failsCheck, type Server } from './servers.ts';
+
+/** `intended`: the configuration wants no more. */
+export type Survival =
+  | { readonly survives: true }
+  | { readonly survives: false; readonly intended: string }
+  | { readonly survives: false | undefined; readonly reason: Block };
+
+const unexplained: Block = { because: 'no reason is known', remedy: 'agent drill' };
+
+/** An agent stores its acknowledgement in a cycle: not while its cycles fail, on a full disk for instance, or one hangs. */
+const canVote = ({ status }: Host): boolean =>
+  status !== undefined && status.about?.failing !== true && !isStuck(status);
+
+/** By what its agent tells: without a quorum, Orchestrator itself tells nothing. */
+const lacksOrchestrator = ({ profiles }: OverviewInput, host: Host): boolean =>
+  Object.entries(profiles).some(
+    ([service, profile]) => profile === 'orchestrator' && failsCheck(host, service, 'process'),
+  );
+
+const idsOf = (servers: readonly Server[]): readonly string[] => servers.map(({ host }) => host.member.id);
+
+const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
+  const no = (because: string, part: Block['part'] & {}, blamed = replicas): Survival => ({
+    survives: false,
+    reason: { because, remedy: 'agent drill', part, instances: idsOf(blamed) },
+  });
+  const quorum = `a quorum is ${quorumOf(voters)}`;
+  const able = replicas.filter(({ host }) => canVote(host));
+  if (able.length < quorumOf(voters))
+    return no(`${able.length} of ${voters} agents would be left that can vote, and ${quorum}`, 'agents');
+  if (!replicas.some(({ serves }) => serves)) return no('no replica has what the primary writes', 'servers');
+  const outlook = outlookOf({ ...input.failover, facts: input.facts, own: input.own });
+  const [block] = outlook.kind === 'seen' ? outlook.blocks : [];
+  if (block !== undefined) return { survives: false, reason: block };
+  const left = replicas.filter(({ host }) => !lacksOrchestrator(input, host)).length;
+  if (left < quorumOf(voters))
+    return no(`${left} of ${voters} Orchestrators would be left, and ${quorum}`, 'raft');
+  if (outlook.kind === 'unknown') return { survives: undefined, reason: outlook.reasons[0] ?? unexplained };
+  const named = replicas.filter(({ host }) =>
+    outlook.successors.some(({ instance }) => instance === host.member.id),
+  );
+  // Orchestrator chooses, and knows nothing of these.
+  const trap = named.find(
+    ({ host, serves }) => serves && (!canVote(host) || host.status?.about?.unfenced === true),
+  );
+  if (trap !== undefined)
+    return no(`Orchestrator may promote ${trap.host.name}, which would stay read-only`, 'agents', [trap]);
+  if (!named.some(({ sound }) => sound)) return no('no replica that may be promoted is sound', 'servers');
+  return outlook.passing === undefined
+    ? { survives: true }
+    : { survives: undefined, reason: outlook.passing };
+};
+
+/** `replicas`: those that vote. */
+export const survivalOf = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
+  if (voters === 1 && replicas.length === 0) return { survives: false, intended: 'it is the only server' };
+  if (!Object.values(input.profiles).includes('orchestrator'))
+    return { survives: false, intended: 'no Orchestrator is configured' };
+  return foreseen(input, replicas, voters);
+};
+
+/** `losses`: what a failover would give up. */
+export const survivalText = (survival: Survival, losses: readonly string[]): string => {
+  if (survival.survives === true)
+    return `would be survived${losses.length === 0 ? '' : `, but ${losses.join(', and ')}`}`;
+  if ('intended' in survival) return `would not be survived: ${survival.intended}`;
+  return `${survival.survives === false ? 'would NOT be survived' : 'may or may not be survived'}: ${survival.reason.because}`;
+};
+
+const causesOf = ({ part, instances = [] }: Block): readonly Cause[] => {
+  if (part === undefined) return [];
+  const causes: { readonly [name in typeof part]: readonly Cause[] } = {
+    store: ['role store'],
+    recoveries: ['cluster pause'],
+    agents: on(instances, 'silent', 'agent', 'unfenced'),
+    raft: on(instances, 'silent', 'process'),
+    servers: on(instances, 'silent', 'server', 'paused', 'agent', 'disk'),
+  };
+  return causes[part];
+};
+
+export const survivalProblems = (survival: Survival): readonly Finding[] => {
+  if (!('reason' in survival)) return [];
+  const { because, remedy } = survival.reason;
+  const after = causesOf(survival.reason);
+  return survival.survives === false
+    ? [{ severity: 'degraded', because: `no failover now: ${because}`, remedy, after }]
+    : [{ severity: 'unknown', because: `no failover is certain now: ${because}`, remedy, after }];
+};

@@ -1,0 +1,34 @@
+/** The check `durability` on the primary of a forced state. Its server waits for replicas unless told otherwise. */
+import { known } from '../../../src/model/reading.ts';
+import type { SemiSyncState, ServerState } from '../../../src/services/mysql/observed.ts';
+import { judgeDurability } from '../../../src/services/mysql/verdict-durability.ts';
+import * as by from '../builders/mysql.ts';
+import { inputOf } from '../builders/mysql-stages.ts';
+import { inputIn, type State } from './states.ts';
+
+const waiting: SemiSyncState = {
+  active: true,
+  waitsForever: true,
+  acks: 1,
+  replicas: 2,
+  unacknowledged: 0,
+  replica: false,
+  acknowledges: false,
+  relayMarks: [],
+};
+
+export const durabilityCheck = (
+  state: State,
+  semiSync: Partial<SemiSyncState> = {},
+  more: Partial<ServerState> = {},
+) => {
+  const server = by.server('i-1', {
+    readOnly: false,
+    semiSyncSource: true,
+    semiSync: { ...waiting, ...semiSync },
+    ...more,
+  });
+  const observed = { ...by.observed('i-1'), server: known(server, by.now) };
+  const verdict = judgeDurability(inputOf(), inputIn(state).facts, observed, { kind: 'writer', epoch: 1 });
+  return { ...verdict, line: `${verdict.outcome}: ${verdict.found}: ${verdict.because}` };
+};
