@@ -122,14 +122,21 @@ export const detailOf = (check: AilingCheck, own: OwnDetails | undefined): strin
   return verdict?.outcome === check.outcome ? `${verdict.found} (${verdict.because})` : undefined;
 };
 
-/** Checks whose name alone would not tell a reader what is wrong. */
-const checkWords: { readonly [check: string]: string } = {
-  disk: 'its disk is short of space',
-};
+/** A database server's warnings. Each check prints the SQL that mends it. */
+const warnings: ReadonlyMap<string, string> = new Map([
+  ['tables', 'it has tables that replication cannot keep equal'],
+  ['events', 'it has scheduled events that do not run'],
+  ['read-only', 'some accounts can write on it although it is read-only'],
+]);
+
+/** A described service may call its checks anything. */
+const warningOf = ({ services }: Host, { service, check, outcome }: AilingCheck): string | undefined =>
+  outcome === 'degraded' && services[service]?.['server'] !== undefined ? warnings.get(check) : undefined;
 
 const noteOfCheck = (check: AilingCheck): string =>
-  (Object.hasOwn(checkWords, check.check) ? checkWords[check.check] : undefined) ??
-  `check ${nameOfCheck(check)} ${check.outcome === 'fail' ? 'fails' : 'is degraded'}`;
+  check.check === 'disk'
+    ? 'its disk is short of space'
+    : `check ${nameOfCheck(check)} ${check.outcome === 'fail' ? 'fails' : 'is degraded'}`;
 
 /** Orchestrator's `topology` is about the servers that it watches, not about its own host. */
 const isOfWhole = ({ level, check }: AilingCheck): boolean => level === 'quorum' || check === 'topology';
@@ -175,8 +182,9 @@ export const ailmentsOf = (
   const checks = wrongChecks(host, covered)
     .filter((check) => !isOfWhole(check))
     .map((check) => {
-      const remedy = onHost(`agent check ${check.service}`, host);
-      const found = ailment(host, check.outcome, noteOfCheck(check), detailOf(check, own), remedy);
+      const warning = warningOf(host, check);
+      const remedy = `${onHost(`agent check ${check.service}`, host)}${warning ? ' # it prints what to type' : ''}`;
+      const found = ailment(host, check.outcome, warning ?? noteOfCheck(check), detailOf(check, own), remedy);
       return linked(host, found, ...mattersOf(check));
     });
   return [

@@ -273,6 +273,12 @@ export const states = {
     },
   },
   'waiting-switched-off': { hosts: { 'i-1': { durability: { commits: 'async' } } } },
+  warnings: {
+    hosts: {
+      'i-1': { about: { checks: ['tables', 'events'].map((check) => ailing(check, 'degraded', 'self')) } },
+      'i-2': { about: { checks: [ailing('read-only', 'degraded', 'write')] } },
+    },
+  },
   async: { durability: 'async' },
   'async-fast': { durability: 'async', settings: { fencing: 'fast' } },
   'async-stopped-on-all': { durability: 'async', hosts: { 'i-2': stopped, 'i-3': stopped } },
