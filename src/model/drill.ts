@@ -28,6 +28,8 @@ export interface DrillSettings {
 export interface Block extends Objection {
   readonly part?: 'store' | 'recoveries' | 'agents' | 'raft' | 'servers';
   readonly instances?: readonly string[];
+  /** These instances are needed as witnesses, and are none. */
+  readonly witnesses?: true;
 }
 
 export interface DrillAction {

@@ -52,6 +52,12 @@ const reportOf = (reports: Reports, voter: Voter) => {
   return isDown(status) ? undefined : durabilityIn(status?.services[reports.service]);
 };
 
+/** A data directory that is being filled has no identity yet. */
+export const lacksData = (told: ReturnType<typeof publishedOf>): boolean =>
+  told.awaitsData ||
+  (told.blank === true && told.replicatesFrom === undefined) ||
+  (told.dialect !== undefined && told.server === undefined && told.readOnly === undefined);
+
 const acknowledgerOf = (reports: Reports, voter: Voter): Acknowledger => {
   const say = (acknowledges: boolean | undefined, because: string, soon = false): Acknowledger => ({
     voter,
@@ -62,8 +68,7 @@ const acknowledgerOf = (reports: Reports, voter: Voter): Acknowledger => {
   const [status, report] = [statusOf(reports, voter), reportOf(reports, voter)];
   if (status === undefined) return say(undefined, 'its agent does not answer');
   const told = publishedOf(reports, voter.instance);
-  if (told.awaitsData || (told.blank === true && told.replicatesFrom === undefined))
-    return say(false, 'it has no data yet');
+  if (lacksData(told)) return say(false, 'it has no data yet');
   const streams = status.serving?.replica === true;
   if (report === undefined) {
     if (isDown(status)) return say(false, 'its server does not answer');

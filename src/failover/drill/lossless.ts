@@ -31,13 +31,17 @@ export const withoutWitnesses = (look: SwitchoverLook): Unproved => {
   if (testimony === undefined || testimony.enough === true) return { blocks: [] };
   const { missing, enough } = testimony;
   const names = missing.map(({ voter }) => nameOfVoter(voter)).join(', ');
-  const about = { part: 'servers', instances: instancesOf(missing) } as const;
+  const explain = `on ${missing[0]?.voter.instance}: agent explain`;
+  const about = { part: 'servers', instances: instancesOf(missing), witnesses: true } as const;
   if (enough === undefined) {
     const because = `${names} ${missing.length === 1 ? 'is no witness' : 'are no witnesses'} of all acknowledged commits yet`;
-    return { blocks: [], passing: { because, remedy: 'agent status --watch # it takes seconds', ...about } };
+    return {
+      blocks: [],
+      passing: { because, remedy: `agent status --watch # it takes seconds; else, ${explain}`, ...about },
+    };
   }
   const because = `nobody would be promoted, for want of a witness of all acknowledged commits (${reasonsOf(missing)})`;
-  const remedy = 'agent status --watch # a replica is a witness once it acknowledges and has caught up';
+  const remedy = `${explain} # a replica is a witness once it acknowledges and has caught up`;
   return { blocks: [{ because, remedy, ...about }] };
 };
 

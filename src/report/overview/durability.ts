@@ -1,28 +1,14 @@
 /** What a cluster does to keep its commits: what is in force, what that gives up, and whether commits wait. Pure. */
-import {
-  type Acknowledgers,
-  acknowledgersOf,
-  type Reports,
-  testimonyOf,
-} from '../../failover/drill/acknowledgers.ts';
-import { reasonsOf } from '../../failover/drill/lossless.ts';
-import { isNewCluster, leastVoters } from '../../failover/lossless/origin.ts';
-import { type DurabilityReport, durabilityIn } from '../../failover/lossless/report.ts';
+import { type Acknowledgers, acknowledgersOf, testimonyOf } from '../../failover/drill/acknowledgers.ts';
+import { isNewCluster } from '../../failover/lossless/origin.ts';
+import type { DurabilityReport } from '../../failover/lossless/report.ts';
 import type { DrillSettings } from '../../model/drill.ts';
 import type { OverviewDurability } from '../../model/overview.ts';
-import { docPage } from '../../model/remedies.ts';
-import { type Finding, on } from './causes.ts';
-import { type Host, onHost, problemOf } from './input.ts';
-import { failsCheck, type Server } from './servers.ts';
+import { type Cause, type Finding, on } from './causes.ts';
+import { onHost, problemOf } from './input.ts';
+import { failsCheck } from './servers.ts';
 import { toldBy } from './troubles.ts';
-
-export interface DurabilityInput {
-  readonly reports: Reports;
-  readonly settings: DrillSettings;
-  readonly primary: Server;
-  /** The other voters. */
-  readonly replicas: readonly Server[];
-}
+import { awaitsSemiSync, type DurabilityInput, reportOf } from './wanted.ts';
 
 export interface JudgedDurability {
   readonly told: OverviewDurability;
@@ -33,19 +19,13 @@ export interface JudgedDurability {
   /** The primary is read-only until a replica has the data. */
   readonly awaitsReplica?: true;
   readonly problems: readonly Finding[];
-  readonly remarks: readonly string[];
 }
-
-const reportOf = ({ status }: Host, service: string): DurabilityReport | undefined =>
-  durabilityIn(status?.services[service]);
 
 /** A report from before the primary opened says nothing about its commits. */
 const openReport = ({ primary, reports: { service, top } }: DurabilityInput): DurabilityReport | undefined =>
   toldBy(primary.host, service).readOnly === false && primary.host.status?.acknowledged === top.epoch
     ? reportOf(primary.host, service)
     : undefined;
-
-const namesOf = (hosts: readonly Host[]): string => hosts.map(({ name }) => name).join(', ');
 
 const overlap = ({ fencing }: DrillSettings): readonly string[] =>
   fencing === 'fast' ? ['two servers could take writes for some seconds (fencing: fast)'] : [];
@@ -55,7 +35,7 @@ const tooFew = ({ count }: Acknowledgers, acks: number, verb: string): string =>
 
 const idleOf = ({ replicas }: Acknowledgers) => replicas.filter(({ acknowledges }) => acknowledges !== true);
 
-const afterReplicas = (acknowledgers: Acknowledgers): Finding['after'] & {} =>
+const afterReplicas = (acknowledgers: Acknowledgers): readonly Cause[] =>
   on(
     idleOf(acknowledgers).map(({ voter }) => voter.instance),
     'silent',
@@ -104,15 +84,10 @@ const judgeLossless = (input: DurabilityInput, acks: number): JudgedDurability =
     acknowledging: acknowledgers.count,
     witnesses: testimonyOf(reports).witnesses,
   };
-  const remarks =
-    wanted === undefined || wanted === 'lossless'
-      ? []
-      : [`durability: ${wanted} is not in force yet: ${primary.host.name} has to begin a new epoch`];
   const quiet = {
     told: { ...told, commitsWait: false },
     losses: overlap(input.settings),
     problems: [],
-    remarks,
   };
   if (!primary.serves) {
     const isReadOnly = primary.row.state === 'read-only' && primary.row.lease !== 'lost';
@@ -135,40 +110,6 @@ const judgeLossless = (input: DurabilityInput, acks: number): JudgedDurability =
   return { ...quiet, ...waiting, told: { ...told, ...(waits === undefined ? {} : { commitsWait: waits }) } };
 };
 
-/** What keeps a cluster from the lossless epoch that a host's configuration asks for. */
-const awaited = ({ primary, replicas, reports }: DurabilityInput, acknowledgers: Acknowledgers): string => {
-  const { service } = reports;
-  const hosts = [primary, ...replicas].map(({ host }) => host);
-  const those = (is: (report: DurabilityReport | undefined, host: Host) => boolean) =>
-    hosts.filter((host) => is(reportOf(host, service), host));
-  const older = those((report, host) => report === undefined && toldBy(host, service).readOnly !== undefined);
-  if (older.length > 0) return `upgrade the agent on ${namesOf(older)}, which is of an older release`;
-  const unwilling = those((report) => report !== undefined && report.wanted !== 'lossless');
-  if (unwilling.length > 0) return `set it on ${namesOf(unwilling)} too, then: systemctl reload hostkeel`;
-  const unable = those((report, host) => report?.capable === false && host !== primary.host);
-  if (unable.length > 0) return `${namesOf(unable)} will restart with the semi-sync plugins, one at a time`;
-  if (reportOf(primary.host, service)?.capable === false)
-    return `${primary.host.name} has to restart with the semi-sync plugins, which takes one switchover: agent switchover --yes`;
-  const idle = idleOf(acknowledgers);
-  return idle.length > 0
-    ? `it waits for replicas that acknowledge (${reasonsOf(idle)})`
-    : `${primary.host.name} is about to begin a new epoch`;
-};
-
-const remarksOf = (input: DurabilityInput, acknowledgers: Acknowledgers): readonly string[] => {
-  const { primary, replicas, reports, settings } = input;
-  if ([primary, ...replicas].some(({ host }) => reportOf(host, reports.service)?.wanted === 'lossless'))
-    return [`durability: lossless is not in force yet: ${awaited(input, acknowledgers)}`];
-  // No earlier release took `async`, so whoever wrote it has chosen.
-  const isChosen = isNewCluster(reports.record) || settings.durability === 'async';
-  if (isChosen || replicas.length + 1 < leastVoters) return [];
-  const options =
-    settings.fencing === 'fast' ? 'fencing: strict and durability: lossless' : 'durability: lossless';
-  return [
-    `an earlier release formed this cluster, and it can lose commits: set ${options} on every host, then: systemctl reload hostkeel (${docPage('durability')})`,
-  ];
-};
-
 const judgeLossy = (input: DurabilityInput): JudgedDurability => {
   const { primary, reports } = input;
   const [report, acknowledgers] = [openReport(input), acknowledgersOf(reports)];
@@ -177,7 +118,7 @@ const judgeLossy = (input: DurabilityInput): JudgedDurability => {
     commitsWait: false,
     acknowledging: acknowledgers.count,
   };
-  const hasFallen = report?.wanted === 'semi-sync' && report.capable && report.commits === 'async';
+  const hasFallen = report?.wanted === 'semi-sync' && report.commits === 'async' && !awaitsSemiSync(input);
   const fallen = 'semi-sync has fallen back to async';
   const why = hasFallen ? fallen : report?.commits === 'async' ? 'durability: async' : 'it is not lossless';
   const loss =
@@ -198,7 +139,6 @@ const judgeLossy = (input: DurabilityInput): JudgedDurability => {
     losses: [loss, ...overlap(input.settings)],
     // A cluster of an earlier release keeps its health.
     problems: hasFallen && primary.serves && isNewCluster(reports.record) ? [problem] : [],
-    remarks: remarksOf(input, acknowledgers),
   };
 };
 

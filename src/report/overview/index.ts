@@ -80,14 +80,24 @@ const bySeverity: readonly Problem['severity'][] = ['fail', 'unknown', 'degraded
 const worstFirst = <P extends Problem>(problems: readonly P[]): readonly P[] =>
   problems.toSorted((a, b) => bySeverity.indexOf(a.severity) - bySeverity.indexOf(b.severity));
 
-/** That a peer waits, without the reason, adds nothing to a server that is known to fail. */
+/**
+ * That a peer waits, without the reason, adds nothing to a server that is known to fail. A wait for what cannot be told yet is
+ * no alarm.
+ */
 const newsOf = (
   host: Host,
   { details }: OverviewInput,
   { covers = [], problems }: Judged,
 ): readonly Ailment[] => {
   const fails = problems.some(({ instance, severity }) => instance === host.member.id && severity === 'fail');
-  return ailmentsOf(host, details, covers).filter(({ waits }) => host.self || !fails || waits !== true);
+  const passing = problems.flatMap(({ severity, is = [] }) => (severity === 'unknown' ? is : []));
+  return ailmentsOf(host, details, covers)
+    .filter(({ waits }) => host.self || !fails || waits !== true)
+    .map((one) =>
+      one.waits && one.after?.some((cause) => passing.includes(cause))
+        ? { ...one, severity: 'unknown' }
+        : one,
+    );
 };
 
 const rowOf = (

@@ -9,6 +9,7 @@ import { type JudgedDurability, judgeDurability } from './durability.ts';
 import type { Host, Judged, OverviewInput } from './input.ts';
 import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
 import { type Survival, survivalOf, survivalProblems, survivalText } from './survival.ts';
+import { remarksOf } from './wanted.ts';
 
 const streamText = (replicas: readonly Server[]): string => {
   if (replicas.length === 0) return '';
@@ -116,9 +117,10 @@ const withWrites = (
   { host: { name } }: Server,
   replicas: readonly Server[],
   survival: Survival,
+  service: string,
   { told, waiting, losses, problems }: JudgedDurability,
 ): Whole => {
-  const all = [...problems, ...survivalProblems(survival)];
+  const all = [...problems, ...survivalProblems(survival, service)];
   const survives = survival.survives === undefined ? {} : { survives: survival.survives };
   if (told.commitsWait === true)
     return {
@@ -167,11 +169,12 @@ export const judgeReplicated = (input: OverviewInput, hosts: readonly Host[], se
   const reports = record &&
     top && { record, top, service, statuses: statusesOf(input), now: input.facts.at.wall };
   const { settings } = input.failover;
-  const durability = reports && primary && judgeDurability({ reports, settings, primary, replicas: voters });
+  const seen = reports && primary && { reports, settings, primary, replicas: voters };
+  const durability = seen && judgeDurability(seen);
   const steady = (): Whole => {
     if (primary === undefined || durability === undefined) return withoutPrimary(input, top?.holder.instance);
     if (!primary.serves) return withoutWrites(primary, servers, voting.length);
-    return withWrites(primary, replicas, survivalOf(input, voters, voting.length), durability);
+    return withWrites(primary, replicas, survivalOf(input, voters, voting.length), service, durability);
   };
   const awaiting = primary && durability?.awaitsReplica && awaitingReplica(primary, voters, service);
   const whole = awaiting ?? moving(input, hosts, primary) ?? steady();
@@ -180,7 +183,8 @@ export const judgeReplicated = (input: OverviewInput, hosts: readonly Host[], se
   return {
     ...whole,
     ...(top && { epoch: top.epoch }),
-    ...(durability && { durability: durability.told, remarks: durability.remarks }),
+    ...(durability && { durability: durability.told }),
+    ...(seen && { remarks: remarksOf(seen) }),
     rows: new Map(servers.map(({ host, row }) => [host.member.id, row])),
     problems: [...ailing.flatMap(({ problems }) => problems), ...whole.problems],
     covers: coveredChecks.map((check) => `${service}/${check}`),

@@ -87,11 +87,13 @@ const causesOf = ({ part, instances = [] }: Block): readonly Cause[] => {
   return causes[part];
 };
 
-export const survivalProblems = (survival: Survival): readonly Finding[] => {
+export const survivalProblems = (survival: Survival, service: string): readonly Finding[] => {
   if (!('reason' in survival)) return [];
-  const { because, remedy } = survival.reason;
+  const { because, remedy, witnesses, instances = [] } = survival.reason;
   const after = causesOf(survival.reason);
+  // A replica's stage waits until it is a witness.
+  const is = witnesses ? on(instances, `role ${service}`) : [];
   return survival.survives === false
-    ? [{ severity: 'degraded', because: `no failover now: ${because}`, remedy, after }]
-    : [{ severity: 'unknown', because: `no failover is certain now: ${because}`, remedy, after }];
+    ? [{ severity: 'degraded', because: `no failover now: ${because}`, remedy, after, is }]
+    : [{ severity: 'unknown', because: `no failover is certain now: ${because}`, remedy, after, is }];
 };

@@ -1,4 +1,5 @@
 /** What can be wrong with a database server, what would explain it, and the command that mends it. Pure. */
+import { lacksData } from '../../failover/drill/acknowledgers.ts';
 import { publishedBy } from '../../failover/role/voters.ts';
 import type { Problem } from '../../model/overview.ts';
 import { detailOf } from './ailments.ts';
@@ -58,7 +59,6 @@ export const misplaced = (host: Host, service: string, state: string, because: s
 
 /** A server that gets its data, and needs no person for that. */
 export const filling = (host: Host, service: string): Trouble | undefined => {
-  const { awaitsData, blank, replicatesFrom } = toldBy(host, service);
   const { rejoins, rebuilds } = host.services[service] ?? {};
   const trouble = (state: string, because: string, remedy = onHost('agent explain', host)): Trouble => ({
     state,
@@ -75,8 +75,7 @@ export const filling = (host: Host, service: string): Trouble | undefined => {
       'agent status --watch # it needs no person',
     );
   if (rebuilds === true) return trouble('rebuilding', 'it is being rebuilt');
-  const isEmpty = awaitsData || (blank === true && replicatesFrom === undefined);
-  return isEmpty ? trouble('joining', 'it waits for its data') : undefined;
+  return lacksData(toldBy(host, service)) ? trouble('joining', 'it waits for its data') : undefined;
 };
 
 /** This host's own stage has the command that shows the transactions. */

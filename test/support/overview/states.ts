@@ -169,7 +169,10 @@ export const rejoining: Forced = {
   server: { ...oldPrimary.server, rejoins: true },
   about: { ...oldPrimary.about, stages: [{ name: 'mysql/role', result: 'waiting', waitsFor: 'the server' }] },
 };
-export const restarted: Forced = { durability: { witness: undefined } };
+export const restarted: Forced = {
+  durability: { witness: undefined },
+  about: { stages: [{ name: 'mysql/role', result: 'waiting', waitsFor: 'i-1' }] },
+};
 export const behind: Forced = { status: { serving: { ...idle, replica: true, lagSeconds: 95 } } };
 export const empty: Forced = {
   status: { serving: { ...idle, silent: 'down' } },
@@ -269,7 +272,7 @@ export const states = {
         about: { checks: [ailing('read-only', 'fail', 'write')] },
       },
       'i-2': { ...empty, about: {} },
-      'i-3': { ...empty, about: {} },
+      'i-3': { ...empty, about: {}, server: { server: null, readOnly: null } },
     },
   },
   'waiting-switched-off': { hosts: { 'i-1': { durability: { commits: 'async' } } } },

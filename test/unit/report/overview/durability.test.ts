@@ -134,6 +134,21 @@ describe('a cluster of an earlier release', () => {
   });
 });
 
+it('tells semi-sync that has not begun from one that has fallen back', () => {
+  const hosts = { 'i-1': { durability: { commits: 'async', capable: false } } } as const;
+  expect(overviewIn({ durability: 'semi-sync', hosts })).toMatchObject({
+    outcome: 'pass',
+    sentence: expect.stringContaining('could be lost (durability: async)'),
+    remarks: [expect.stringMatching(/^durability: semi-sync is not in force yet: .* one switchover/)],
+  });
+});
+
+it('names a replica that would not be a lossless primary', () => {
+  expect(overviewIn({ hosts: { 'i-3': { durability: { wanted: 'async' } } } }).remarks).toEqual([
+    expect.stringContaining('would not stay lossless after a move to orders-3'),
+  ]);
+});
+
 describe('a problem', () => {
   it('stays in the JSON as a consequence, with the index and the remedy of its cause', () => {
     const { problems } = overviewIn({ hosts: { 'i-2': forced.oldPrimary } });
