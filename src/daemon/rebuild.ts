@@ -16,6 +16,7 @@ import type { RebuildControl, RebuildWish } from './http/rebuild.ts';
 import type { Log } from './loop.ts';
 import { late, notAside, notWhole, orderMs, placeProblems, removed } from './rebuild-refusals.ts';
 import { SelfRebuild } from './self-rebuild.ts';
+import { SelfRepair } from './self-repair.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Wakeups } from './wakeups.ts';
 
@@ -66,25 +67,30 @@ const stepsOf = ({ going }: RebuildView, plan: RebuildPlan | undefined): readonl
 export class Rebuild implements RebuildControl {
   readonly #deps: RebuildDeps;
   readonly #self = new SelfRebuild();
+  readonly #repair: SelfRepair;
   #looking = 0;
   #forgets: Forgets | undefined;
   #begun: Begun | undefined;
 
   constructor(deps: RebuildDeps) {
     this.#deps = deps;
+    this.#repair = new SelfRepair(deps, () => this.ask({ discards: true, anyway: false }, true, true));
   }
 
   /** The order for the next pass. It is checked again against the last pass's facts. */
   order(): RebuildOrder | undefined {
     const go = this.#go();
     if (go !== undefined) return go;
-    this.#beginItself();
+    const { facts } = this.#deps.agent;
+    const view = facts && this.#viewOf(facts)?.view;
+    const cause = view && this.#self.due(view, facts);
+    if (cause !== undefined) this.#beginItself(cause);
     this.#forgets = this.#leftToForget();
     if (this.#forgets !== undefined) return { kind: 'forget', kept: this.#forgets.kept };
-    return this.#looking > 0 ? { kind: 'look' } : undefined;
+    return this.#repair.order(view, this.#looking > 0);
   }
 
-  async ask(wish: RebuildWish, go: boolean): Promise<RebuildReport> {
+  async ask(wish: RebuildWish, go: boolean, repairs = false): Promise<RebuildReport> {
     const { view, service } = await this.#look();
     // A rebuild that has begun needs no new decision, unless its new server failed.
     const isGoing = view.going !== undefined && view.going.broken !== true;
@@ -93,13 +99,15 @@ export class Rebuild implements RebuildControl {
     const plan = decision.kind === 'well' && wish.anyway ? decision.plan : decision;
     if (plan.kind !== 'plan') return rebuildReport(plan, { kept: view.kept });
     const measure = await this.#deps.measure(plan.datadir);
-    const reasons = [...placeProblems(measure, plan.datadir), ...(this.#isRemoving() ? [removed] : [])];
-    if (reasons.length > 0) return rebuildReport({ kind: 'refuse', reasons }, { kept: view.kept });
+    const unfit = placeProblems(measure, plan.datadir);
+    const reasons = [...unfit, ...(this.#isRemoving() ? [removed] : [])];
+    const refusal = rebuildReport({ kind: 'refuse', reasons }, { kept: view.kept });
+    if (reasons.length > 0) return unfit.length > 0 ? { ...refusal, unfit: true } : refusal;
     const { bytes: dataBytes } = measure;
     const room = { ...(dataBytes === undefined ? {} : { dataBytes }), discards: wish.discards };
     const shown = { kept: view.kept, room };
     if (!go || !hasRoom(plan, room)) return rebuildReport(plan, shown);
-    await this.#begin(plan, room, service);
+    await this.#begin(plan, room, service, repairs);
     return this.progress();
   }
 
@@ -165,10 +173,10 @@ export class Rebuild implements RebuildControl {
     return undefined;
   }
 
-  async #begin(plan: RebuildPlan, room: RebuildRoom, service: string): Promise<void> {
+  async #begin(plan: RebuildPlan, room: RebuildRoom, service: string, repairs: boolean): Promise<void> {
     const { clock, log, wakeups, retry } = this.#deps;
     const { server, errant } = plan;
-    const order = { kind: 'go', server, discards: room.discards } as const;
+    const order = { kind: 'go', server, discards: room.discards, ...(repairs ? { repairs } : {}) } as const;
     this.#begun = { plan, room, mono: clock.now().mono, order };
     log.warn(
       { service, errant, discards: room.discards },
@@ -203,12 +211,8 @@ export class Rebuild implements RebuildControl {
   }
 
   /** An automatic rebuild is requested as an operator would, and refused for the same reasons. */
-  #beginItself(): void {
-    const { agent, log } = this.#deps;
-    const { facts } = agent;
-    const view = facts && this.#viewOf(facts)?.view;
-    const cause = view && this.#self.due(view, facts);
-    if (cause === undefined) return;
+  #beginItself(cause: string): void {
+    const { log } = this.#deps;
     log.warn({ cause }, 'this server cannot follow by itself, and the configuration wants it rebuilt');
     const tell = (because: string): void => log.warn({}, `it is not rebuilt now: ${because}`);
     void this.ask({ discards: false, anyway: false }, true).then(

@@ -8,12 +8,19 @@ import type { Objection } from './switchover.ts';
  */
 export type RebuildOrder =
   /** Changes nothing, and only finds out what the other hosts could provide. */
-  | { readonly kind: 'look' }
+  | {
+      readonly kind: 'look';
+      readonly repairs?: true;
+      /** Why the old primary has not begun to repair itself. `lasting`: waiting will not help. */
+      readonly hindered?: { readonly reasons: readonly Objection[]; readonly lasting: boolean };
+    }
   | {
       readonly kind: 'go';
       /** The server identity in the marker of the data to replace. The order touches no other data. */
       readonly server: string;
       readonly discards: boolean;
+      /** No person gave the order: the old primary repairs itself. It holds only while `Repair` does. */
+      readonly repairs?: true;
       /** Since when the order is published to the other agents, ms since boot. Two hosts must not start at once. */
       readonly toldSince?: number;
     }
@@ -32,7 +39,7 @@ export interface RebuildPlan {
   readonly errant?: readonly string[];
   /** When they were first seen, ms since the epoch. */
   readonly since?: number;
-  /** A command that shows one of them in the current data. */
+  /** A command that shows them, without the binary logs that it reads. */
   readonly show?: string;
   /** The rate limit of the copy, in bytes per second. */
   readonly bytesPerSecond?: number;
@@ -54,6 +61,15 @@ export type RebuildDecision =
 export const rebuildSteps = ['aside', 'filled', 'follows'] as const;
 export type RebuildStep = (typeof rebuildSteps)[number];
 
+/** An old primary whose errant transactions were never acknowledged, so that it may be rebuilt without a person. */
+export interface Repair {
+  /** The epoch in which it wrote them. */
+  readonly epoch: number;
+  readonly errant: readonly string[];
+  /** The file that holds them all; absent until it is on disk. */
+  readonly saved?: string;
+}
+
 /** The state of a rebuild, from one reading of this host. */
 export interface RebuildView {
   readonly decision: RebuildDecision;
@@ -71,6 +87,7 @@ export interface RebuildView {
   };
   /** Why the server cannot replicate, if the configuration asks for an automatic rebuild in that case. */
   readonly cause?: string;
+  readonly repair?: Repair;
   readonly datadir: string;
   /** The server is the writable primary, or its replica without errant transactions. Older data is then not needed. */
   readonly whole: boolean;

@@ -14,6 +14,8 @@ export interface RebuildReport {
   /** `going`: started earlier, maybe by an agent that has since exited. `forget`: about data kept by earlier rebuilds. */
   readonly decision: RebuildDecision['kind'] | 'going' | 'forget';
   readonly reasons: readonly Objection[];
+  /** The data directory itself is why it is refused: it has no room, or cannot be replaced. */
+  readonly unfit?: true;
   readonly writer?: Voter;
   /** The host that supplies a copy; absent if the primary's binary logs hold everything. */
   readonly from?: Voter;
@@ -122,7 +124,7 @@ export const rebuildReport = (
     case 'plan': {
       const about = { ...common, ...aboutPlan(decision, room) };
       return begun === undefined && !hasRoom(decision, room)
-        ? { ...about, decision: 'refuse', reasons: noRoom(decision, room) }
+        ? { ...about, decision: 'refuse', reasons: noRoom(decision, room), unfit: true }
         : { ...about, decision: 'plan' };
     }
   }

@@ -2,7 +2,6 @@
 import type { Holder, RoleRecord } from '../../model/roles.ts';
 import type { FindErrant } from '../../model/switchover.ts';
 import type { Dialect } from './dialect/dialect.ts';
-import type { DialectName } from './observed.ts';
 
 export interface Errant {
   /** In the form that the dialect's `errant` returns. */
@@ -51,18 +50,6 @@ export const findErrant =
   (...told) =>
     errantBeside(dialect, record, ...told)?.map(({ name }) => name);
 
-/** The command that shows one transaction of this server; binary logs are read in order. */
-const showing: { readonly [name in DialectName]: (gtid: string) => string } = {
-  mariadb: (gtid) => {
-    const [domain, server, sequence] = gtid.split('-');
-    return `mariadb-binlog --start-position=${domain}-${server}-${Number(sequence) - 1} --stop-position=${gtid}`;
-  },
-  mysql: (gtid) => `mysqlbinlog --include-gtids=${gtid}`,
-};
-
-/** `gtid`: one errant GTID, as the dialect's `errant` returns it. The caller appends the names of the binary logs. */
-export const showErrant = (dialect: DialectName, gtid: string): string =>
-  `${showing[dialect](gtid)} -v --base64-output=decode-rows`;
-
-export const remedyOf = (dialect: DialectName, datadir: string, gtid: string): string =>
-  `look at them (${showErrant(dialect, gtid)} ${datadir}/binlog.[0-9]*), apply what matters on the writer, then let this server begin anew with the data of the others: agent rebuild`;
+/** `show`: the command that prints the errant transactions, without the binary logs that it reads. */
+export const remedyOf = (show: string, datadir: string): string =>
+  `agent rebuild --yes; before that, look at them (${show} ${datadir}/binlog.[0-9]*) and apply what matters on the primary`;

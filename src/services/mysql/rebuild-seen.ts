@@ -39,9 +39,8 @@ export const goingOf = ({ service }: Input, facts: Facts, observed: Observed): P
   const { of, at } = state.notes[noteKeys.rebuild(service)] ?? {};
   const server = markerOf(observed)?.server;
   if (typeof of !== 'string' || typeof at !== 'number' || server === of) return {};
-  const record = lastKnown(roles)?.value;
-  const writer = record && highestWriter(record)?.holder.server;
-  if (server !== undefined && writer === server) return {};
+  // A server that was promoted before it caught up still has the note.
+  if (lastKnown(roles)?.value.writers.some(({ holder }) => holder.server === server)) return {};
   const isEmptied =
     server !== undefined ||
     (observed.datadir.kind === 'known' && foreignEntries(observed.datadir.value).length === 0);

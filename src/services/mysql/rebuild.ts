@@ -12,12 +12,14 @@ import { copyPlace } from './copies.ts';
 import { incarnationOf, markerOf, noteKeys } from './desired/role-input.ts';
 import { seedFrom } from './desired/seed.ts';
 import { dialects } from './dialect/index.ts';
-import { errantApart, errantBeside, showErrant } from './errant.ts';
+import { errantApart, errantBeside } from './errant.ts';
+import { showErrant } from './gtid/select.ts';
 import { keptPath, type Marker } from './marker.ts';
 import type { Observed } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 import { type RebuildLook, rebuildObjections, toldBy } from './rebuild-objections.ts';
 import { causeOf, goingOf, isOpenWriter } from './rebuild-seen.ts';
+import { repairObjections, repairSeen } from './rejoin/repair.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 type Nothing = Exclude<RebuildDecision, { readonly kind: 'plan' | 'well' }>;
@@ -84,9 +86,9 @@ const errantOf = (look: RebuildLook): Pick<RebuildPlan, 'errant' | 'since' | 'sh
     ? errantBeside(dialect, record, top.holder, own, executed)
     : errantApart(dialect, own, executed);
   if (found === undefined) return {};
-  const [first] = found;
   const errant = found.map(({ name }) => name);
-  return first === undefined ? { errant } : { errant, ...noted, show: showErrant(dialect.name, first.gtid) };
+  if (found.length === 0) return { errant };
+  return { errant, ...noted, show: showErrant(dialect.name, found, own, executed) };
 };
 
 const isWell = ({ observed, writer }: RebuildLook, { errant }: Pick<RebuildPlan, 'errant'>): boolean => {
@@ -123,7 +125,7 @@ export const decideRebuild = (input: Input, facts: Facts, observed: Observed): R
   if ('kind' in look) return look;
   const marker = ownMarker(input, observed, look);
   if ('kind' in marker) return marker;
-  const reasons = rebuildObjections(look);
+  const reasons = [...rebuildObjections(look), ...repairObjections(input, look)];
   if (reasons.length > 0) return { kind: 'refuse', reasons };
   const plan = planOf(input, look, marker);
   return isWell(look, plan) ? { kind: 'well', plan } : plan;
@@ -144,6 +146,7 @@ export const rebuild = (input: Input, facts: Facts, observed: Observed): Rebuild
   return {
     decision,
     ...causeOf(input, facts, observed, decision),
+    ...repairSeen(input, facts, observed),
     seen: observed.datadir.kind === 'known',
     ...(server === undefined ? {} : { server }),
     ...goingOf(input, facts, observed),

@@ -1,6 +1,6 @@
 /**
- * Gives up this server's data, because an operator asked for it, or because the server is blank where it needs a copy. It
- * can be interrupted at any point:
+ * Gives up this server's data: because an operator asked for it, the old primary repairs itself, or the server is blank where
+ * it needs a copy. It can be interrupted at any point:
  *
  * 1. `.hostkeel-init.json` is set to `aside`, and a directory is made in `lost+found`. Then the server is stopped. If the
  *    agent dies now, the marker is still there, so the next agent goes on using the data.
@@ -13,6 +13,7 @@
 import { beganWithData, lastOpened } from '../../../failover/record/epochs.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import type { RebuildOrder } from '../../../model/rebuild.ts';
 import type { AgentState } from '../../../model/state.ts';
 import type { Want } from '../../../model/want.ts';
 import type { ProfileInput } from '../../profile.ts';
@@ -29,6 +30,7 @@ import { newUuid, readBack } from './scratch.ts';
 import { command, note, refuse, waitFor, write } from './steps.ts';
 
 type Input = ProfileInput<MysqlOptions>;
+type Go = Extract<RebuildOrder, { readonly kind: 'go' }>;
 
 /** A command line has a size limit, and a server may have very many databases and logs. */
 const entriesAtOnce = 500;
@@ -90,10 +92,13 @@ const prepare = (
 };
 
 /** Clears the notes about the old server, which do not apply to the new one, and notes the rebuild. */
-const notesOver = ({ service }: Input, facts: Facts, of: string): AgentState['notes'] => {
+const notesOver = ({ service }: Input, facts: Facts, { server: of, repairs }: Go): AgentState['notes'] => {
   const { following, astray, errant, stranded, renewal, rebuild } = noteKeys;
   const over = [following, astray, errant, stranded, renewal].map((key) => [key(service), {}] as const);
-  return { ...Object.fromEntries(over), [rebuild(service)]: { of, at: facts.at.wall } };
+  return {
+    ...Object.fromEntries(over),
+    [rebuild(service)]: { of, at: facts.at.wall, ...(repairs ? { repairs } : {}) },
+  };
 };
 
 const giveUp = ({ service, options }: Input, kept: string): readonly Want[] => {
@@ -135,7 +140,7 @@ export const giveUpWants = (
   if (!['plan', 'well'].includes(decideRebuild(input, facts, observed).kind)) return undefined;
   if (order.toldSince === undefined || peersAsked <= order.toldSince)
     return [waitFor('local', 'the other agents can know of it', ['the others'], asked)];
-  const last = [note(input.service, 'rebuild', { notes: notesOver(input, facts, order.server) }, asked)];
+  const last = [note(input.service, 'rebuild', { notes: notesOver(input, facts, order) }, asked)];
   return untilGivenUp(input, facts, observed, state, { discards: order.discards, last });
 };
 

@@ -1,6 +1,6 @@
 /**
- * Handles errant transactions, which the writer lacks. They are never discarded (the rejoin rule in docs/roles.md): the
- * agent names them and waits for an operator.
+ * Handles errant transactions, which the writer lacks (the rejoin rule in docs/roles.md). Unless the record proves that none
+ * was acknowledged, the agent names them and waits for an operator.
  */
 import { highestWriter } from '../../../failover/record/epochs.ts';
 import { decideRole } from '../../../failover/role/decide.ts';
@@ -11,7 +11,9 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { type Errant, errantBeside, remedyOf } from '../errant.ts';
+import { showErrant } from '../gtid/select.ts';
 import type { Observed } from '../observed.ts';
+import { repairStages, repairWant } from '../rejoin/wants.ts';
 import { noteKeys } from './role-input.ts';
 import { note, refuse, waitFor } from './steps.ts';
 import type { FollowInput } from './turn.ts';
@@ -49,6 +51,12 @@ export const errantNow = ({ dialect, facts, present, input, decision }: FollowIn
   return (told === undefined ? undefined : errantBeside(dialect, record, writer, executed, told)) ?? [];
 };
 
+const remedyFor = ({ dialect, input, present, decision }: FollowInput, errant: readonly Errant[]): string =>
+  remedyOf(
+    showErrant(dialect.name, errant, present.server.executed, decision.executed ?? ''),
+    input.options.datadir,
+  );
+
 /**
  * Reports errant transactions in an optional stage. The role stage goes on until the writer's next transaction collides with
  * one of their numbers. The host still counts as healthy, so no other host has to delay a restart.
@@ -60,11 +68,12 @@ export const errantStages = (
 ): readonly DesiredStage[] => {
   const turn = turnOf(input, facts, observed);
   if (typeof turn === 'string') return [];
-  const { dialect, present } = turn;
+  const { present } = turn;
   const decision = decideRole(present.role);
-  const errant = decision.kind === 'follow' ? errantNow({ ...turn, decision }) : [];
-  const [first] = errant;
-  if (decision.kind !== 'follow' || first === undefined) return [];
+  if (decision.kind !== 'follow') return [];
+  const follow = { ...turn, decision };
+  const errant = errantNow(follow);
+  if (errant.length === 0) return repairStages(follow);
   const isRunning = present.server.replication?.sql === 'running';
   const names = errant.map(({ name }) => name).join(', ');
   const consequence = isRunning ? 'replication may stop at any time' : 'replication stands still';
@@ -73,14 +82,14 @@ export const errantStages = (
   return [
     sideStage(
       { service: input.service, name, timeoutMs: 10_000, because: 'this server follows the writer' },
-      [refuse(because, remedyOf(dialect.name, input.options.datadir, first.gtid))],
+      [refuse(because, remedyFor(follow, errant))],
     ),
   ];
 };
 
 /** Waits or refuses while this server may have errant transactions; undefined when it has none. */
 export const errantWants = (follow: FollowInput): readonly Want[] | undefined => {
-  const { input, dialect, facts, present, decision } = follow;
+  const { dialect, facts, present, decision } = follow;
   const { blank, executed, replication } = present.server;
   if (blank) return undefined;
   const name = decision.writer.instance;
@@ -90,6 +99,9 @@ export const errantWants = (follow: FollowInput): readonly Want[] | undefined =>
     `the agent of ${name} tells what it executed`,
     'this server has transactions of its own, which the writer may lack',
   );
+  // MySQL lists a commit that still waits for a replica only once it is released.
+  if (present.server.semiSync?.waitingSeconds !== undefined)
+    return [waitFor('local', 'no commit waits on this server', [dialect.unit], 'it may become errant')];
   const writers = decision.executed;
   const record = lastKnown(facts.roles)?.value;
   const errant =
@@ -110,11 +122,7 @@ export const errantWants = (follow: FollowInput): readonly Want[] | undefined =>
     return [...noted, asked(again, `when it last told, it had not executed ${gtids}`)];
   }
   const since = new Date((still ?? first).since).toISOString();
-  return [
-    ...noted,
-    refuse(
-      `this server has transactions that the writer ${name} lacks: ${gtids}; seen since ${since}`,
-      remedyOf(dialect.name, input.options.datadir, errant[0]?.gtid ?? ''),
-    ),
-  ];
+  const because = `this server has transactions that the writer ${name} lacks: ${gtids}; seen since ${since}`;
+  const refusal = refuse(because, remedyFor(follow, errant));
+  return [...noted, repairWant(follow, refusal)];
 };

@@ -25,25 +25,42 @@ export const beyond = (own: BinlogState, other: BinlogState): readonly string[] 
     .map(([key, sequence]) => `${key}-${sequence}`)
     .toSorted();
 
+/** The transactions of one server in one domain that another state lacks. */
+export interface Span {
+  readonly domain: string;
+  readonly server: string;
+  /** The sequence number before the first of them. */
+  readonly after: number;
+  readonly last: number;
+  /** No other server wrote in between, so every number of the span is one of them. */
+  readonly isWhole: boolean;
+}
+
 /**
- * Describes a GTID from `beyond`, with the earlier ones that `other` lacks too. A state lists only each server's last GTID.
- * But within a domain the sequence goes up by one whichever server writes, and a server that has a transaction has all
- * earlier ones. So both agree up to their last shared one. The rest is counted exactly if no other server wrote in between;
- * otherwise there is only an upper bound.
+ * The span that ends with a GTID from `beyond`. A state lists only each server's last GTID. But within a domain the sequence
+ * goes up by one whichever server writes, and a server that has a transaction has all earlier ones. So both agree up to their
+ * last shared one.
  */
-export const nameBeyond = (last: string, own: BinlogState, other: BinlogState): string => {
-  const key = last.slice(0, last.lastIndexOf('-'));
-  const domain = key.slice(0, key.indexOf('-') + 1);
-  const sequence = own.get(key) ?? 0;
-  const ofDomain = [...own].filter(([name]) => name.startsWith(domain));
+export const spanOf = (gtid: string, own: BinlogState, other: BinlogState): Span => {
+  const [domain = '', server = ''] = gtid.split('-');
+  const key = `${domain}-${server}`;
+  const last = own.get(key) ?? 0;
+  const ofDomain = [...own].filter(([name]) => name.startsWith(`${domain}-`));
   const shared = Math.max(...ofDomain.map(([name, n]) => Math.min(n, other.get(name) ?? 0)));
   const isAlone = ofDomain.every(([name, n]) => name === key || n <= shared);
   // A server on which transactions were skipped by hand still has later ones.
-  const before = sequence - 1 - (shared < sequence ? shared : (other.get(key) ?? 0));
-  if (before === 0) return last;
-  return isAlone && shared > 0 && shared < sequence
-    ? `${key}-${shared + 1} to ${last} (${before + 1} transactions)`
-    : `${last} and up to ${before} before it`;
+  const after = shared < last ? shared : (other.get(key) ?? 0);
+  return { domain, server, after, last, isWhole: isAlone && shared < last };
+};
+
+/** Describes a GTID from `beyond`, with the earlier ones that `other` lacks too: by their number, or an upper bound. */
+export const nameBeyond = (gtid: string, own: BinlogState, other: BinlogState): string => {
+  const { domain, server, after, last, isWhole } = spanOf(gtid, own, other);
+  const before = last - after - 1;
+  if (before === 0) return gtid;
+  return isWhole && after > 0
+    ? `${domain}-${server}-${after + 1} to ${gtid} (${before + 1} transactions)`
+    : `${gtid} and up to ${before} before it`;
 };
 
 const highestOf = (state: BinlogState): ReadonlyMap<string, number> => {

@@ -115,7 +115,7 @@ describe('a lost writer with rows of its own', () => {
     expect(refusal).toContain(`the writer ${writer.instanceId} lacks: ${server}:`);
     expect(refusal).toContain(newest);
     expect(refusal).toMatch(/seen since 20\d\d-\S+Z\n/);
-    expect(refusal).toContain(`look at them (mysqlbinlog --include-gtids=${server}:`);
+    expect(refusal).toContain(`--include-gtids=${server}:`);
     const status = (await agent(lost, 'status', '--verbose')).stdout;
     const names = Object.fromEntries(cluster.hosts.map((host) => [idOf(host), host.name]));
     const failovers = (await agent(lost, 'failovers')).stdout;

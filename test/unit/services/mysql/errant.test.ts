@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { errantStages } from '../../../../src/services/mysql/desired/errant.ts';
 import { mariadb } from '../../../../src/services/mysql/dialect/mariadb.ts';
 import { mysql } from '../../../../src/services/mysql/dialect/mysql.ts';
-import { errantBeside, remedyOf } from '../../../../src/services/mysql/errant.ts';
+import { errantBeside } from '../../../../src/services/mysql/errant.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { replica } from '../../../support/builders/mysql-follow.ts';
 import { inputOf, living } from '../../../support/builders/mysql-stages.ts';
@@ -51,7 +51,7 @@ describe('a replica that streams and has transactions of its own', () => {
         because:
           'this server has transactions that the writer i-1 lacks: 0-2-10; replication may stop at any time',
         remedy:
-          'look at them (mariadb-binlog --start-position=0-2-9 --stop-position=0-2-10 -v --base64-output=decode-rows /var/lib/mysql/binlog.[0-9]*), apply what matters on the writer, then let this server begin anew with the data of the others: agent rebuild',
+          'agent rebuild --yes; before that, look at them (mariadb-binlog --no-defaults -v --base64-output=decode-rows --do-server-ids=2 --start-position=0-2-9 --stop-position=0-2-10 /var/lib/mysql/binlog.[0-9]*) and apply what matters on the primary',
       },
     ]);
     const [stopped] = wantsOf('0-1-9,0-2-10', { readOnly: false }, 'stopped');
@@ -61,11 +61,5 @@ describe('a replica that streams and has transactions of its own', () => {
   it('has none where it only has more of the writer, and where the writer is not open', () => {
     expect(wantsOf('0-1-12', { readOnly: false }, 'running')).toEqual([]);
     expect(wantsOf('0-1-9,0-2-10', { readOnly: true }, 'running')).toEqual([]);
-  });
-
-  it('is shown how to see them on MySQL', () => {
-    expect(remedyOf('mysql', '/data', `${other}:1-2`)).toMatch(
-      new RegExp(`\\(mysqlbinlog --include-gtids=${other}:1-2 -v [^)]* /data/binlog\\.\\[0-9\\]\\*\\)`),
-    );
   });
 });

@@ -27,7 +27,7 @@ describe('a replica with transactions that the writer lacks', () => {
       writer: { instance: 'i-1', address: '10.0.0.1' },
       from: { instance: 'i-3' },
       errant: ['0-2-10'],
-      show: expect.stringContaining('mariadb-binlog --start-position=0-2-9 --stop-position=0-2-10'),
+      show: expect.stringContaining('--start-position=0-2-9 --stop-position=0-2-10'),
     });
   });
 

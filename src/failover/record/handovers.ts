@@ -1,0 +1,33 @@
+/** Reads from the role record what became of an old primary's commits (the rejoin rule in docs/roles.md). Pure. */
+import type { Holder, RoleRecord, WriterEntry } from '../../model/roles.ts';
+import { highestWriter, isFromTakeover, openedOf, sameHolder } from './epochs.ts';
+
+/** A server's last epoch as the primary, and those that opened after it. */
+export interface Succession {
+  readonly held: WriterEntry;
+  readonly next: WriterEntry;
+  /** From `next` to the current epoch. */
+  readonly later: readonly WriterEntry[];
+}
+
+/** Undefined unless the server was a primary, and another one holds the highest epoch and has opened it. */
+export const successionOf = (record: RoleRecord, holder: Holder): Succession | undefined => {
+  const opened = record.writers.filter(({ epoch }) => openedOf(record, epoch) !== undefined);
+  const held = opened.findLast((entry) => sameHolder(entry.holder, holder));
+  if (held === undefined || opened.at(-1) !== highestWriter(record)) return undefined;
+  const later = opened.filter(({ epoch }) => epoch > held.epoch);
+  const [next] = later;
+  return next === undefined ? undefined : { held, next, later };
+};
+
+/** Whether the current primary is proved to have every commit that the old one acknowledged. */
+export const isProved = (record: RoleRecord, { held, later }: Succession): boolean => {
+  // A takeover may have opened the server for an epoch that never came about.
+  const mayHaveWritten = record.writers.some(
+    (entry) => entry.epoch > held.epoch && sameHolder(entry.holder, held.holder) && isFromTakeover(entry),
+  );
+  const keptAll = ({ epoch, holder }: WriterEntry, i: number): boolean =>
+    openedOf(record, epoch)?.handover?.kind === 'complete' ||
+    sameHolder(holder, (later[i - 1] ?? held).holder);
+  return held.lossless !== undefined && !mayHaveWritten && later.every(keptAll);
+};

@@ -1,0 +1,103 @@
+/**
+ * Decides whether an old primary may be rebuilt without a person: no client was told of its errant transactions, and they
+ * are saved (the rejoin rule in docs/roles.md). Pure.
+ */
+import { isProved, successionOf } from '../../../failover/record/handovers.ts';
+import { nameOfVoter } from '../../../membership/digest.ts';
+import { newestVoters } from '../../../membership/listed.ts';
+import type { Facts } from '../../../model/facts.ts';
+import type { JsonObject } from '../../../model/json.ts';
+import type { RebuildView, Repair } from '../../../model/rebuild.ts';
+import { type EffectRef, effectOf } from '../../../model/state.ts';
+import type { Objection } from '../../../model/switchover.ts';
+import type { ProfileInput } from '../../profile.ts';
+import { markerOf, noteKeys } from '../desired/role-input.ts';
+import { type Turn, turnOf } from '../desired/turn.ts';
+import { dialects } from '../dialect/index.ts';
+import type { Observed } from '../observed.ts';
+import type { MysqlOptions } from '../options.ts';
+import { type RebuildLook, toldBy } from '../rebuild-objections.ts';
+import { goingOf } from '../rebuild-seen.ts';
+import { type Returned, returnedOf } from './returned.ts';
+
+type Input = ProfileInput<MysqlOptions>;
+
+/** The note of the file that holds the errant transactions, and of what the server had executed then. */
+export const savedKey = (service: string): string => `${service}.saved`;
+
+export const savedFile = ({ input, facts, present }: Turn): string | undefined => {
+  const { server, executed, file } = facts.state.notes[savedKey(input.service)] ?? {};
+  const isCurrent = server === present.marker.server && executed === present.server.executed;
+  return isCurrent && typeof file === 'string' ? file : undefined;
+};
+
+export const saveEffect = ({ present }: Turn, { next, later }: Returned): EffectRef => ({
+  incarnation: present.role.incarnation,
+  epoch: (later.at(-1) ?? next).epoch,
+  name: 'save unacknowledged transactions',
+});
+
+/** Why the last attempt to save them failed; undefined if it did not. */
+export const saveFailure = (turn: Turn, returned: Returned): string | undefined => {
+  const { result, detail = 'it did not say why' } =
+    effectOf(turn.facts.state, saveEffect(turn, returned)) ?? {};
+  return result === 'failed' ? detail : undefined;
+};
+
+const repairOf = (turn: Turn): Repair | undefined => {
+  const returned = returnedOf(turn);
+  if (returned?.unacknowledged !== true || !returned.errant?.length) return undefined;
+  const saved = savedFile(turn);
+  if (saved === undefined && saveFailure(turn, returned) !== undefined) return undefined;
+  const errant = returned.errant.map(({ name }) => name);
+  return { epoch: returned.held.epoch, errant, ...(saved === undefined ? {} : { saved }) };
+};
+
+export const repairSeen = (input: Input, facts: Facts, observed: Observed): Pick<RebuildView, 'repair'> => {
+  const turn = turnOf(input, facts, observed);
+  const repair = typeof turn === 'string' ? undefined : repairOf(turn);
+  return repair === undefined ? {} : { repair };
+};
+
+/** Once the server is stopped, only the record and the note can be read again. */
+const stillHolds = (input: Input, { facts, observed, record, self }: RebuildLook): boolean => {
+  if (observed.server.kind === 'known') return repairSeen(input, facts, observed).repair?.saved !== undefined;
+  const server = markerOf(observed)?.server ?? '';
+  const succession = successionOf(record, { instance: self.instance, server });
+  const isSaved = facts.state.notes[savedKey(input.service)]?.['server'] === server;
+  return isSaved && succession !== undefined && isProved(record, succession);
+};
+
+/** The repair keeps no old data, so what the primary began with must be on a second server first. */
+const secondCopy = (look: RebuildLook): readonly Objection[] => {
+  const { record, self, writer, top, observed } = look;
+  const members = newestVoters(record)?.members ?? [];
+  const others = members.filter(({ instance }) => ![self.instance, writer.instance].includes(instance));
+  const has = others.some(({ instance }) => {
+    const { executed } = toldBy(look, instance);
+    return executed !== undefined && dialects[observed.dialect].errant(top.baseGtid, executed)?.length === 0;
+  });
+  if (has || others.length === 0) return [];
+  const because = `no other replica has all that epoch ${top.epoch} began with`;
+  return [{ because, remedy: `see what ${others.map(nameOfVoter).join(' or ')} waits for: agent status` }];
+};
+
+/** The objections that only a rebuild without a person has. */
+export const repairObjections = (input: Input, look: RebuildLook): readonly Objection[] => {
+  const { rebuild: order } = look.facts;
+  if (order === undefined || order.kind === 'forget' || order.repairs !== true) return [];
+  if (stillHolds(input, look)) return secondCopy(look);
+  const because = 'the errant transactions of this server are not all saved, or may have been acknowledged';
+  return [{ because, remedy: 'see what they are: agent explain' }];
+};
+
+/** For the other agents: this old primary is repairing itself, and needs no person. */
+export const tellRejoin = (input: Input, facts: Facts, observed: Observed): JsonObject => {
+  const { rebuild: order, state } = facts;
+  if (order?.kind === 'look' && order.hindered?.lasting) return {};
+  const isBegun = order?.kind === 'go' && order.repairs === true;
+  const { going } = goingOf(input, facts, observed);
+  const isGoing = state.notes[noteKeys.rebuild(input.service)]?.['repairs'] === true && going !== undefined;
+  const isSeen = repairSeen(input, facts, observed).repair !== undefined;
+  return isBegun || isSeen || (isGoing && !going.broken) ? { rejoins: true } : {};
+};

@@ -1,0 +1,45 @@
+/** Finds what an old primary has beyond the current one, while it is as its epoch left it. Pure. */
+import { highestWriter } from '../../../failover/record/epochs.ts';
+import { isProved, type Succession, successionOf } from '../../../failover/record/handovers.ts';
+import { executedOpen, peerOf } from '../../../failover/role/voters.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import { noteKeys } from '../desired/role-input.ts';
+import type { Turn } from '../desired/turn.ts';
+import { type Errant, errantApart } from '../errant.ts';
+
+export interface Returned extends Succession {
+  /** What the current primary had executed once it was open. Undefined while its agent does not tell. */
+  readonly primarys: string | undefined;
+  /** Undefined without `primarys`. */
+  readonly errant: readonly Errant[] | undefined;
+  /** Nothing speaks against the proof that no client was told of its errant transactions. */
+  readonly unacknowledged: boolean;
+}
+
+/** Undefined for a server that never was a primary, still is, or has followed another since. */
+export const returnedOf = ({ input, facts, dialect, present }: Turn): Returned | undefined => {
+  const { server, role } = present;
+  const record = lastKnown(facts.roles)?.value;
+  const top = record && highestWriter(record);
+  const succession = record && successionOf(record, role.self);
+  if (record === undefined || top === undefined || succession === undefined) return undefined;
+  const { held, next } = succession;
+  const followed = facts.state.notes[noteKeys.following(input.service)]?.['epoch'];
+  if (server.replication !== undefined || Number(followed) > held.epoch) return undefined;
+  if (!server.readOnly || server.semiSync?.waitingSeconds !== undefined) return undefined;
+  const primarys = executedOpen(peerOf(role, top.holder.instance), input.service, top);
+  const isSure = isProved(record, succession);
+  if (primarys === undefined) return { ...succession, primarys, errant: undefined, unacknowledged: isSure };
+  const errant = errantApart(dialect, server.executed, primarys);
+  const ids = record.serverIds.filter(({ holder }) => holder.server === held.holder.server);
+  const isOwn = ({ gtid }: Errant): boolean =>
+    dialect.madeBy(
+      gtid,
+      held.holder.server,
+      ids.map(({ serverId }) => serverId),
+    );
+  // The primary may have lost data since its proof, for instance to a restored volume.
+  const hasBases = [held, next].every(({ baseGtid }) => role.gtid.contains(primarys, baseGtid));
+  const unacknowledged = isSure && hasBases && errant?.every(isOwn) === true;
+  return { ...succession, primarys, errant, unacknowledged };
+};
