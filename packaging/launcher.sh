@@ -55,6 +55,30 @@ failover_hook() {
   return 0
 }
 
+# Holds a recovery back until the agent's file lets it go on. Each line has a recovery's UID or a primary's address, and a word
+# that src/failover/lossless/hold.ts explains. The first line that names this recovery counts.
+hold_recovery() {
+  local file=${HOSTKEEL_HOLD_FILE:-/run/hostkeel/hold} subject word found now until never
+  boot_ms
+  until=$((now + 10000))
+  exec {never}<> <(:)
+  for (( ; ; )); do
+    found=go
+    [[ -r $file ]] && while read -r subject word; do
+      [[ $subject == "$ORC_RECOVERY_UID" || $subject == "$ORC_FAILED_HOST" ]] && found=$word && break
+    done <"$file"
+    [[ $ORC_COMMAND == graceful* && $found =~ ^(hold|takeover)$ ]] && found=brief
+    boot_ms
+    case $found in
+      abort) echo "agent failover-hook: recovery $ORC_RECOVERY_UID is settled without Orchestrator" && return 4 ;;
+      hold) ;;
+      brief) ((now < until)) || return 0 ;;
+      *) return 0 ;;
+    esac
+    read -r -t 0.02 -u "$never"
+  done
+}
+
 # The lease as the agent left it: end (ms since boot), unit and start of the server. Empty without one.
 read_lease() {
   local key value
@@ -142,7 +166,8 @@ main() {
   # On macOS the agent itself says that the hook is for hosts.
   if [[ $1 == failover-hook && $2 != --help && $2 != -h && ${BASH_VERSINFO[0]} != 3 ]]; then
     shift
-    failover_hook "$@"
+    failover_hook "$@" || exit
+    [[ " $* " != *' --hold '* ]] || hold_recovery
     exit
   fi
   if [[ $1 == close-after-lease ]]; then

@@ -27,6 +27,8 @@ export interface Lacked {
   readonly whose: string;
   /** The whole set that they are from. */
   readonly set: string;
+  /** Nobody can tell whether there are any. `set` then only names the replica whose word is missing. */
+  readonly unknown?: true;
 }
 
 /** What a promotion would do. */

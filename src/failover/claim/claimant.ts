@@ -4,6 +4,7 @@
  */
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { holderTerms } from '../lease/terms.ts';
+import { nextTerms, untilWaiting } from '../lossless/terms.ts';
 import { encode } from '../record/entries.ts';
 import { isRunning, unsettled } from '../role/evidence.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
@@ -60,8 +61,10 @@ export interface Claim {
   /** A takeover may have opened this server already. */
   readonly takeover?: boolean;
   readonly because: string;
-  /** The GTID set that any later primary must have. Default: all that this server has executed. */
-  readonly baseGtid?: string;
+  /** The writable primary claims for itself. */
+  readonly reclaims?: true;
+  /** A person has given up commits that this server may lack. */
+  readonly givesUp?: boolean;
 }
 
 /**
@@ -81,26 +84,44 @@ export const settledNow = (
     .toSorted();
 };
 
+/**
+ * The GTID set that any later primary must have. A primary that goes on keeps its old one: only it has the newer writes, and
+ * requiring them would bar every successor until it has caught up. But a lossless epoch vouches for all earlier commits, and
+ * its own witnesses know nothing of those.
+ */
+const baseOf = ({ local }: RoleInput, top: WriterEntry, { reclaims }: Claim, isLossless: boolean): string =>
+  reclaims && !isLossless ? top.baseGtid : local.executed;
+
 export const claimOf = (
   input: RoleInput,
   record: RoleRecord,
   entry: VotersEntry,
   top: WriterEntry,
-  { recoveryUid, reason, takeover = false, because, baseGtid = input.local.executed }: Claim,
-): RoleDecision => ({
-  kind: 'create',
-  entry: encode.writer({
-    v: 1,
-    epoch: top.epoch + 1,
-    holder: { instance: input.self.instance, server: input.self.server },
-    recoveryUid,
-    recoveries: settledNow(input, record, recoveryUid),
-    reason,
-    takeover,
-    terms: holderTerms(),
-    baseGtid,
-    voters: entry.number,
-    at: new Date(input.at.wall).toISOString(),
-  }),
-  because,
-});
+  claim: Claim,
+): RoleDecision => {
+  const { recoveryUid, reason, takeover = false, because } = claim;
+  const lossless = nextTerms(input, record, entry);
+  const isTakenOver = input.local.open && claim.reclaims === undefined;
+  const unproved = claim.givesUp ? 'given-up' : isTakenOver ? 'takeover' : undefined;
+  return (
+    (input.local.open ? untilWaiting(input, lossless) : undefined) ?? {
+      kind: 'create',
+      entry: encode.writer({
+        v: 1,
+        epoch: top.epoch + 1,
+        holder: { instance: input.self.instance, server: input.self.server },
+        recoveryUid,
+        recoveries: settledNow(input, record, recoveryUid),
+        reason,
+        takeover,
+        terms: holderTerms(),
+        ...(lossless === undefined ? {} : { lossless }),
+        ...(unproved === undefined || input.durability === undefined ? {} : { unproved }),
+        baseGtid: baseOf(input, top, claim, lossless !== undefined),
+        voters: entry.number,
+        at: new Date(input.at.wall).toISOString(),
+      }),
+      because,
+    }
+  );
+};

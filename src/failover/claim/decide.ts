@@ -12,6 +12,7 @@ import { currentRecovery, isFollowedByAll, successorOf } from '../role/evidence.
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
 import { isGone, peerOf, publishedBy, wordOf } from '../role/voters.ts';
 import { claimOf, lacking } from './claimant.ts';
+import { unproved } from './proved.ts';
 import { decideSuccession } from './succession.ts';
 
 /**
@@ -56,6 +57,7 @@ const byRecovery = (
   const whatFor = `${reason} (${recovery.uid}) makes this server the next writer`;
   return (
     stillServes(input, record, view, recovery) ??
+    (input.local.blank ? undefined : unproved(input, record, whatFor)) ??
     lacking(input, top, whatFor) ??
     claimOf(input, record, entry, top, { recoveryUid: recovery.uid, reason, takeover, because: whatFor })
   );

@@ -12,6 +12,7 @@ import { lastKnown } from '../../model/reading.ts';
 import { docPage } from '../../model/remedies.ts';
 import type { Voter, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { holderTerms } from '../lease/terms.ts';
+import { firstTerms } from '../lossless/terms.ts';
 import { encode } from '../record/entries.ts';
 import { sameHolder } from '../record/epochs.ts';
 import { stateOf, untoldData } from '../role/adopted.ts';
@@ -103,6 +104,11 @@ const overlooksBackup = (input: RoleInput, others: readonly Voter[]): RoleDecisi
   };
 };
 
+const durabilityOf = (input: RoleInput, entry: VotersEntry): Pick<WriterEntry, 'origin' | 'lossless'> => {
+  const [origin, lossless] = [input.durability?.origin, firstTerms(input, entry)];
+  return { ...(origin === undefined ? {} : { origin }), ...(lossless === undefined ? {} : { lossless }) };
+};
+
 const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: string): RoleDecision => ({
   kind: 'create',
   entry: encode.writer({
@@ -115,6 +121,7 @@ const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: str
     reason: reasonOf(input.local),
     ...(input.local.adopted ? { adopted: true } : {}),
     terms: holderTerms(),
+    ...durabilityOf(input, entry),
     baseGtid: input.local.executed,
     voters: entry.number,
     at: new Date(input.at.wall).toISOString(),

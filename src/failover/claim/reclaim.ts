@@ -47,7 +47,6 @@ export const decideReclaim = (
     recoveryUid: null,
     reason: 'the writer lived',
     because: `recovery ${recovery.uid} moved the replicas to ${nameAt(input, successor.host)}, and this server lives and writes`,
-    // Only this server has the newer writes. Requiring them would bar every successor until it has caught up.
-    baseGtid: top.baseGtid,
+    reclaims: true,
   });
 };

@@ -8,6 +8,7 @@ import { sameHolder } from '../record/epochs.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
 import { isGone, peerOf, publishedBy, wordOf } from '../role/voters.ts';
 import { claimOf, lacking } from './claimant.ts';
+import { unproved } from './proved.ts';
 
 /** Why the epoch's holder will never open it; undefined if it still may. */
 const givenUp = (input: RoleInput, { epoch, holder }: WriterEntry): string | undefined => {
@@ -57,6 +58,9 @@ export const decideSuccession = (
   if (why === undefined) return undefined;
   const next = `writer/${top.epoch + 1}`;
   const because = `epoch ${top.epoch} was never opened, and ${why}`;
+  const proving = unproved(input, record, because);
+  if (proving?.kind === 'drain' || (proving?.kind === 'fetch' && input.local.receives === true))
+    return proving;
   const missing = lacking(input, top, because);
   if (missing !== undefined && missing.kind !== 'refuse') return missing;
   const all = candidates(input, entry);
@@ -83,6 +87,7 @@ export const decideSuccession = (
   if (turn.instance !== input.self.instance)
     return wait(`${next} is claimed`, [nameOfVoter(turn)], `${because}; it has the most transactions`);
   return (
+    proving ??
     missing ??
     claimOf(input, record, entry, top, {
       recoveryUid: null,

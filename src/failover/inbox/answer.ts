@@ -87,7 +87,7 @@ export const answerHook = (call: HookCall): HookAnswer => {
     optionOf(call.argv, 'inbox') || (root === '' && call.env['HOSTKEEL_INBOX']) || `${root}${call.inbox}`;
   const name = `${call.at}-${call.pid}-${call.random}.json`;
   const event = makeEvent(phase, call.env, call.at, call.pid);
-  const veto = vetoOf(event, `${root}${call.veto}`);
+  const veto = call.argv.includes('--no-veto') ? undefined : vetoOf(event, `${root}${call.veto}`);
   const marked = veto === undefined ? {} : { veto };
   const content = (limit?: number): string =>
     `${JSON.stringify({ ...(limit === undefined ? event : makeEvent(phase, call.env, call.at, call.pid, limit)), ...marked })}\n`;

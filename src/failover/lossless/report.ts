@@ -23,6 +23,8 @@ export type DurabilityReport = {
   readonly received?: { readonly epoch: number; readonly gtids: string; readonly final: boolean };
   /** The server held this epoch. It is read-only, and its clients were disconnected after that. */
   readonly fenced?: number;
+  /** What it had executed then. What root writes on a read-only server afterwards is not the primary's commit. */
+  readonly fencedWith?: string;
 };
 
 const isDurability = (v: unknown): boolean => v === 'lossless' || v === 'semi-sync' || v === 'async';
@@ -38,7 +40,8 @@ const isReport = (v: unknown): v is DurabilityReport =>
   (v['witness'] === undefined || hasTypes(v['witness'], { epoch: 'number', voters: 'number' })) &&
   (v['received'] === undefined ||
     hasTypes(v['received'], { epoch: 'number', gtids: 'string', final: 'boolean' })) &&
-  (v['fenced'] === undefined || typeof v['fenced'] === 'number');
+  (v['fenced'] === undefined || typeof v['fenced'] === 'number') &&
+  (v['fencedWith'] === undefined || typeof v['fencedWith'] === 'string');
 
 /** `published`: a service's part of a status. Undefined if the server did not answer, or the agent is an older one. */
 export const durabilityIn = (published: JsonObject | undefined): DurabilityReport | undefined => {

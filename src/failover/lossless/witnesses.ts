@@ -11,6 +11,8 @@ export interface Witnesses {
   /** The voters that may have acknowledged commits, and do not vouch for them. */
   readonly absent: readonly Voter[];
   readonly enough: boolean;
+  /** The voters for lack of whose word they are not enough. */
+  readonly doubted: readonly Voter[];
 }
 
 /** The number of the newest list that dropped a voter since the epoch began; 0 if none did. */
@@ -33,5 +35,6 @@ export const witnessesOf = (
   const absent = replicas.filter((voter) => !present.includes(voter));
   const removal = lastRemoval(record, opened);
   const isCurrent = present.some((voter) => (witnessOf(voter)?.voters ?? 0) >= removal);
-  return { present, absent, enough: isCurrent && absent.length < (opened.lossless?.acks ?? 0) };
+  const enough = isCurrent && absent.length < (opened.lossless?.acks ?? 0);
+  return { present, absent, enough, doubted: enough ? [] : absent.length > 0 ? absent : present };
 };

@@ -15,6 +15,7 @@ import { doubtOf } from '../role/acknowledge.ts';
 import { addressOf } from '../role/address.ts';
 import { askAnew } from '../role/clear.ts';
 import type { RoleDecision, RoleInput } from '../role/types.ts';
+import { unprovable, wasLossless } from './acknowledged.ts';
 import { nameOfHolder, notGone, type PromotionLook, proofOf, rivalsOf } from './gone.ts';
 import { lackedOf, lacking, ownState, quorum, recoveries, silentVoters } from './objections.ts';
 
@@ -45,7 +46,7 @@ const fenceOf = (look: PromotionLook): string => {
 };
 
 const sentencesOf = (look: PromotionLook, lacked: readonly Lacked[]): readonly string[] => {
-  const { input, entry, top } = look;
+  const { input, record, entry, top } = look;
   const [self, rivals] = [nameOfVoter(selfOf(input)), rivalsOf(look)];
   const lost = rivals.map((rival) => nameOfHolder(input, rival));
   const silent = silentVoters(look).filter((v) =>
@@ -55,7 +56,12 @@ const sentencesOf = (look: PromotionLook, lacked: readonly Lacked[]): readonly s
     `${self} applies what it received, and its agent claims epoch ${top.epoch + 1}, which ${quorumOf(entry.members.length)} of ${entry.members.length} voters have to acknowledge`,
     fenceOf(look),
     `${self} is opened: /primary is 200 there, and the other servers follow it`,
-    ...(lost.length === 0 ? [] : [`what ${lost.join(', ')} acknowledged and nobody received is lost`]),
+    ...(lost.length === 0 || wasLossless(record)
+      ? []
+      : [`what ${lost.join(', ')} acknowledged and nobody received is lost`]),
+    ...(wasLossless(record) && lacked.length === 0
+      ? ['no acknowledged commit is lost: it opens only once it has all that the replicas received']
+      : []),
     ...silent.map(
       (v) => `${nameOfVoter(v)} tells nothing: what only it has is refused as errant when it is back`,
     ),
@@ -107,7 +113,10 @@ export const decidePromotion = (input: RoleInput, wish: PromotionWish): Promotio
       because: 'no epoch was ever open',
       remedy: 'wait until the cluster is formed: agent status',
     });
-  if (sameHolder(top.holder, input.self)) return { kind: 'held', epoch: top.epoch, to: selfOf(input) };
+  // A claim that can no longer be proved does not go on by itself.
+  const isHeld = top.unproved !== undefined || unprovable(input, record).length === 0;
+  if (sameHolder(top.holder, input.self) && isHeld)
+    return { kind: 'held', epoch: top.epoch, to: selfOf(input) };
   if (voters.kind !== 'agreed')
     return refuse({
       because: `this host is no voter: ${voters.because}`,
@@ -132,6 +141,6 @@ export const decideOrdered = (look: PromotionLook): RoleDecision | undefined => 
   return (
     unapplied(input, because) ??
     (input.arbiter?.kind === 'known' ? askAnew(input, input.arbiter.value) : undefined) ??
-    claimOf(input, record, entry, top, { recoveryUid: null, reason, because })
+    claimOf(input, record, entry, top, { recoveryUid: null, reason, because, givesUp: gone.length > 0 })
   );
 };

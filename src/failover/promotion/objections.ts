@@ -7,6 +7,7 @@ import type { Objection } from '../../model/switchover.ts';
 import { isHere, nameAt } from '../role/address.ts';
 import { currentRecovery, isRunning, successorOf } from '../role/evidence.ts';
 import { epochsUnder, isGivenUp, isGone, peerOf, publishedBy } from '../role/voters.ts';
+import { inRelayLogs, unprovable } from './acknowledged.ts';
 import type { PromotionLook } from './gone.ts';
 
 interface Teller {
@@ -46,26 +47,28 @@ export const quorum = (look: PromotionLook): readonly Objection[] => {
 
 /** The transactions that this server lacks, from the highest epoch's baseGtid and from the other voters. */
 export const lackedOf = (look: PromotionLook): readonly Lacked[] => {
-  const { input, top } = look;
+  const { input, record, top } = look;
   const own = input.local.executed;
   const others = tellersOf(look).filter(({ voter }) => voter.instance !== input.self.instance);
   const sets = [
     { whose: `epoch ${top.epoch} began with`, set: top.baseGtid },
     ...others.map(({ voter, executed }) => ({ whose: `${nameOfVoter(voter)} has`, set: executed })),
   ];
-  return sets
+  const executed = sets
     .filter(({ set }) => !input.gtid.contains(own, set))
     .map(({ whose, set }) => ({
       whose,
       set,
       gtids: input.gtid.lacks(own, set)?.join(', ') ?? `all of ${set}`,
     }));
+  const lacked = [...executed, ...unprovable(input, record)];
+  return lacked.length === 0 ? [] : [...lacked, ...inRelayLogs(input, record)];
 };
 
 export const lacking = (lacked: readonly Lacked[]): readonly Objection[] =>
-  lacked.map(({ gtids, whose }) => ({
-    because: `this server lacks ${gtids}, which ${whose}`,
-    remedy: 'promote a server that has them, or give them up for good with --give-up-transactions',
+  lacked.map(({ gtids, whose, unknown }) => ({
+    because: `this server ${unknown ? 'may lack' : 'lacks'} ${gtids}, which ${whose}`,
+    remedy: `${unknown ? 'bring the old primary or that host back' : 'promote a server that has them'}, or give them up for good with --give-up-transactions`,
   }));
 
 export const ownState = ({ input }: PromotionLook): readonly Objection[] => {

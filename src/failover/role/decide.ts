@@ -4,11 +4,16 @@
  */
 import { newestVoters } from '../../membership/listed.ts';
 import type { VotersDecision } from '../../membership/voters-decision.ts';
-import type { RoleRecord } from '../../model/roles.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { RoleRecord, VotersEntry } from '../../model/roles.ts';
+import { unapplied } from '../claim/claimant.ts';
 import { decideClaim } from '../claim/decide.ts';
 import { decideFirstEpoch } from '../claim/first-epoch.ts';
+import { beforeTakeover, decideDisconnect, drainOf } from '../lossless/drain.ts';
+import { decideOrdered } from '../promotion/decide.ts';
 import { highestWriter, lastOpened, openedOf, sameHolder } from '../record/epochs.ts';
 import { decideAcknowledgement, doubtOf } from './acknowledge.ts';
+import { addressOf } from './address.ts';
 import { freshMs } from './clear.ts';
 import { mustClose } from './close.ts';
 import { decideFollower } from './follow.ts';
@@ -31,6 +36,20 @@ const withoutVote = (
     : decideFollower(input, top);
 };
 
+/** A replica's part while the primary moves. Undefined while it stays. */
+const whileMoving = (input: RoleInput, record: RoleRecord, entry: VotersEntry): RoleDecision | undefined => {
+  const drain = drainOf(input, record);
+  if (drain === undefined) return undefined;
+  const { because, next } = drain;
+  const opened = lastOpened(record)?.holder.instance ?? '';
+  const isLeft = input.local.source === addressOf(input, opened);
+  return (
+    next ??
+    (isLeft ? (unapplied(input, because) ?? beforeTakeover(input, record, entry)) : undefined) ??
+    wait('the next primary is open', ['its agent'], because)
+  );
+};
+
 const fromRecord = (input: RoleInput, record: RoleRecord): RoleDecision => {
   const { voters } = input;
   const first = decideAcknowledgement(input);
@@ -47,10 +66,15 @@ const fromRecord = (input: RoleInput, record: RoleRecord): RoleDecision => {
   if (opened === undefined || top === undefined) return decideFirstEpoch(input, entry, top);
   const isOpen = opened.epoch === top.epoch;
   if (sameHolder(top.holder, input.self)) {
-    return isOpen ? decideWriter(input, record, entry, top) : decideOpening(input, record, entry, top);
+    if (isOpen) return decideWriter(input, record, entry, top);
+    return decideOrdered({ input, record, entry, top }) ?? decideOpening(input, record, entry, top);
   }
   const claim = decideClaim(input, record, entry, top);
-  if (claim !== undefined) return claim;
+  if (claim !== undefined && claim.kind !== 'wait') return claim;
+  const leaving = whileMoving(input, record, entry);
+  if (leaving !== undefined && leaving.kind !== 'wait') return leaving;
+  const waiting = claim ?? leaving;
+  if (waiting !== undefined) return waiting;
   if (isOpen) return decideFollower(input, top);
   return wait(
     `opened/${top.epoch}`,
@@ -87,5 +111,7 @@ const decide = (input: RoleInput): RoleDecision => {
 
 export const decideRole = (input: RoleInput): RoleDecision => {
   const because = input.local.open ? mustClose(input) : undefined;
-  return because === undefined ? decide(input) : { kind: 'close', because };
+  if (because !== undefined) return { kind: 'close', because };
+  const record = input.local.open ? undefined : lastKnown(input.roles)?.value;
+  return (record && decideDisconnect(input, record)) ?? decide(input);
 };

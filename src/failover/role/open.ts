@@ -5,9 +5,12 @@
 import { showDuration } from '../../lib/quantity.ts';
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { unapplied } from '../claim/claimant.ts';
+import { unproved } from '../claim/proved.ts';
 import { decideReclaim } from '../claim/reclaim.ts';
 import { type Fence, fenceOf, isOpenedByArbiter } from '../lease/fence.ts';
 import { defaultTerms, leaseEnd } from '../lease/terms.ts';
+import { decideChange } from '../lossless/change.ts';
+import { evidenceOf, handoverOf } from '../lossless/handover.ts';
 import { encode } from '../record/entries.ts';
 import { openedOf } from '../record/epochs.ts';
 import { arbiterObjects, freshMs } from './clear.ts';
@@ -20,10 +23,10 @@ const admit = (epoch: number): RoleDecision => ({
   because: `epoch ${epoch} is this server's`,
 });
 
-const waitForFence = (input: RoleInput, { until, unproved }: Fence): WaitDecision => ({
+const waitForFence = (input: RoleInput, { until, unproved: hosts }: Fence): WaitDecision => ({
   ...wait(
     'no older writer can be open any more',
-    unproved,
+    hosts,
     `nothing proves that it is closed; its lease is over in ${showDuration(Math.ceil(until - input.at.mono))}`,
   ),
   due: until,
@@ -49,7 +52,9 @@ export const decideOpening = (
 ): RoleDecision => {
   const { epoch } = top;
   if (!input.local.reachable) return admit(epoch);
-  const pending = unapplied(input, `epoch ${epoch} is this server's`);
+  const whatFor = `epoch ${epoch} is this server's`;
+  const pending =
+    top.unproved === undefined ? unproved(input, record, whatFor, epoch) : unapplied(input, whatFor);
   if (pending !== undefined) return pending;
   const claimed = claimedAt(input, entry, top);
   if (typeof claimed !== 'number') return claimed;
@@ -66,9 +71,11 @@ export const decideOpening = (
   if (objection !== undefined) return objection;
   const { previousClosed } = fence;
   const at = new Date(input.at.wall).toISOString();
+  const evidence = input.durability && evidenceOf(input, record, epoch);
+  const handover = evidence === undefined ? {} : { handover: handoverOf(input, evidence, top) };
   return {
     kind: 'create',
-    entry: encode.opened({ v: 1, epoch, previousClosed, at }),
+    entry: encode.opened({ v: 1, epoch, previousClosed, ...handover, at }),
     because: `writer/${epoch} is the highest, and the older writers are closed (${previousClosed})`,
   };
 };
@@ -118,8 +125,11 @@ export const decideWriter = (
   const { opening, local } = input;
   const { epoch } = top;
   const phase = opening?.epoch === epoch && opening.start === local.start ? opening.phase : undefined;
-  if (local.open)
-    return decideReclaim(input, record, entry, top) ?? { kind: 'serve', epoch, noted: phase === 'open' };
+  if (local.open) {
+    const noted = phase === 'open';
+    const change = noted ? decideChange(input, record, entry, top) : undefined;
+    return decideReclaim(input, record, entry, top) ?? change ?? { kind: 'serve', epoch, noted };
+  }
   if (!local.reachable) return admit(epoch);
   const why = phase === 'open' ? keepsClosed(input, record, entry, top) : undefined;
   if (why !== undefined) return heldClosed(epoch, why);

@@ -7,8 +7,10 @@ import type { MemberList } from '../../model/membership.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import type { PromotionOrder } from '../../model/promotion.ts';
 import type { Reading } from '../../model/reading.ts';
-import type { Holder, RoleRecord } from '../../model/roles.ts';
+import type { Holder, Origin, RoleRecord, Voter } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
+import type { DurabilityOption } from '../lossless/origin.ts';
+import type { DurabilityReport } from '../lossless/report.ts';
 import type { RecordEntry } from '../record/entries.ts';
 
 /** How long the successor of a takeover may be open before it claimed (the closing rule in docs/roles.md), ms. */
@@ -33,6 +35,12 @@ export interface LocalServer {
   readonly received: 'applied' | 'pending' | 'unknown';
   /** The receiver (I/O thread) is not stopped. More may arrive after this reading, and a reset would lose it. */
   readonly receives?: boolean;
+  /** The host that it replicates from, whether or not replication runs. */
+  readonly source?: string;
+  /** The receiver is connected. */
+  readonly streams?: boolean;
+  /** The GTIDs that the receiver reports, applied or not. */
+  readonly retrieved?: string;
   /** Since when the server has been seen writable, or read-only, without a gap: monotonic ms. Absent: unknown. */
   readonly openSince?: number;
   readonly closedSince?: number;
@@ -54,6 +62,19 @@ export interface Gtids {
   readonly contains: (a: string, b: string) => boolean;
   /** The transactions of `b` that are not in `a`, for messages; undefined if either set cannot be parsed. */
   readonly lacks: (a: string, b: string) => readonly string[] | undefined;
+}
+
+/** This server's part in durable commits (the successor rule in docs/roles.md). */
+export interface OwnDurability {
+  readonly option: DurabilityOption;
+  /** What this agent publishes. */
+  readonly report: DurabilityReport;
+  /** The server can wait for more than one replica. */
+  readonly countsAcks: boolean;
+  /** The origin of a cluster that begins with this server's data. Absent for data of an older cluster. */
+  readonly origin?: Origin;
+  /** This instance's epochs that are noted as over. */
+  readonly released: readonly number[];
 }
 
 export interface RoleInput {
@@ -89,6 +110,8 @@ export interface RoleInput {
   readonly roleStore: RolesConfig['provider'];
   /** See the fast-fencing rule in docs/roles.md. */
   readonly fencing: 'strict' | 'fast';
+  /** Absent: the server never waits for replicas. */
+  readonly durability?: OwnDurability;
 }
 
 export interface WaitDecision {
@@ -124,6 +147,19 @@ export type RoleDecision =
   | { readonly kind: 'admit'; readonly because: string }
   /** What was received from the old master is applied before anything else (the opening rule). */
   | { readonly kind: 'apply'; readonly because: string }
+  /** The server is read-only and gives up this epoch's role, so its clients must go. */
+  | { readonly kind: 'disconnect'; readonly epoch: number; readonly because: string }
+  /** Leaves this epoch's primary. `stop`: stops the receiver. `note`: saves what it has received. */
+  | {
+      readonly kind: 'drain';
+      readonly step: 'stop' | 'note';
+      readonly epoch: number;
+      readonly because: string;
+    }
+  /** Replicates from a server that has transactions which the next primary needs. */
+  | { readonly kind: 'fetch'; readonly from: Voter; readonly because: string }
+  /** Makes commits wait for so many replicas, before the server is opened by Orchestrator or claims a lossless epoch. */
+  | { readonly kind: 'require-acks'; readonly acks: number; readonly because: string }
   /** `notAfter`: monotonic ms. After that, or once the lease has expired, the server stays closed. */
   | { readonly kind: 'open'; readonly epoch: number; readonly notAfter: number; readonly because: string }
   /** The server is writable for this epoch. `noted`: whether that is already noted for this start of mysqld. */

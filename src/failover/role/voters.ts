@@ -4,16 +4,17 @@
  */
 import { showDuration } from '../../lib/quantity.ts';
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { Member } from '../../model/membership.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import type { Voter, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import { defaultTerms } from '../lease/terms.ts';
+import { durabilityIn } from '../lossless/report.ts';
 import { acknowledgedUnder, kinOf, knownUnder } from '../record/epochs.ts';
 import { type RoleInput, type WaitDecision, wait } from './types.ts';
 
 /** What a peer publishes for this service. It is JSON from another host, so every field's type is checked. */
-export const publishedBy = (peer: PeerAnswer | undefined, service: string) => {
-  const fields = peer?.status?.services[service];
+export const publishedIn = (fields: JsonObject | undefined) => {
   const text = (name: string): string | undefined => {
     const value = fields?.[name];
     return typeof value === 'string' ? value : undefined;
@@ -39,8 +40,12 @@ export const publishedBy = (peer: PeerAnswer | undefined, service: string) => {
     server: text('server'),
     executed: text('executed'),
     received: text('received'),
+    durability: durabilityIn(fields),
   };
 };
+
+export const publishedBy = (peer: PeerAnswer | undefined, service: string) =>
+  publishedIn(peer?.status?.services[service]);
 
 /**
  * The primary's executed GTID set, as its agent reported it while the server was writable in this epoch. From then on the
@@ -77,11 +82,11 @@ export const successorLagSeconds = 10;
 export const staleAfterMs =
   defaultTerms.leaseMs + defaultTerms.noticeMs + defaultTerms.closeMs + defaultTerms.marginMs;
 
-const answerOf = (input: RoleInput, instance: string): PeerAnswer | undefined =>
+const answerOf = (input: Pick<RoleInput, 'peers'>, instance: string): PeerAnswer | undefined =>
   input.peers.find((p) => p.instance === instance);
 
 /** A peer's answer about its server. A stale answer, from an agent that hangs or is busy, counts as no answer. */
-export const peerOf = (input: RoleInput, instance: string): PeerAnswer | undefined => {
+export const peerOf = (input: Pick<RoleInput, 'peers'>, instance: string): PeerAnswer | undefined => {
   const answer = answerOf(input, instance);
   const ageMs = answer?.status?.ageMs ?? 0;
   if (answer === undefined || ageMs <= staleAfterMs) return answer;

@@ -1,7 +1,9 @@
 /** Profile `mysql`: a MariaDB or MySQL server, closed until the record says that it writes. */
+
+import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
 import { lastKnown } from '../../model/reading.ts';
-import type { Profile } from '../profile.ts';
+import type { Profile, ProfileInput } from '../profile.ts';
 import { actionAdvice } from './actions.ts';
 import { backupOf } from './backup.ts';
 import { check, isOpen, serving } from './checks.ts';
@@ -12,21 +14,26 @@ import { backupStages } from './desired/backup-timer.ts';
 import { tellBeginning } from './desired/beginning.ts';
 import { contentStages } from './desired/contents.ts';
 import { errantStages } from './desired/errant.ts';
+import { holdStages } from './desired/hold.ts';
 import { leftCopyStages } from './desired/left-copy.ts';
 import { logExpiryStages } from './desired/log-expiry.ts';
 import { forgetStages } from './desired/removal.ts';
+import { markerOf } from './desired/role-input.ts';
 import { desired } from './desired.ts';
 import { render } from './desired-specimen.ts';
 import { dialects } from './dialect/index.ts';
 import { drill } from './drill.ts';
+import { reportOf } from './durability.ts';
 import { findErrant } from './errant.ts';
 import { guarded } from './guarded.ts';
+import { haltOf } from './halt.ts';
 import { misreadAdvice } from './misread.ts';
 import { observe } from './observe.ts';
 import { type Observed, receivedOf } from './observed.ts';
 import { type MysqlOptions, optionsSchema, problemsOf, tagsOf } from './options.ts';
 import { promotion } from './promotion.ts';
 import { rebuild } from './rebuild.ts';
+import { tellRejoin } from './rejoin/repair.ts';
 
 /**
  * What the other agents base decisions on: the server's identity, whether it is blank, its GTIDs, whether it has applied all
@@ -66,6 +73,15 @@ export const publish = (observed: Observed): JsonObject => {
     replicatesFrom: replication?.host ?? null,
     lagSeconds: replication?.lagSeconds ?? null,
     received: receivedOf(server.value),
+    ...haltOf(server.value),
+  };
+};
+
+const tellDurability = (input: ProfileInput<MysqlOptions>, observed: Observed, facts: Facts): JsonObject => {
+  const [marker, { server }] = [markerOf(observed), observed];
+  if (marker === undefined || server.kind === 'unknown') return {};
+  return {
+    durability: reportOf(input, facts, { dialect: dialects[observed.dialect], marker, server: server.value }),
   };
 };
 
@@ -82,13 +98,19 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
   desired: (input, facts, observed) => [
     ...desired(input, facts, observed),
     ...errantStages(input, facts, observed),
+    ...holdStages(input, facts, observed),
     ...contentStages(input, facts, observed),
     ...forgetStages(input, facts, observed),
     ...backupStages(input, facts, observed),
     ...leftCopyStages(input, observed),
     ...logExpiryStages(input, facts, observed),
   ],
-  publish: (input, observed, facts) => ({ ...publish(observed), ...tellBeginning(input, observed, facts) }),
+  publish: (input, observed, facts) => ({
+    ...publish(observed),
+    ...tellBeginning(input, observed, facts),
+    ...tellDurability(input, observed, facts),
+    ...tellRejoin(input, facts, observed),
+  }),
   check,
   needs: { secretKeys: () => ['orchestrator', 'replication', 'monitor'], tags: tagsOf },
   writer: {

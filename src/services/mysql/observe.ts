@@ -1,5 +1,6 @@
 /** Looks at this host's server: its program, unit, data directory, and what it says over the local socket. */
 import type { CallContext } from '../../model/call.ts';
+import { holdPath } from '../../model/places.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import { attempt, unitOf, within } from '../common/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
@@ -20,6 +21,7 @@ import { observePackage } from './observe-package.ts';
 import { isPortTaken } from './observe-port.ts';
 import { observeSettings } from './observe-settings.ts';
 import { observeTimers } from './observe-timers.ts';
+import { observeWitness } from './observe-witness.ts';
 import type { Observed, ServerState } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 import { observeReach } from './reach.ts';
@@ -39,6 +41,11 @@ const isRemoving = async (ports: ServicePorts, service: string, ctx: CallContext
 /** Not `inspect`: that would read all of a server's binary for its hash, at every look. */
 const isThere = (ports: ServicePorts, path: string): Promise<boolean> =>
   ports.files.exists(path).catch(() => false);
+
+const observeHold = async ({ files }: ServicePorts): Promise<Pick<Observed, 'hold'>> => {
+  const hold = await files.read(holdPath).catch(() => undefined);
+  return hold === undefined ? {} : { hold };
+};
 
 export const observedDialect = async (ports: ServicePorts, options: MysqlOptions) => {
   const [mariadb, mysql] = await Promise.all([
@@ -158,6 +165,7 @@ export const observe = async (
     ...(await observePackage(ports, options.datadir, { dialect: dialect.name, unit, datadir }, ctx)),
     ...watch(ports, options, { dialect, datadir, server: whole }),
     ...(await observeTimers(ports.files)),
+    ...(await observeHold(ports)),
     ...(leftOut === undefined ? {} : { leftOut }),
     ...(leftCopy === undefined ? {} : { leftCopy }),
     ...(base.rebuild?.kind === 'go' ? { rebuilds: true as const } : {}),
@@ -166,6 +174,7 @@ export const observe = async (
     ...(whole.kind === 'known'
       ? {
           lacking: await observeLacking(input, base, ports),
+          ...(await observeWitness(input, base, ports, { dialect, server: whole.value }, ctx)),
           ...(await observeContents(input, base, ports, { dialect, server: whole.value }, ctx)),
           ...(await observeLogs(ports, dialect, options.socket, whole.value, datadir, base.at.wall, ctx)),
         }

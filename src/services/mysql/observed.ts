@@ -231,8 +231,10 @@ export interface Observed {
   readonly oldLogs?: readonly OldLog[];
   /** Whether this server's own binary logs begin with the first transaction; absent while not known. */
   readonly ownLogs?: SourceLogs;
-  /** In this reading the server had received all that the primary had. Only asked while it is to become a witness. */
-  readonly caughtUp?: true;
+  /** The primary's own transactions, asked after this server was read. Only while this one is to become a witness. */
+  readonly primaryHas?: Reading<string>;
+  /** The content of the file that holds Orchestrator back. */
+  readonly hold?: string;
   /** Events, tables and accounts in the server; absent while it does not answer. */
   readonly contents?: Contents;
   /** Messages about lines that must be removed from a server's option files before it is adopted. */

@@ -66,7 +66,8 @@ export const hookSettings = (veto: OrchestratorOptions['hooks']['veto']): JsonOb
   // If this hook failed, it would abort a planned takeover after the old master was closed, leaving no writer.
   OnFailureDetectionProcesses: [`${hook('detection')} || true`],
   PreGracefulTakeoverProcesses: veto.graceful ? [vetoHook('pre-graceful')] : [],
-  PreFailoverProcesses: veto.failover ? [vetoHook('pre')] : [],
+  // It waits until the replicas have applied what they received, because Orchestrator drops their relay logs.
+  PreFailoverProcesses: [vetoHook(veto.failover ? 'pre --hold' : 'pre --hold --no-veto')],
   PostMasterFailoverProcesses: [hook('post-master')],
   PostIntermediateMasterFailoverProcesses: [hook('post-intermediate')],
   PostFailoverProcesses: [hook('post')],

@@ -3,7 +3,15 @@
  */
 import { createHash } from 'node:crypto';
 import type { AgentConfig } from '../../../model/config.ts';
-import { encodeSecret, encodeText, type SecretBundle, secretTag, type Text } from '../../../model/secret.ts';
+import type { Origin } from '../../../model/roles.ts';
+import {
+  type Credential,
+  encodeSecret,
+  encodeText,
+  type SecretBundle,
+  secretTag,
+  type Text,
+} from '../../../model/secret.ts';
 import type { AccountPurpose, Dialect } from '../dialect/dialect.ts';
 import type { ServerState } from '../observed.ts';
 
@@ -28,18 +36,36 @@ const grantsTag = (dialect: Dialect, purpose: AccountPurpose): string =>
 export const hasGrants = (dialect: Dialect, { accounts }: ServerState, purpose: AccountPurpose): boolean =>
   accounts.some((row) => row.purpose === purpose && row.grants === grantsTag(dialect, purpose));
 
-const account = (dialect: Dialect, purpose: AccountPurpose, bundle: SecretBundle): readonly Text[] => {
-  const credential = bundle.credentials[purpose];
-  if (credential === undefined) return [];
-  const { username, password } = credential;
+const login = (
+  dialect: Dialect,
+  purpose: AccountPurpose,
+  { username, password }: Credential,
+): readonly Text[] => {
   const who = `${quote(username)}@'%'`;
   const secret = encodeSecret(password, 'sql');
-  const row = [purpose, username, secretTag(password), grantsTag(dialect, purpose)].map(quote).join(', ');
   return [
     // Locked until all is granted: a session keeps the privileges of its login, and Orchestrator keeps its sessions.
     [`CREATE USER IF NOT EXISTS ${who} IDENTIFIED BY '`, secret, "' ACCOUNT LOCK"],
     ...dialect.grants(purpose).map(({ on, what }): Text => [`GRANT ${what} ON ${on} TO ${who}`]),
     [`ALTER USER ${who} IDENTIFIED BY '`, secret, "' ACCOUNT UNLOCK"],
+  ];
+};
+
+/** Sets the replication account on this server alone, without a commit that could wait for a replica. */
+export const localLogin = (dialect: Dialect, { credentials }: SecretBundle): readonly Text[] => {
+  const credential = credentials['replication'];
+  return credential === undefined
+    ? []
+    : [['SET SESSION sql_log_bin = 0'], ...login(dialect, 'replication', credential)];
+};
+
+const account = (dialect: Dialect, purpose: AccountPurpose, bundle: SecretBundle): readonly Text[] => {
+  const credential = bundle.credentials[purpose];
+  if (credential === undefined) return [];
+  const { username, password } = credential;
+  const row = [purpose, username, secretTag(password), grantsTag(dialect, purpose)].map(quote).join(', ');
+  return [
+    ...login(dialect, purpose, credential),
     // Last, so that the row exists only when all the rest is done.
     [`REPLACE INTO hostkeel.account (purpose, username, tag, grants) VALUES (${row})`],
   ];
@@ -61,6 +87,21 @@ const tables: readonly Text[] = [
     ' at DATETIME(6) NOT NULL) ENGINE=InnoDB',
   ],
 ];
+
+/** Writes the record's origin into the data, which takes it into every backup. Empty once it is there, and for older clusters. */
+export const originStatements = (server: ServerState, origin: Origin | undefined): readonly Text[] =>
+  origin === undefined || server.origin !== undefined
+    ? []
+    : [
+        ['CREATE DATABASE IF NOT EXISTS hostkeel'],
+        [
+          'CREATE TABLE IF NOT EXISTS hostkeel.origin (one TINYINT NOT NULL PRIMARY KEY,',
+          ' defaults INT NOT NULL, adopted BOOLEAN NOT NULL) ENGINE=InnoDB',
+        ],
+        [
+          `INSERT IGNORE INTO hostkeel.origin (one, defaults, adopted) VALUES (1, ${origin.defaults}, ${origin.adopted})`,
+        ],
+      ];
 
 /** Accounts that are absent, or whose user name, password or grants are not as they should be. */
 export const dueAccounts = (

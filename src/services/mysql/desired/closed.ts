@@ -2,10 +2,12 @@
  * Notes this instance's epochs that are over: closed here, and never to be reopened (the lease rule in docs/roles.md). The
  * holder of a higher epoch opens without waiting once it learns that. Pure.
  */
+import { highestWriter, openedOf } from '../../../failover/record/epochs.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { WriterEntry } from '../../../model/roles.ts';
 import type { Want } from '../../../model/want.ts';
+import { fencedEpoch } from '../durability.ts';
 import type { Observed } from '../observed.ts';
 import { markerOf } from './role-input.ts';
 import { evenPaused, note } from './steps.ts';
@@ -24,11 +26,27 @@ const isReplaced = ({ holder }: WriterEntry, observed: Observed): boolean => {
   return here !== undefined && here !== holder.server;
 };
 
+/** Another server has claimed, and this one's clients from its last epoch as the primary are still to be disconnected. */
+const hasClients = (facts: Facts, observed: Observed, service: string, epoch: number): boolean => {
+  const record = lastKnown(facts.roles)?.value;
+  const isOwn = (entry: WriterEntry | undefined): boolean =>
+    entry?.holder.server === markerOf(observed)?.server;
+  if (record === undefined || observed.server.kind === 'unknown' || isOwn(highestWriter(record)))
+    return false;
+  const last = record.writers.findLast((entry) => isOwn(entry) && openedOf(record, entry.epoch));
+  return last?.epoch === epoch && fencedEpoch(facts, service) !== epoch;
+};
+
 /**
  * Only for epochs below one that this agent acknowledged before this pass read the server. The server was then seen closed
  * after the acknowledgement, and the agent never opens an epoch below an acknowledged one.
  */
-export const closedWants = (stage: string, facts: Facts, observed: Observed): readonly Want[] => {
+export const closedWants = (
+  stage: string,
+  facts: Facts,
+  observed: Observed,
+  service: string,
+): readonly Want[] => {
   const { acknowledged, closed } = facts.state;
   const incarnation = lastKnown(facts.members)?.value.incarnation;
   const instance = lastKnown(facts.identity)?.value.instance;
@@ -38,7 +56,7 @@ export const closedWants = (stage: string, facts: Facts, observed: Observed): re
     .filter(({ epoch, holder }) => epoch < acknowledged.epoch && holder.instance === instance)
     .filter((entry) => isSeenClosed(observed) || isReplaced(entry, observed))
     .map(({ epoch }) => epoch)
-    .filter((epoch) => !before.includes(epoch));
+    .filter((epoch) => !before.includes(epoch) && !hasClients(facts, observed, service, epoch));
   const [first] = over;
   if (first === undefined) return [];
   const patch = { closed: { incarnation, epochs: [...before, ...over].toSorted((a, b) => a - b) } };

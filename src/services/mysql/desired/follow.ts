@@ -7,6 +7,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import { type Credential, secretTag } from '../../../model/secret.ts';
 import type { Want } from '../../../model/want.ts';
 import type { ReplicationState } from '../observed.ts';
+import { isLossless } from './acknowledging.ts';
 import { applyWants } from './apply-received.ts';
 import { astrayOf } from './astray.ts';
 import { isCaughtUp, needsData } from './broken.ts';
@@ -14,7 +15,7 @@ import { errantWants } from './errant.ts';
 import { noteKeys } from './role-input.ts';
 import { slowToReturn } from './slow.ts';
 import { note, sql, waitFor } from './steps.ts';
-import { fruitlessRecovery, isStranded } from './stranded.ts';
+import { fruitlessRecovery, isDrained, isLeftForNothing, isStranded } from './stranded.ts';
 import type { FollowInput } from './turn.ts';
 
 const tagNow = ({ username, password }: Credential): string => `${username} ${secretTag(password)}`;
@@ -38,7 +39,7 @@ const noteFollowing = (
   return note(stage, 'following', { notes: { [noteKeys.following(input.service)]: following } }, because);
 };
 
-const passing: readonly (keyof typeof noteKeys)[] = ['astray', 'errant', 'stranded', 'renewal'];
+const passing: readonly (keyof typeof noteKeys)[] = ['astray', 'errant', 'stranded', 'renewal', 'drain'];
 
 /** Clears the notes of conditions that have ended. */
 const forget = (follow: FollowInput, which = passing): readonly Want[] => {
@@ -70,6 +71,8 @@ const setUp = (
       ? [noteFollowing(follow, tagNow(credential), 'the password was handed over', recovery)]
       : [];
   return [
+    // The relay log is dropped now.
+    ...forget(follow, ['witness']),
     sql(stage, 'follow', input.options.socket, statements, because),
     ...handedOver,
     ...forget(follow),
@@ -87,17 +90,30 @@ const isHere = ({ input, decision, present }: FollowInput): boolean => {
   return replication?.host === decision.address && replication.port === input.options.port;
 };
 
-const whySetUp = (follow: FollowInput, credential: Credential, noted: JsonObject): string | undefined => {
+const whySetUp = (follow: FollowInput, noted: JsonObject): string | undefined => {
   const { decision, present } = follow;
   const { replication } = present.server;
   const { writer, epoch } = decision;
   if (noted['epoch'] !== epoch && !isHere(follow))
     return `${writer.instance} holds epoch ${epoch}, and this server follows ${replication?.host ?? 'nobody'}`;
-  if (noted['epoch'] !== epoch || decision.executed === undefined || standsStill(replication))
-    return undefined;
-  return noted['credential'] === tagNow(credential)
-    ? undefined
-    : 'the password for replication is another one now';
+  // A receiver that was stopped for a failover, or refused by a successor that then had less than this server.
+  const isLeft = noted['epoch'] !== epoch && replication?.io === 'stopped' && isDrained(follow);
+  return isLeft
+    ? `${writer.instance} holds epoch ${epoch}, and the receiver was stopped for that`
+    : undefined;
+};
+
+/** A lossless primary needs its replicas to acknowledge the change of their password, so they switch after it. */
+const hasNewPassword = (follow: FollowInput, credential: Credential, noted: JsonObject): boolean => {
+  const { decision, present } = follow;
+  const { replication, accounts } = present.server;
+  if (noted['epoch'] !== decision.epoch || decision.executed === undefined || standsStill(replication))
+    return false;
+  const isKnown = accounts.some(({ username, tag }) => `${username} ${tag}` === tagNow(credential));
+  return (
+    noted['credential'] !== tagNow(credential) &&
+    (isKnown || !isLossless(follow) || replication?.io !== 'running')
+  );
 };
 
 const waitToRun = ({ input, decision, present }: FollowInput, more?: string): Want => {
@@ -174,6 +190,8 @@ const settled = (follow: FollowInput, credential: Credential, noted: JsonObject)
     return [sql(stage, 'login', input.options.socket, statements, because), waitToRun(follow)];
   }
   if (!isAnswered && isStranded(follow)) return resume(follow, credential, fruitless);
+  if (isLeftForNothing(follow))
+    return renew(follow, credential, 'it was stopped for a failover, and the primary has stayed');
   // No start if it ran in this epoch: a takeover stops its successor, and a start would delete that one's relay log.
   const start =
     standsStill(replication) && noted['epoch'] !== epoch
@@ -220,7 +238,9 @@ export const followWants = (follow: FollowInput): readonly Want[] => {
   }
   const noted = facts.state.notes[noteKeys.following(input.service)] ?? {};
   if (noted['epoch'] === follow.decision.epoch && !isHere(follow)) return ledAstray(follow, credential);
-  const because = whySetUp(follow, credential, noted);
-  if (because === undefined) return settled(follow, credential, noted);
-  return errantWants(follow) ?? setUp(follow, credential, because);
+  const because = whySetUp(follow, noted);
+  if (because !== undefined) return errantWants(follow) ?? setUp(follow, credential, because);
+  if (!hasNewPassword(follow, credential, noted)) return settled(follow, credential, noted);
+  const again = isLossless(follow) ? renew : setUp;
+  return errantWants(follow) ?? again(follow, credential, 'the password for replication is another one now');
 };

@@ -55,5 +55,5 @@ export const recordWants = (input: Input, facts: Facts, observed: Observed): rea
     incarnation === undefined
       ? []
       : [...readWants(stage, facts, incarnation), ...acknowledgeWants(stage, input, facts, incarnation)];
-  return [...said, ...closedWants(stage, facts, observed)];
+  return [...said, ...closedWants(stage, facts, observed, input.service)];
 };

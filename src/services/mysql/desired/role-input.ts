@@ -1,12 +1,14 @@
 /** Builds the input of the role decision from the facts and the observation of the server. */
-import type { OpeningNote, RoleInput } from '../../../failover/role/types.ts';
+import type { OpeningNote, OwnDurability, RoleInput } from '../../../failover/role/types.ts';
 import { decideVoters } from '../../../membership/voters.ts';
 import type { Facts, Openness } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { ProfileInput } from '../../profile.ts';
 import { dialects } from '../dialect/index.ts';
+import { gtidsOf, originOfData, reportOf, type Seen } from '../durability.ts';
 import type { Marker } from '../marker.ts';
+import { noteKeys } from '../notes.ts';
 import { type Observed, receivedOf, type ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 
@@ -30,18 +32,7 @@ export interface Present {
   readonly role: RoleInput;
 }
 
-export const noteKeys = {
-  opening: (service: string): string => `${service}.opening`,
-  following: (service: string): string => `${service}.following`,
-  astray: (service: string): string => `${service}.astray`,
-  errant: (service: string): string => `${service}.errant`,
-  stranded: (service: string): string => `${service}.stranded`,
-  renewal: (service: string): string => `${service}.renewal`,
-  rebuild: (service: string): string => `${service}.rebuild`,
-  logs: (service: string): string => `${service}.logs`,
-  /** The server started from a backup and has not caught up yet. */
-  joined: (service: string): string => `${service}.joined`,
-} as const;
+export { noteKeys };
 
 export const openingNote = (note: JsonObject | undefined): OpeningNote | undefined => {
   const { epoch, start, phase } = note ?? {};
@@ -68,11 +59,42 @@ const sinceOf = (seen: Openness | undefined): Pick<RoleInput['local'], 'openSinc
   return seen.open ? { openSince: seen.since } : { closedSince: seen.since };
 };
 
-const gtidsOf = ({ dialect }: Observed): RoleInput['gtid'] => {
-  const { errant, nameErrant } = dialects[dialect];
+const localOf = (server: ServerState, marker: Marker, start: string): RoleInput['local'] => {
+  const { replication } = server;
   return {
-    contains: (a, b) => errant(b, a)?.length === 0,
-    lacks: (a, b) => errant(b, a)?.map((gtid) => nameErrant(gtid, b, a)),
+    open: !server.readOnly,
+    blank: server.blank,
+    executed: server.executed,
+    start,
+    adopted: marker.adopted,
+    ...(marker.restored === undefined ? {} : { restored: marker.restored }),
+    ...(marker.unpreceded === undefined ? {} : { unpreceded: marker.unpreceded }),
+    reachable:
+      marker.decided &&
+      server.networking &&
+      marker.serverId !== undefined &&
+      server.serverId === marker.serverId,
+    received: receivedOf(server),
+    receives: replication !== undefined && replication.io !== 'stopped',
+    ...(replication === undefined
+      ? {}
+      : {
+          source: replication.host,
+          streams: replication.io === 'running',
+          retrieved: replication.retrieved ?? '',
+        }),
+  };
+};
+
+const durabilityOf = (input: Input, facts: Facts, seen: Seen, incarnation: string): OwnDurability => {
+  const origin = originOfData(seen.server, seen.marker);
+  const { closed } = facts.state;
+  return {
+    option: input.options.durability,
+    report: reportOf(input, facts, seen),
+    countsAcks: seen.dialect.name === 'mysql',
+    ...(origin === undefined ? {} : { origin }),
+    released: closed?.incarnation === incarnation ? closed.epochs : [],
   };
 };
 
@@ -86,7 +108,7 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
   if (marker === undefined) return 'the marker of the data directory';
   if (observed.server.kind === 'unknown') return `the server (${observed.server.because})`;
   if (start === undefined) return 'the unit of the server';
-  const server = observed.server.value;
+  const [server, dialect] = [observed.server.value, dialects[observed.dialect]];
   const opening = openingNote(facts.state.notes[noteKeys.opening(input.service)]);
   const role: RoleInput = {
     at: facts.at,
@@ -94,23 +116,7 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
     cluster: input.config.cluster.name,
     incarnation,
     self: { instance: self.instance, server: marker.server, address: self.address },
-    local: {
-      open: !server.readOnly,
-      blank: server.blank,
-      executed: server.executed,
-      start,
-      adopted: marker.adopted,
-      ...(marker.restored === undefined ? {} : { restored: marker.restored }),
-      ...(marker.unpreceded === undefined ? {} : { unpreceded: marker.unpreceded }),
-      reachable:
-        marker.decided &&
-        server.networking &&
-        marker.serverId !== undefined &&
-        server.serverId === marker.serverId,
-      received: receivedOf(server),
-      receives: server.replication !== undefined && server.replication.io !== 'stopped',
-      ...sinceOf(facts.openness?.[input.service]),
-    },
+    local: { ...localOf(server, marker, start), ...sinceOf(facts.openness?.[input.service]) },
     roles: facts.roles,
     voters: decideVoters(facts, input.config),
     members: facts.members,
@@ -124,10 +130,11 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
     ...(facts.claimed === undefined ? {} : { claimed: facts.claimed }),
     ...(facts.promotion === undefined ? {} : { promotion: facts.promotion }),
     unproved: input.config.cluster.provider === 'static',
-    gtid: gtidsOf(observed),
+    gtid: gtidsOf(dialect),
     bootstrapTimeoutMs: input.config.cluster.bootstrapTimeoutMs,
     roleStore: input.config.roles.provider,
     fencing: input.options.fencing,
+    durability: durabilityOf(input, facts, { dialect, marker, server }, incarnation),
   };
   return { marker, server, start, role };
 };

@@ -6,6 +6,7 @@
 import { successorOf, unsettled } from '../../../failover/role/evidence.ts';
 import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { notesOf } from '../durability.ts';
 import type { ReplicationState } from '../observed.ts';
 import { takeover } from './astray.ts';
 import { noteKeys } from './role-input.ts';
@@ -25,12 +26,23 @@ export const fruitlessRecovery = (follow: FollowInput): string | undefined => {
 };
 
 /** Both threads were stopped while the receiver could not reach the writer. An earlier manual stop leaves no such error. */
-const wasCutOff = ({ io, sql, error, applierError }: ReplicationState): boolean =>
+export const wasCutOff = ({ io, sql, error, applierError }: ReplicationState): boolean =>
   io === 'stopped' && sql === 'stopped' && error !== applierError;
 
 export const isWriterOpen = ({ input, present, decision }: FollowInput): boolean => {
   const told = publishedBy(peerOf(present.role, decision.writer.instance), input.service);
   return told.server === decision.writer.server && told.readOnly === false;
+};
+
+export const isDrained = ({ facts, input }: FollowInput): boolean =>
+  notesOf(facts, input.service).drain !== undefined;
+
+/** The agent stopped the receiver for a failover that has not happened. */
+export const isLeftForNothing = (follow: FollowInput): boolean => {
+  const { facts, input, present, decision } = follow;
+  const { drain } = notesOf(facts, input.service);
+  const isStopped = present.server.replication?.io === 'stopped';
+  return drain?.epoch === decision.epoch && drain.resumes && isStopped && isWriterOpen(follow);
 };
 
 /** Also true while a note says that the restart has begun, perhaps after an earlier recovery whose errors are gone. */
@@ -40,5 +52,5 @@ export const isStranded = (follow: FollowInput): boolean => {
   // An empty note means that the condition has ended.
   const noted = facts.state.notes[noteKeys.stranded(input.service)]?.['recovery'] !== undefined;
   const isLeft = replication?.io === 'stopped' && (noted || wasCutOff(replication));
-  return isLeft && isWriterOpen(follow);
+  return (isLeft && isWriterOpen(follow)) || isLeftForNothing(follow);
 };

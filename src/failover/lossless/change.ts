@@ -1,0 +1,36 @@
+/** Lets the writable primary change the durability in force, by claiming the next epoch (the durability rule in docs/roles.md). Pure. */
+import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
+import { claimOf } from '../claim/claimant.ts';
+import { askAnew } from '../role/clear.ts';
+import { currentRecovery, isRunning } from '../role/evidence.ts';
+import type { RoleDecision, RoleInput } from '../role/types.ts';
+import { provedByVoters } from '../role/voters.ts';
+import { nextTerms } from './terms.ts';
+
+const isQuiet = (input: RoleInput, record: RoleRecord): boolean => {
+  const { arbiter } = input;
+  if (arbiter?.kind !== 'known') return arbiter === undefined;
+  const view = arbiter.value;
+  return (
+    !view.recoveries.some(isRunning) &&
+    currentRecovery(input, record, view) === undefined &&
+    askAnew(input, view) === undefined
+  );
+};
+
+/** The primary is read-only from the claim to the opening, so it claims only when all conditions for opening hold. */
+export const decideChange = (
+  input: RoleInput,
+  record: RoleRecord,
+  entry: VotersEntry,
+  top: WriterEntry,
+): RoleDecision | undefined => {
+  if (input.durability === undefined) return undefined;
+  const [now, next] = [top.lossless, nextTerms(input, record, entry)];
+  // Fewer acknowledgements than the voters allow are no reason to interrupt the clients.
+  const isRight = now === undefined || next === undefined ? now === next : now.acks <= next.acks;
+  if (isRight || !isQuiet(input, record) || provedByVoters(input, entry, top.epoch) === undefined)
+    return undefined;
+  const reason = `durability becomes ${next === undefined ? input.durability.report.wanted : 'lossless'}`;
+  return claimOf(input, record, entry, top, { recoveryUid: null, reason, because: reason, reclaims: true });
+};

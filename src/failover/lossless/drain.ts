@@ -1,0 +1,106 @@
+/**
+ * What the old primary and its replicas do when the primary moves, before anybody is repointed or claims (the successor rule
+ * in docs/roles.md). The primary disconnects its clients. Each replica stops receiving, notes what it has, and applies it. Pure.
+ */
+import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
+import { highestWriter, lastOpened, openedOf, sameHolder } from '../record/epochs.ts';
+import { addressOf } from '../role/address.ts';
+import { currentRecovery, isRunning } from '../role/evidence.ts';
+import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
+import { isFenced, isRelayed, receivedIn, type Standings, soleReplica, standingsIn } from './standing.ts';
+import { nextTerms, untilWaiting } from './terms.ts';
+import { unionOf } from './testimony.ts';
+
+const recoveryOf = (input: RoleInput, record: RoleRecord) =>
+  input.arbiter?.kind === 'known' ? currentRecovery(input, record, input.arbiter.value) : undefined;
+
+/** For a read-only server. Orchestrator's takeover and a person's read_only leave the clients connected. */
+export const decideDisconnect = (input: RoleInput, record: RoleRecord): RoleDecision | undefined => {
+  const { durability, self } = input;
+  const held = record.writers.findLast((w) => sameHolder(w.holder, self) && openedOf(record, w.epoch));
+  const top = highestWriter(record);
+  if (durability === undefined || held === undefined || top === undefined) return undefined;
+  const { epoch } = held;
+  if (durability.report.fenced === epoch || durability.released.includes(epoch)) return undefined;
+  if (!sameHolder(top.holder, self))
+    return { kind: 'disconnect', epoch, because: `epoch ${top.epoch} is held by ${top.holder.instance}` };
+  const recovery = top.epoch === epoch ? recoveryOf(input, record) : undefined;
+  return recovery && { kind: 'disconnect', epoch, because: `recovery ${recovery.uid} moves the primary` };
+};
+
+/** Why the replicas must leave the primary; undefined while it stays, or nothing rests on their relay logs. */
+const whyDrain = (
+  input: RoleInput,
+  record: RoleRecord,
+  opened: WriterEntry,
+  standings: Standings,
+): string | undefined => {
+  const { primary } = standings;
+  const top = highestWriter(record) ?? opened;
+  if (input.local.open || !isRelayed(opened, standings) || sameHolder(opened.holder, input.self))
+    return undefined;
+  if (top.epoch > opened.epoch) {
+    const stays = sameHolder(top.holder, opened.holder) && primary?.readOnly !== undefined;
+    return stays ? undefined : `epoch ${top.epoch} is claimed`;
+  }
+  if (primary?.readOnly === false) return undefined;
+  const recovery = recoveryOf(input, record);
+  if (recovery !== undefined) return `recovery ${recovery.uid} moves the primary`;
+  // This host cannot see the recovery, and the others wait for its report.
+  const ahead = standings.replicas.find((replica) => receivedIn(replica, opened.epoch)?.final === true);
+  return input.arbiter?.kind === 'unknown' && ahead
+    ? `${ahead.voter.instance} has left the primary`
+    : undefined;
+};
+
+export interface Drain {
+  readonly because: string;
+  /** Undefined once this server's report is final. */
+  readonly next: RoleDecision | undefined;
+}
+
+/** A primary that is only read-only still sends what it has. A replica that takes all of it needs no other witness. */
+const untilSent = (input: RoleInput, { primary }: Standings, epoch: number): RoleDecision | undefined => {
+  const { local, gtid } = input;
+  if (local.streams !== true || primary?.readOnly !== true || primary.executed === undefined)
+    return undefined;
+  const hasAll = gtid.contains(unionOf(local.executed, local.retrieved), primary.executed);
+  return hasAll && isFenced(primary, epoch)
+    ? undefined
+    : wait(
+        'the old primary has disconnected its clients, and all its transactions are here',
+        [primary.voter.instance],
+        'it is read-only',
+      );
+};
+
+/** Undefined unless the primary is moving. */
+export const drainOf = (input: RoleInput, record: RoleRecord): Drain | undefined => {
+  const { local, durability } = input;
+  const opened = lastOpened(record);
+  if (opened === undefined || durability === undefined) return undefined;
+  const standings = standingsIn(input, record, opened);
+  const because = whyDrain(input, record, opened, standings);
+  if (because === undefined) return undefined;
+  const { epoch, holder } = opened;
+  const { received } = durability.report;
+  if (received === undefined || received.final) return { because, next: undefined };
+  const isAttached = local.receives === true && local.source === addressOf(input, holder.instance);
+  if (!isAttached) return { because, next: { kind: 'drain', step: 'note', epoch, because } };
+  return {
+    because,
+    next: untilSent(input, standings, epoch) ?? { kind: 'drain', step: 'stop', epoch, because },
+  };
+};
+
+/** Orchestrator opens the successor of a takeover before it has claimed. Its commits must wait for replicas from the first. */
+export const beforeTakeover = (
+  input: RoleInput,
+  record: RoleRecord,
+  entry: VotersEntry,
+): RoleDecision | undefined => {
+  const [opened, recovery] = [lastOpened(record), recoveryOf(input, record)];
+  if (opened === undefined || recovery === undefined || !isRunning(recovery)) return undefined;
+  const isSuccessor = soleReplica(standingsIn(input, record, opened))?.voter.instance === input.self.instance;
+  return isSuccessor ? untilWaiting(input, nextTerms(input, record, entry)) : undefined;
+};

@@ -1,0 +1,127 @@
+/**
+ * Proves that this server has every commit that the old primary acknowledged (the successor rule in docs/roles.md). That is
+ * checked before the claim, and again before the opening: only then can the reports no longer change. Pure.
+ */
+import { nameOfVoter } from '../../membership/digest.ts';
+import type { Handover, RoleRecord, WriterEntry } from '../../model/roles.ts';
+import { lastOpened, sameHolder } from '../record/epochs.ts';
+import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
+import { wordOf } from '../role/voters.ts';
+import { isRelayed, receivedIn, type Standing, standingsIn } from './standing.ts';
+import { unionOf } from './testimony.ts';
+import { witnessesOf } from './witnesses.ts';
+
+export interface Evidence {
+  readonly opened: WriterEntry;
+  /** Commits may have waited for replicas. */
+  readonly relayed: boolean;
+  readonly complete: Extract<Handover, { kind: 'complete' }>['by'] | undefined;
+  /** The old primary, if it is read-only and can write no more. */
+  readonly primary: Standing | undefined;
+  /** The old primary is read-only, and its agent is about to say that it stays so. */
+  readonly isClosing: boolean;
+  readonly replicas: readonly Standing[];
+  /** The replicas that answer, and may still receive. */
+  readonly receiving: readonly Standing[];
+  /** What other replicas received and this server lacks. */
+  readonly missing: string;
+  /** The replicas for lack of whose word nothing is proved. Empty if the witnesses are enough, or none are needed. */
+  readonly absent: readonly Standing[];
+}
+
+/** `claimed`: this server's epoch, once it has one. A report counts for it only if its agent has acknowledged that epoch. */
+export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: number): Evidence | undefined => {
+  const { local, gtid, self } = input;
+  const opened = lastOpened(record);
+  if (opened === undefined) return undefined;
+  const { epoch } = opened;
+  const standings = standingsIn(input, record, opened);
+  const { replicas } = standings;
+  const isOwn = ({ voter }: Standing): boolean => voter.instance === self.instance;
+  const isFinal = (replica: Standing): boolean =>
+    receivedIn(replica, epoch)?.final === true &&
+    (claimed === undefined ||
+      isOwn(replica) ||
+      wordOf(input, replica.voter.instance)?.acknowledged === claimed);
+  const isOver = claimed === undefined || wordOf(input, opened.holder.instance)?.closedEpochs.includes(epoch);
+  const primary = standings.primary?.readOnly === true && isOver === true ? standings.primary : undefined;
+  // A transaction that a filter has skipped is applied, but not among those executed.
+  const has = unionOf(local.executed, local.received === 'applied' ? local.retrieved : '');
+  const final = replicas.filter(isFinal);
+  const sets = final.map((replica) => receivedIn(replica, epoch)?.gtids ?? '');
+  const missing = unionOf(...sets.filter((set) => !gtid.contains(has, set)));
+  const witnesses = witnessesOf(
+    record,
+    opened,
+    (v) => final.find((r) => r.voter.instance === v.instance)?.durability?.witness,
+  );
+  const hasPrimarys = primary?.executed !== undefined && gtid.contains(has, primary.executed);
+  const byReplicas = witnesses.enough && missing === '' ? 'replicas' : undefined;
+  const doubted = opened.lossless === undefined ? [] : witnesses.doubted;
+  return {
+    opened,
+    relayed: isRelayed(opened, standings),
+    complete: sameHolder(opened.holder, self) || hasPrimarys ? 'primary' : byReplicas,
+    primary,
+    isClosing: primary === undefined && standings.primary?.readOnly === true,
+    replicas,
+    receiving: replicas.filter((r) => receivedIn(r, epoch) !== undefined && !isFinal(r)),
+    missing,
+    absent: replicas.filter((r) => doubted.some((v) => v.instance === r.voter.instance)),
+  };
+};
+
+/** Why a replica does not vouch for its acknowledgements, for people. */
+export const whyNoWitness = ({ voter, durability }: Standing): string =>
+  durability === undefined
+    ? `${nameOfVoter(voter)} does not tell what it received`
+    : `${nameOfVoter(voter)} had not caught up since it restarted, was repointed or the voters changed`;
+
+const names = (standings: readonly Standing[]): readonly string[] =>
+  standings.map(({ voter }) => nameOfVoter(voter));
+
+const unprovable = ({ opened, absent }: Evidence, whatFor: string): RoleDecision => ({
+  kind: 'refuse',
+  exit: 'refused',
+  because: `${whatFor}, but it may lack commits that ${opened.holder.instance} acknowledged: ${absent.map(whyNoWitness).join('; ')}`,
+  remedy: `bring ${opened.holder.instance} or the silent hosts back; or see what would be given up: agent promote --writer-gone --dry-run`,
+});
+
+/** The next step towards the proof. Undefined once it holds, and where the old primary promised nothing. */
+export const untilProved = (
+  input: RoleInput,
+  evidence: Evidence | undefined,
+  whatFor: string,
+): RoleDecision | undefined => {
+  if (evidence === undefined || evidence.complete !== undefined || !evidence.relayed) return undefined;
+  const { primary, replicas, receiving, missing, absent } = evidence;
+  const others = receiving.filter(({ voter }) => voter.instance !== input.self.instance);
+  if (others.length > 0) return wait('the other replicas tell what they received', names(others), whatFor);
+  if (absent.length > 0 && evidence.isClosing)
+    return wait('the old primary tells that its epoch is over', [evidence.opened.holder.instance], whatFor);
+  const needed = absent.length > 0 ? (primary?.executed ?? missing) : missing;
+  if (needed === '') return absent.length > 0 ? unprovable(evidence, whatFor) : undefined;
+  const donor = [...(primary === undefined ? [] : [primary]), ...replicas].find(
+    ({ voter, executed }) =>
+      voter.instance !== input.self.instance &&
+      executed !== undefined &&
+      input.gtid.contains(executed, needed),
+  );
+  const lacks = `${whatFor}, and it lacks ${input.gtid.lacks(input.local.executed, needed)?.join(', ') ?? needed}`;
+  return donor === undefined
+    ? wait('a replica has applied what it received', names(replicas), lacks)
+    : { kind: 'fetch', from: donor.voter, because: lacks };
+};
+
+/** What `opened/<epoch>` says of the commits before it. */
+export const handoverOf = (
+  { local, gtid }: RoleInput,
+  { opened, complete, primary }: Evidence,
+  { unproved }: WriterEntry,
+): Handover => {
+  if (complete !== undefined) return { kind: 'complete', by: complete };
+  const lacks = primary?.executed && gtid.lacks(local.executed, primary.executed)?.join(', ');
+  const why = opened.lossless === undefined ? 'async' : (unproved ?? 'takeover');
+  // An entry of the role store has a size limit.
+  return { kind: 'unproved', why, ...(lacks ? { lacks: lacks.slice(0, 1_000) } : {}) };
+};

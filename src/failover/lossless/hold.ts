@@ -1,0 +1,80 @@
+/**
+ * Decides how long the hook before a failover holds Orchestrator back (the successor rule in docs/roles.md). Orchestrator
+ * drops the relay logs of the replicas that it repoints, and it opens the successor of a takeover. Pure.
+ */
+import type { SeenRecovery } from '../../model/arbiter.ts';
+import type { WriterEntry } from '../../model/roles.ts';
+import type { Gtids } from '../role/types.ts';
+import { isFenced, isRelayed, receivedIn, type Standing, type Standings, soleReplica } from './standing.ts';
+import { unionOf } from './testimony.ts';
+
+/**
+ * What the hook does. `go`: returns. `brief`: waits for another word, at most 10 s in all. `hold`: waits without a limit,
+ * but in a takeover like `brief`. `takeover`: like `brief` in a takeover, else like `go`. `abort`: ends the recovery.
+ */
+export type Hold = 'go' | 'brief' | 'hold' | 'takeover' | 'abort';
+
+export interface HoldInput {
+  readonly opened: WriterEntry;
+  /** The address of its holder. */
+  readonly address: string;
+  readonly standings: Standings;
+  readonly gtid: Pick<Gtids, 'contains'>;
+}
+
+/** A transaction that a filter has skipped is applied, but not among those executed. */
+const appliedBy = (replica: Standing, epoch: number): string =>
+  unionOf(replica.executed, replica.received === 'applied' ? receivedIn(replica, epoch)?.gtids : '');
+
+/** The old primary has all commits, so only its clients and the successor's first commits are at stake. */
+const isHandedOver = ({ opened, standings, gtid }: HoldInput): boolean => {
+  const { primary, replicas } = standings;
+  const { epoch } = opened;
+  if (!isFenced(primary, epoch)) return false;
+  const successor = soleReplica(standings);
+  if (successor?.durability === undefined)
+    return !isRelayed(opened, standings) || replicas.every((r) => receivedIn(r, epoch)?.final !== false);
+  const { wanted, commits } = successor.durability;
+  const waits = opened.lossless === undefined || wanted !== 'lossless' || commits === 'lossless';
+  return waits && gtid.contains(appliedBy(successor, epoch), primary?.executed ?? '');
+};
+
+const holdOf = (input: HoldInput): Hold => {
+  const { opened, standings, gtid } = input;
+  const { primary, replicas } = standings;
+  if (primary?.readOnly === true) return isHandedOver(input) ? 'go' : 'brief';
+  if (!isRelayed(opened, standings)) return 'go';
+  // Its report may be a moment old. If it does live, it takes its replicas back afterwards.
+  if (primary?.readOnly === false) return 'brief';
+  const received = replicas.flatMap((replica) => receivedIn(replica, opened.epoch) ?? []);
+  const isSafe =
+    received.every(({ final }) => final) &&
+    (received.length === 0 ||
+      replicas.some((one) =>
+        received.every(({ gtids }) => gtid.contains(appliedBy(one, opened.epoch), gtids)),
+      ));
+  if (!isSafe) return 'hold';
+  const isSilent = replicas.some(({ server }) => server === undefined);
+  return isSilent && opened.lossless !== undefined ? 'brief' : 'go';
+};
+
+/**
+ * The lines of the file that the hook reads: a word for each recovery of the primary that has not ended, then one for any
+ * that the agent has not seen yet. `isSettled`: an epoch was claimed without that recovery.
+ */
+export const holdLines = (
+  input: HoldInput,
+  recoveries: readonly SeenRecovery[],
+  isSettled: (recovery: SeenRecovery) => boolean,
+): readonly (readonly [subject: string, word: Hold])[] => {
+  const { opened, address, standings } = input;
+  const unseen = opened.lossless !== undefined ? 'hold' : isRelayed(opened, standings) ? 'brief' : 'takeover';
+  const unended = recoveries.filter(({ endedAt }) => endedAt === undefined);
+  return [
+    ...unended.flatMap((recovery) => {
+      if (recovery.acknowledged || isSettled(recovery)) return [[recovery.uid, 'abort'] as const];
+      return recovery.failed.host === address ? [[recovery.uid, holdOf(input)] as const] : [];
+    }),
+    [address, unseen],
+  ];
+};

@@ -1,0 +1,82 @@
+/** Reads the old primary's and the replicas' reports while the primary moves (the successor rule in docs/roles.md). Pure. */
+import { newestVoters } from '../../membership/listed.ts';
+import type { RoleRecord, Voter, WriterEntry } from '../../model/roles.ts';
+import type { RoleInput } from '../role/types.ts';
+import { peerOf, publishedBy } from '../role/voters.ts';
+import type { DurabilityReport } from './report.ts';
+
+/** What a voter's agent says of its server. All is undefined if it is silent. */
+export interface Standing {
+  readonly voter: Voter;
+  readonly server?: string | undefined;
+  readonly readOnly?: boolean | undefined;
+  readonly executed?: string | undefined;
+  /** `applied`: it has applied all that it received, and receives no more. */
+  readonly received?: string | undefined;
+  readonly replicatesFrom?: string | undefined;
+  readonly durability?: DurabilityReport | undefined;
+}
+
+export interface Standings {
+  /** The holder of the epoch, unless its agent is silent or its instance has other data now. Once it is fenced, `executed` no longer moves. */
+  readonly primary: Standing | undefined;
+  /** All other voters. */
+  readonly replicas: readonly Standing[];
+}
+
+/** `own`: this host's standing. */
+export const standingsOf = (
+  input: Pick<RoleInput, 'peers' | 'service'>,
+  own: Standing,
+  record: RoleRecord,
+  { holder, epoch }: WriterEntry,
+): Standings => {
+  const all = (newestVoters(record)?.members ?? []).map(
+    (voter): Standing =>
+      voter.instance === own.voter.instance
+        ? own
+        : { ...publishedBy(peerOf(input, voter.instance), input.service), voter },
+  );
+  const primary = all.find(
+    ({ voter, server }) => voter.instance === holder.instance && server === holder.server,
+  );
+  const { fenced, fencedWith } = primary?.durability ?? {};
+  return {
+    primary:
+      primary && fenced === epoch && fencedWith !== undefined
+        ? { ...primary, executed: fencedWith }
+        : primary,
+    replicas: all.filter(({ voter }) => voter.instance !== holder.instance),
+  };
+};
+
+export const standingsIn = (input: RoleInput, record: RoleRecord, opened: WriterEntry): Standings => {
+  const { self, local, durability } = input;
+  const own = {
+    voter: { instance: self.instance, address: self.address },
+    server: self.server,
+    readOnly: !local.open,
+    executed: local.executed,
+    received: local.received,
+    replicatesFrom: local.source,
+    durability: durability?.report,
+  };
+  return standingsOf(input, own, record, opened);
+};
+
+export const receivedIn = ({ durability }: Standing, epoch: number): DurabilityReport['received'] =>
+  durability?.received?.epoch === epoch ? durability.received : undefined;
+
+/** The primary is read-only, and no client is left that could write all the same. Older agents do not tell the latter. */
+export const isFenced = (primary: Standing | undefined, epoch: number): boolean =>
+  primary?.readOnly === true && (primary.durability === undefined || primary.durability.fenced === epoch);
+
+/** The successor of a takeover: Orchestrator has moved all other replicas below it. */
+export const soleReplica = ({ primary, replicas }: Standings): Standing | undefined => {
+  const direct = replicas.filter(({ replicatesFrom }) => replicatesFrom === primary?.voter.address);
+  return primary?.readOnly === true && direct.length === 1 ? direct[0] : undefined;
+};
+
+/** Whether the epoch's commits may have waited for replicas, so that a relay log may hold the only copy of one. */
+export const isRelayed = ({ lossless }: WriterEntry, { replicas }: Standings): boolean =>
+  lossless !== undefined || replicas.some(({ durability }) => durability?.wanted === 'semi-sync');

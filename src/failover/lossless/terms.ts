@@ -1,0 +1,56 @@
+/** Decides whether the epoch that this server claims is lossless (the durability rule in docs/roles.md). Pure. */
+import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
+import { lastOpened } from '../record/epochs.ts';
+import type { RoleDecision, RoleInput } from '../role/types.ts';
+import { peerOf, publishedBy } from '../role/voters.ts';
+import { leastVoters, wantedDurability } from './origin.ts';
+
+type Terms = WriterEntry['lossless'];
+
+/** With the primary that is a majority, so any majority without the primary holds every commit. */
+export const acksFor = ({ durability }: RoleInput, { members }: VotersEntry): number =>
+  durability?.countsAcks === true ? Math.max(1, Math.floor(members.length / 2)) : 1;
+
+const othersOf = (input: RoleInput, { members }: VotersEntry) =>
+  members
+    .filter(({ instance }) => instance !== input.self.instance)
+    .map(({ instance }) => publishedBy(peerOf(input, instance), input.service));
+
+export const wantsLossless = ({ durability, fencing }: RoleInput, record: RoleRecord): boolean =>
+  wantedDurability({ option: durability?.option, fencing }, record) === 'lossless' &&
+  durability?.report.capable === true;
+
+/** A cluster becomes lossless only while every voter can take part and enough acknowledge, so that no commit stalls. */
+export const nextTerms = (input: RoleInput, record: RoleRecord, entry: VotersEntry): Terms => {
+  if (!wantsLossless(input, record)) return undefined;
+  const acks = acksFor(input, entry);
+  if (lastOpened(record)?.lossless !== undefined) return { acks };
+  const reports = othersOf(input, entry).map(({ durability }) => durability);
+  const isReady =
+    reports.every((report) => report?.capable === true) &&
+    reports.filter((report) => report?.acknowledges === true).length >= acks;
+  return isReady ? { acks } : undefined;
+};
+
+/** Adopted data has clients, which must not wait while the replicas are filled. It becomes lossless afterwards. */
+export const firstTerms = (input: RoleInput, entry: VotersEntry): Terms => {
+  const { durability, fencing, local } = input;
+  if (durability?.report.capable !== true || (local.adopted && local.restored === undefined))
+    return undefined;
+  const size = entry.members.length;
+  const isDefault = durability.origin !== undefined && fencing === 'strict' && size >= leastVoters;
+  const isWanted = durability.option === undefined ? isDefault : durability.option === 'lossless' && size > 1;
+  const isOlder = othersOf(input, entry).some(
+    (told) => told.executed !== undefined && !told.durability?.capable,
+  );
+  return isWanted && !isOlder ? { acks: acksFor(input, entry) } : undefined;
+};
+
+/**
+ * A writable server must wait for replicas before it claims a lossless epoch. Then each commit is either in the claim's
+ * baseGtid or on a replica. Undefined if it does, or need not.
+ */
+export const untilWaiting = ({ durability }: RoleInput, terms: Terms): RoleDecision | undefined =>
+  terms === undefined || durability?.report.commits === 'lossless'
+    ? undefined
+    : { kind: 'require-acks', acks: terms.acks, because: 'the next epoch is lossless' };

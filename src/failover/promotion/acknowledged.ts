@@ -1,0 +1,43 @@
+/** What a person would give up of a lossless epoch's commits by promoting this server (docs/durability.md). Pure. */
+import { nameOfVoter } from '../../membership/digest.ts';
+import type { Lacked } from '../../model/promotion.ts';
+import type { RoleRecord } from '../../model/roles.ts';
+import { evidenceOf, whyNoWitness } from '../lossless/handover.ts';
+import { receivedIn } from '../lossless/standing.ts';
+import { unionOf } from '../lossless/testimony.ts';
+import { witnessesOf } from '../lossless/witnesses.ts';
+import { lastOpened } from '../record/epochs.ts';
+import type { RoleInput } from '../role/types.ts';
+
+/** The primary whose commits are at stake waited for replicas. */
+export const wasLossless = (record: RoleRecord): boolean => lastOpened(record)?.lossless !== undefined;
+
+/** Empty if the witnesses are enough. They need not have stopped receiving yet: they do once the epoch is claimed. */
+export const unprovable = (input: RoleInput, record: RoleRecord): readonly Lacked[] => {
+  const evidence = wasLossless(record) ? evidenceOf(input, record) : undefined;
+  if (evidence === undefined || evidence.complete !== undefined) return [];
+  const { opened, replicas } = evidence;
+  const of = (instance: string) => replicas.find(({ voter }) => voter.instance === instance);
+  const witnesses = witnessesOf(record, opened, ({ instance }) => of(instance)?.durability?.witness);
+  return witnesses.doubted
+    .flatMap(({ instance }) => of(instance) ?? [])
+    .map((replica) => ({
+      gtids: `any commit that ${opened.holder.instance} acknowledged and only ${replica.voter.instance} received`,
+      whose: `cannot be ruled out: ${whyNoWitness(replica)}`,
+      set: `unknown of ${replica.voter.instance}`,
+      unknown: true,
+    }));
+};
+
+/** What other replicas have received and not yet applied. A promotion that gives anything up does not wait for it. */
+export const inRelayLogs = (input: RoleInput, record: RoleRecord): readonly Lacked[] => {
+  const { gtid, local, self } = input;
+  const evidence = evidenceOf(input, record);
+  return (evidence?.replicas ?? []).flatMap((replica) => {
+    const set = receivedIn(replica, evidence?.opened.epoch ?? 0)?.gtids ?? '';
+    const has = unionOf(local.executed, local.retrieved, replica.executed);
+    if (replica.voter.instance === self.instance || gtid.contains(has, set)) return [];
+    const gtids = gtid.lacks(has, set)?.join(', ') ?? `all of ${set}`;
+    return [{ gtids, whose: `${nameOfVoter(replica.voter)} has received`, set }];
+  });
+};

@@ -1,0 +1,59 @@
+/**
+ * Stage `<service>/hold`: writes the file by which the hook before a failover holds Orchestrator back (the successor rule in
+ * docs/roles.md). It needs no server on this host, and runs during a pause. Pure.
+ */
+import { holdLines } from '../../../failover/lossless/hold.ts';
+import { standingsOf } from '../../../failover/lossless/standing.ts';
+import { lastOpened } from '../../../failover/record/epochs.ts';
+import { unsettled } from '../../../failover/role/evidence.ts';
+import { publishedIn } from '../../../failover/role/voters.ts';
+import { addressOf } from '../../../membership/listed.ts';
+import type { Facts } from '../../../model/facts.ts';
+import { holdPath } from '../../../model/places.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { DesiredStage } from '../../../model/want.ts';
+import { sideStage } from '../../common/desired-stage.ts';
+import type { ProfileInput } from '../../profile.ts';
+import { dialects } from '../dialect/index.ts';
+import { gtidsOf } from '../durability.ts';
+import type { Observed } from '../observed.ts';
+import type { MysqlOptions } from '../options.ts';
+import { evenPaused, write } from './steps.ts';
+
+const contentOf = (service: string, facts: Facts, observed: Observed): string | undefined => {
+  const [record, self] = [lastKnown(facts.roles)?.value, lastKnown(facts.identity)?.value];
+  const opened = record && lastOpened(record);
+  if (record === undefined || opened === undefined || self === undefined) return undefined;
+  const { instance } = opened.holder;
+  const address = instance === self.instance ? self.address : addressOf(facts, instance);
+  if (address === undefined) return undefined;
+  const own = { ...publishedIn(facts.published?.[service]), voter: self };
+  const standings = standingsOf({ peers: facts.peers, service }, own, record, opened);
+  // Hooks run on the raft leader's host.
+  const view =
+    facts.arbiter?.kind === 'known' && facts.arbiter.value.leader === self.address
+      ? facts.arbiter.value
+      : undefined;
+  const open = view === undefined ? [] : unsettled(record, view);
+  const input = { opened, address, standings, gtid: gtidsOf(dialects[observed.dialect]) };
+  return holdLines(input, view?.recoveries ?? [], (recovery) => !open.includes(recovery))
+    .map((line) => `${line.join(' ')}\n`)
+    .join('');
+};
+
+/** Only the daemon keeps the file, and only beside an Orchestrator. */
+export const holdStages = (
+  { service }: ProfileInput<MysqlOptions>,
+  facts: Facts,
+  observed: Observed,
+): readonly DesiredStage[] => {
+  if (facts.lease === undefined || facts.arbiter === undefined) return [];
+  const name = `${service}/hold`;
+  const content = contentOf(service, facts, observed);
+  const because = 'Orchestrator repoints no replica before what it received is safe';
+  const wants =
+    content === undefined || content === observed.hold
+      ? []
+      : [evenPaused(write(name, holdPath, 'root', content, because))];
+  return [sideStage({ service, name, timeoutMs: 10_000 }, wants)];
+};

@@ -1,0 +1,76 @@
+/** The wants of the old primary and its replicas while the primary moves (the successor rule in docs/roles.md). Pure. */
+import type { RoleDecision } from '../../../failover/role/types.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { Want } from '../../../model/want.ts';
+import { stopReceiver } from '../dialect/semi-sync.ts';
+import { fencedWith, inIncarnation, notesOf } from '../durability.ts';
+import { noteKeys } from '../notes.ts';
+import { applyWants } from './apply-received.ts';
+import { needsData } from './broken.ts';
+import { disconnectWant } from './fence.ts';
+import { evenPaused, note, refuse, sql, waitFor } from './steps.ts';
+import { wasCutOff } from './stranded.ts';
+import type { Turn } from './turn.ts';
+import { stopWaitingWants } from './waiting.ts';
+
+type Of<K extends RoleDecision['kind']> = Extract<RoleDecision, { readonly kind: K }>;
+
+export const disconnectWants = (turn: Turn, { epoch, because }: Of<'disconnect'>): readonly Want[] => {
+  const notes = { [noteKeys.fenced(turn.input.service)]: inIncarnation(turn.facts, { epoch }) };
+  return [disconnectWant(turn, because), evenPaused(note(turn.stage, 'fenced', { notes }, because))];
+};
+
+/** Notes what the former primary has, in the pass after its clients were disconnected. */
+export const fencedWants = ({ stage, input, facts, present }: Turn): readonly Want[] => {
+  const epoch = present.role.durability?.report.fenced;
+  if (epoch === undefined || fencedWith(facts, input.service) !== undefined) return [];
+  const notes = {
+    [noteKeys.fenced(input.service)]: inIncarnation(facts, { epoch, gtids: present.server.executed }),
+  };
+  return [evenPaused(note(stage, 'fenced-with', { notes }, 'its successor must have all of this'))];
+};
+
+/** The note comes before the stop, so that a receiver that the agent stopped is never taken for one that a person did. */
+export const drainWants = (turn: Turn, { step, epoch, because }: Of<'drain'>): readonly Want[] => {
+  const { stage, input, facts, dialect, present } = turn;
+  const { drain } = notesOf(facts, input.service);
+  const before = drain?.epoch === epoch ? drain : undefined;
+  const { replication } = present.server;
+  const resumes =
+    before?.resumes === true || step === 'stop' || (replication !== undefined && wasCutOff(replication));
+  const { received, witness } = present.role.durability?.report ?? {};
+  const saved =
+    step === 'note' ? { gtids: received?.gtids ?? '', ...(witness === undefined ? {} : { witness }) } : {};
+  const notes = {
+    [noteKeys.drain(input.service)]: inIncarnation(facts, { ...before, epoch, resumes, ...saved }),
+  };
+  const noted = evenPaused(note(stage, `drain-${step}`, { notes }, because));
+  if (step === 'note') return [noted];
+  return [
+    noted,
+    evenPaused(sql(stage, 'stop-receiver', input.options.socket, [stopReceiver(dialect.name)], because)),
+  ];
+};
+
+/** The server's own relay log is applied by now. */
+export const fetchWants = (turn: Turn, { from, because }: Of<'fetch'>): readonly Want[] => {
+  const { stage, input, facts, dialect, present } = turn;
+  const { replication, version } = present.server;
+  const credential = lastKnown(facts.secrets)?.value.credentials['replication'];
+  if (credential === undefined) return [waitFor('barrier', 'the secret is read', ['the secret'], because)];
+  const isThere = replication?.host === from.address;
+  const told = isThere && replication.error !== '' ? `${because}: ${replication.error}` : because;
+  const waiting = waitFor('local', `it has caught up from ${from.instance}`, [from.instance], told);
+  if (isThere && replication.io !== 'stopped')
+    return replication.sql === 'stopped' ? applyWants(turn, because) : [waiting];
+  if (isThere && needsData(replication) !== undefined)
+    return [
+      refuse(told, `promote the server that has them: run agent promote --writer-gone on ${from.instance}`),
+    ];
+  const source = { address: from.address, port: input.options.port, credential };
+  const statements = [
+    ...(replication === undefined ? [] : dialect.stopReplication),
+    ...dialect.follow(source, true, version),
+  ];
+  return [...stopWaitingWants(turn), sql(stage, 'fetch', input.options.socket, statements, because), waiting];
+};
