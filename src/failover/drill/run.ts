@@ -22,6 +22,14 @@ const wordsOf = (decision: RoleDecision): string | undefined => {
       return `acknowledges epoch ${decision.epoch}`;
     case 'apply':
       return `stops its receiver and applies what it has: ${decision.because}`;
+    case 'drain':
+      return `stops receiving, notes what it has received and applies that: ${decision.because}`;
+    case 'fetch':
+      return `catches up from ${nameOfVoter(decision.from)}: ${decision.because}`;
+    case 'disconnect':
+      return `disconnects its clients: ${decision.because}`;
+    case 'require-acks':
+      return `makes its commits wait for replicas: ${decision.because}`;
     case 'close':
       return `closes its server: ${decision.because}`;
     case 'open':

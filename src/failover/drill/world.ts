@@ -12,6 +12,7 @@ import { type Claimed, trackClaimed } from '../lease/claimed.ts';
 import { decodeRecord } from '../record/entries.ts';
 import type { OpeningNote, RoleDecision, RoleInput } from '../role/types.ts';
 import { publishedBy } from '../role/voters.ts';
+import { applied, durabilityOf, durableEffect } from './durable.ts';
 
 export interface DrillWorld {
   readonly facts: Facts;
@@ -56,6 +57,7 @@ const localOf = (world: DrillWorld, id: string): RoleInput['local'] => {
     reachable: true,
     received: receivedOf(received),
     receives: replicatesFrom !== undefined,
+    ...(replicatesFrom === undefined ? {} : { source: replicatesFrom }),
     ...(readOnly === false ? { openSince: since } : { closedSince: since }),
   };
 };
@@ -106,6 +108,7 @@ export const inputOf = (world: DrillWorld, id: string): RoleInput | undefined =>
     gtid: gtidsOf(settings.lacks ?? ((a, b) => (a === b ? [] : [b]))),
     roleStore: settings.roleStore ?? 'ssm',
     fencing: settings.fencing ?? 'strict',
+    ...durabilityOf(serverOf(world, id), status),
   };
 };
 
@@ -166,7 +169,11 @@ const effectOf = (world: DrillWorld, id: string, decision: RoleDecision): DrillW
     case 'acknowledge':
       return acknowledging(world, id, decision.epoch, decision.voters);
     case 'apply':
-      return withServer(world, id, { received: 'applied', replicatesFrom: null });
+      return withServer(world, id, {
+        ...applied(serverOf(world, id)),
+        received: 'applied',
+        replicatesFrom: null,
+      });
     case 'close':
       return seenOpen(withServer(world, id, { readOnly: true }), id, false);
     case 'open': {
@@ -179,8 +186,10 @@ const effectOf = (world: DrillWorld, id: string, decision: RoleDecision): DrillW
       return serverOf(world, id).replicatesFrom === decision.address
         ? world
         : withServer(world, id, { replicatesFrom: decision.address });
-    default:
-      return world;
+    default: {
+      const patch = durableEffect(serverOf(world, id), decision, (other) => serverOf(world, other));
+      return patch === undefined ? world : withServer(world, id, patch);
+    }
   }
 };
 

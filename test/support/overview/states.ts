@@ -47,6 +47,7 @@ const reportIn = (isPrimary: boolean, inForce: Durability, forced: Forced['durab
     acknowledges: !isPrimary && inForce !== 'async',
     stalled: false,
     ...(!isPrimary && inForce === 'lossless' ? { witness: { epoch: 1, voters: 1 } } : {}),
+    ...(isPrimary ? {} : { received: { epoch: 1, gtids: 'a', final: false } }),
     ...forced,
   };
   return JSON.parse(JSON.stringify({ durability }));

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { decideDrill } from '../../../../src/failover/drill/decide.ts';
 import { known } from '../../../../src/model/reading.ts';
-import { drillReport, drillText } from '../../../../src/report/drill.ts';
+import { type DrillReport, drillReport, drillText } from '../../../../src/report/drill.ts';
 import { groupsOf } from '../../../../src/report/overview/groups.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import * as forced from '../../../support/overview/states.ts';
@@ -52,6 +52,59 @@ describe('the loss of a lossless primary', () => {
     const facts = { roles: known({ ...recordIn(), voters: lists }, by.now) };
     const { sentence } = overviewIn({ facts, hosts: { 'i-2': behind, 'i-3': behind } });
     expect(sentence).toMatch(/NOT be survived: .*it has not caught up since a voter left/);
+  });
+});
+
+describe('the drill of a lossless cluster', () => {
+  const stepsOf = (report: DrillReport, successor: string, id = successor) =>
+    report.drill?.cases
+      .find((one) => one.successor?.instance === successor)
+      ?.hosts.find(({ instance }) => instance === id)
+      ?.steps.map(({ kind }) => kind)
+      .filter((kind) => kind !== 'wait');
+
+  it('has every replica drain, and a successor that received less catch up before it claims', () => {
+    const ahead = { durability: { received: { epoch: 1, gtids: 'a,b', final: false } } };
+    const report = drillIn({ hosts: { 'i-3': ahead } });
+    expect(report.outcome).toBe('one-writer');
+    expect(stepsOf(report, 'i-2')?.slice(0, 3)).toEqual(['drain', 'fetch', 'create']);
+    expect(stepsOf(report, 'i-2', 'i-3')?.[0]).toBe('drain');
+    expect(stepsOf(report, 'i-3')).not.toContain('fetch');
+  });
+
+  it('ends in the refusal of the real decision where a witness is missing', () => {
+    const { drill } = drillIn({ hosts: { 'i-3': { ...restarted, ...behind } } });
+    expect(drill?.cases.map(({ ends }) => ends)).toEqual([false, false]);
+    expect(drill?.cases[0]?.blocks[0]?.because).toMatch(/refuses: .* may lack commits .* i-3/);
+  });
+
+  it('plays a switchover, which needs no witness', () => {
+    const input = inputIn({ hosts: { 'i-3': { ...restarted, ...behind } } });
+    const report = drillReport(decideDrill({ ...input, ...input.failover, graceful: true, veto: '' }));
+    expect(report.outcome).toBe('one-writer');
+    expect(stepsOf(report, 'i-2')?.slice(0, 2)).toEqual(['require-acks', 'create']);
+    expect(stepsOf(report, 'i-2', 'i-1')).toContain('disconnect');
+  });
+
+  it.each([
+    ['async', 'lossless'],
+    ['lossless', 'async'],
+    ['semi-sync', 'lossless'],
+  ] as const)('is not blocked while %s becomes %s', (durability, wanted) => {
+    const hosts = Object.fromEntries(
+      by.ids.map((id) => [id, { durability: { wanted, acknowledges: id !== 'i-1' } }]),
+    );
+    const input = inputIn({ durability, hosts });
+    for (const asked of [{}, { lose: 'i-3' }, { graceful: true }]) {
+      const report = drillReport(
+        decideDrill({ ...input, ...input.failover, graceful: false, veto: '', ...asked }),
+      );
+      expect(report.outcome, drillText(report)).toBe('one-writer');
+    }
+  });
+
+  it.each(['semi-sync', 'async'] as const)('needs no witness with %s', (durability) => {
+    expect(drillIn({ durability, hosts: { 'i-3': { durability: 'none' } } }).outcome).toBe('one-writer');
   });
 });
 
