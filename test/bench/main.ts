@@ -9,6 +9,7 @@ import { streaming } from './parts/backup.ts';
 import { booting } from './parts/boot.ts';
 import { resting } from './parts/calls.ts';
 import { checks } from './parts/checks.ts';
+import { commits } from './parts/commits.ts';
 import { discovery } from './parts/discovery.ts';
 import { failover } from './parts/failover.ts';
 import { fleet } from './parts/fleet.ts';
@@ -43,6 +44,7 @@ const parts: readonly Part[] = [
   pulsar,
   pulsarStart,
   ...streaming,
+  commits,
   failover,
 ];
 const file = join(import.meta.dirname, '../../docs/bench.md');
