@@ -1,67 +1,51 @@
-/** The second act of the demo: the host of the writer loses its power, another takes over, and the old one rejoins. */
+/**
+ * The second act of the demo: while clients write, the primary loses its network, and the next one its power. Each time
+ * another takes over and the old one rejoins; in the end the clients' rows are counted.
+ */
 import type { Host } from '../bed/index.ts';
+import { describeBooks, faultsIn, missingIn, type Notes } from '../client/books.ts';
+import { closeBooks, type Ledger, openLedger } from '../client/ledger.ts';
+import { isAcknowledged } from '../client/row.ts';
 import { agent } from '../cluster/look.ts';
+import { streamsFrom, untilTopologyIs, writerOf } from '../cluster/standing.ts';
 import { Watcher, watchUntil } from './look.ts';
 import { withNames } from './screen.ts';
-import { type Moments, type StepOptions, settledCheck, writeThrough } from './steps.ts';
+import { settledCheck } from './steps.ts';
 import type { Tour } from './tour.ts';
 import { faultsOf, type HostView } from './view.ts';
 
-const writers = (views: readonly HostView[]): readonly string[] =>
-  views.filter((view) => view.server === 'writer').map((view) => view.name);
-
-export interface Succession {
-  readonly tookMs: number;
-  /** Name of the host that writes now. */
-  readonly writer: string;
+interface Cut {
+  readonly what: 'network' | 'power';
+  cut(host: Host): Promise<void>;
+  mend(host: Host): Promise<void>;
 }
 
-/** Cuts the power of the writer's host and watches until exactly one other takes writes. */
-export const loseWriter = async (
-  lost: Host,
-  hosts: readonly Host[],
-  options: StepOptions,
-): Promise<Succession> => {
-  const watcher = new Watcher(hosts);
-  let writer = '';
-  const since = performance.now();
-  await lost.pullPlug();
-  const tookMs = await watchUntil({
-    ...{ since, timeoutMs: 120_000, signal: options.signal },
-    look: () => watcher.look(),
-    onLook: options.onLook,
-    isSo: (views) => {
-      const [first, ...more] = writers(views);
-      writer = first ?? '';
-      return first !== undefined && more.length === 0;
-    },
-    because: (views) => [`writers: ${writers(views).join(', ') || 'nobody'}`],
-  });
-  return { tookMs, writer };
-};
+/** The network first: the clients on the first primary's own host stay with it then. */
+const cuts: readonly Cut[] = [
+  { what: 'network', cut: (host) => host.cutWire(), mend: (host) => host.mendWire() },
+  { what: 'power', cut: (host) => host.pullPlug(), mend: (host) => host.boot() },
+];
 
-/** Power for the lost host; answers the ms until the cluster is whole again. */
-export const bringBack = async (
-  lost: Host,
-  hosts: readonly Host[],
-  options: StepOptions,
+/** Does it and shows the hosts until nothing is missing; answers the ms that it took. */
+const follow = async (
+  tour: Tour,
+  since: string,
+  act: () => Promise<void>,
+  missing: (views: readonly HostView[]) => readonly string[],
 ): Promise<number> => {
-  const watcher = new Watcher(hosts);
-  const since = performance.now();
-  await lost.boot();
-  return watchUntil({
-    ...{ since, timeoutMs: 180_000, signal: options.signal },
+  const watcher = new Watcher(tour.cluster.hosts);
+  const began = performance.now();
+  await act();
+  const tookMs = await watchUntil({
+    ...{ since: began, timeoutMs: 180_000, signal: tour.signal },
     look: () => watcher.look(),
-    onLook: options.onLook,
-    isSo: (views) => faultsOf(views).length === 0,
-    because: faultsOf,
+    onLook: (views, elapsedMs) => tour.live.show(views, elapsedMs, since),
+    isSo: (views) => missing(views).length === 0,
+    because: missing,
   });
+  tour.live.settle();
+  return tookMs;
 };
-
-const follow = (tour: Tour, since: string): StepOptions => ({
-  signal: tour.signal,
-  onLook: (views, elapsedMs) => tour.live.show(views, elapsedMs, since),
-});
 
 /** Orchestrator recovers only what it has seen whole: every agent's checks say when it has. */
 const untilSeen = async (tour: Tour): Promise<void> => {
@@ -72,30 +56,63 @@ const untilSeen = async (tour: Tour): Promise<void> => {
   }
 };
 
-export const showFailover = async (tour: Tour, { views }: Moments): Promise<void> => {
+/** Answers the host that was lost. */
+const loseAndBringBack = async (tour: Tour, ledger: Ledger, { what, cut, mend }: Cut): Promise<Host> => {
   const { hosts } = tour.cluster;
-  const lost = hosts.find((host) => writers(views).includes(host.name));
-  if (lost === undefined) throw new Error('the cluster has no writer to lose: run the demo again');
-  await untilSeen(tour);
+  const lost = await writerOf(hosts);
+  await untilTopologyIs(tour.cluster, lost);
+  const at = Date.now();
+  const successor = (): Host | undefined => {
+    const row = ledger.rows().find((r) => isAcknowledged(r) && r.sent > at && r.host !== lost.address);
+    return hosts.find((host) => host.address === row?.host);
+  };
+  tour.say(`\n${tour.style.strong(`── ${lost.name}, the primary, loses its ${what}`)}`);
+  const unanswered = () => (successor() === undefined ? ['no other server acknowledges a row'] : []);
+  const tookMs = await follow(tour, `the ${what} went`, () => cut(lost), unanswered);
+  tour.find({
+    what: `${what} lost: clients write again`,
+    ok: true,
+    found: `on ${successor()?.name}`,
+    tookMs,
+  });
 
-  tour.say(`\n${tour.style.strong(`── ${lost.name}, the writer, loses its power`)}`);
-  const { tookMs, writer } = await loseWriter(lost, hosts, follow(tour, 'the power went'));
-  tour.live.settle();
-  tour.find({ what: 'another server takes the writes', ok: writer !== lost.name, found: writer, tookMs });
+  tour.say(`\n${tour.style.strong(`── ${lost.name} has its ${what} again`)}`);
+  const backMs = await follow(tour, `the ${what} came back`, () => mend(lost), faultsOf);
+  tour.find({ what: `${what} back: the old primary rejoins`, ok: true, found: lost.name, tookMs: backMs });
+  return lost;
+};
 
-  tour.say(`\n${tour.style.strong(`── ${lost.name} has power again`)}`);
-  const backMs = await bringBack(lost, hosts, follow(tour, 'power came back'));
-  tour.live.settle();
-  const successor = tour.cluster.bed.host(writer);
-  const others = hosts.filter((host) => host !== successor);
-  tour.find({ what: 'the old writer follows the new one', ok: true, found: lost.name, tookMs: backMs });
-  const rowMs = await writeThrough(successor, others, tour.signal);
-  const found = others.map((host) => host.name).join(', ');
-  tour.find({ what: 'a row of the new writer on every replica', ok: true, found, tookMs: rowMs });
-
-  tour.say(`\n${tour.style.strong(`── ${writer}: agent failovers`)}`);
-  const { code, stdout } = await agent(successor, 'failovers');
+const showRecord = async (tour: Tour, primary: Host): Promise<void> => {
+  tour.say(`\n${tour.style.strong(`── ${primary.name}: agent failovers`)}`);
+  const { code, stdout } = await agent(primary, 'failovers');
   for (const line of stdout.trimEnd().split('\n')) tour.say(`  ${withNames(line, tour.names)}`);
   const told = /opened/i.test(stdout);
   tour.find({ what: 'agent failovers tells it', ok: code === 0 && told, found: `exits ${code}` });
+};
+
+const showCount = async (tour: Tour, notes: Notes, primary: Host, old: Host): Promise<void> => {
+  const books = await closeBooks(notes, primary, tour.cluster.hosts);
+  const faults = faultsIn(books);
+  const follows = (await streamsFrom(old)) === primary.address;
+  tour.say(`\n${tour.style.strong("── the clients' notes against the rows of all three servers")}`);
+  for (const line of [describeBooks(books), ...faults]) tour.say(`  ${line}`);
+  const rows = `acknowledged ${books.count.acknowledged}, missing ${missingIn(books)}`;
+  const found = `${rows}, old primary ${follows ? 'following' : 'not following'}`;
+  tour.find({ what: "the clients' count", ok: faults.length === 0 && follows, found });
+};
+
+export const showFailover = async (tour: Tour): Promise<void> => {
+  await untilSeen(tour);
+  const ledger = await openLedger(tour.cluster, { clients: 3, local: 3 });
+  tour.say(`\n${tour.style.strong(`── six clients write and read, three of them on ${ledger.writer.name}`)}`);
+  let old = ledger.writer;
+  let notes: Notes;
+  try {
+    for (const cut of cuts) old = await loseAndBringBack(tour, ledger, cut);
+  } finally {
+    notes = await ledger.stop();
+  }
+  const primary = await writerOf(tour.cluster.hosts);
+  await showRecord(tour, primary);
+  await showCount(tour, notes, primary, old);
 };

@@ -26,7 +26,7 @@ const help = `npm run demo [-- failover] [-- --keep] [-- --name BED]
 Boots three blank Debian hosts in a network of their own, with an emulated AWS beside them, and shows how their
 agents make a cluster of them. Needs root and Debian 12; missing packages are installed, images are built once.
 
-  failover      then cut the power of the writer's host, show what follows, and bring it back
+  failover      then, while clients write, cut the primary's network and the next one's power, and count their rows
   --keep        leave it running to look around in; npm run bed -- down ends it
   --name BED    of the bed (default dev, which is what npm run bed speaks of)`;
 
@@ -99,10 +99,11 @@ const tell = async (
   live.settle();
   showRoles(tour, moments);
   await showData(tour, moments);
-  await (failover ? showFailover(tour, moments) : lookAround(tour, moments));
+  await (failover ? showFailover(tour) : lookAround(tour, moments));
   const unknown = await cluster.aws.unknownActions();
   const found = unknown.length === 0 ? 'none unknown' : unknown.map((u) => u.action).join(', ');
-  findings.push({ what: 'AWS calls that the emulator knows', ok: unknown.length === 0, found });
+  // Not last: the summary ends with what the act was about.
+  findings.unshift({ what: 'AWS calls that the emulator knows', ok: unknown.length === 0, found });
 };
 
 const around = (name: string): string => {
