@@ -19,17 +19,19 @@ import {
 } from '../../support/cluster/look.ts';
 import { topEpoch } from '../../support/cluster/record.ts';
 import { settledCluster } from '../../support/cluster/standing.ts';
+import { untilDurability } from '../../support/failover/durability.ts';
 import { variation } from '../../support/runner/variation.ts';
 
-const yamlAtBoot = agentYaml.replace(
-  /( +)profile: (mysql|orchestrator)\n/g,
-  '$1profile: $2\n$1options: { fencing: fast }\n',
-);
+const yamlAtBoot = agentYaml
+  .replace('profile: mysql\n', '$&    options: { fencing: fast, durability: async }\n')
+  .replace('profile: orchestrator\n', '$&    options: { fencing: fast }\n');
 
 let cluster: Cluster;
 
 beforeAll(async () => {
   cluster = await settledCluster({ name: 'fast', yamlAtBoot });
+  // It was formed lossless.
+  await untilDurability(cluster, 'async');
 }, 600_000);
 
 afterAll(async () => {

@@ -6,4 +6,5 @@ shareLosses({ name: 'guards' });
 await import('./scenarios/living.ts');
 await import('./scenarios/surroundings.ts');
 await import('./scenarios/unspoken.ts');
+await import('./scenarios/waiting.ts');
 await import('./scenarios/partition.ts');

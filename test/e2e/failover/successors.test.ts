@@ -5,5 +5,6 @@ import { shareLosses } from '../../support/failover/shared.ts';
 
 shareLosses({ name: 'successors', dist: await ensureBuild({ faults: true }), prepare: makeDeadly });
 
+await import('./scenarios/unproved.ts');
 await import('./scenarios/successor.ts');
 await import('./scenarios/promotion.ts');

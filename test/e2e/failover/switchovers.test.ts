@@ -1,10 +1,13 @@
-/** One cluster whose hosts run two versions of the agent fails over, and then moves its writes on purpose. */
+/** One cluster whose hosts run two versions of the agent fails over, changes its durability, and moves its writes on purpose. */
 import { agentYaml } from '../../support/cluster/cluster.ts';
 import { shareCluster } from '../../support/cluster/shared.ts';
 import { settledCluster } from '../../support/cluster/standing.ts';
 
+/** Accounts may keep the privilege to write on a read-only server. */
+const allowing = agentYaml.replace('profile: mysql\n', '$&    options: { allow_read_only_writers: true }\n');
+
 /** A planned takeover may be stopped by a pause of the cluster, which each agent comes to know of soon. */
-const yamlAtBoot = `${agentYaml}    options:
+const yamlAtBoot = `${allowing}    options:
       hooks: { veto: { graceful: true, failover: true } }
 timing: { cycle: 5s }
 `;
@@ -12,4 +15,5 @@ timing: { cycle: 5s }
 shareCluster(() => settledCluster({ name: 'switchovers', yamlAtBoot }));
 
 await import('./scenarios/mixed.ts');
+await import('./scenarios/durability.ts');
 await import('./scenarios/switchover.ts');

@@ -26,7 +26,7 @@ export interface LedgerOptions {
   readonly betweenMs?: number;
   /** Default plain. */
   readonly account?: keyof typeof accounts;
-  /** A connection to the primary that asks nothing, and has to end before another server takes the writes. Default false. */
+  /** A connection to the primary that asks nothing, and has to end before another server takes the writes. Default true. */
   readonly idle?: boolean;
 }
 
@@ -56,7 +56,7 @@ let next = 1;
 /** Resolves at the clients' first word. Rows of different ledgers never have the same number. */
 export const openLedger = async (
   { bed, hosts }: Pick<Cluster, 'bed' | 'hosts'>,
-  { clients = 3, local = 0, betweenMs = 90, account = 'plain', idle = false }: LedgerOptions = {},
+  { clients = 3, local = 0, betweenMs = 90, account = 'plain', idle = true }: LedgerOptions = {},
 ): Promise<Ledger> => {
   await welcome(hosts, account);
   const writer = await writerOf(hosts);

@@ -39,11 +39,10 @@ const wantedOf = ({ hosts }: Cluster, writer: Host, replicas: readonly Host[]) =
   streams: replicas.map((h) => `${h.name} of ${writer.address}`),
 });
 
-/** `refused`: it may not follow, and is no replica to anybody. */
-export const untilAgreed = async (cluster: Cluster, writer: Host, refused?: Host): Promise<void> => {
-  const replicas = cluster.hosts.filter((h) => h !== writer && h !== refused);
+export const untilAgreed = async (cluster: Cluster, writer: Host): Promise<void> => {
+  const replicas = cluster.hosts.filter((h) => h !== writer);
   const wanted = JSON.stringify(wantedOf(cluster, writer, replicas));
   const seen = async (): Promise<string> => JSON.stringify(await seenIn(cluster, replicas));
   await until(`everybody tells ${wanted}`, async () => (await seen()) === wanted, seen, 60_000);
-  await untilTopologyIs(cluster, writer, refused);
+  await untilTopologyIs(cluster, writer);
 };

@@ -14,12 +14,8 @@ export const isLossless = async ({ aws }: Pick<Cluster, 'aws'>): Promise<boolean
   return 'lossless' in JSON.parse(entries.find(([key]) => key.endsWith(`/writer/${epoch}`))?.[1] ?? '{}');
 };
 
-/** On every host, with a reload. Resolves when an epoch of that kind is open, and all have converged. */
-export const changeDurability = async (cluster: Cluster, durability: Durability): Promise<void> => {
-  for (const host of cluster.hosts) {
-    await host.writeFile(fragment, `services: { mysql: { options: { durability: ${durability} } } }\n`);
-    await host.run(['systemctl', 'reload', 'hostkeel']);
-  }
+/** An epoch of that kind is open, and all have converged. */
+export const untilDurability = async (cluster: Cluster, durability: Durability): Promise<void> => {
   await until(
     `an epoch is open that is ${durability}`,
     async () =>
@@ -27,4 +23,13 @@ export const changeDurability = async (cluster: Cluster, durability: Durability)
     async () => JSON.stringify(await topEpoch(cluster.aws)),
   );
   await untilConverged(cluster.hosts);
+};
+
+/** On every host, with a reload. */
+export const changeDurability = async (cluster: Cluster, durability: Durability): Promise<void> => {
+  for (const host of cluster.hosts) {
+    await host.writeFile(fragment, `services: { mysql: { options: { durability: ${durability} } } }\n`);
+    await host.run(['systemctl', 'reload', 'hostkeel']);
+  }
+  await untilDurability(cluster, durability);
 };

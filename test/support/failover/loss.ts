@@ -1,13 +1,13 @@
 /**
  * Losses on real hosts, one after another on one cluster: each begins with a whole cluster under load and ends with what
- * must hold after every loss. A cluster that one of them left changed for good is laid anew.
+ * must hold after every loss. After one that failed, the cluster is laid anew.
  */
 import { expect } from 'vitest';
 import type { TimelineEntry } from '../../../src/report/timeline.ts';
 import type { Host } from '../bed/index.ts';
 import { describeSeen, faultsOf, type Load, type LoadOptions, type Seen, startLoad } from '../client/load.ts';
 import { agentYaml, type Cluster, type ClusterOptions, formedCluster } from '../cluster/cluster.ts';
-import { isRefused, refusalIn, sentenceOf, statusOf, until, untilConverged } from '../cluster/look.ts';
+import { sentenceOf, statusOf, until, untilConverged } from '../cluster/look.ts';
 import { copyPrograms } from '../cluster/next.ts';
 import { topEpoch } from '../cluster/record.ts';
 import { untilTopologyIs, writerOf } from '../cluster/standing.ts';
@@ -43,26 +43,20 @@ export interface Loss {
 
 export interface Ended extends Seen {
   readonly epoch: number;
-  /** Why the lost one may not follow; undefined when it does. */
-  readonly refusal: string | undefined;
 }
 
-/**
- * The rejoin rule: what the old master has and the new one lacks is named, never thrown away. What was told before this epoch says
- * nothing of it.
- */
-const isBack = async (host: Host, lost: Host, epoch: number): Promise<boolean> => {
+/** What was told before this epoch says nothing of it. */
+const isBack = async (host: Host, epoch: number): Promise<boolean> => {
   const status = await statusOf(host);
-  if (status?.roles.epoch !== epoch) return false;
-  return status.converged || (host === lost && isRefused(status));
+  return status?.roles.epoch === epoch && status.converged;
 };
 
-const untilBack = ({ hosts, aws }: Cluster, lost: Host): Promise<void> =>
+const untilBack = ({ hosts, aws }: Cluster): Promise<void> =>
   until(
-    `all are converged, or ${lost.name} says why it may not follow`,
+    'all are converged in the highest epoch',
     async () => {
       const { epoch } = await topEpoch(aws);
-      return (await Promise.all(hosts.map((h) => isBack(h, lost, epoch)))).every(Boolean);
+      return (await Promise.all(hosts.map((h) => isBack(h, epoch)))).every(Boolean);
     },
     async () => (await Promise.all(hosts.map(async (h) => `${h.name}: ${await sentenceOf(h)}`))).join('; '),
     120_000,
@@ -162,25 +156,21 @@ export class Losses {
   }
 
   /**
-   * Everybody is back, one server writes and everybody tells so, at no instant there were two, and no row that the
-   * present writer acknowledged is lost; what only the lost one acknowledged stands there, and it says so. `besides`: what
-   * this loss adds to the story of every new epoch.
+   * Everybody is back by itself, one server writes and everybody tells so, at no instant there were two, and every server has
+   * every acknowledged row. `besides`: what this loss adds to the story of every new epoch.
    */
   async end(what: string, loss: Loss, besides: readonly string[] = []): Promise<Ended> {
-    const { cluster, load, before } = loss;
-    await untilBack(cluster, before);
-    const seen = await load.stop();
+    const { cluster, load } = loss;
+    await untilBack(cluster);
+    const seen = await load.stop(cluster.hosts);
     const { epoch } = await topEpoch(cluster.aws);
-    const refusal = seen.writer === before ? undefined : refusalIn(await statusOf(before));
-    const ended: Ended = { ...seen, epoch, refusal };
+    const ended: Ended = { ...seen, epoch };
     console.log(describeSeen(what, seen));
-    expect(faultsOf(seen, 'async')).toEqual([]);
-    if (seen.losses.ofOld.length > 0) expect(refusal).toMatch(/ lacks: [0-9-]+.*; seen since \d/);
-    await untilAgreed(cluster, seen.writer, refusal === undefined ? undefined : before);
+    expect(faultsOf(seen)).toEqual([]);
+    await untilAgreed(cluster, seen.writer);
     if (epoch > loss.epoch) await expectWholeStory(loss, ended, besides);
     await cluster.aws.assertNoUnknownActions();
-    // One that is refused stays so: the next loss begins on a new cluster, and this one can still be asked.
-    this.#isUnderWay = refusal !== undefined;
+    this.#isUnderWay = false;
     return ended;
   }
 }

@@ -6,7 +6,7 @@ import { type Loss, Losses, type LossesOptions } from './loss.ts';
 /** Set before the first test of the file. */
 export let losses: Losses;
 
-/** For the top of a test file, before it imports its scenarios. One that leaves a host refused or off comes last. */
+/** For the top of a test file, before it imports its scenarios. One that leaves a host off comes last. */
 export const shareLosses = (options: LossesOptions): void => {
   losses = new Losses(options);
   beforeAll(async () => {

@@ -1,7 +1,7 @@
 /** The writer is lost in one way or another: at every instant at most one server takes writes, and in the end one does. */
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../support/bed/index.ts';
-import { agent, until } from '../../../support/cluster/look.ts';
+import { agent, sql, until } from '../../../support/cluster/look.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
 import { signalServer } from '../../../support/cluster/server.ts';
 import { orchestratorApi, orderOfLeader, streamsFrom } from '../../../support/cluster/standing.ts';
@@ -95,9 +95,14 @@ describe('a recovery that finds no successor', () => {
 });
 
 describe("Orchestrator's graceful takeover", () => {
-  it('moves the writes to another member, whose agent claims what Orchestrator opened', async () => {
-    const loss = await losses.begin();
-    const { others, load, cluster } = loss;
+  it('moves the writes to another member, whose agent claims what Orchestrator opened; ALL PRIVILEGES lose no row', async () => {
+    const loss = await losses.begin({ account: 'all privileges' });
+    const { before, others, load, cluster } = loss;
+    // The clients' sessions are older, and keep the privilege.
+    const grants = (): Promise<string> => sql(before, 'SHOW GRANTS FOR owner');
+    const isRevoked = async (): Promise<boolean> => !/ALL PRIVILEGES|READ_ONLY ADMIN/.test(await grants());
+    await before.run(['systemctl', 'reload', 'hostkeel']);
+    await until('READ_ONLY ADMIN is revoked', isRevoked, grants);
     const [to] = others;
     if (to === undefined) throw new Error('there is nobody to take over');
     const at = Date.now();

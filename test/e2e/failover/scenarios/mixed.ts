@@ -3,12 +3,11 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { DrillReport } from '../../../../src/report/drill.ts';
 import type { Host } from '../../../support/bed/index.ts';
 import { describeSeen, faultsOf, type Load, startLoad } from '../../../support/client/load.ts';
-import { holdTable } from '../../../support/cluster/held.ts';
 import { agent, sentenceOf, sql, until, untilConverged } from '../../../support/cluster/look.ts';
 import { type NextVersion, nextBuild, upgradeHost } from '../../../support/cluster/next.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
 import { cluster } from '../../../support/cluster/shared.ts';
-import { untilStreamed, writerOf } from '../../../support/cluster/standing.ts';
+import { writerOf } from '../../../support/cluster/standing.ts';
 import { withVariations } from '../../../support/runner/suites.ts';
 import { variation } from '../../../support/runner/variation.ts';
 
@@ -39,24 +38,22 @@ const topEntry = async (): Promise<{ readonly v: number; readonly added?: string
   return JSON.parse(all.find(([key]) => key.endsWith(`/writer/${epoch}`))?.[1] ?? '{}');
 };
 
-/** Off goes its host, with nothing that nobody received; another one writes in a higher epoch. */
+/** Off goes its host; another one writes in a higher epoch. */
 const lose = async ({ writer, untilAcknowledged }: Load): Promise<void> => {
   const { epoch } = await topEpoch(cluster.aws);
-  await holdTable(writer, 'client.numbers');
-  await untilStreamed(cluster.hosts, `before the end of epoch ${epoch}`);
   const at = Date.now();
   await writer.pullPlug();
   await untilAcknowledged(at, rest(writer));
   expect((await topEpoch(cluster.aws)).epoch).toBeGreaterThan(epoch);
 };
 
-/** Everybody agrees; nobody else was open, and no row of the present writer is missing. */
+/** Everybody agrees; nobody else was open, and no acknowledged row is missing. */
 const end = async (what: string, load: Load): Promise<void> => {
   await untilConverged(cluster.hosts, 120_000);
   const seen = await load.stop(cluster.hosts);
   const { writer } = seen;
   console.log(describeSeen(what, seen));
-  expect(faultsOf(seen, 'async')).toEqual([]);
+  expect(faultsOf(seen)).toEqual([]);
   expect((await topEpoch(cluster.aws)).holder).toBe(writer.instanceId);
 };
 

@@ -1,7 +1,8 @@
 /** The writer is cut off from some or from all: at every instant at most one server takes writes, and in the end one does. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { sentenceOf, until } from '../../../support/cluster/look.ts';
+import { isAcknowledged } from '../../../support/client/row.ts';
+import { agent, sentenceOf, until } from '../../../support/cluster/look.ts';
 import { topEpoch, untilEpoch } from '../../../support/cluster/record.ts';
 import { cutOff, losses } from '../../../support/failover/shared.ts';
 import { variation } from '../../../support/runner/variation.ts';
@@ -28,16 +29,20 @@ describe('a writer that is cut off', () => {
     expect(outageMs).toBeLessThan(2_000);
   }, 300_000);
 
-  it('from everybody closes before another opens, and rejoins when that heals', async () => {
-    const loss = await losses.begin();
-    const { cluster, others, load } = loss;
+  it('from everybody closes before another opens, gives the clients on its host no OK, and rejoins by itself', async () => {
+    const loss = await losses.begin({ local: 6 });
+    const { cluster, before, others, load } = loss;
     const at = Date.now();
     await cutOff(loss);
     await load.untilAcknowledged(at, others);
     expect(await topEpoch(cluster.aws)).toMatchObject({ epoch: loss.epoch + 1, opened: true });
     await cluster.bed.heal();
-    const { writer } = await losses.end('cut off from everybody', loss);
+    const { writer, rows } = await losses.end('cut off from everybody', loss);
     expect(others).toContain(writer);
+    // They went on writing, so it had rows that it has given up.
+    const waited = rows.filter((r) => r.host === before.address && r.outcome === 'in doubt');
+    expect(waited.length).toBeGreaterThanOrEqual(6);
+    expect((await agent(writer, 'failovers')).stdout).toMatch(/nothing acknowledged was lost/i);
   }, 300_000);
 
   // By default: the test above, and unit/failover/model/histories, where links come back at any moment.
@@ -58,7 +63,7 @@ describe('a writer that is cut off', () => {
     300_000,
   );
 
-  it('from its peers, and not from the store and its clients, closes, too; what it alone has is named', async () => {
+  it('from its peers, and not from the store and its clients, closes, too, and acknowledges nothing meanwhile', async () => {
     const loss = await losses.begin();
     const { cluster, before, others, load } = loss;
     const at = Date.now();
@@ -66,12 +71,11 @@ describe('a writer that is cut off', () => {
       [before.name],
       others.map((h) => h.name),
     );
-    await load.untilAcknowledged(at + 1_000, [before]);
+    const cut = Date.now();
     await load.untilAcknowledged(at, others);
     await cluster.bed.heal();
-    const { writer, refusal, losses: lost } = await losses.end('cut off from its peers', loss);
+    const { writer, rows } = await losses.end('cut off from its peers', loss);
     expect(others).toContain(writer);
-    expect(lost.ofOld.length).toBeGreaterThan(0);
-    expect(refusal).toBeDefined();
+    expect(rows.filter((r) => r.host === before.address && isAcknowledged(r) && r.sent > cut)).toEqual([]);
   }, 300_000);
 });

@@ -1,23 +1,24 @@
-/** The writer's host loses its power. It may come back with rows that nobody received, and is refused then. */
+/** The writer's host loses its power. It comes back by itself, without the rows that nobody received. */
 import { describe, expect, it } from 'vitest';
 import { until, writersOf } from '../../../support/cluster/look.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
 import { untilLeads } from '../../../support/cluster/standing.ts';
 import { toldBy } from '../../../support/cluster/timeline.ts';
 import { recoveredAfterFence } from '../../../support/failover/loss.ts';
-import { losses } from '../../../support/failover/shared.ts';
+import { losses, twoOf } from '../../../support/failover/shared.ts';
+import { loseWithUnapplied, releaseInRecovery } from '../../../support/failover/unapplied.ts';
 import { watchPage } from '../../../support/page/watch.ts';
 import { variation } from '../../../support/runner/variation.ts';
 
 describe('the loss of the writer', () => {
-  it("by the power of its host, which led raft, too: another opens after the fence, and it rejoins when it's back", async () => {
+  it('by the power of its host, which led raft, too: another opens after the fence, with rows that were only received, and it rejoins', async () => {
     const loss = await losses.begin();
     const { before, others, load, cluster } = loss;
     await untilLeads(cluster.hosts, before);
     const page = await watchPage(cluster.hosts, before);
-    const at = Date.now();
-    await before.pullPlug();
-    await load.untilAcknowledged(at, others);
+    const [keeper, other] = twoOf(loss);
+    await releaseInRecovery(keeper, await loseWithUnapplied(load, keeper, [other]));
+    await load.untilAcknowledged(0, others);
     expect(await topEpoch(cluster.aws)).toMatchObject({ epoch: loss.epoch + 1, opened: true });
     await page.untilFailedOver(loss.epoch + 1);
     await before.boot();

@@ -59,6 +59,7 @@ describe('a writer that is terminated while nobody recovers', () => {
     expect(await promote(less, '--yes')).toMatchObject({ code: 4, stdout: expect.stringMatching(lacks) });
     expect((await topEpoch(aws)).epoch).toBe(epoch);
 
+    expect(await planned()).toContain('no acknowledged commit is lost');
     const at = Date.now();
     const promoted = await promote(most, '--yes');
     const done = `${most.name} is the writer of epoch ${epoch + 1}`;
@@ -73,7 +74,7 @@ describe('a writer that is terminated while nobody recovers', () => {
 
     const seen = await load.stop([most, less]);
     console.log(describeSeen('promoted by a person', seen));
-    expect(faultsOf(seen, 'async')).toEqual([]);
+    expect(faultsOf(seen)).toEqual([]);
     const record = { epoch: epoch + 1, holder: most.instanceId, reason: 'promote', opened: true };
     expect(await topEpoch(aws)).toMatchObject({ ...record, previousClosed: 'gone' });
     const claimed = (await timelineOf(most, epoch + 1)).find(({ what }) => what === 'claimed');

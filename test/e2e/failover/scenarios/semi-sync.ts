@@ -1,11 +1,13 @@
-/** With `durability: semi-sync` a lost writer of MySQL takes no acknowledged row with it. */
+/** With `durability: lossless` or `semi-sync`, a lost writer of MySQL takes no acknowledged row with it. */
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../support/bed/index.ts';
 import { describeSeen, faultsOf, type Load, startLoad } from '../../../support/client/load.ts';
-import { sql, until, untilSettled } from '../../../support/cluster/look.ts';
+import { endMoved } from '../../../support/client/moved.ts';
+import { sentenceOf, sql, until, untilConverged, untilSettled } from '../../../support/cluster/look.ts';
 import { signalServer } from '../../../support/cluster/server.ts';
 import { cluster } from '../../../support/cluster/shared.ts';
-import { writerOf } from '../../../support/cluster/standing.ts';
+import { streamsFrom, writerOf } from '../../../support/cluster/standing.ts';
+import { changeDurability } from '../../../support/failover/durability.ts';
 
 const numberOf = (host: Host, status: string): Promise<string> =>
   sql(
@@ -38,6 +40,25 @@ const end = async (what: string, load: Load): Promise<Host> => {
   expect(faultsOf(seen)).toEqual([]);
   return writer;
 };
+
+describe('a primary that becomes lossless under load', () => {
+  it('gives the clients on its host no OK when it is cut off, and follows by itself afterwards', async () => {
+    const load = await startLoad(cluster, { local: 3 });
+    const { writer: lost } = load;
+    const rest = cluster.hosts.filter((h) => h !== lost);
+    await changeDurability(cluster, 'lossless');
+    await load.untilAcknowledged(Date.now(), [lost]);
+    await lost.cutWire();
+    await load.untilAcknowledged(Date.now(), rest);
+    await lost.mendWire();
+    const source = async (): Promise<string> => `${await streamsFrom(lost)}: ${await sentenceOf(lost)}`;
+    await until(`${lost.name} follows`, async () => (await streamsFrom(lost)) !== undefined, source, 300_000);
+    await untilConverged(cluster.hosts);
+    await changeDurability(cluster, 'semi-sync');
+    expect(rest).toContain(await writerOf(cluster.hosts));
+    await endMoved(cluster, 'MySQL cut off', load);
+  }, 600_000);
+});
 
 /**
  * The lost one may have written a row that it acknowledged to nobody: then it is refused, as any that differs. So nothing

@@ -152,13 +152,13 @@ describe('agent switchover', () => {
     240_000,
   );
 
-  it('moves them without a replica that is dead, which follows when it is back', async () => {
+  it('moves them without a replica that is dead, which follows when it is back, and with clients that read_only does not stop', async () => {
     const { writer, target, third } = await castOf(cluster);
     await agent(third, 'pause', '--reason', 'its server is taken down');
     await third.run(['systemctl', 'stop', 'mariadb']);
     const without = new RegExp(`${third.name} .* does not answer Orchestrator: the writes move without it`);
     await untilPlanned(writer, ['--to', idOf(target)], 0, without);
-    const load = await startLoad(cluster);
+    const load = await startLoad(cluster, { account: 'all privileges', clients: 6 });
     const moved = await switchover(writer, target, '--yes');
     await agent(third, 'resume');
     expect(moved).toMatchObject({
@@ -166,6 +166,7 @@ describe('agent switchover', () => {
       stdout: expect.stringContaining(`${target.name} is the writer`),
     });
     expect((await end('switched over beside a dead replica', load)).writer).toBe(target);
+    expect(await sql(target, 'SHOW GRANTS FOR owner')).toContain('ALL PRIVILEGES');
   }, 240_000);
 
   // The last one: this server has to start blank afterwards.

@@ -1,0 +1,26 @@
+/** The durability of a running cluster is changed, in either direction. */
+import { expect, it } from 'vitest';
+import { startLoad } from '../../../support/client/load.ts';
+import { endMoved } from '../../../support/client/moved.ts';
+import { sql, until } from '../../../support/cluster/look.ts';
+import { cluster } from '../../../support/cluster/shared.ts';
+import { changeDurability, isLossless } from '../../../support/failover/durability.ts';
+
+/** ms. A primary that waits before any replica acknowledges stands still for the 10 s of semi-sync's time-out. */
+const longestPauseMs = 9_000;
+
+it('durability changes under load to async, semi-sync and lossless, with no lost row and no stall', async () => {
+  expect(await isLossless(cluster)).toBe(true);
+  const load = await startLoad(cluster);
+  const { writer } = load;
+  const state = (): Promise<string> => sql(writer, "SHOW STATUS LIKE 'Rpl_semi_sync_master_status'");
+  for (const durability of ['async', 'semi-sync', 'async', 'lossless'] as const) {
+    await changeDurability(cluster, durability);
+    const wanted = durability === 'async' ? 'OFF' : 'ON';
+    await until(`semi-sync is ${wanted}`, async () => (await state()).endsWith(wanted), state, 30_000);
+    await load.untilAcknowledged(Date.now(), [writer]);
+  }
+  const seen = await endMoved(cluster, 'durability changed', load);
+  expect(seen.writer).toBe(writer);
+  expect(seen.outageMs).toBeLessThan(longestPauseMs);
+}, 300_000);
