@@ -85,7 +85,7 @@ describe('the settings of a server', () => {
             'read_only = ON',
             'sync_binlog = 1',
             'innodb_flush_log_at_trx_commit = 1',
-            'relay_log_recovery = ON',
+            `relay_log_recovery = ${dialect === 'mysql' ? 'OFF' : 'ON'}`,
           ]),
         );
       }

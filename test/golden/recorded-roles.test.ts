@@ -25,6 +25,7 @@ const rows = readFileSync(join(import.meta.dirname, 'recorded-roles.txt'), 'utf8
 /** Of what is wanted, with its reasons: the first that fits. */
 const phrases: readonly (readonly [RegExp, string])[] = [
   [/server\.close\/close/, 'closes'],
+  [/server\.close\/disconnect/, 'disconnects'],
   [/store\.create\/writer/, 'claims'],
   [/sql\.run\/apply/, 'applies'],
   [/sql\.run\/(follow|start)/, 'is set up'],
@@ -73,6 +74,7 @@ const doings = (moment: ReturnType<typeof momentOf>, epochs: readonly string[]) 
   const writers = epochs.map((n, i) => by.writerEntry(i + 1, `i-${n}`, i === 0 ? {} : { recoveries }));
   const opened = writers.map(({ epoch }) => by.openedEntry(epoch));
   const opening = { epoch: 1, start: 'start-1', phase: 'open' };
+  const fenced = { incarnation: 'inc-1', epoch: 1, gtids: '' };
   return servers
     .filter(({ up }) => up)
     .map((self) => {
@@ -83,7 +85,10 @@ const doings = (moment: ReturnType<typeof momentOf>, epochs: readonly string[]) 
         peersAsked: by.now.mono,
         openness: { mysql: { open: !self.readOnly, since: by.now.mono - 4_000 } },
         state: {
-          ...noted({}, { 'mysql.opening': opening }),
+          ...noted(
+            {},
+            { 'mysql.opening': opening, ...(epochs.length > 1 ? { 'mysql.fenced': fenced } : {}) },
+          ),
           acknowledged: { incarnation: 'inc-1', epoch: writers.length, voters: 1 },
         },
       });

@@ -68,8 +68,6 @@ export interface Dialect {
   readonly open: readonly Text[];
   /** The steps that fence the server: set read-only, then disconnect clients. Each waits at most 1 s for a lock. */
   readonly closing: readonly (readonly string[])[];
-  /** Switches the source side of semi-synchronous replication. It is on only on the writer (the rejoin rule). */
-  readonly semiSync: (on: boolean) => readonly Text[];
   readonly forget: (variables: readonly string[]) => readonly Text[];
   /** Replicates from a source by GTID. `demoted`: this server was a writer. `version`: this server's version string. */
   readonly follow: (source: Source, demoted: boolean, version: string) => readonly Text[];

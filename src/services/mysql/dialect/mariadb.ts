@@ -206,7 +206,6 @@ export const mariadb: Dialect = {
   readLogs,
   open: [['SET GLOBAL read_only = 0']],
   closing: closing.mariadb,
-  semiSync: (on) => [[`SET GLOBAL rpl_semi_sync_master_enabled = ${on ? 1 : 0}`]],
   forget: () => [],
   follow,
   login,

@@ -209,7 +209,6 @@ export const mysql: Dialect = {
   // An interrupted closing may have left the server in offline_mode.
   open: [['SET GLOBAL offline_mode = 0'], ['SET GLOBAL super_read_only = 0'], ['SET GLOBAL read_only = 0']],
   closing: closing.mysql,
-  semiSync: (on) => [[`SET GLOBAL rpl_semi_sync_source_enabled = ${on ? 1 : 0}`]],
   forget: (variables) => variables.map((name) => [`RESET PERSIST IF EXISTS \`${name}\``]),
   follow,
   login,

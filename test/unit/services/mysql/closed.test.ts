@@ -17,8 +17,9 @@ const record = by.record({
   opened: [1, 2, 3].map(by.openedEntry),
 });
 const acknowledged = { incarnation: 'inc-1', epoch: 4, voters: 1 };
+const notes = { 'mysql.fenced': { incarnation: 'inc-1', epoch: 3 } };
 const factsWith = (state: Partial<Facts['state']> = {}, self = 'i-1'): Facts =>
-  by.facts(self, { roles: known(record, by.now), state: stateWith({ acknowledged, ...state }) });
+  by.facts(self, { roles: known(record, by.now), state: stateWith({ acknowledged, notes, ...state }) });
 
 const noted = (facts: Facts, observed: Observed = by.observed()) => {
   const { wants } = recordStageOf(facts, observed);
@@ -39,6 +40,10 @@ describe('an epoch of this instance', () => {
     });
     const state = { ...factsWith().state, ...(step?.kind === 'state.note' ? step.patch : {}) };
     expect(decodeState(JSON.stringify(state))).toEqual({ kind: 'state', state });
+  });
+
+  it('is not noted before the clients of its last time as the primary are disconnected', () => {
+    expect(noted(factsWith({ notes: {} }))).toMatchObject({ patch: { closed: { epochs: [1] } } });
   });
 
   it('is noted once, beside what was noted before', () => {

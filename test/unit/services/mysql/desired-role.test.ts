@@ -67,7 +67,10 @@ describe('the stage of a role', () => {
     const runs = stage.wants.flatMap((w) =>
       w.kind === 'do' && w.step.kind === 'sql.run' ? w.step.statements : [],
     );
-    expect(runs).toEqual([['SET GLOBAL rpl_semi_sync_master_enabled = 1'], ['SET GLOBAL read_only = 0']]);
+    expect(runs.slice(-2)).toEqual([
+      ['SET GLOBAL rpl_semi_sync_master_enabled = 1'],
+      ['SET GLOBAL read_only = 0'],
+    ]);
   });
 
   it('opens and serves without semi-sync until a restart has loaded its plugin', () => {

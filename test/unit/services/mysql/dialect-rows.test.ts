@@ -176,7 +176,7 @@ describe('replication', () => {
     Last_IO_Error: '',
     Last_SQL_Error: '',
   };
-  const streaming = replicating();
+  const streaming = replicating({ retrieved: '' });
 
   it('that was never set up is none at all', () => {
     expect(mariadb.readReplication([], [])).toBeUndefined();

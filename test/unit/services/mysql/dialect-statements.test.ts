@@ -58,17 +58,6 @@ describe('keeping writes out', () => {
   });
 });
 
-describe('semi-synchronous replication', () => {
-  it.each([
-    [mariadb, true, 'SET GLOBAL rpl_semi_sync_master_enabled = 1'],
-    [mariadb, false, 'SET GLOBAL rpl_semi_sync_master_enabled = 0'],
-    [mysql, true, 'SET GLOBAL rpl_semi_sync_source_enabled = 1'],
-    [mysql, false, 'SET GLOBAL rpl_semi_sync_source_enabled = 0'],
-  ])('is switched on the source side only: $name %s', (dialect, on, statement) => {
-    expect(texts(dialect.semiSync(on))).toEqual([statement]);
-  });
-});
-
 describe('following a writer', () => {
   it('begins at the position of what was replicated, on MariaDB', () => {
     expect(texts(mariadb.follow(source, false, '10.11.14-MariaDB'))).toEqual([

@@ -145,19 +145,25 @@ describe('the recorded writer', () => {
 
 describe('semi-synchronous replication', () => {
   const semi = { durability: 'semi-sync' };
+  const switchedOn = [
+    'timeout = DEFAULT',
+    "wait_point = 'AFTER_SYNC'",
+    'wait_no_slave = 1',
+    'enabled = 1',
+  ].map((setting) => `SET GLOBAL rpl_semi_sync_master_${setting}`);
   const server = (more: Parameters<typeof by.server>[1]) =>
     by.observed('i-1', { server: by.server('i-1', { readOnly: false, ...more }) });
 
   it('is switched on before the first write', () => {
     const list = wants(living('i-1'), by.observed(), semi);
-    expect(told(list).slice(1, 3)).toEqual(['mysql/role/sql.run/prepare', 'mysql/role/sql.run/open']);
-    expect(statementsOf(list, '/prepare')).toEqual(['SET GLOBAL rpl_semi_sync_master_enabled = 1']);
+    expect(told(list).slice(1, 3)).toEqual(['mysql/role/sql.run/semi-sync', 'mysql/role/sql.run/open']);
+    expect(statementsOf(list, 'semi-sync')).toEqual(switchedOn);
   });
 
   it('that somebody switched off on the writer is switched on again', () => {
     const list = wants(living('i-1', { state: notedAs('open') }), server({ semiSyncSource: false }), semi);
-    expect(statementsOf(list, 'semi-sync')).toEqual(['SET GLOBAL rpl_semi_sync_master_enabled = 1']);
-    expect(becauseOf(list, 'semi-sync')).toBe('durability: semi-sync, on the writer');
+    expect(statementsOf(list, 'semi-sync')).toEqual(switchedOn);
+    expect(becauseOf(list, 'semi-sync')).toBe('durability: semi-sync, on the primary');
   });
 
   it('is switched off on a writer that should not wait', () => {
@@ -170,7 +176,7 @@ describe('semi-synchronous replication', () => {
       server: by.server('i-2', { semiSyncSource: true, replication: replicating() }),
     });
     const list = wants(living('i-2'), replica, semi);
-    expect(becauseOf(list, 'semi-sync')).toBe('only the writer may wait for replicas');
+    expect(becauseOf(list, 'disconnect')).toBe('only the primary may wait for replicas');
   });
 
   it('is left alone where it is as it should be', () => {

@@ -146,17 +146,17 @@ describe('hooks', () => {
     expect(all.filter((command) => String(command).includes('{'))).toEqual([]);
   });
 
-  it('may abort nothing unless a veto is switched on', () => {
+  it('veto nothing unless that is switched on, and always hold a recovery back', () => {
     expect(hookSettings({ graceful: false, failover: false })).toMatchObject({
       PreGracefulTakeoverProcesses: [],
-      PreFailoverProcesses: [],
+      PreFailoverProcesses: ['/usr/bin/agent failover-hook --phase pre --hold --no-veto; test $? -ne 4'],
     });
   });
 
   it('are wrapped where they may abort, so that only exit 4 does', () => {
     expect(hookSettings({ graceful: true, failover: true })).toMatchObject({
       PreGracefulTakeoverProcesses: ['/usr/bin/agent failover-hook --phase pre-graceful; test $? -ne 4'],
-      PreFailoverProcesses: ['/usr/bin/agent failover-hook --phase pre; test $? -ne 4'],
+      PreFailoverProcesses: ['/usr/bin/agent failover-hook --phase pre --hold; test $? -ne 4'],
     });
   });
 });
