@@ -202,7 +202,8 @@ const refusing: StageResult = {
   required: true,
   result: 'failed',
   reason: 'this server has transactions that the writer i-1 lacks: 0-2-4745 to 0-2-5751',
-  remedy: 'look at them (mariadb-binlog …), apply what matters on the writer, then: agent rebuild',
+  remedy:
+    'agent rebuild --yes; before that, look at them (mariadb-binlog …) and apply what matters on the primary',
   exit: 'refused',
   durationMs: 1,
   done: [],

@@ -62,10 +62,13 @@ describe('a second convergence', () => {
   }, 180_000);
 });
 
-it('agent status shows the cluster on every host, and on the primary that replication has stopped', async () => {
+const scrape = `fetch('http://127.0.0.1:8700/metrics').then(async (r) => console.log(await r.text()))`;
+
+it('agent status shows the cluster on every host, and that commits wait, with a remedy that works', async () => {
   const writer = await writerOf(cluster.hosts);
   const replicas = cluster.hosts.filter((host) => host !== writer);
-  const healthy = `orders is healthy. ${writer.name} takes the writes, 2 of 2 replicas stream`;
+  const healthy = `orders is healthy. ${writer.name} takes the writes, 2 of 2 replicas stream, and the loss of ${writer.name} would be survived.`;
+  const metrics = () => writer.run(['/usr/lib/hostkeel/node', '-e', scrape]);
   for (const host of cluster.hosts) {
     const said = await untilAnswered(host, ['status'], 0, healthy);
     for (const { name, address } of replicas)
@@ -73,15 +76,29 @@ it('agent status shows the cluster on every host, and on the primary that replic
         new RegExp(`^${name}[ *]+${address} +replica, raft \\w+ +streaming +\\d+ s `, 'm'),
       );
   }
+  expect(await metrics()).toMatch(/^hostkeel_cluster_durability 0$.*^hostkeel_cluster_witnesses 2$/ms);
+  expect((await agent(writer, 'drill')).stdout).toMatch(/stops receiving.*ends with one writer\n$/s);
   try {
     for (const host of replicas) await sql(host, 'STOP REPLICA');
-    const doomed = 'no failover now: no replica has what the primary writes';
-    await untilAnswered(writer, ['status'], 1, doomed);
-    await untilAnswered(writer, ['check', 'mysql'], 1, 'fail mysql/failover: ');
+    const said = await untilAnswered(
+      writer,
+      ['status'],
+      1,
+      `Commits wait on ${writer.name}: no replica acknowledges`,
+    );
+    const checked = await untilAnswered(writer, ['check', 'mysql'], 1, 'fail mysql/durability: commits wait');
+    expect(checked).toContain('fail mysql/failover: ');
+    expect(await metrics()).toMatch(/^hostkeel_cluster_commits_waiting 1$/m);
+    const remedies = [...said.matchAll(/^ +remedy: on (\S+): (.*)$/gm)];
+    expect(
+      remedies.map(([, name]) => name),
+      said,
+    ).toEqual(replicas.map(({ name }) => name));
+    for (const [index, host] of replicas.entries()) await host.run(['sh', '-c', remedies[index]?.[2] ?? '']);
+    await untilAnswered(writer, ['status'], 0, healthy);
   } finally {
     for (const host of replicas) await sql(host, 'START REPLICA');
   }
-  await untilAnswered(writer, ['status'], 0, healthy);
 }, 300_000);
 
 /** How a group can answer badly, and what is said about it. */
