@@ -41,6 +41,8 @@ export interface RebuildPlan {
   readonly since?: number;
   /** A command that shows them, without the binary logs that it reads. */
   readonly show?: string;
+  /** In a lossless epoch: the other replicas that acknowledge commits, and how many a commit needs. */
+  readonly acknowledging?: { readonly others: readonly Voter[]; readonly needed: number };
   /** The rate limit of the copy, in bytes per second. */
   readonly bytesPerSecond?: number;
   /** The size of the new data, as the source's agent reports it. Absent until it does. */

@@ -78,11 +78,22 @@ const sourceOf = (plan: RebuildPlan, room: RebuildRoom): string => {
   return `it gets a copy from ${nameOf(from)}: at ${showSize(bytesPerSecond)}/s about ${showDuration(ms)}`;
 };
 
+const commitsOf = ({ acknowledging, writer }: RebuildPlan): readonly string[] => {
+  if (acknowledging === undefined || acknowledging.others.length > acknowledging.needed) return [];
+  const { others, needed } = acknowledging;
+  return others.length < needed
+    ? [`too few replicas acknowledge: commits on ${nameOf(writer)} wait until this server has caught up`]
+    : [
+        `meanwhile every commit waits for ${others.map(nameOf).join(' and ')}: leave replication running there`,
+      ];
+};
+
 const sentencesOf = (plan: RebuildPlan, room: RebuildRoom): readonly string[] => [
   'the server is stopped: its clients have to go elsewhere until it follows again',
   lossOf(plan),
   roomOf(plan, room),
   `${sourceOf(plan, room)}, and follows ${nameOf(plan.writer)}`,
+  ...commitsOf(plan),
 ];
 
 const aboutPlan = (plan: RebuildPlan, room: RebuildRoom) => {

@@ -2,39 +2,13 @@
 import { kinOf, openedOf } from '../../failover/record/epochs.ts';
 import { clusterPause, pauseWords } from '../../failover/recovery/pause.ts';
 import { isRunning, successorOf, unsettled } from '../../failover/role/evidence.ts';
-import { publishedBy, staleAfterMs } from '../../failover/role/voters.ts';
+import { publishedBy } from '../../failover/role/voters.ts';
 import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import { newestVoters } from '../../membership/listed.ts';
-import type { Facts } from '../../model/facts.ts';
-import { lastKnown } from '../../model/reading.ts';
-import type { RoleRecord, Voter, WriterEntry } from '../../model/roles.ts';
 import { pauseInForce } from '../../model/state.ts';
 import type { Objection } from '../../model/switchover.ts';
-import { maxLagSeconds } from '../../model/verdict.ts';
-import type { Seed } from './desired/seed.ts';
-import type { Observed } from './observed.ts';
-
-export interface RebuildLook {
-  readonly service: string;
-  readonly cluster: string;
-  readonly incarnation: string;
-  readonly self: Voter;
-  readonly facts: Facts;
-  readonly observed: Observed;
-  readonly record: RoleRecord;
-  readonly top: WriterEntry;
-  readonly writer: Voter;
-  readonly seed: Seed;
-}
-
-type Look = Pick<RebuildLook, 'facts' | 'service' | 'cluster' | 'incarnation'>;
-
-/** What an agent of this cluster publishes about its server; empty when its status is stale. */
-export const toldBy = (look: Look, instance: string): ReturnType<typeof publishedBy> => {
-  const peer = look.facts.peers.find((p) => p.instance === instance);
-  const isKin = kinOf(peer === undefined ? [] : [peer], look.cluster, look.incarnation).length > 0;
-  return publishedBy(isKin && (peer?.status?.ageMs ?? 0) <= staleAfterMs ? peer : undefined, look.service);
-};
+import { type RebuildLook, toldBy } from './rebuild-look.ts';
+import { replicaObjections } from './rebuild-replicas.ts';
 
 const ifSo = (wrong: boolean, because: string, remedy: string): readonly Objection[] =>
   wrong ? [{ because, remedy }] : [];
@@ -146,26 +120,6 @@ const majority = (look: RebuildLook): readonly Objection[] => {
   );
 };
 
-/**
- * While the other replicas lag, acknowledged commits may exist only here and on the writer. If the writer were lost during
- * the copy, a lagging replica would take over without them. With two voters there is no such replica.
- */
-const receiver = (look: RebuildLook): readonly Objection[] => {
-  const { observed, record, self, writer } = look;
-  const io = lastKnown(observed.server)?.value.replication?.io ?? 'stopped';
-  const members = newestVoters(record)?.members ?? [];
-  const others = members.filter(({ instance }) => ![self.instance, writer.instance].includes(instance));
-  const isClose = ({ instance }: Voter): boolean => {
-    const { replicatesFrom, lagSeconds = Number.POSITIVE_INFINITY } = toldBy(look, instance);
-    return replicatesFrom === writer.address && lagSeconds <= maxLagSeconds;
-  };
-  return ifSo(
-    io !== 'stopped' && others.length > 0 && !others.some(isClose),
-    `this server receives what ${nameOfVoter(writer)} writes, and no other replica follows that closely: the newest rows may be nowhere else`,
-    `mend another one first, or wait until it has caught up: agent status on ${others.map(nameOfVoter).join(' or ')}`,
-  );
-};
-
 /** A replica of this server would stall. And if two rebuilds start at once, neither knows which servers have data. */
 const others = ({ facts, self, service }: RebuildLook): readonly Objection[] =>
   facts.peers.flatMap((peer) => {
@@ -204,7 +158,7 @@ export const rebuildObjections = (look: RebuildLook): readonly Objection[] => {
     ...moving(look),
     ...writerIsOpen(look),
     ...majority(look),
-    ...receiver(look),
+    ...replicaObjections(look),
     ...others(look),
     ...givers(look),
   ];

@@ -17,7 +17,9 @@ import { showErrant } from './gtid/select.ts';
 import { keptPath, type Marker } from './marker.ts';
 import type { Observed } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
-import { type RebuildLook, rebuildObjections, toldBy } from './rebuild-objections.ts';
+import { type RebuildLook, toldBy } from './rebuild-look.ts';
+import { rebuildObjections } from './rebuild-objections.ts';
+import { acknowledgersOf } from './rebuild-replicas.ts';
 import { causeOf, goingOf, isOpenWriter } from './rebuild-seen.ts';
 import { repairObjections, repairSeen } from './rejoin/repair.ts';
 
@@ -114,6 +116,7 @@ const planOf = (input: Input, look: RebuildLook, marker: Marker): RebuildPlan =>
     ...(seed.kind === 'copy' ? { from: seed.from } : {}),
     ...(typeof comingBytes === 'number' ? { comingBytes } : {}),
     ...errantOf(look),
+    ...acknowledgersOf(look),
     ...(bytesPerSecond ? { bytesPerSecond } : {}),
     freeBytes: space?.freeBytes ?? 0,
     totalBytes: space?.totalBytes ?? 0,

@@ -2,6 +2,7 @@
  * Chooses how an empty data directory is filled. The server starts blank if the writer's binary logs are short and complete.
  * Otherwise it gets a copy of a running server, and of the writer only if no replica can give one. Pure.
  */
+import { durabilityIn } from '../../../failover/lossless/report.ts';
 import { highestWriter } from '../../../failover/record/epochs.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
@@ -75,6 +76,12 @@ const chooseGiver = (input: SeedInput & { readonly writer: string }): Seed => {
   const close = replicas.filter((peer) => (lagOf(peer) ?? 0) <= maxLagSeconds);
   const own = giving.filter(({ instance }) => instance === writer);
   const from = close.length > 0 ? close[failures % close.length] : replicas.length === 0 ? own[0] : undefined;
+  if (from?.instance === writer && durabilityIn(from.told)?.stalled === true)
+    return wait(
+      'a replica acknowledges, or durability is async',
+      [writer],
+      `${because}, and a copy of it would never end while its commits wait`,
+    );
   if (from !== undefined)
     return { kind: 'copy', from: { instance: from.instance, address: from.address }, because };
   const names = (replicas.length > 0 ? replicas : peers).map(({ instance }) => instance);

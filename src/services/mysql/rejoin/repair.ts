@@ -4,7 +4,6 @@
  */
 import { isProved, successionOf } from '../../../failover/record/handovers.ts';
 import { nameOfVoter } from '../../../membership/digest.ts';
-import { newestVoters } from '../../../membership/listed.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import type { RebuildView, Repair } from '../../../model/rebuild.ts';
@@ -16,7 +15,8 @@ import { type Turn, turnOf } from '../desired/turn.ts';
 import { dialects } from '../dialect/index.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { type RebuildLook, toldBy } from '../rebuild-objections.ts';
+import { type RebuildLook, toldBy } from '../rebuild-look.ts';
+import { otherReplicas } from '../rebuild-replicas.ts';
 import { goingOf } from '../rebuild-seen.ts';
 import { type Returned, returnedOf } from './returned.ts';
 
@@ -70,9 +70,8 @@ const stillHolds = (input: Input, { facts, observed, record, self }: RebuildLook
 
 /** The repair keeps no old data, so what the primary began with must be on a second server first. */
 const secondCopy = (look: RebuildLook): readonly Objection[] => {
-  const { record, self, writer, top, observed } = look;
-  const members = newestVoters(record)?.members ?? [];
-  const others = members.filter(({ instance }) => ![self.instance, writer.instance].includes(instance));
+  const { top, observed } = look;
+  const others = otherReplicas(look);
   const has = others.some(({ instance }) => {
     const { executed } = toldBy(look, instance);
     return executed !== undefined && dialects[observed.dialect].errant(top.baseGtid, executed)?.length === 0;

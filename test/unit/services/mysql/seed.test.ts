@@ -53,6 +53,13 @@ describe('an empty data directory', () => {
     expect(decide([at('i-1', gives)], { source })).toBe('blank');
   });
 
+  it('asks no primary for a copy whose commits wait', () => {
+    const report = { wanted: 'lossless', commits: 'lossless', capable: true, acknowledges: false };
+    const primary = (stalled: boolean) => [at('i-1', { ...gives, durability: { ...report, stalled } })];
+    expect(decide(primary(false))).toBe('copy from i-1');
+    expect(decide(primary(true))).toBe('wait for i-1: until a replica acknowledges, or durability is async');
+  });
+
   it('stays empty while nobody can tell: a blank server that cannot follow would stay blank', () => {
     const until = 'the writer says whether its binary logs hold everything';
     expect(decide([at('i-1', gives)], { source: unknown('no route') })).toBe(`wait for i-1: until ${until}`);
