@@ -77,6 +77,18 @@ export interface OpenedEntry {
   readonly at: string;
 }
 
+/** What an old primary found when it came back, before it followed anybody. It decides nothing, and is only shown. */
+export interface ReturnedEntry {
+  readonly v: 1;
+  /** The epoch that succeeded its own. */
+  readonly epoch: number;
+  /** What it has and the primary lacks, for people; empty if nothing. */
+  readonly lacks: string;
+  /** The file on its host that holds those transactions. */
+  readonly saved?: string;
+  readonly at: string;
+}
+
 export interface Voter {
   readonly instance: string;
   readonly address: string;
@@ -144,6 +156,8 @@ export interface ClusterPause {
 export interface RoleRecord {
   readonly writers: readonly WriterEntry[];
   readonly opened: readonly OpenedEntry[];
+  /** Absent when there never was one. */
+  readonly returned?: readonly ReturnedEntry[];
   readonly voters: readonly VotersEntry[];
   /** server_id → holder; allocated create-only, never used twice. */
   readonly serverIds: readonly { readonly serverId: number; readonly holder: Holder }[];
@@ -163,6 +177,7 @@ export interface RoleRecord {
 export const roleKeys = {
   writer: (epoch: number): string => `writer/${epoch}`,
   opened: (epoch: number): string => `opened/${epoch}`,
+  returned: (epoch: number): string => `returned/${epoch}`,
   voters: (number: number): string => `voters/${number}`,
   serverId: (id: number): string => `server-id/${id}`,
   ticket: (number: number): string => `ticket/${number}`,

@@ -1,6 +1,7 @@
 /**
  * The role record's epochs, with what this host and its peers know of each. `agent failovers` merges them with the hooks.
  */
+import { type LossVerdict, verdictOf } from '../failover/record/verdict.ts';
 import { formerAddressOf } from '../membership/listed.ts';
 import type { Facts } from '../model/facts.ts';
 import type { Outcome, StageResult } from '../model/plan.ts';
@@ -21,6 +22,8 @@ export interface EpochReport {
   readonly claimedAt: string;
   /** Absent until the epoch opens. Before that, nobody can have written in it. */
   readonly opened?: Pick<OpenedEntry, 'previousClosed' | 'at'>;
+  /** What became of the commits before it. Absent until it opens, and for a cluster's first primary. */
+  readonly verdict?: LossVerdict;
   /** The actions taken for this epoch, timed by the acting host's clock. `by`: that instance, if it is not this one. */
   readonly effects: readonly ({ readonly name: string; readonly by?: string } & EffectRecord)[];
 }
@@ -51,7 +54,9 @@ const effectsOf = (facts: Facts, epoch: number): EpochReport['effects'] => {
 };
 
 const epochReport = (facts: Facts, entry: WriterEntry): EpochReport => {
-  const opened = lastKnown(facts.roles)?.value.opened.find((o) => o.epoch === entry.epoch);
+  const record = lastKnown(facts.roles)?.value;
+  const opened = record?.opened.find((o) => o.epoch === entry.epoch);
+  const verdict = record && verdictOf(record, entry);
   const address = formerAddressOf(facts, entry.holder.instance);
   return {
     epoch: entry.epoch,
@@ -62,6 +67,7 @@ const epochReport = (facts: Facts, entry: WriterEntry): EpochReport => {
     recoveryUid: entry.recoveryUid,
     claimedAt: entry.at,
     ...(opened === undefined ? {} : { opened: { previousClosed: opened.previousClosed, at: opened.at } }),
+    ...(verdict === undefined ? {} : { verdict }),
     effects: effectsOf(facts, entry.epoch),
   };
 };

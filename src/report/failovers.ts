@@ -1,5 +1,6 @@
 /** The report of `agent failovers`: one block for each recovery or epoch, with all that this host knows of it, in order. */
 
+import type { LossVerdict } from '../failover/record/verdict.ts';
 import { factsOf, showEndpoint } from '../failover/recovery/decode.ts';
 import type { EpochReport, EpochsReport } from './epochs.ts';
 import { type ShownEvent, type TimelineEntry, timelineOf, timelineText } from './timeline.ts';
@@ -15,6 +16,8 @@ export interface Failover {
   readonly epoch?: number;
   readonly events: readonly ShownEvent[];
   readonly timeline: readonly TimelineEntry[];
+  /** Absent unless a successor has opened. */
+  readonly verdict?: LossVerdict;
 }
 
 type Facts = ReturnType<typeof factsOf>;
@@ -73,6 +76,7 @@ const failoverOf = ({ uid, events }: Group, epoch: EpochReport | undefined): Fai
     ...(epoch === undefined ? {} : { epoch: epoch.epoch }),
     events,
     timeline: timelineOf(events, epoch),
+    ...(epoch?.verdict === undefined ? {} : { verdict: epoch.verdict }),
   };
 };
 
@@ -113,9 +117,25 @@ const head = (f: Failover, epochs: readonly EpochReport[]): string => {
     .join('  ');
 };
 
+const verdictWords = ({ kind, transactions }: LossVerdict): string =>
+  ({
+    'nothing-lost': 'nothing acknowledged was lost',
+    'may-be-lost': `up to these transactions may be lost: ${transactions}`,
+    unknown: 'whether anything acknowledged was lost is not known',
+  })[kind];
+
+const verdictLines = ({ verdict }: Failover): readonly string[] => {
+  if (verdict === undefined) return [];
+  const { because, saved } = verdict;
+  const file =
+    saved && `  never acknowledged: ${saved.transactions}; saved on ${saved.instance} in ${saved.file}`;
+  return [...(file === undefined ? [] : [file]), `  verdict: ${verdictWords(verdict)}; ${because}`];
+};
+
 const block = (failover: Failover, known: EpochsReport | undefined): string => {
   const epoch = known?.epochs.find((e) => e.epoch === failover.epoch);
-  return [head(failover, known?.epochs ?? []), ...timelineText(failover, epoch, known)].join('\n');
+  const lines = [...timelineText(failover, epoch, known), ...verdictLines(failover)];
+  return [head(failover, known?.epochs ?? []), ...lines].join('\n');
 };
 
 const troubleLines = ({ trouble }: EpochsReport): readonly string[] => [

@@ -5,6 +5,7 @@ import {
   type Holder,
   type OnceEntry,
   type OpenedEntry,
+  type ReturnedEntry,
   type RoleRecord,
   roleKeys,
   type SlotEntry,
@@ -18,6 +19,7 @@ import {
   isOpened,
   isPause,
   isPauseLifted,
+  isReturned,
   isServerId,
   isSlot,
   isTicket,
@@ -40,6 +42,7 @@ export interface RecordEntry {
 type Decoded =
   | { readonly kind: 'writer'; readonly entry: WriterEntry }
   | { readonly kind: 'opened'; readonly entry: OpenedEntry }
+  | { readonly kind: 'returned'; readonly entry: ReturnedEntry }
   | { readonly kind: 'voters'; readonly entry: VotersEntry }
   | { readonly kind: 'server-id'; readonly entry: ServerIdEntry }
   | { readonly kind: 'ticket'; readonly entry: TicketEntry }
@@ -70,7 +73,9 @@ const known: { readonly [kind: string]: (value: unknown, key: string) => Decoded
     isSlot(v) && key === roleKeys.slot(v) ? { kind: 'slot', entry: v } : { kind: 'foreign' },
   once: (v, key) =>
     isOnce(v) && key === roleKeys.once(v) ? { kind: 'once', entry: v } : { kind: 'foreign' },
-  // Tickets and pauses do not decide who is the primary, so an unreadable one must not keep a server read-only.
+  // The rest does not decide who is the primary, so an unreadable entry must not keep a server read-only.
+  returned: (v, key) =>
+    isReturned(v) && key === roleKeys.returned(v.epoch) ? { kind: 'returned', entry: v } : unrelated(v),
   ticket: (v, key) =>
     isTicket(v) && key === roleKeys.ticket(v.number) ? { kind: 'ticket', entry: v } : unrelated(v),
   'ticket-done': (v, key) =>
@@ -140,6 +145,7 @@ export const decodeRecord = (entries: readonly RecordEntry[]): RoleRecord => {
   const pauses = pausesOf(decoded);
   const slots = decoded.flatMap((d) => (d.kind === 'slot' ? [d.entry] : [])).sort(bySlot);
   const once = decoded.flatMap((d) => (d.kind === 'once' ? [d.entry] : [])).sort(ascending((o) => o.epoch));
+  const returned = decoded.flatMap((d) => (d.kind === 'returned' ? [d.entry] : []));
   return {
     writers: decoded.flatMap((d) => (d.kind === 'writer' ? [d.entry] : [])).sort(ascending((w) => w.epoch)),
     opened: decoded.flatMap((d) => (d.kind === 'opened' ? [d.entry] : [])).sort(ascending((o) => o.epoch)),
@@ -147,6 +153,7 @@ export const decodeRecord = (entries: readonly RecordEntry[]): RoleRecord => {
     serverIds: serverIds
       .map(({ serverId, holder }) => ({ serverId, holder }))
       .sort(ascending((s) => s.serverId)),
+    ...(returned.length === 0 ? {} : { returned: returned.sort(ascending((r) => r.epoch)) }),
     ...(tickets === undefined ? {} : { tickets }),
     ...(pauses === undefined ? {} : { pauses }),
     ...(slots.length === 0 ? {} : { slots }),
@@ -163,6 +170,10 @@ export const encode = {
   }),
   opened: (entry: OpenedEntry): RecordEntry => ({
     key: roleKeys.opened(entry.epoch),
+    value: JSON.stringify(entry),
+  }),
+  returned: (entry: ReturnedEntry): RecordEntry => ({
+    key: roleKeys.returned(entry.epoch),
     value: JSON.stringify(entry),
   }),
   voters: (entry: VotersEntry): RecordEntry => ({

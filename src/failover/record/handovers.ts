@@ -20,8 +20,11 @@ export const successionOf = (record: RoleRecord, holder: Holder): Succession | u
   return next === undefined ? undefined : { held, next, later };
 };
 
-/** Whether the current primary is proved to have every commit that the old one acknowledged. */
-export const isProved = (record: RoleRecord, { held, later }: Succession): boolean => {
+/**
+ * Whether what the old primary has beyond the current one was never acknowledged. A successor that was proved by the old
+ * primary itself had all of its commits, so anything more was written on the read-only server, by somebody who got an OK.
+ */
+export const isProved = (record: RoleRecord, { held, next, later }: Succession): boolean => {
   // A takeover may have opened the server for an epoch that never came about.
   const mayHaveWritten = record.writers.some(
     (entry) => entry.epoch > held.epoch && sameHolder(entry.holder, held.holder) && isFromTakeover(entry),
@@ -29,5 +32,7 @@ export const isProved = (record: RoleRecord, { held, later }: Succession): boole
   const keptAll = ({ epoch, holder }: WriterEntry, i: number): boolean =>
     openedOf(record, epoch)?.handover?.kind === 'complete' ||
     sameHolder(holder, (later[i - 1] ?? held).holder);
-  return held.lossless !== undefined && !mayHaveWritten && later.every(keptAll);
+  const first = openedOf(record, next.epoch)?.handover;
+  const byReplicas = first?.kind === 'complete' && first.by === 'replicas';
+  return held.lossless !== undefined && byReplicas && !mayHaveWritten && later.every(keptAll);
 };

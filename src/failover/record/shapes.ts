@@ -5,6 +5,7 @@ import type {
   Holder,
   OnceEntry,
   OpenedEntry,
+  ReturnedEntry,
   SlotEntry,
   Ticket,
   VotersEntry,
@@ -84,6 +85,13 @@ const openedShape = shape({
   handover: added(shape({ kind: isText, lacks: added(isText) })),
   at: isText,
 });
+const returnedShape = shape({
+  v: isVersion,
+  epoch: isNumber,
+  lacks: isText,
+  saved: added(isText),
+  at: isText,
+});
 const votersShape = shape({
   v: isVersion,
   number: isNumber,
@@ -132,6 +140,7 @@ export const isOnce = (v: unknown): v is OnceEntry => onceShape(v);
 export const isSlot = (v: unknown): v is SlotEntry => slotShape(v);
 export const isWriter = (v: unknown): v is WriterEntry => writerShape(v);
 export const isOpened = (v: unknown): v is OpenedEntry => openedShape(v);
+export const isReturned = (v: unknown): v is ReturnedEntry => returnedShape(v);
 export const isVoters = (v: unknown): v is VotersEntry => votersShape(v);
 export const isServerId = (v: unknown): v is ServerIdEntry => serverIdShape(v);
 export const isTicket = (v: unknown): v is TicketEntry => ticketShape(v);

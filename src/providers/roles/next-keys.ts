@@ -8,7 +8,7 @@ const serverGap = 7;
 const recentEpochs = 3;
 
 const numbered =
-  /^(writer|opened|voters|server-id|ticket|ticket-done|pause|pause-lifted|doctor)\/([1-9]\d{0,5})$/;
+  /^(writer|opened|returned|voters|server-id|ticket|ticket-done|pause|pause-lifted|doctor)\/([1-9]\d{0,5})$/;
 
 /** Keys in a series of epochs: for one slot of a service, or for something that a service does once. */
 const inSeries = /^(slots\/[^/]+\/[1-9]\d?|once\/[^/]+)\/([1-9]\d{0,5})$/;
@@ -68,6 +68,8 @@ export const nextKeys = (known: ReadonlyMap<string, unknown>): NextKeys | undefi
       ...[...counted, ...near].flatMap((kind) => lacking(kind, 1, top(kind))),
       ...far.map(next),
       ...lacking('opened', top('writer') - recentEpochs, top('writer') - 1),
+      // Most epochs never get one. The walk through the record finds those of older epochs.
+      ...lacking('returned', Math.max(2, top('writer') - 1), top('writer')),
       ...lacking('ticket-done', 1, top('ticket') - 1),
       ...lacking('server-id', top('server-id') - serverGap, top('server-id')),
       ...lacking('server-id', top('server-id') + 2, top('server-id') + serverGap),

@@ -13,6 +13,7 @@ export const removableKinds: readonly string[] = [
   'opened',
   'pause',
   'pause-lifted',
+  'returned',
   'server-id',
   'voters',
   'writer',

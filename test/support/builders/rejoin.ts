@@ -52,10 +52,11 @@ export const returning = ({ record = failedOver(), state, told = {}, facts }: Re
       },
     ),
   );
+  const notes = { 'mysql.fenced': { incarnation: 'inc-1', epoch: 1 }, ...state?.notes };
   return cluster({
     roles: known(record, by.now),
     peers,
-    state: stateWith({ acknowledged: { incarnation: 'inc-1', epoch, voters: 1 }, ...state }),
+    state: stateWith({ acknowledged: { incarnation: 'inc-1', epoch, voters: 1 }, ...state, notes }),
     ...facts,
   });
 };

@@ -13,6 +13,7 @@ import { sideStage } from '../../common/desired-stage.ts';
 import { type Errant, errantBeside, remedyOf } from '../errant.ts';
 import { showErrant } from '../gtid/select.ts';
 import type { Observed } from '../observed.ts';
+import { findingStages } from '../rejoin/finding.ts';
 import { repairStages, repairWant } from '../rejoin/wants.ts';
 import { noteKeys } from './role-input.ts';
 import { note, refuse, waitFor } from './steps.ts';
@@ -61,7 +62,7 @@ const remedyFor = ({ dialect, input, present, decision }: FollowInput, errant: r
  * Reports errant transactions in an optional stage. The role stage goes on until the writer's next transaction collides with
  * one of their numbers. The host still counts as healthy, so no other host has to delay a restart.
  */
-export const errantStages = (
+const serverStages = (
   input: FollowInput['input'],
   facts: Facts,
   observed: Observed,
@@ -86,6 +87,11 @@ export const errantStages = (
     ),
   ];
 };
+
+export const errantStages: typeof serverStages = (input, facts, observed) => [
+  ...serverStages(input, facts, observed),
+  ...findingStages(input.service, facts),
+];
 
 /** Waits or refuses while this server may have errant transactions; undefined when it has none. */
 export const errantWants = (follow: FollowInput): readonly Want[] | undefined => {

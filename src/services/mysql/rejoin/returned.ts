@@ -16,8 +16,16 @@ export interface Returned extends Succession {
   readonly unacknowledged: boolean;
 }
 
+/** Whether a transaction originated on this server. */
+export const isOwn = ({ facts, dialect, present: { marker } }: Turn, gtid: string): boolean => {
+  const all = lastKnown(facts.roles)?.value.serverIds ?? [];
+  const ids = all.filter(({ holder }) => holder.server === marker.server).map(({ serverId }) => serverId);
+  return dialect.madeBy(gtid, marker.server, ids);
+};
+
 /** Undefined for a server that never was a primary, still is, or has followed another since. */
-export const returnedOf = ({ input, facts, dialect, present }: Turn): Returned | undefined => {
+export const returnedOf = (turn: Turn): Returned | undefined => {
+  const { input, facts, dialect, present } = turn;
   const { server, role } = present;
   const record = lastKnown(facts.roles)?.value;
   const top = record && highestWriter(record);
@@ -28,18 +36,14 @@ export const returnedOf = ({ input, facts, dialect, present }: Turn): Returned |
   if (server.replication !== undefined || Number(followed) > held.epoch) return undefined;
   if (!server.readOnly || server.semiSync?.waitingSeconds !== undefined) return undefined;
   const primarys = executedOpen(peerOf(role, top.holder.instance), input.service, top);
-  const isSure = isProved(record, succession);
+  // Root gets an OK from a read-only MariaDB without any replica.
+  const { fenced, fencedWith = server.executed } = role.durability?.report ?? {};
+  const isUntouched = fenced !== held.epoch || role.gtid.contains(fencedWith, server.executed);
+  const isSure = isUntouched && isProved(record, succession);
   if (primarys === undefined) return { ...succession, primarys, errant: undefined, unacknowledged: isSure };
   const errant = errantApart(dialect, server.executed, primarys);
-  const ids = record.serverIds.filter(({ holder }) => holder.server === held.holder.server);
-  const isOwn = ({ gtid }: Errant): boolean =>
-    dialect.madeBy(
-      gtid,
-      held.holder.server,
-      ids.map(({ serverId }) => serverId),
-    );
   // The primary may have lost data since its proof, for instance to a restored volume.
   const hasBases = [held, next].every(({ baseGtid }) => role.gtid.contains(primarys, baseGtid));
-  const unacknowledged = isSure && hasBases && errant?.every(isOwn) === true;
+  const unacknowledged = isSure && hasBases && errant?.every(({ gtid }) => isOwn(turn, gtid)) === true;
   return { ...succession, primarys, errant, unacknowledged };
 };

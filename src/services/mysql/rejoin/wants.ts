@@ -4,6 +4,7 @@ import { sideStage } from '../../common/desired-stage.ts';
 import { note, waitFor } from '../desired/steps.ts';
 import type { Turn } from '../desired/turn.ts';
 import { selectErrant } from '../gtid/select.ts';
+import { findingNote, findingWants } from './finding.ts';
 import { savedFile, savedKey, saveEffect, saveFailure } from './repair.ts';
 import { type Returned, returnedOf } from './returned.ts';
 import { saveCommand, savedPath } from './save.ts';
@@ -18,6 +19,10 @@ const saveWants = (turn: Turn, returned: Returned): readonly Want[] => {
   const [{ server }, { executed }] = [present.marker, present.server];
   const file = savedPath(input.service, held.epoch, server);
   const selection = selectErrant(dialect.name, errant, executed, primarys);
+  const notes = {
+    [savedKey(input.service)]: { server, executed, file },
+    ...findingNote(turn, returned, errant, file),
+  };
   const because = `transactions that no client was told of are saved in ${file}`;
   return [
     {
@@ -32,7 +37,7 @@ const saveWants = (turn: Turn, returned: Returned): readonly Want[] => {
         because,
       },
     },
-    note(stage, 'saved', { notes: { [savedKey(input.service)]: { server, executed, file } } }, because),
+    note(stage, 'saved', { notes }, because),
   ];
 };
 
@@ -41,7 +46,8 @@ export const repairStages = (turn: Turn): readonly DesiredStage[] => {
   const { service } = turn.input;
   const name = `${service}/rejoin`;
   const returned = returnedOf(turn);
-  const wants = returned === undefined ? [] : saveWants({ ...turn, stage: name }, returned);
+  const own = { ...turn, stage: name };
+  const wants = returned === undefined ? [] : [...findingWants(own, returned), ...saveWants(own, returned)];
   const because = 'this server was the primary';
   return wants.length === 0 ? [] : [sideStage({ service, name, timeoutMs: 10_000, because }, wants)];
 };

@@ -70,6 +70,7 @@ const formats: { readonly [name: string]: Format } = {
   },
   writer: entryFormat(encode.writer(by.writerEntry(2, 'i-1'))),
   opened: entryFormat(encode.opened(by.openedEntry(2))),
+  returned: entryFormat(encode.returned({ v: 1, epoch: 2, lacks: '0-1-5', at: pause.at })),
   voters: entryFormat(encode.voters(by.votersEntry())),
   'server-id': entryFormat(encode.serverId(1, holder)),
   ticket: entryFormat(ticket),

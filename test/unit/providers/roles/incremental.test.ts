@@ -104,6 +104,16 @@ it('asks at once for an entry that a create has met', async () => {
   expect(await list()).toContain('server-id/40');
 });
 
+it('finds what an old primary has told within a few readings, and goes on reading by name', async () => {
+  const keys = epochs(30);
+  const { seen, list } = storeOf(keys);
+  await list();
+  keys.push('returned/30');
+  for (let n = 0; n < 2; n += 1) await list();
+  seen.calls = 0;
+  expect([await list(), seen.calls]).toEqual([keys.toSorted(), 1]);
+});
+
 it('has each entry of any history at the next reading, and one that comes out of order a few later', async () => {
   const ends = { writer: 'opened', ticket: 'ticket-done', pause: 'pause-lifted' } as const;
   const event = fc.tuple(fc.constantFrom('writer', 'ticket', 'pause', 'voters', 'server-id'), fc.nat(6));

@@ -22,7 +22,8 @@ import {
 } from '../../../support/builders/rejoin.ts';
 
 const input = inputOf();
-const role = (facts: Facts, observed = oldPrimary()) => roleWants(input, facts, observed).at(-1);
+const role = (facts: Facts, observed = oldPrimary()) =>
+  roleWants(input, facts, observed).find(({ kind }) => kind === 'wait' || kind === 'refuse');
 const commands = (facts: Facts, observed = oldPrimary()) =>
   errantStages(input, facts, observed)
     .flatMap(({ wants }) => wants)
@@ -110,6 +111,16 @@ describe('a person decides', () => {
   const cases: readonly (readonly [string, Facts, Observed?])[] = [
     ['the epoch was not lossless', withRecord({ writers: [by.writerEntry(1, 'i-2'), second] })],
     ['the successor was not proved', withRecord({ opened: [opened(1), opened(2, givenUp)] })],
+    [
+      'the successor had all that it had as the primary',
+      withRecord({ opened: [opened(1), opened(2, { kind: 'complete', by: 'primary' })] }),
+    ],
+    [
+      'root has written on it since it was fenced',
+      returning({
+        state: { notes: { ...saved, 'mysql.fenced': { incarnation: 'inc-1', epoch: 1, gtids: '0-2-11' } } },
+      }),
+    ],
     ['an earlier release opened the successor', withRecord({ opened: [opened(1), opened(2)] })],
     [
       'a later primary gave something up',

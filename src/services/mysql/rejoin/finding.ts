@@ -1,0 +1,98 @@
+/**
+ * Adds what an old primary found at its return to the role record, where it outlives the host. It is noted first: once the
+ * server follows or is rebuilt, it cannot be found again. Pure.
+ */
+import { isNewCluster } from '../../../failover/lossless/origin.ts';
+import { durabilityIn } from '../../../failover/lossless/report.ts';
+import { encode } from '../../../failover/record/entries.ts';
+import { openedOf } from '../../../failover/record/epochs.ts';
+import { isReturned } from '../../../failover/record/shapes.ts';
+import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
+import { newestVoters } from '../../../membership/listed.ts';
+import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { RoleRecord } from '../../../model/roles.ts';
+import type { AgentState } from '../../../model/state.ts';
+import type { DesiredStage, Want } from '../../../model/want.ts';
+import { sideStage } from '../../common/desired-stage.ts';
+import { note } from '../desired/steps.ts';
+import type { Turn } from '../desired/turn.ts';
+import { type Errant, errantApart } from '../errant.ts';
+import { isOwn, type Returned } from './returned.ts';
+
+const findingKey = (service: string): string => `${service}.returned`;
+
+/** An entry of the role store has a size limit. */
+const mostCharacters = 2_000;
+
+const nameAll = (errant: readonly Errant[]): string => {
+  const all = errant.map(({ name }) => name).join(', ');
+  return all.length <= mostCharacters
+    ? all
+    : `${all.slice(0, mostCharacters).replace(/[^,:]*$/, '')} and more`;
+};
+
+export const findingNote = (
+  { input, facts, present }: Turn,
+  { next }: Returned,
+  errant: readonly Errant[],
+  saved?: string,
+): AgentState['notes'] => {
+  const at = new Date(facts.at.wall).toISOString();
+  const entry = {
+    v: 1,
+    epoch: next.epoch,
+    lacks: nameAll(errant),
+    ...(saved === undefined ? {} : { saved }),
+    at,
+  };
+  return { [findingKey(input.service)]: { incarnation: present.role.incarnation, entry } };
+};
+
+/** Notes the finding where `opened/<epoch>` does not know what was lost. */
+export const findingWants = (turn: Turn, returned: Returned): readonly Want[] => {
+  const { stage, input, facts, dialect, present } = turn;
+  const { next, later, primarys } = returned;
+  const record = lastKnown(facts.roles)?.value;
+  const handover = record && openedOf(record, next.epoch)?.handover;
+  if (handover?.kind === 'complete' || handover?.lacks !== undefined) return [];
+  const { incarnation, entry } = facts.state.notes[findingKey(input.service)] ?? {};
+  if (incarnation === present.role.incarnation && isReturned(entry) && entry.epoch === next.epoch) return [];
+  // A server that lacks nothing follows at once, even on a report from before the primary opened.
+  const { holder } = later.at(-1) ?? next;
+  const { server, executed } = publishedBy(peerOf(present.role, holder.instance), input.service);
+  if (server !== holder.server || executed === undefined) return [];
+  const errant = errantApart(dialect, present.server.executed, executed);
+  if (errant === undefined || (errant.length > 0 && primarys === undefined)) return [];
+  // A server that has lost transactions of its own, to a restored volume for instance, proves nothing.
+  if (dialect.errant(executed, present.server.executed)?.some((gtid) => isOwn(turn, gtid))) return [];
+  const because = `it has seen what epoch ${next.epoch} lacks`;
+  return [note(stage, 'returned', { notes: findingNote(turn, returned, errant) }, because)];
+};
+
+/** Release 0.2.0 ignores the entry, but from then on reads the whole record from SSM in every cycle. */
+const isUpgraded = (service: string, { identity, peers }: Facts, record: RoleRecord): boolean =>
+  isNewCluster(record) ||
+  (newestVoters(record)?.members ?? []).every(
+    ({ instance }) =>
+      instance === lastKnown(identity)?.value.instance ||
+      durabilityIn(peers.find((peer) => peer.instance === instance)?.status?.services[service]) !== undefined,
+  );
+
+export const findingStages = (service: string, facts: Facts): readonly DesiredStage[] => {
+  const noted = facts.state.notes[findingKey(service)] ?? {};
+  const { incarnation, entry, told } = noted;
+  if (told === true || !isReturned(entry) || facts.roles.kind === 'unknown') return [];
+  if (incarnation !== lastKnown(facts.members)?.value.incarnation) return [];
+  if (!isUpgraded(service, facts, facts.roles.value)) return [];
+  const name = `${service}/returned`;
+  const because = `agent failovers tells on every host what became of the commits before epoch ${entry.epoch}`;
+  const { key, value } = encode.returned(entry);
+  const id = `${name}/store.create/${key}`;
+  return [
+    sideStage({ service, name, timeoutMs: 10_000, because }, [
+      { kind: 'do', step: { id, kind: 'store.create', key, value, contested: true, because } },
+      note(name, 'told', { notes: { [findingKey(service)]: { ...noted, told: true } } }, because),
+    ]),
+  ];
+};
