@@ -11,26 +11,29 @@ export const savedPath = (service: string, epoch: number, server: string): strin
 /**
  * The transactions are at the end of what may be days of logs, so the newest log is read first, then two, then four. Both
  * programs can end well although a log is missing: only the count shows that the file is complete.
+ *
+ * No variable stands in braces, because systemd would replace it. The path of a data directory has no space.
  */
 const script = `set -eu
 umask 077
-file=$1 datadir=$2 count=$3 begins=$4
+file=$1 logs="$2/binlog.[0-9]*" count=$3 begins=$4
 shift 4
-mkdir -p -- "\${file%/*}"
-trap 'rm -f -- "$file.part"' EXIT
-logs=("$datadir"/binlog.[0-9]*)
-for ((n = 1; ; n *= 2)); do
-  from=$((n < \${#logs[@]} ? \${#logs[@]} - n : 0))
-  if said=$("$@" "\${logs[@]:from}" 2>&1 >"$file.part"); then
+directory=$(dirname "$file")
+mkdir -p "$directory"
+trap 'rm -f "$file.part"' EXIT
+n=1
+while :; do
+  if said=$("$@" $(ls $logs | tail -n $n) 2>&1 >"$file.part"); then
     found=$(grep -acE -- "$begins" "$file.part" || true)
-    ((found < count)) || break
+    [ "$found" -lt "$count" ] || break
     said="the binary logs hold only $found of $count transactions"
   fi
-  ((from > 0)) || { echo "$said" >&2; exit 1; }
+  [ $n -lt $(ls $logs | wc -l) ] || { echo "$said" >&2; exit 1; }
+  n=$((n * 2))
 done
-sync -- "$file.part"
-mv -f -- "$file.part" "$file"
-sync -- "\${file%/*}" "\${file%/*}/.."
+sync "$file.part"
+mv -f "$file.part" "$file"
+sync "$directory" "$directory/.."
 echo "$found in $file"`;
 
 /** It leaves either the complete file on disk, or fails. */
@@ -38,4 +41,4 @@ export const saveCommand = (
   file: string,
   datadir: string,
   { argv, count, begins }: Selection,
-): readonly string[] => ['/bin/bash', '-c', script, 'save', file, datadir, String(count), begins, ...argv];
+): readonly string[] => ['/bin/sh', '-c', script, 'save', file, datadir, String(count), begins, ...argv];

@@ -37,6 +37,8 @@ describe('the old primary of a lossless epoch', () => {
     expect(commands(returning())).toMatchObject([
       { argv: expect.arrayContaining([savedFile, '3', '--start-position=0-2-9', '--stop-position=0-2-12']) },
     ]);
+    // systemd runs the command, and would replace these.
+    expect(commands(returning())[0]?.argv.filter((word) => /^\$|\$[{$]/.test(word))).toEqual([]);
     expect(view(returning()).repair).toEqual({ epoch: 1, errant: ['0-2-10 to 0-2-12 (3 transactions)'] });
     expect(tellRejoin(input, returning(), oldPrimary())).toEqual({ rejoins: true });
     const early = returning({ facts: { rebuild: order({ repairs: true }) } });
