@@ -52,14 +52,14 @@ const lossDrill = (
     };
   }
   const { possible, excluded, concerns } = successorsOf(look, input.settings);
-  const { passing, blocks: unproved } = withoutWitnesses(look);
+  const { doubt, blocks: unproved } = withoutWitnesses(look);
   const blocks = [
     ...(possible.length === 0 ? [nobodyToPromote(look), ...excluded] : []),
     ...blocksOf(input, look, lost),
     ...unproved,
   ];
-  if (blocks.length === 0 && passing !== undefined)
-    return { kind: 'unknown', because: passing.because, remedy: passing.remedy };
+  if (blocks.length === 0 && doubt !== undefined)
+    return { kind: 'unknown', because: doubt.because, remedy: doubt.remedy };
   return {
     ...common,
     cases: possible.map((to) => rehearse(input, look, world, to)),

@@ -14,30 +14,46 @@ const reportsOf = ({ facts, top, service, statuses }: SwitchoverLook): Reports |
 const instancesOf = (replicas: readonly Acknowledger[]): readonly string[] =>
   replicas.map(({ voter }) => voter.instance);
 
+const namesOf = (replicas: readonly Acknowledger[]): string =>
+  replicas.map(({ voter }) => nameOfVoter(voter)).join(', ');
+
+const explainOn = ([first]: readonly Acknowledger[]): string => `on ${first?.voter.instance}: agent explain`;
+
 /** Each replica with its reason. */
 export const reasonsOf = (replicas: readonly Acknowledger[]): string =>
   replicas.map(({ voter, because }) => `${nameOfVoter(voter)}: ${because}`).join('; ');
 
-/** `passing`: it ends by itself within seconds, so it is no reason for an alarm. */
+/** `doubt`: why it cannot be told. */
 export interface Unproved {
   readonly blocks: readonly Block[];
-  readonly passing?: Block;
+  readonly doubt?: Block;
 }
+
+/** A commit that only such replicas have received is on no server from which a successor could fetch it. */
+const unapplied = (reports: Reports): Pick<Unproved, 'doubt'> => {
+  const { statuses, service, top } = reports;
+  const broken = acknowledgersOf(reports).replicas.filter(
+    ({ voter, acknowledges }) =>
+      acknowledges && statuses.get(voter.instance)?.services[service]?.['halted'] === 'broken',
+  );
+  if (broken.length < (top.lossless?.acks ?? 1)) return {};
+  const because = `${namesOf(broken)} cannot apply the commits that it acknowledges, and nobody is promoted without them`;
+  return { doubt: { because, remedy: explainOn(broken), part: 'servers', instances: instancesOf(broken) } };
+};
 
 /** Whether a successor could be proved to have every acknowledged commit (the successor rule in docs/roles.md). */
 export const withoutWitnesses = (look: SwitchoverLook): Unproved => {
   const reports = reportsOf(look);
-  const testimony = reports && testimonyOf(reports);
-  if (testimony === undefined || testimony.enough === true) return { blocks: [] };
-  const { missing, enough } = testimony;
-  const names = missing.map(({ voter }) => nameOfVoter(voter)).join(', ');
-  const explain = `on ${missing[0]?.voter.instance}: agent explain`;
+  if (reports === undefined) return { blocks: [] };
+  const { missing, enough } = testimonyOf(reports);
+  if (enough === true) return { blocks: [], ...unapplied(reports) };
+  const [names, explain] = [namesOf(missing), explainOn(missing)];
   const about = { part: 'servers', instances: instancesOf(missing), witnesses: true } as const;
   if (enough === undefined) {
     const because = `${names} ${missing.length === 1 ? 'is no witness' : 'are no witnesses'} of all acknowledged commits yet`;
     return {
       blocks: [],
-      passing: { because, remedy: `agent status --watch # it takes seconds; else, ${explain}`, ...about },
+      doubt: { because, remedy: `agent status --watch # it takes seconds; else, ${explain}`, ...about },
     };
   }
   const because = `nobody would be promoted, for want of a witness of all acknowledged commits (${reasonsOf(missing)})`;

@@ -54,9 +54,7 @@ const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: num
   if (trap !== undefined)
     return no(`Orchestrator may promote ${trap.host.name}, which would stay read-only`, 'agents', [trap]);
   if (!named.some(({ sound }) => sound)) return no('no replica that may be promoted is sound', 'servers');
-  return outlook.passing === undefined
-    ? { survives: true }
-    : { survives: undefined, reason: outlook.passing };
+  return outlook.doubt === undefined ? { survives: true } : { survives: undefined, reason: outlook.doubt };
 };
 
 /** `replicas`: those that vote. */

@@ -4,12 +4,11 @@ import type { Facts } from '../../model/facts.ts';
 import type { ProfileInput } from '../profile.ts';
 import { dialects } from './dialect/index.ts';
 import type { DialectName, Observed } from './observed.ts';
-import { type MysqlOptions, optionsSchema, tagsOf } from './options.ts';
+import { type MysqlOptions, tagsOf } from './options.ts';
 
+/** The client's own default socket differs between distributions. */
 const clientOf = (dialect: DialectName, { socket }: MysqlOptions): string =>
-  socket === optionsSchema.shape.socket.parse(undefined)
-    ? `${dialect} -e`
-    : `${dialect} --socket='${socket.replaceAll("'", "'\\''")}' -e`;
+  `${dialect} -S ${/^[\w/.-]+$/.test(socket) ? socket : `'${socket.replaceAll("'", "'\\''")}'`} -e`;
 
 export const drill = (
   input: ProfileInput<MysqlOptions>,

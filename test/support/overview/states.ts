@@ -125,7 +125,7 @@ export const inputIn = (state: State = {}): OverviewInput => {
     remembered: new Map(others.map((id) => [id, told(id) ?? statusIn(id)])),
     failover: {
       errant: (_, has, writers) => lacks(writers, has),
-      settings: { lacks, client: 'mariadb -e', ...state.settings },
+      settings: { lacks, client: 'mariadb -S /run/mysqld/mysqld.sock -e', ...state.settings },
     },
   };
 };
@@ -260,7 +260,9 @@ export const states = {
   },
   joining: { self: 'i-3', hosts: { 'i-3': empty }, details: { stages: [copying] } },
   'dead-server': { hosts: { 'i-1': missesOne, 'i-3': serverDown } },
-  'broken-replica': { hosts: { 'i-2': { ...stopped, server: { lagSeconds: null, halted: 'broken' } } } },
+  'broken-replica': {
+    hosts: { 'i-2': { ...stopped, server: { lagSeconds: null, halted: 'broken' }, durability: {} } },
+  },
   'errant-old-primary': { hosts: { 'i-2': oldPrimary } },
   'errant-old-primary-itself': { self: 'i-2', hosts: { 'i-2': oldPrimary }, details: { stages: [refusing] } },
   rejoining: { hosts: { 'i-2': rejoining } },

@@ -47,6 +47,13 @@ describe('the loss of a lossless primary', () => {
     expect(drillIn(state).outcome).toBe('unknown');
   });
 
+  it('is in doubt while a replica acknowledges what it cannot apply', () => {
+    const broken = { ...stopped, server: { lagSeconds: null, halted: 'broken' } };
+    const state = { hosts: { 'i-3': { ...broken, durability: {} } } };
+    expect([overviewIn(state).survives, drillIn(state).outcome]).toEqual([undefined, 'unknown']);
+    expect(overviewIn({ hosts: { 'i-3': broken } }).survives).toBe(true);
+  });
+
   it('needs a witness that has caught up since a voter left', () => {
     const lists = [by.votersEntry([...by.ids, 'i-4']), { ...by.votersEntry(), number: 2 }];
     const facts = { roles: known({ ...recordIn(), voters: lists }, by.now) };
