@@ -2,10 +2,11 @@
 import type { RunningSetting } from './dialect/running.ts';
 import type { Override } from './observed.ts';
 
-/** The agent changes these by the server's role, or without a restart. The checks `read-only` and `durability` cover them. */
+/** The agent changes these by the server's role, or without a restart. Other checks cover them. */
 const moving: readonly string[] = [
   'read_only',
   'super_read_only',
+  'event_scheduler',
   'relay_log_recovery',
   'rpl_semi_sync_slave_enabled',
   'rpl_semi_sync_replica_enabled',

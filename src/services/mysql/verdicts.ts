@@ -4,6 +4,7 @@ import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
 import { type Judgement, judge, judgeUnit } from '../common/judgement.ts';
+import { type BypassRules, judgeBypass } from './contents/bypass.ts';
 import { bootDropIn } from './desired/boot-files.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import type { DatadirState, ReplicationState, ServerState } from './observed.ts';
@@ -155,22 +156,26 @@ export const judgeErrant = (
     : say('unknown', found, "it may have come from the writer after the writer's agent told");
 };
 
-export const judgeReadOnly = (server: Reading<ServerState>, role: RecordedRole): Judgement => {
+export const judgeReadOnly = (
+  server: Reading<ServerState>,
+  role: RecordedRole,
+  rules?: BypassRules,
+): Judgement => {
   const expected = role.kind === 'writer' ? 'open' : 'closed (read_only)';
   const say = judge('read-only', 'write', expected, 'that a commit succeeds');
   if (server.kind === 'unknown') return say('unknown', 'not seen', server.because);
-  const { readOnly, superReadOnly, bypass } = server.value;
+  const { readOnly, superReadOnly } = server.value;
   const found = !readOnly ? 'open' : superReadOnly === false ? 'read_only without super_read_only' : 'closed';
   if (role.kind === 'unknown') return say('unknown', found, role.because);
+  const bypass = judgeBypass(server.value, rules);
   if (role.kind === 'writer') {
-    return say(readOnly ? 'fail' : 'pass', found, `it holds epoch ${role.epoch}`);
+    const because = [`it holds epoch ${role.epoch}`, ...(bypass === undefined ? [] : [bypass.because])];
+    return say(readOnly ? 'fail' : 'pass', found, because.join('; '));
   }
   if (!readOnly)
     return say('fail', found, role.kind === 'replica' ? `epoch ${role.epoch} is another's` : role.because);
-  const because =
-    bypass.length === 0 ? 'the record says so' : `these accounts write all the same: ${bypass.join(', ')}`;
-  const whole = superReadOnly !== false && bypass.length === 0;
-  return say(whole ? 'pass' : 'degraded', found, because);
+  const whole = superReadOnly !== false && bypass?.counts !== true;
+  return say(whole ? 'pass' : 'degraded', found, bypass?.because ?? 'the record says so');
 };
 
 export const judgeSettings = (server: Reading<ServerState>): Judgement => {

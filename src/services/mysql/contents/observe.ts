@@ -1,15 +1,104 @@
 /** Reads the events, tables and accounts of this host's server. */
+import type { Files } from '../../../host/files/port.ts';
 import type { CallContext } from '../../../model/call.ts';
+import { within } from '../../common/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../profile.ts';
 import type { Dialect } from '../dialect/dialect.ts';
+import { column, number, text } from '../dialect/rows.ts';
 import type { Observed, ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
+import { winnersIn } from '../winning-line.ts';
+import { type Ask, perServer } from './ask.ts';
+import { type LogMemory, logEnd, remember, withLogged } from './event-log.ts';
+import { eventsQuestion, notesQuestion, readEvents } from './events.ts';
+import type { Contents } from './observed.ts';
+import { readRoles, revocationQuestion, roleQuestions } from './privileges.ts';
+import { schedulerSetting, schedulerValue, schedulerVariable } from './scheduler.ts';
+import { changesQuestion, observeTables } from './tables.ts';
+
+interface Seen {
+  readonly dialect: Dialect;
+  readonly server: ServerState;
+}
+
+/** For all questions of one look, in ms. */
+const lookMs = 1_000;
+
+const logMemoryOf = perServer<LogMemory>(() => ({}));
+
+/** What the operator's own option files say. The agent's file always turns the scheduler off for the start. */
+const schedulerInFiles = async (files: Files, { name, configPath }: Dialect): Promise<string | undefined> => {
+  const others: Files = {
+    ...files,
+    text: async (path) => (path === configPath ? undefined : files.text(path)),
+  };
+  return (await winnersIn(others, name))(schedulerVariable)?.value;
+};
+
+/** In the order in which the server would let them win. */
+const isSchedulerWanted = async (
+  ask: Ask,
+  files: Files,
+  options: MysqlOptions,
+  { dialect, server }: Seen,
+) => {
+  const question = `SELECT variable_value AS value FROM performance_schema.persisted_variables WHERE variable_name = '${schedulerVariable}'`;
+  const [persisted] = server.persisted.includes(schedulerVariable) ? await ask([question]) : [];
+  const value =
+    column(persisted, 'value')[0] ??
+    schedulerSetting(options.settings) ??
+    (await schedulerInFiles(files, dialect));
+  return value === undefined ? dialect.name === 'mysql' : schedulerValue(value) === 'ON';
+};
+
+const look = async (
+  ask: Ask,
+  { options }: ProfileInput<MysqlOptions>,
+  { files, sql }: ServicePorts,
+  seen: Seen,
+): Promise<Contents & { readonly changes?: string }> => {
+  const { dialect, server } = seen;
+  const position = await logEnd(ask, server);
+  const [, [variables] = [], own, eventRows = [], counters, ...roles] = await ask([
+    "SET SESSION sql_mode = '', time_zone = '+00:00', lock_wait_timeout = 1",
+    `SELECT @@global.${schedulerVariable} AS scheduler`,
+    "SELECT table_name AS name FROM information_schema.tables WHERE table_schema = 'hostkeel'",
+    eventsQuestion,
+    changesQuestion,
+    ...(dialect.name === 'mariadb' ? roleQuestions : []),
+  ]);
+  const rowsOf = async (table: string, question: string) =>
+    (column(own, 'name').includes(table) ? (await ask([question]))[0] : undefined) ?? [];
+  const read = readEvents(eventRows, await rowsOf('event', notesQuestion));
+  const revocation = number((await rowsOf('revoked', revocationQuestion))[0], 'revocation');
+  const isWanted = await isSchedulerWanted(ask, files, options, seen);
+  const memory = logMemoryOf(sql, options.socket);
+  if (position !== undefined) remember(memory, position, read);
+  return {
+    scheduler: { state: schedulerValue(text(variables, 'scheduler')), isWanted },
+    events: server.readOnly ? read : await withLogged(ask, memory, server, read),
+    ...(dialect.name === 'mariadb' ? { privileges: { roles: readRoles(roles), revocation } } : {}),
+    changes: column(counters, 'Value').join(' '),
+  };
+};
 
 /** Never throws. */
 export const observeContents = async (
-  _input: ProfileInput<MysqlOptions>,
+  input: ProfileInput<MysqlOptions>,
   _base: BaseFacts,
-  _ports: ServicePorts,
-  _seen: { readonly dialect: Dialect; readonly server: ServerState },
-  _ctx: CallContext,
-): Promise<Pick<Observed, 'contents'>> => ({});
+  ports: ServicePorts,
+  seen: Seen,
+  outer: CallContext,
+): Promise<Pick<Observed, 'contents'>> => {
+  const [{ socket }, ctx] = [input.options, within(outer, lookMs)];
+  const ask: Ask = (statements) =>
+    ports.sql.query(
+      { socket },
+      statements.map((statement) => [statement]),
+      ctx,
+    );
+  const { changes, ...contents } = await look(ask, input, ports, seen).catch(() => ({ changes: undefined }));
+  const counted = changes === undefined ? undefined : { changes, uptime: seen.server.uptimeSeconds };
+  const tables = await observeTables(ports.sql, socket, seen.dialect.name, counted);
+  return { contents: { ...contents, ...(tables === undefined ? {} : { tables }) } };
+};

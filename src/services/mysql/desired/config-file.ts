@@ -2,11 +2,12 @@
 import { bufferPoolBytes } from '../../../model/buffer-pool.ts';
 import type { FileWant } from '../../../model/want.ts';
 import { fingerprintOf } from '../../common/fingerprint.ts';
+import { schedulerSetting, schedulerVariable } from '../contents/scheduler.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { isAge } from '../expiry.ts';
 import { type Marker, names } from '../marker.ts';
 import type { MysqlOptions } from '../options.ts';
-import { variableName } from '../reserved.ts';
+import { spellings, variableName } from '../reserved.ts';
 
 export interface ConfigInput {
   readonly dialect: Dialect;
@@ -44,8 +45,18 @@ const coldSettings = (input: ConfigInput, textOf: typeof named): ReadonlyMap<str
   return settings;
 };
 
+/** Events run on the writable primary only, so every server starts without the scheduler. desired/events.ts turns it on. */
+const withoutScheduler = (
+  settings: ReadonlyMap<string, string>,
+  { options }: ConfigInput,
+): ReadonlyMap<string, string> =>
+  new Map([
+    ...[...settings].filter(([key]) => !spellings(key).includes(schedulerVariable)),
+    [schedulerVariable, schedulerSetting(options.settings) === 'DISABLED' ? 'DISABLED' : 'OFF'],
+  ]);
+
 export const settingsOf = (input: ConfigInput): ReadonlyMap<string, string> =>
-  new Map([...coldSettings(input, ours), ...input.dialect.nextStart]);
+  new Map([...withoutScheduler(coldSettings(input, ours), input), ...input.dialect.nextStart]);
 
 const lines = (settings: ReadonlyMap<string, string>): readonly string[] =>
   [...settings].map(([key, value]) => `${key} = ${value}`);

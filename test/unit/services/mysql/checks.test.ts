@@ -70,6 +70,8 @@ const all = (outcome: string) => ({
   'read-only': outcome,
   durability: outcome,
   settings: outcome,
+  tables: outcome,
+  events: outcome,
   disk: outcome,
 });
 

@@ -97,7 +97,7 @@ describe('a verdict', () => {
     );
     expect(judge.judgeReadOnly(seen({ superReadOnly: false }), replica).outcome).toBe('degraded');
     expect(brief(judge.judgeReadOnly(seen({ bypass: ["'app'@'%'"] }), replica))).toBe(
-      "degraded: closed (these accounts write all the same: 'app'@'%')",
+      "degraded: closed (these accounts can write on a replica: 'app'@'%'. Sessions keep a privilege until they reconnect. On the primary: REVOKE READ_ONLY ADMIN ON *.* FROM `app`@`%`)",
     );
   });
 

@@ -1,0 +1,49 @@
+/** What the check `read-only` says of accounts that read_only does not stop. Pure. */
+import { isNewCluster } from '../../../failover/lossless/origin.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { BaseFacts, ProfileInput } from '../../profile.ts';
+import type { Observed, ServerState } from '../observed.ts';
+import type { MysqlOptions } from '../options.ts';
+import type { Grantee } from './observed.ts';
+import { parseGrantee, remoteBypass, revokeStatement } from './privileges.ts';
+
+export interface BypassRules {
+  /** The option allow_read_only_writers. */
+  readonly isAllowed: boolean;
+  readonly isNew: boolean;
+  /** The roles through which remote accounts have READ_ONLY ADMIN. */
+  readonly roles: readonly Grantee[];
+}
+
+export const bypassRules = (
+  { options }: ProfileInput<MysqlOptions>,
+  base: BaseFacts,
+  { server, contents }: Observed,
+): BypassRules => {
+  const state = lastKnown(server)?.value;
+  const own = state?.accounts.map(({ username }) => username) ?? [];
+  const holders = state && remoteBypass(state, contents?.privileges?.roles ?? [], own).holders;
+  return {
+    isAllowed: options.allow_read_only_writers,
+    isNew: isNewCluster(lastKnown(base.roles)?.value),
+    roles: holders?.filter(({ host }) => host === undefined) ?? [],
+  };
+};
+
+/** Undefined if there are no such accounts. `counts`: a replica is degraded by them. */
+export const judgeBypass = (
+  server: ServerState,
+  { isAllowed, isNew, roles }: BypassRules = { isAllowed: false, isNew: false, roles: [] },
+): { readonly counts: boolean; readonly because: string } | undefined => {
+  const isMysql = server.superReadOnly !== undefined;
+  const names = [...server.bypass, ...roles.map(({ user }) => `those with the role ${user}`)];
+  // super_read_only stops every account. Older clusters keep the outcome that they had.
+  if (names.length === 0 || (isMysql && isNew)) return undefined;
+  const found = `these accounts ${isMysql ? 'can get past read_only' : 'can write on a replica'}: ${names.join(', ')}`;
+  if (isAllowed) return { counts: false, because: `${found}; allow_read_only_writers permits that` };
+  const revoke = revokeStatement(server, [...server.bypass.map(parseGrantee), ...roles]);
+  return {
+    counts: isNew || server.bypass.length > 0,
+    because: `${found}. Sessions keep a privilege until they reconnect. On the primary: ${revoke}`,
+  };
+};
