@@ -15,7 +15,7 @@ it('commits wait while both replicas are away, status and the check say so, and 
   await Promise.all(others.map((host) => signalServer(host, 'STOP')));
   const away = Date.now();
   await untilAnswered(before, ['status'], 1, `Commits wait on ${before.name}`);
-  await untilAnswered(before, ['check', 'mysql/durability'], 2, 'commits wait');
+  await untilAnswered(before, ['check', 'mysql'], 1, 'fail mysql/durability');
   await sleep(Math.max(0, away + awayMs - Date.now()));
   expect(load.rows().filter((row) => isAcknowledged(row) && row.sent > away)).toEqual([]);
   await Promise.all(others.map((host) => signalServer(host, 'CONT')));
