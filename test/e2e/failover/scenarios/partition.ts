@@ -2,8 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { isAcknowledged } from '../../../support/client/row.ts';
-import { agent, sentenceOf, until } from '../../../support/cluster/look.ts';
+import { sentenceOf, until } from '../../../support/cluster/look.ts';
 import { topEpoch, untilEpoch } from '../../../support/cluster/record.ts';
+import { toldBy } from '../../../support/cluster/timeline.ts';
 import { cutOff, losses } from '../../../support/failover/shared.ts';
 import { variation } from '../../../support/runner/variation.ts';
 
@@ -42,7 +43,8 @@ describe('a writer that is cut off', () => {
     // They went on writing, so it had rows that it has given up.
     const waited = rows.filter((r) => r.host === before.address && r.outcome === 'in doubt');
     expect(waited.length).toBeGreaterThanOrEqual(6);
-    expect((await agent(writer, 'failovers')).stdout).toMatch(/nothing acknowledged was lost/i);
+    const told = (await toldBy(writer)).failovers.find(({ epoch }) => epoch === loss.epoch + 1);
+    expect(told).toMatchObject({ verdict: { kind: 'nothing-lost' } });
   }, 300_000);
 
   // By default: the test above, and unit/failover/model/histories, where links come back at any moment.
