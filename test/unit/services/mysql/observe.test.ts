@@ -31,9 +31,8 @@ describe('a host with a server', () => {
       [{ socket: '/run/db/s.sock' }, 3],
       // For its settings: not again within a minute.
       [{ socket: '/run/db/s.sock' }, 1],
-      // For its events and roles, and for its tables: those not again until one changes.
+      // For its events and roles.
       [{ socket: '/run/db/s.sock' }, 7],
-      [{ socket: '/run/db/s.sock' }, 3],
       [{ socket: '/run/db/s.sock' }, 4],
       [{ socket: '/run/db/s.sock' }, 3],
       [{ socket: '/run/db/s.sock' }, 7],
