@@ -1,6 +1,9 @@
 /**
  * Tests whether the open primary can still commit. With a stalled disk a server answers queries but commits nothing, and no
  * arbiter notices. The probe has its own loop because an attempt may hang; the guard only reads the verdict.
+ *
+ * A probe also hangs while commits wait for replicas. That is no failure, and no more probes are sent until it is over: each
+ * would keep a connection of the server.
  */
 import type { Clock } from '../host/clock/port.ts';
 import type { Sql } from '../host/sql/port.ts';
@@ -46,6 +49,9 @@ export class Prober implements Probing {
   #missed: (Opening & { readonly count: number }) | undefined;
   #stalled: (Opening & { readonly mono: number; readonly because: string }) | undefined;
 
+  /** The last probe hung because commits waited for replicas. */
+  #waited = false;
+
   constructor(deps: ProberDeps) {
     this.#deps = deps;
   }
@@ -73,14 +79,41 @@ export class Prober implements Probing {
     const { sql, log } = this.#deps;
     const { epoch, start, socket } = guarded;
     const statements = probe.statements.map((s) => [s]);
+    if (this.#waited && (await this.#waits(socket, probe, 0, signal))) return;
+    this.#waited = false;
+    const over = new AbortController();
+    // Asked while the probe hangs: after its timeout the replicas may just have returned.
+    const waits = this.#waits(socket, probe, probe.timeoutMs / 2, over.signal);
     try {
       await sql.query({ socket }, statements, { signal, deadlineMs: probe.timeoutMs });
       this.#missed = undefined;
     } catch (error) {
       const because = messageOf(error);
       if (signal.aborted) return;
-      if (isSilence(error)) this.#miss({ epoch, start }, probe, because);
+      this.#waited = isSilence(error) && (await waits);
+      if (this.#waited) log.warn({ epoch }, 'write probes pause while commits wait for replicas');
+      else if (isSilence(error)) this.#miss({ epoch, start }, probe, because);
       else log.warn({ epoch }, `the write probe could not be made: ${because}`);
+    } finally {
+      over.abort();
+    }
+  }
+
+  /** Whether the server says, `afterMs` from now, that a commit waits for replicas. */
+  async #waits(
+    socket: string,
+    { waiting, timeoutMs }: WriteProbe,
+    afterMs: number,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { sql, clock } = this.#deps;
+    if (waiting === undefined) return false;
+    try {
+      await clock.sleep(afterMs, signal);
+      const [rows = []] = await sql.query({ socket }, [[waiting]], { signal, deadlineMs: timeoutMs / 2 });
+      return rows.length > 0;
+    } catch {
+      return false;
     }
   }
 

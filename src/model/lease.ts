@@ -8,6 +8,8 @@ import type { JsonObject } from './json.ts';
 export interface WriteProbe {
   /** They write nothing unless the server is writable at that very moment. */
   readonly statements: readonly string[];
+  /** A question that returns a row while a commit waits for replicas. */
+  readonly waiting?: string;
   readonly intervalMs: number;
   /** The timeout of one probe. */
   readonly timeoutMs: number;

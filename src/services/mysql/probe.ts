@@ -24,6 +24,10 @@ const procedure = 'hostkeel.write_probe';
 const write =
   'REPLACE INTO hostkeel.probe (cluster, at) SELECT cluster, UTC_TIMESTAMP(6) FROM hostkeel.identity';
 
+/** One commit waits for the acknowledgement. Those behind it, which may include the probe, show other states. */
+const waiting =
+  "SELECT id FROM information_schema.processlist WHERE state LIKE 'Waiting for semi-sync ACK%' LIMIT 1";
+
 /** The probe's row in `hostkeel.account`. Changing `version` makes writers recreate the role and the procedure. */
 const recorded = { purpose: 'probe', version: '1' };
 
@@ -61,6 +65,7 @@ export const probeStatements = (options: MysqlOptions, { accounts }: ServerState
 export const writeProbe = ({ write_probe: given }: MysqlOptions): WriteProbe | undefined =>
   given && {
     statements: [...patience, `CALL ${procedure}()`],
+    waiting,
     intervalMs: given.interval_seconds * 1_000,
     timeoutMs: given.timeout_seconds * 1_000,
     failures: given.failures,
