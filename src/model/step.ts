@@ -117,6 +117,8 @@ export interface StepKinds {
     readonly target: SqlTarget;
     readonly statements: readonly Text[];
     readonly notAfter?: number;
+    /** Only an attempt: the step succeeds whatever the server answers, and waits at most this long for it, ms. */
+    readonly attemptMs?: number;
   };
   /** Runs the steps of closing, and kills the server if they fail or take longer than `withinMs`. */
   'server.close': Closable & { readonly withinMs: number };

@@ -80,7 +80,12 @@ const leftFor = ({ notAfter }: StepOf<'sql.run'>, { mono }: StepContext): number
 const running =
   (sql: Sql): Executor<'sql.run'> =>
   async (step, context) => {
-    await sql.query(step.target, step.statements, within(context, leftFor(step, context)));
+    const { target, statements, attemptMs } = step;
+    await sql
+      .query(target, statements, within(context, attemptMs ?? leftFor(step, context)))
+      .catch((error: unknown) => {
+        if (attemptMs === undefined || !(error instanceof ProviderError)) throw error;
+      });
     return { changed: true };
   };
 
