@@ -148,6 +148,22 @@ close_after_lease() {
   kill_server
 }
 
+# ExecStop= of the server's unit, for which systemd sets MAINPID while the server runs. Only a primary has a lease.
+close_before_stop() {
+  local run=${1:-/run/hostkeel} end unit start answer code line
+  unset NODE_OPTIONS NODE_PATH NODE_EXTRA_CA_CERTS
+  read_lease "$run/lease" && [[ $MAINPID =~ ^[1-9][0-9]*$ && $start == "$INVOCATION_ID" ]] || return 0
+  if [[ -x $node ]]; then
+    exec {answer}< <(exec "$node" --disable-warning=ExperimentalWarning "$dir/close.mjs" "$run" "$MAINPID" </dev/null)
+    read -r -t 15 -u "$answer" code line
+    [[ -z $line ]] || echo "agent close-before-stop: $line"
+    [[ $code != 0 ]] || return 0
+  fi
+  grep -qs '"semiSync":true' "$run/lease" || return 0
+  echo "agent close-before-stop: $unit is killed: commits may wait for a replica, and it could not be closed otherwise"
+  kill -KILL "$MAINPID"
+}
+
 main() {
   dir=/usr/lib/hostkeel
   if [[ ! $0 -ef $dir/agent ]]; then
@@ -172,6 +188,10 @@ main() {
   fi
   if [[ $1 == close-after-lease ]]; then
     close_after_lease "$2"
+    exit
+  fi
+  if [[ $1 == close-before-stop ]]; then
+    close_before_stop "$2"
     exit
   fi
   if [[ ! -x $node ]]; then

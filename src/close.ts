@@ -2,9 +2,12 @@
  * Closes the server whose lease is over while no agent is there to do it: started by the launcher for
  * hostkeel-close.service, which closes its standard input at the lease's end. It needs no configuration: what closing takes
  * stands with the lease. The launcher reads "<code> <line>" from it: 0 when nobody can write any more, else it kills the server itself.
+ *
+ * With a process id as its second argument it closes that server at once, because its unit is being stopped.
  */
 import { once } from 'node:events';
 import { serverKiller } from './compose/kill.ts';
+import { closeBeforeStop } from './failover/effects/before-stop.ts';
 import { climb } from './failover/effects/ladder.ts';
 import { unrenewed } from './failover/lease/terms.ts';
 import { systemClock } from './host/clock/system.ts';
@@ -16,6 +19,8 @@ import { runtimeDirectory } from './model/places.ts';
 
 /** F without the time that the launcher takes to kill the server in this program's place, ms. */
 const closeMs = 1_400;
+
+type Answer = readonly [code: 0 | 1, line: string];
 
 const file = tmpfsLease(process.argv[2] ?? runtimeDirectory);
 const clock = systemClock();
@@ -29,7 +34,7 @@ const warmUp = async (): Promise<void> => {
 };
 
 /** The lease is over: climbs, and answers what came of it. */
-const close = async (): Promise<readonly [code: 0 | 1, line: string]> => {
+const close = async (): Promise<Answer> => {
   const since = clock.now();
   const lease = file.read();
   if (lease === undefined)
@@ -51,11 +56,32 @@ const close = async (): Promise<readonly [code: 0 | 1, line: string]> => {
   return [0, `${service} was closed in ${ms} ms by ${how}: ${why}`];
 };
 
-// Not awaited: the server may hang.
-warmUp().catch(() => undefined);
-// Its end is the lease's.
-await once(process.stdin.resume(), 'end');
-const [code, line] = await close();
+const afterLease = async (): Promise<Answer> => {
+  // Not awaited: the server may hang.
+  warmUp().catch(() => undefined);
+  // Its end is the lease's.
+  await once(process.stdin.resume(), 'end');
+  return close();
+};
+
+/** `systemctl kill` would also hit this process, which runs in the server's unit. */
+const beforeStop = async (pid: number): Promise<Answer> => {
+  const guarded = file.read()?.guarded;
+  if (guarded === undefined) return [1, 'the lease is gone, or cannot be understood'];
+  const kill = async (): Promise<void> => void process.kill(pid, 'SIGKILL');
+  const climbed = await closeBeforeStop(guarded, { clock, sql, kill });
+  if (climbed === undefined) return [0, ''];
+  const { by, because, ms } = climbed;
+  if (by === 'nothing') return [1, `${guarded.service} could not be closed: ${because}`];
+  const how = because === '' ? by : `${by} (${because})`;
+  return [
+    0,
+    `${guarded.service} was closed in ${ms} ms by ${how}: its commits wait for replicas, and it is to stop`,
+  ];
+};
+
+const stopping = process.argv[3];
+const [code, line] = await (stopping === undefined ? afterLease() : beforeStop(Number(stopping)));
 // Where the lease was renewed the launcher is gone, and nobody reads.
 process.stdout.on('error', () => undefined);
 process.stdout.write(`${code} ${line.replaceAll('\n', ' ')}\n`, () => process.exit(code));

@@ -40,6 +40,8 @@ export interface Guarded extends Closable {
   readonly until?: number;
   /** The server was seen writable. */
   readonly open: boolean;
+  /** Its commits were last seen to wait for replicas, so it is closed before it is stopped. */
+  readonly semiSync?: true;
   readonly note: ClosedNote;
   /** Absent unless a probe is configured. */
   readonly probe?: WriteProbe;

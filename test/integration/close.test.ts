@@ -1,5 +1,6 @@
 /** Closing without an agent, as the unit does it: at the lease's end, by SQL or by a kill, and within its bound. */
-import type { ChildProcess } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { createConnection } from 'mysql2/promise';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/host/clock/system.ts';
@@ -134,5 +135,23 @@ describe('the closing unit', () => {
     close.lease(0);
     expect((await close.close()).code).toBe(0);
     expect(close.kills()).toEqual([]);
+  });
+});
+
+describe('the stop of a server that cannot be asked', () => {
+  it.each([
+    ['kills it if its commits waited for replicas', { semiSync: true }, false, 'SIGKILL'],
+    ['kills it also if Node fails', { semiSync: true }, true, 'SIGKILL'],
+    ['spares it if they did not', {}, false, 'SIGTERM'],
+    ['spares it also if Node fails', {}, true, 'SIGTERM'],
+    ['spares it if the lease is of an earlier start', { semiSync: true, start: 'start-0' }, false, 'SIGTERM'],
+  ] as const)('%s', async (_, lease, fails, signal) => {
+    server = spawn('sleep', ['60']);
+    const ended = once(server, 'exit');
+    close.lease(5_000, lease);
+    if (fails) close.replaceNode('exit 1');
+    await close.beforeStop(server.pid);
+    server.kill('SIGTERM');
+    expect(await ended).toEqual([null, signal]);
   });
 });

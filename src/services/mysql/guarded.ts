@@ -104,6 +104,7 @@ const view = (
     unit,
     socket: options.socket,
     closing,
+    ...(lastKnown(observed.server)?.value.semiSyncSource === true ? { semiSync: true } : {}),
     note: { key, instead: note('open'), value: note('closed') },
     ...(probe === undefined ? {} : { probe }),
   };

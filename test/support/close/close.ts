@@ -1,5 +1,5 @@
 /** The built launcher as hostkeel-close.service runs it, with a lease, a server and a systemctl of the test's choice. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import {
   copyFileSync,
   existsSync,
@@ -12,6 +12,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { tmpfsLease } from '../../../src/host/lease/tmpfs.ts';
 import { bootTimeMs } from '../../../src/host/native/boottime.ts';
 import type { Guarded } from '../../../src/model/lease.ts';
@@ -86,6 +87,12 @@ export const installedClose = async () => {
         // Nobody was left.
       }
       return { code, stdout, ms };
+    },
+    /** As ExecStop= of the unit whose server has this process id. Answers what it printed. */
+    beforeStop: async (pid: number | undefined, start = 'start-1'): Promise<string> => {
+      const env = { PATH: process.env['PATH'], MAINPID: `${pid ?? ''}`, INVOCATION_ID: start };
+      return (await promisify(execFile)(join(directory, 'agent'), ['close-before-stop', run], { env }))
+        .stdout;
     },
     remove: (): void => rmSync(directory, { recursive: true, force: true }),
   };

@@ -15,7 +15,7 @@ import { sqlPort } from './host.ts';
 import { ServerProcess } from './process.ts';
 import type { Programs } from './programs.ts';
 
-export const port = 33_306;
+export const port = 33_307;
 
 const ownSettings = {
   mariadb: ['log_slave_updates = ON'],
@@ -41,10 +41,14 @@ export class SemiSyncServer {
   readonly ladder: LadderPorts = {
     clock: systemClock(),
     sql: sqlPort,
-    kill: () => this.process.stop('SIGKILL'),
+    // Like systemctl kill, it does not wait for the end.
+    kill: async () => {
+      this.#dying = this.process.stop('SIGKILL');
+    },
   };
   readonly #datadir: string;
   #blank = true;
+  #dying: Promise<void> | undefined;
 
   constructor(programs: Programs, dir: string, id: number, address: string) {
     this.dialect = programs.dialect;
@@ -69,6 +73,7 @@ export class SemiSyncServer {
   async up(): Promise<void> {
     if (this.#blank) await (this.dialect === 'mariadb' ? blankMariadb : blankMysql)(this.#datadir);
     this.#blank = false;
+    await this.#dying;
     if (!this.process.running) this.process.start();
     await until('the server answers', async () => (await this.value('SELECT 1')) === 1, 90_000);
   }
@@ -107,6 +112,8 @@ export const awaitingAck = "state LIKE 'Waiting for semi-sync ACK%'";
 
 /** `app` is an ordinary account, `admin` has all privileges, and `o'rc` stands for one of the agent's. */
 export const shop = [
+  'CREATE DATABASE hostkeel',
+  'CREATE TABLE hostkeel.probe (cluster VARCHAR(255) PRIMARY KEY, at DATETIME(6) NOT NULL)',
   'CREATE DATABASE app',
   'CREATE TABLE app.t (a INT AUTO_INCREMENT PRIMARY KEY)',
   "CREATE USER app@localhost, admin@localhost, `o'rc`@localhost, repl@'%'",
@@ -136,6 +143,6 @@ export const follow = (replica: SemiSyncServer, address: string): Promise<unknow
         'START SLAVE',
       )
     : replica.run(
-        `CHANGE REPLICATION SOURCE TO SOURCE_HOST='${address}', SOURCE_PORT=${port}, SOURCE_USER='repl', SOURCE_AUTO_POSITION=1, SOURCE_CONNECT_RETRY=1`,
+        `CHANGE REPLICATION SOURCE TO SOURCE_HOST='${address}', SOURCE_PORT=${port}, SOURCE_USER='repl', SOURCE_AUTO_POSITION=1, SOURCE_SSL=0, SOURCE_CONNECT_RETRY=1`,
         'START REPLICA',
       );

@@ -1,62 +1,23 @@
-/** Fencing a real primary whose commits wait for replicas, as its clients see it. The same for every dialect. */
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+/** Fencing and probing a real primary whose commits wait for replicas, as its clients see it. The same for every dialect. */
+import { describe, expect, it } from 'vitest';
+import { Prober } from '../../../src/daemon/write-probe.ts';
 import { climb } from '../../../src/failover/effects/ladder.ts';
 import { disconnecting } from '../../../src/services/mysql/dialect/closing.ts';
-import { acknowledge, startWaiting, stopWaiting } from '../../../src/services/mysql/dialect/semi-sync.ts';
-import { folderInMemory } from '../in-memory.ts';
-import { findPlace } from './place.ts';
+import { startWaiting } from '../../../src/services/mysql/dialect/semi-sync.ts';
+import { optionsSchema } from '../../../src/services/mysql/options.ts';
+import { writeProbe } from '../../../src/services/mysql/probe.ts';
+import { guardedServer } from '../fakes/guard.ts';
+import { until } from './ask.ts';
+import { lostAckTests } from './lost-ack-suite.ts';
 import type { Programs } from './programs.ts';
-import { awaitingAck, follow, insert, SemiSyncServer, shop, waitingCommits } from './semi-sync-server.ts';
-import { words } from './words.ts';
-
-export interface Pair {
-  primary: SemiSyncServer;
-  replica: SemiSyncServer;
-  /** A free address on loopback. */
-  third: string;
-}
-
-/** Before each test the primary runs, is writable, and waits for a replica, of which none is connected. */
-export const usePair = (programs: () => Promise<Programs>): Pair => {
-  const pair = {} as Pair;
-  beforeAll(async () => {
-    const [found, place, top] = [await programs(), await findPlace(), folderInMemory('hk-')];
-    const server = (id: number) => new SemiSyncServer(found, join(top, `${id}`), id, place.address(`${id}`));
-    Object.assign(pair, { primary: server(1), replica: server(2), third: place.address('3') });
-    await Promise.all([pair.primary.up(), pair.replica.up()]);
-    await pair.primary.run(...shop);
-    await pair.replica.run(...acknowledge(found.dialect, true));
-    return async () => {
-      await Promise.all([pair.primary, pair.replica].map(({ process }) => process.stop('SIGKILL')));
-      place.leave();
-      rmSync(top, { recursive: true, force: true });
-    };
-  }, 240_000);
-  beforeEach(async () => {
-    const { primary, replica } = pair;
-    const { dialect } = primary;
-    await replica.run(words[dialect].stop);
-    await primary.up();
-    await primary.run(...stopWaiting(dialect), ...words[dialect].writable);
-    const rest =
-      "SELECT id AS id FROM information_schema.processlist WHERE user NOT IN ('root', 'event_scheduler')";
-    for (const { id } of await primary.run(rest)) await primary.run(`KILL ${id}`).catch(() => undefined);
-    await primary.run(...startWaiting(dialect, { acks: 1 }));
-  }, 120_000);
-  return pair;
-};
+import { attach, type Pair, usePair } from './semi-sync-pair.ts';
+import { awaitingAck, insert, type SemiSyncServer, waitingCommits } from './semi-sync-server.ts';
+import { stoppingTests } from './stopping-suite.ts';
 
 /** Long enough for a busy machine. A lock is given up after a second whatever this is. */
-export const patientMs = 20_000;
+const patientMs = 20_000;
 
 const dumping = "command LIKE 'Binlog Dump%'";
-
-export const attach = async ({ primary, replica }: Pair, address = primary.address): Promise<void> => {
-  await follow(replica, address);
-  await primary.run(insert);
-};
 
 const fence = ({ primary }: Pair) => climb(primary.closable, primary.ladder, patientMs);
 
@@ -68,7 +29,7 @@ const waits = async (server: SemiSyncServer): Promise<unknown> =>
     await server.run("SHOW GLOBAL VARIABLES WHERE variable_name RLIKE 'semi_sync_(master|source)_enabled'")
   )[0]?.['Value'];
 
-export const fencingTests = (pair: Pair): void => {
+const fencingTests = (pair: Pair): void => {
   it('is killed by its fence while commits wait, and none is acknowledged', async () => {
     const { acknowledged } = await waitingCommits(pair.primary, 'app');
     const { by } = await fence(pair);
@@ -135,9 +96,46 @@ export const fencingTests = (pair: Pair): void => {
   });
 };
 
+const probingTests = (pair: Pair): void => {
+  it('is not found stalled by a probe behind a waiting commit, but when it stands still', async () => {
+    const { primary } = pair;
+    await waitingCommits(primary, 'app', 2);
+    const [stop, said] = [new AbortController(), [] as string[]];
+    const say = (_: object, message: string): void => void said.push(message);
+    const prober = new Prober({ ...primary.ladder, log: { debug: say, info: say, warn: say, error: say } });
+    const { waiting = '' } = writeProbe(optionsSchema.parse({ write_probe: {} })) ?? {};
+    const probe = { statements: [insert], waiting, intervalMs: 50, timeoutMs: 1_000, failures: 1 };
+    const server = { ...guardedServer({ probe }), socket: primary.socket };
+    let rounds = 0;
+    const running = prober.run(stop.signal, () => {
+      rounds += 1;
+      return server;
+    });
+    try {
+      await until('it has looked several times', async () => rounds > 5);
+      expect(said).toEqual(['write probes pause while commits wait for replicas']);
+      await primary.threads(1, `user = 'root' AND info = '${insert}'`);
+      await attach(pair);
+      const rows = async () => Number(await primary.value('SELECT COUNT(*) FROM app.t'));
+      const before = await rows();
+      await until('probes go on', async () => (await rows()) > before + 1);
+      expect(prober.stalled(server)).toBeUndefined();
+      primary.process.freeze(true);
+      await until('it is found', async () => prober.stalled(server) !== undefined);
+    } finally {
+      primary.process.freeze(false);
+      stop.abort();
+      await running;
+    }
+  });
+};
+
 export const describeWaiting = (name: string, programs: () => Promise<Programs>): void => {
   describe(`a primary of ${name} that waits for replicas`, () => {
     const pair = usePair(programs);
     fencingTests(pair);
+    probingTests(pair);
+    lostAckTests(pair);
+    stoppingTests(pair);
   });
 };

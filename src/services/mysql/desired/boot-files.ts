@@ -29,6 +29,8 @@ ExecStart=
 ExecStart=${binary} $MYSQLD_OPTS ${closed.options.join(' ')} --init-file=${sqlFile}
 # It does not boot without either. A later drop-in that resets ExecStart= leaves this line in force.
 ExecStartPre=+/bin/sh ${guardFile} %n
+# SIGTERM makes MySQL confirm commits that wait for a replica, so it is closed first. Ignored if the agent is gone.
+ExecStop=-+/usr/bin/agent close-before-stop
 `;
 
 const lastText = ({ configPath, lastSettings }: Dialect): string =>
