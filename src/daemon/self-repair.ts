@@ -12,6 +12,9 @@ import type { Log } from './loop.ts';
 /** The pause after the data directory itself was found unfit, ms. Measuring it reads every directory in it. */
 const againMs = 60_000;
 
+/** After objections for this long a person is told, ms. The repair still begins once they end. */
+const patienceMs = 600_000;
+
 interface Deps {
   readonly clock: Clock;
   readonly log: Log;
@@ -21,6 +24,7 @@ export class SelfRepair {
   readonly #deps: Deps;
   readonly #ask: () => Promise<RebuildReport>;
   #isAsking = false;
+  #objectedSince: number | undefined;
   #unfit: { readonly reasons: readonly Objection[]; readonly mono: number } | undefined;
 
   /** `ask`: asks for the rebuild as an operator would. */
@@ -33,19 +37,22 @@ export class SelfRepair {
   order(view: RebuildView | undefined, isAsked: boolean): RebuildOrder | undefined {
     if (view?.repair === undefined) {
       this.#unfit = undefined;
+      this.#objectedSince = undefined;
       return isAsked ? { kind: 'look' } : undefined;
     }
     const { decision, repair } = view;
     // A person may rebuild where the host would not by itself.
     const look = isAsked ? ({ kind: 'look' } as const) : ({ kind: 'look', repairs: true } as const);
     if (repair.saved === undefined) return look;
-    const isDue = this.#deps.clock.now().mono - (this.#unfit?.mono ?? -againMs) >= againMs;
+    const { mono } = this.#deps.clock.now();
+    const isDue = mono - (this.#unfit?.mono ?? -againMs) >= againMs;
     if (decision.kind === 'plan' && isDue && !view.removing && !this.#isAsking) void this.#begin(view);
     if (this.#unfit !== undefined)
       return { ...look, hindered: { reasons: this.#unfit.reasons, lasting: true } };
     if (decision.kind === 'plan' || decision.kind === 'well') return look;
     const reasons = decision.kind === 'refuse' ? decision.reasons : [decision];
-    return { ...look, hindered: { reasons, lasting: false } };
+    this.#objectedSince = repair.paused ? mono : (this.#objectedSince ?? mono);
+    return { ...look, hindered: { reasons, lasting: mono - this.#objectedSince >= patienceMs } };
   }
 
   async #begin({ repair }: RebuildView): Promise<void> {

@@ -43,6 +43,8 @@ export interface RebuildPlan {
   readonly show?: string;
   /** In a lossless epoch: the other replicas that acknowledge commits, and how many a commit needs. */
   readonly acknowledging?: { readonly others: readonly Voter[]; readonly needed: number };
+  /** Some MEMORY tables, which the copy brings without their rows. */
+  readonly emptied?: readonly string[];
   /** The rate limit of the copy, in bytes per second. */
   readonly bytesPerSecond?: number;
   /** The size of the new data, as the source's agent reports it. Absent until it does. */
@@ -70,6 +72,8 @@ export interface Repair {
   readonly errant: readonly string[];
   /** The file that holds them all; absent until it is on disk. */
   readonly saved?: string;
+  /** A person has paused this host or the cluster. */
+  readonly paused?: true;
 }
 
 /** The state of a rebuild, from one reading of this host. */

@@ -88,11 +88,19 @@ const commitsOf = ({ acknowledging, writer }: RebuildPlan): readonly string[] =>
       ];
 };
 
+const emptiedOf = ({ emptied }: RebuildPlan): readonly string[] =>
+  emptied === undefined
+    ? []
+    : [
+        `the copy has no rows of MEMORY tables (${emptied.join(', ')}), so replication can stop again: convert them on the primary first, as agent check mysql says there`,
+      ];
+
 const sentencesOf = (plan: RebuildPlan, room: RebuildRoom): readonly string[] => [
   'the server is stopped: its clients have to go elsewhere until it follows again',
   lossOf(plan),
   roomOf(plan, room),
   `${sourceOf(plan, room)}, and follows ${nameOf(plan.writer)}`,
+  ...emptiedOf(plan),
   ...commitsOf(plan),
 ];
 

@@ -99,6 +99,12 @@ const isWell = ({ observed, writer }: RebuildLook, { errant }: Pick<RebuildPlan,
   return runs && replication.host === writer.address && errant?.length === 0;
 };
 
+const emptiedOf = ({ observed, seed }: RebuildLook): Pick<RebuildPlan, 'emptied'> => {
+  const tables = observed.contents?.tables?.nonTransactional.first ?? [];
+  const emptied = tables.filter(({ engine }) => engine === 'MEMORY').map((t) => `${t.schema}.${t.name}`);
+  return seed.kind === 'copy' && emptied.length > 0 ? { emptied } : {};
+};
+
 const planOf = (input: Input, look: RebuildLook, marker: Marker): RebuildPlan => {
   const { observed, seed, writer } = look;
   const { options, config } = input;
@@ -117,6 +123,7 @@ const planOf = (input: Input, look: RebuildLook, marker: Marker): RebuildPlan =>
     ...(typeof comingBytes === 'number' ? { comingBytes } : {}),
     ...errantOf(look),
     ...acknowledgersOf(look),
+    ...emptiedOf(look),
     ...(bytesPerSecond ? { bytesPerSecond } : {}),
     freeBytes: space?.freeBytes ?? 0,
     totalBytes: space?.totalBytes ?? 0,

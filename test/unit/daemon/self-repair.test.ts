@@ -29,6 +29,18 @@ describe('an old primary that may repair itself', () => {
     expect(await nextOrder(daemon)).toEqual(go);
   });
 
+  it('calls for a person after ten minutes of objections, in which a pause does not count', async () => {
+    const daemon = setUp({ ...refused, repair: { ...repair, paused: true } });
+    await nextOrder(daemon);
+    await daemon.clock.advance(600_000);
+    expect(await nextOrder(daemon)).toMatchObject({ hindered: { lasting: false } });
+    daemon.world.view = { ...refused, repair };
+    await daemon.clock.advance(600_000);
+    expect(await nextOrder(daemon)).toMatchObject({ hindered: { lasting: true } });
+    daemon.world.view = { ...untouched, repair };
+    expect(await nextOrder(daemon)).toEqual(go);
+  });
+
   it('tells that its data directory cannot be replaced, and looks again a minute later', async () => {
     const daemon = setUp({ ...untouched, repair });
     daemon.world.link = '/elsewhere';

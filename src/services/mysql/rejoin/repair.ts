@@ -3,11 +3,12 @@
  * are saved (the rejoin rule in docs/roles.md). Pure.
  */
 import { isProved, successionOf } from '../../../failover/record/handovers.ts';
+import { clusterPause } from '../../../failover/recovery/pause.ts';
 import { nameOfVoter } from '../../../membership/digest.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import type { RebuildView, Repair } from '../../../model/rebuild.ts';
-import { type EffectRef, effectOf } from '../../../model/state.ts';
+import { type EffectRef, effectOf, pauseInForce } from '../../../model/state.ts';
 import type { Objection } from '../../../model/switchover.ts';
 import type { ProfileInput } from '../../profile.ts';
 import { markerOf, noteKeys } from '../desired/role-input.ts';
@@ -50,7 +51,9 @@ const repairOf = (turn: Turn): Repair | undefined => {
   const saved = savedFile(turn);
   if (saved === undefined && saveFailure(turn, returned) !== undefined) return undefined;
   const errant = returned.errant.map(({ name }) => name);
-  return { epoch: returned.held.epoch, errant, ...(saved === undefined ? {} : { saved }) };
+  const { state, roles, at } = turn.facts;
+  const paused = (pauseInForce(state.pause, at) ?? clusterPause(roles, at)) ? { paused: true as const } : {};
+  return { epoch: returned.held.epoch, errant, ...(saved === undefined ? {} : { saved }), ...paused };
 };
 
 export const repairSeen = (input: Input, facts: Facts, observed: Observed): Pick<RebuildView, 'repair'> => {

@@ -84,3 +84,14 @@ describe('a replica beside another broken one', () => {
     ]);
   });
 });
+
+it('the plan warns of MEMORY tables where a copy comes, and not where the logs are replayed', () => {
+  const first = [{ schema: 'app', name: 'sessions', engine: 'MEMORY' }];
+  const tables = { nonTransactional: { count: 1, first }, keyless: { count: 0, first: [] } };
+  const planned = (logs: SourceLogs) => {
+    const observed = errant({ contents: { tables }, source: known(logs, by.now) });
+    return rebuildReport(decideRebuild(inputOf(), cluster(), observed), { kept: [] }).sentences.join();
+  };
+  expect(planned('cut')).toContain('no rows of MEMORY tables (app.sessions)');
+  expect(planned('whole')).not.toContain('MEMORY');
+});

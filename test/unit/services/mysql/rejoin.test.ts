@@ -53,6 +53,15 @@ describe('the old primary of a lossless epoch', () => {
     expect(view(facts, { ...oldPrimary(), server: unknown('stopped') }).decision.kind).toBe('plan');
   });
 
+  it('is not rebuilt while the cluster is paused', () => {
+    const pause = { number: 1, by: 'anna', reason: 'disks', instance: 'i-3', at: '2026-01-01T00:00:00Z' };
+    const record = failedOver({ pauses: [{ ...pause, until: '2026-01-01T01:00:00Z' }] });
+    expect(view(returning({ state, record }))).toMatchObject({
+      decision: { kind: 'refuse' },
+      repair: { paused: true },
+    });
+  });
+
   it('saves them again if one was added since', () => {
     const facts = returning({ state, facts: { rebuild: order({ repairs: true }) } });
     const more = oldPrimary({ executed: '0-2-13' });
