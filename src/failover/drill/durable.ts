@@ -9,7 +9,7 @@ type Told = ReturnType<typeof publishedIn>;
 
 /** An agent of an older release has no report, and takes no part in the rule. */
 export const durabilityOf = (
-  { durability: report, dialect }: Told,
+  { durability: report }: Told,
   { closedEpochs }: PeerStatus,
 ): Pick<RoleInput, 'durability'> =>
   report === undefined
@@ -18,7 +18,6 @@ export const durabilityOf = (
         durability: {
           option: report.wanted,
           report,
-          countsAcks: dialect === 'mysql',
           released: closedEpochs,
         },
       };

@@ -27,8 +27,7 @@ export const decideChange = (
 ): RoleDecision | undefined => {
   if (input.durability === undefined) return undefined;
   const [now, next] = [top.lossless, nextTerms(input, record, entry)];
-  // Fewer acknowledgements than the voters allow are no reason to interrupt the clients.
-  const isRight = now === undefined || next === undefined ? now === next : now.acks <= next.acks;
+  const isRight = now?.acks === next?.acks;
   if (isRight || !isQuiet(input, record) || provedByVoters(input, entry, top.epoch) === undefined)
     return undefined;
   const reason = `durability becomes ${next === undefined ? input.durability.report.wanted : 'lossless'}`;

@@ -7,9 +7,11 @@ import { leastVoters, wantedDurability } from './origin.ts';
 
 type Terms = WriterEntry['lossless'];
 
-/** With the primary that is a majority, so any majority without the primary holds every commit. */
-export const acksFor = ({ durability }: RoleInput, { members }: VotersEntry): number =>
-  durability?.countsAcks === true ? Math.max(1, Math.floor(members.length / 2)) : 1;
+/**
+ * One, also where the server could wait for more: in a takeover Orchestrator leaves the old primary a single replica, and a
+ * commit that waited for two would keep it from becoming read-only.
+ */
+const acks = 1;
 
 const othersOf = (input: RoleInput, { members }: VotersEntry) =>
   members
@@ -23,7 +25,6 @@ export const wantsLossless = ({ durability, fencing }: RoleInput, record: RoleRe
 /** A cluster becomes lossless only while every voter can take part and enough acknowledge, so that no commit stalls. */
 export const nextTerms = (input: RoleInput, record: RoleRecord, entry: VotersEntry): Terms => {
   if (!wantsLossless(input, record)) return undefined;
-  const acks = acksFor(input, entry);
   if (lastOpened(record)?.lossless !== undefined) return { acks };
   const reports = othersOf(input, entry).map(({ durability }) => durability);
   const isReady =
@@ -43,7 +44,7 @@ export const firstTerms = (input: RoleInput, entry: VotersEntry): Terms => {
   const isOlder = othersOf(input, entry).some(
     (told) => told.executed !== undefined && !told.durability?.capable,
   );
-  return isWanted && !isOlder ? { acks: acksFor(input, entry) } : undefined;
+  return isWanted && !isOlder ? { acks } : undefined;
 };
 
 /**

@@ -69,8 +69,6 @@ export interface OwnDurability {
   readonly option: DurabilityOption;
   /** What this agent publishes. */
   readonly report: DurabilityReport;
-  /** The server can wait for more than one replica. */
-  readonly countsAcks: boolean;
   /** The origin of a cluster that begins with this server's data. Absent for data of an older cluster. */
   readonly origin?: Origin;
   /** This instance's epochs that are noted as over. */

@@ -26,12 +26,11 @@ export const gtidsOf = ({ errant, nameErrant }: Dialect): Gtids => ({
   lacks: (a, b) => errant(b, a)?.map((gtid) => nameErrant(gtid, b, a)),
 });
 
-/** The part of a set that originated on that server, or all the rest. A set that cannot be parsed is returned whole. */
-export const partOf = (
+/** A set without the transactions that originated on that server. A set that cannot be parsed is returned whole. */
+export const ofOthers = (
   { errant, madeBy }: Dialect,
   record: RoleRecord,
   { server }: Pick<Holder, 'server'>,
-  which: 'own' | 'others',
   set: string,
 ): string => {
   const ids = record.serverIds
@@ -39,7 +38,7 @@ export const partOf = (
     .map(({ serverId }) => serverId);
   return (
     errant(set, '')
-      ?.filter((gtid) => madeBy(gtid, server, ids) === (which === 'own'))
+      ?.filter((gtid) => !madeBy(gtid, server, ids))
       .join(',') ?? set
   );
 };
@@ -111,7 +110,7 @@ const testimony = (service: string, facts: BaseFacts, { dialect, marker, server 
     receives: replication !== undefined && replication.io !== 'stopped',
     marks: semiSync?.relayMarks ?? [],
     // What somebody wrote on this replica is not for a successor to have.
-    holds: partOf(dialect, record, marker, 'others', unionOf(executed, replication?.retrieved)),
+    holds: ofOthers(dialect, record, marker, unionOf(executed, replication?.retrieved)),
   };
   return testimonyOf(opened.epoch, replica, notesOf(facts, service), gtidsOf(dialect));
 };

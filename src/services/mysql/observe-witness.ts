@@ -7,12 +7,13 @@ import { lastKnown } from '../../model/reading.ts';
 import { attempt } from '../common/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { otherWriter } from './copies.ts';
-import type { Dialect } from './dialect/dialect.ts';
 import { text } from './dialect/rows.ts';
-import { notesOf, partOf } from './durability.ts';
-import type { Observed, ServerState } from './observed.ts';
+import { notesOf, ofOthers, type Seen } from './durability.ts';
+import type { Observed } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
-import { hasQuestion } from './reach.ts';
+
+/** MariaDB's last GTID of each domain stands for all before it. A copy's state may lack the entries of earlier primaries. */
+const position = { mariadb: 'gtid_binlog_pos', mysql: 'gtid_executed' } as const;
 
 /**
  * Asks the primary's server itself: its agent's report may be a cycle old, and miss commits that this replica acknowledged and
@@ -22,7 +23,7 @@ export const observeWitness = async (
   { service, options }: ProfileInput<MysqlOptions>,
   base: BaseFacts,
   { sql }: Pick<ServicePorts, 'sql'>,
-  { dialect, server }: { readonly dialect: Dialect; readonly server: ServerState },
+  { dialect, marker, server }: Seen,
   ctx: CallContext,
 ): Promise<Pick<Observed, 'primaryHas'>> => {
   const record = lastKnown(base.roles)?.value;
@@ -35,8 +36,12 @@ export const observeWitness = async (
   const primaryHas = await attempt(base.at, async () => {
     const primary = otherWriter(base, options.port);
     if (primary === undefined) throw new Error('the record names no other primary');
-    const [[row] = []] = await sql.query(primary.endpoint, [hasQuestion(dialect.name)], ctx);
-    return partOf(dialect, record, top.holder, 'own', text(row, 'executed'));
+    const [[row] = []] = await sql.query(
+      primary.endpoint,
+      [[`SELECT @@global.${position[dialect.name]} AS executed`]],
+      ctx,
+    );
+    return ofOthers(dialect, record, marker, text(row, 'executed'));
   });
   return { primaryHas };
 };

@@ -143,7 +143,7 @@ export const observe = async (
   const asksCopy =
     dialect.name === 'mysql' && !(unit.kind === 'known' && unit.value.active === 'deactivating');
   const asksTables = dialect.name === 'mysql' && server.kind === 'known' && server.value.clones === true;
-  const kept = lastKnown(datadir)?.value.kept;
+  const { kept, marker } = lastKnown(datadir)?.value ?? {};
   const [whole, copies, leftOut, leftCopy, removing] = await Promise.all([
     server.kind === 'unknown' && because !== undefined
       ? unknown<ServerState>(because)
@@ -174,7 +174,15 @@ export const observe = async (
     ...(whole.kind === 'known'
       ? {
           lacking: await observeLacking(input, base, ports),
-          ...(await observeWitness(input, base, ports, { dialect, server: whole.value }, ctx)),
+          ...(marker?.kind === 'ok'
+            ? await observeWitness(
+                input,
+                base,
+                ports,
+                { dialect, marker: marker.value, server: whole.value },
+                ctx,
+              )
+            : {}),
           ...(await observeContents(input, base, ports, { dialect, server: whole.value }, ctx)),
           ...(await observeLogs(ports, dialect, options.socket, whole.value, datadir, base.at.wall, ctx)),
         }

@@ -231,7 +231,7 @@ export interface Observed {
   readonly oldLogs?: readonly OldLog[];
   /** Whether this server's own binary logs begin with the first transaction; absent while not known. */
   readonly ownLogs?: SourceLogs;
-  /** The primary's own transactions, asked after this server was read. Only while this one is to become a witness. */
+  /** The primary's transactions, asked after this server was read. Only while this one is to become a witness. */
   readonly primaryHas?: Reading<string>;
   /** The content of the file that holds Orchestrator back. */
   readonly hold?: string;

@@ -16,7 +16,7 @@ const executed: { readonly [name in DialectName]: string } = {
   mysql: 'gtid_executed',
 };
 
-export const hasQuestion = (name: DialectName): Text => [
+const hasQuestion = (name: DialectName): Text => [
   `SELECT @@global.${executed[name]} AS executed, @@global.binlog_expire_logs_seconds AS expiry`,
 ];
 

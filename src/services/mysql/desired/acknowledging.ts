@@ -55,14 +55,20 @@ export const witnessWants = (
   const { stage, input, facts, present, decision } = follow;
   const [voters, marks] = [votesIn(follow), present.server.semiSync?.relayMarks];
   const isHere = present.server.replication?.host === decision.address;
-  if (!isLossless(follow) || voters === undefined || marks === undefined || !isHere) return [];
+  if (!isLossless(follow) || voters === undefined || marks === undefined) return [];
   const { epoch } = decision;
   const { witness } = notesOf(facts, input.service);
+  const key = noteKeys.witness(input.service);
+  // MySQL's mark would return with the source, although the relay log is gone.
+  if (!isHere)
+    return witness === undefined
+      ? []
+      : [evenPaused(note(stage, 'no-witness', { notes: { [key]: {} } }, 'it was repointed'))];
   const kept =
     isCurrent(witness, epoch, marks) && witness.marks.join() !== marks.join() ? witness : undefined;
   const next = primaryHas?.kind === 'known' ? { epoch, voters, needs: primaryHas.value } : kept;
   if (next === undefined) return [];
-  const notes = { [noteKeys.witness(input.service)]: inIncarnation(facts, { ...next, marks }) };
+  const notes = { [key]: inIncarnation(facts, { ...next, marks }) };
   return [
     evenPaused(note(stage, 'witness', { notes }, 'its relay log holds all that it acknowledges from now on')),
   ];

@@ -33,8 +33,8 @@ export const fenceWant = (turn: Turn, because: string): Want =>
  * For a former primary that is read-only: disconnects its clients, and stops it from waiting for replicas. If a client's
  * commit waits, kills the server instead. The agent's accounts stay connected: Orchestrator may be in the middle of a takeover.
  */
-export const disconnectWant = (turn: Turn, because: string): Want => {
+export const disconnectWant = (turn: Turn, because: string, keepsWaiting = false): Want => {
   const own = turn.present.server.accounts.map(({ username }) => username);
-  const closing = disconnecting(turn.dialect.name, own);
+  const closing = disconnecting(turn.dialect.name, own, keepsWaiting);
   return closeWant(turn, 'disconnect', { closing, withinMs: disconnectMs, because });
 };

@@ -1,4 +1,5 @@
 /** The wants of the old primary and its replicas while the primary moves (the successor rule in docs/roles.md). Pure. */
+import { highestWriter } from '../../../failover/record/epochs.ts';
 import type { RoleDecision } from '../../../failover/role/types.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
@@ -17,7 +18,11 @@ type Of<K extends RoleDecision['kind']> = Extract<RoleDecision, { readonly kind:
 
 export const disconnectWants = (turn: Turn, { epoch, because }: Of<'disconnect'>): readonly Want[] => {
   const notes = { [noteKeys.fenced(turn.input.service)]: inIncarnation(turn.facts, { epoch }) };
-  return [disconnectWant(turn, because), evenPaused(note(turn.stage, 'fenced', { notes }, because))];
+  const record = lastKnown(turn.facts.roles)?.value;
+  const top = record && highestWriter(record);
+  // Until another server has claimed, Orchestrator may undo its takeover and make this one writable again.
+  const mayStay = top?.epoch === epoch && top.lossless !== undefined;
+  return [disconnectWant(turn, because, mayStay), evenPaused(note(turn.stage, 'fenced', { notes }, because))];
 };
 
 /** Notes what the former primary has, in the pass after its clients were disconnected. */

@@ -92,7 +92,6 @@ const durabilityOf = (input: Input, facts: Facts, seen: Seen, incarnation: strin
   return {
     option: input.options.durability,
     report: reportOf(input, facts, seen),
-    countsAcks: seen.dialect.name === 'mysql',
     ...(origin === undefined ? {} : { origin }),
     released: closed?.incarnation === incarnation ? closed.epochs : [],
   };

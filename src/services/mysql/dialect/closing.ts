@@ -101,15 +101,18 @@ export const closing = {
 
 /**
  * For a former primary that is read-only. Replicas and the accounts `spared` stay connected, as do connections that have not
- * logged in yet, which may be theirs. Semi-sync is switched off last.
+ * logged in yet, which may be theirs. Unless it `keepsWaiting`, semi-sync is switched off last.
  */
-export const disconnecting = (dialect: DialectName, spared: readonly string[]): Steps => {
+export const disconnecting = (
+  dialect: DialectName,
+  spared: readonly string[],
+  keepsWaiting = false,
+): Steps => {
   const stay = ['unauthenticated user', ...spared];
-  return dialect === 'mariadb'
-    ? [mariadbReadOnly, [...mariadbDisconnect(stay), 'SET GLOBAL rpl_semi_sync_master_enabled = 0']]
-    : [
-        mysqlReadOnly,
-        [...mysqlQuiet, mysqlClients(stay)],
-        when(mysqlWaits, 'SET GLOBAL rpl_semi_sync_source_enabled = 0'),
-      ];
+  if (dialect === 'mariadb') {
+    const off = keepsWaiting ? [] : ['SET GLOBAL rpl_semi_sync_master_enabled = 0'];
+    return [mariadbReadOnly, [...mariadbDisconnect(stay), ...off]];
+  }
+  const off = keepsWaiting ? [] : [when(mysqlWaits, 'SET GLOBAL rpl_semi_sync_source_enabled = 0')];
+  return [mysqlReadOnly, [...mysqlQuiet, mysqlClients(stay)], ...off];
 };
