@@ -47,7 +47,8 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
   const lock = lockAgent(ctx.paths, 'agent run');
   try {
     const onBug = (err: unknown) => log.error({ err }, 'a bug of the agent itself ended a stage');
-    const opened = await openAgent({ ...ctx, onBug, isDaemon: true });
+    const onLogged = (because: string) => log.warn({}, because);
+    const opened = await openAgent({ ...ctx, onBug, onLogged, isDaemon: true });
     const { adapters, state, agent, own, proofs, journal } = opened;
     const swept = await adapters.files.sweep();
     if (swept.length > 0) log.warn({ swept }, 'removed what interrupted writes left behind');

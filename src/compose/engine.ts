@@ -35,6 +35,8 @@ export interface EngineOptions {
   /** Whether the stages of a profile count for `host.parallel_stages`. Absent: all do. */
   readonly isLimited?: (profile: string) => boolean;
   readonly onBug?: ApplyDeps['onBug'];
+  /** Called with the reason of each `logged` step that is done. */
+  readonly onLogged?: ((because: string) => void) | undefined;
   /** When the daemon started, ms since boot; absent without a daemon. */
   readonly watchedSince?: number | undefined;
 }
@@ -140,6 +142,7 @@ export const createEngine = (options: EngineOptions): Engine => {
       const faults = onBoundary === undefined ? {} : { onBoundary };
       const onStep = (event: StepEvent): void => {
         if (event.phase === 'begun') doing?.(`${event.stage}: ${describeStep(event.step)}`);
+        if (event.phase === 'done' && event.step.logged) options.onLogged?.(event.step.because);
       };
       const { onBug } = options;
       const deps = { state, clock, signal: ctx.signal, random: Math.random, limit, onStep, onBug, ...faults };

@@ -44,6 +44,7 @@ export interface OpenOptions {
   readonly env: { readonly [name: string]: string | undefined };
   /** For callers that apply plans: called with a bug that ended a stage. */
   readonly onBug?: EngineOptions['onBug'];
+  readonly onLogged?: EngineOptions['onLogged'];
   /** A daemon watches continuously, so the timeouts of starting services count from now. */
   readonly isDaemon?: true;
   /** It will run cycles, as a daemon does. The configuration of another owner is refused then. */
@@ -60,12 +61,12 @@ const owned = (engine: Engine, state: StateHolder, owner: OwnerRecord): Engine =
 
 /** Returns what builds the cycle of a configuration, at the start and at each reload. */
 const assembler = (
-  { paths, env, onBug, isDaemon }: OpenOptions,
+  { paths, env, onBug, onLogged, isDaemon }: OpenOptions,
   { adapters, state, own, proofs }: Omit<Opened, 'agent' | 'journal'>,
 ): AgentDeps<Loaded, Assembly>['assemble'] => {
   const watchedSince = isDaemon === true ? adapters.clock.now().mono : undefined;
   const online = paths.root === '/';
-  const common = { adapters, state, env, onBug, online, watchedSince, isLimited: needsNoCluster };
+  const common = { adapters, state, env, onBug, onLogged, online, watchedSince, isLimited: needsNoCluster };
   const recordCopy = { path: `${paths.state}/record.json`, writes: isDaemon === true };
   return (loaded, see, signal, before) => {
     const engine: AssembleOptions['engine'] = (ports, config) =>

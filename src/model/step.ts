@@ -158,6 +158,8 @@ interface StepBase {
   readonly evenPaused?: true;
   /** Runs even while the agent cannot write its state. The step frees disk space, and is repeated if it was not recorded. */
   readonly evenFull?: true;
+  /** The step changes something of the operator's, so the daemon logs `because` once it is done. */
+  readonly logged?: true;
   /** The step follows up on an opened epoch. Its result and time are noted (the follow-up rule in docs/roles.md). */
   readonly effect?: EffectRef;
 }

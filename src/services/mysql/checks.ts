@@ -8,6 +8,7 @@ import { type Judgement, timed } from '../common/judgement.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { askBriefly } from './ask-server.ts';
 import { checkBackups } from './backup-seen.ts';
+import { bypassRules } from './contents/bypass.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { dialects } from './dialect/index.ts';
 import { saysOpen } from './dialect/rows.ts';
@@ -97,7 +98,7 @@ const judgeAll = async (
     judgeLag(server, role),
     judgeGap(server, role, writersExecuted, dialect),
     judgeErrant(server, role, writersExecuted, { errant }, isOpen),
-    judgeReadOnly(server, role),
+    judgeReadOnly(server, role, bypassRules(input, base, observed)),
     judgeDurability(input, base, observed, role),
     judgeSettings(server),
     ...judgeContents(input, base, observed, role),

@@ -1,6 +1,7 @@
 /** Makes a replica acknowledge the primary's commits, and notes when it is a witness of them (docs/durability.md). Pure. */
 import { isCurrent } from '../../../failover/lossless/testimony.ts';
 import { highestWriter } from '../../../failover/record/epochs.ts';
+import { isGone } from '../../../failover/role/voters.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
 import { acknowledge, startReceiver, stopReceiver } from '../dialect/semi-sync.ts';
@@ -15,9 +16,9 @@ export const isLossless = ({ facts }: Pick<FollowInput, 'facts'>): boolean => {
   return record !== undefined && highestWriter(record)?.lossless !== undefined;
 };
 
-/** The number of the newest list of voters, if this host is on it. */
+/** The number of the newest list of voters, if this host is on it. A host that has left the group is about to lose its vote. */
 const votesIn = ({ present: { role } }: FollowInput): number | undefined =>
-  role.voters.kind === 'agreed' ? role.voters.entry.number : undefined;
+  role.voters.kind === 'agreed' && !isGone(role, role.self.instance) ? role.voters.entry.number : undefined;
 
 /** Only voters are asked before a failover, so a lossless primary must hear from nobody else. */
 const shouldAcknowledge = (follow: FollowInput): boolean => {

@@ -29,11 +29,8 @@ const contentOf = (service: string, facts: Facts, observed: Observed): string | 
   if (address === undefined) return undefined;
   const own = { ...publishedIn(facts.published?.[service]), voter: self };
   const standings = standingsOf({ peers: facts.peers, service }, own, record, opened);
-  // Hooks run on the raft leader's host.
-  const view =
-    facts.arbiter?.kind === 'known' && facts.arbiter.value.leader === self.address
-      ? facts.arbiter.value
-      : undefined;
+  // Every host names the recoveries: a hook may still wait on a host that no longer leads raft.
+  const view = facts.arbiter?.kind === 'known' ? facts.arbiter.value : undefined;
   const open = view === undefined ? [] : unsettled(record, view);
   const input = { opened, address, standings, gtid: gtidsOf(dialects[observed.dialect]) };
   return holdLines(input, view?.recoveries ?? [], (recovery) => !open.includes(recovery))

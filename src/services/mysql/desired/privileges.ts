@@ -33,7 +33,7 @@ const revokeWants = (turn: ContentTurn): readonly Want[] => {
     'revoke',
     [revokeStatement(server, holders), ...revocationStatements(users, privileges.revocation + 1)],
     `READ_ONLY ADMIN is revoked from ${holders.map(quoteGrantee).join(', ')}: it allows writes on a replica (allow_read_only_writers: true keeps it)`,
-  );
+  ).map((want) => (want.kind === 'do' ? { ...want, step: { ...want.step, logged: true } } : want));
 };
 
 /** A replica ends the sessions that may still have the privilege. Those on the primary end when it loses its role. */
