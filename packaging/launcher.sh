@@ -59,20 +59,30 @@ failover_hook() {
 # that src/failover/lossless/hold.ts explains. The first line that names this recovery counts.
 hold_recovery() {
   local file=${HOSTKEEL_HOLD_FILE:-/run/hostkeel/hold} subject word found now until never
+  local unnamed=go kind=failover
+  [[ $ORC_COMMAND != graceful* ]] || kind=takeover
   boot_ms
   until=$((now + 10000))
   exec {never}<> <(:)
   for (( ; ; )); do
     found=go
     [[ -r $file ]] && while read -r subject word; do
+      found=$unnamed
       [[ $subject == "$ORC_RECOVERY_UID" || $subject == "$ORC_FAILED_HOST" ]] && found=$word && break
     done <"$file"
-    [[ $ORC_COMMAND == graceful* && $found =~ ^(hold|takeover)$ ]] && found=brief
+    # The line goes away when another primary has opened. Orchestrator must not move its replicas then.
+    unnamed=abort
     boot_ms
-    case $found in
-      abort) echo "agent failover-hook: recovery $ORC_RECOVERY_UID is settled without Orchestrator" && return 4 ;;
-      hold) ;;
-      brief) ((now < until)) || return 0 ;;
+    case $kind/$found in
+      */abort) echo "agent failover-hook: recovery $ORC_RECOVERY_UID is settled without Orchestrator" && return 4 ;;
+      failover/hold) ;;
+      takeover/hold | takeover/firm)
+        if ((now >= until)); then
+          echo "agent failover-hook: the successor is not known to have all commits of $ORC_FAILED_HOST, which stays the primary"
+          return 4
+        fi
+        ;;
+      */brief | failover/firm | takeover/takeover) ((now < until)) || return 0 ;;
       *) return 0 ;;
     esac
     read -r -t 0.02 -u "$never"

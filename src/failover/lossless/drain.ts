@@ -7,6 +7,7 @@ import { highestWriter, lastOpened, openedOf, sameHolder } from '../record/epoch
 import { addressOf } from '../role/address.ts';
 import { currentRecovery, isRunning } from '../role/evidence.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
+import { wordOf } from '../role/voters.ts';
 import { isFenced, isRelayed, receivedIn, type Standings, soleReplica, standingsIn } from './standing.ts';
 import { nextTerms, untilWaiting } from './terms.ts';
 import { unionOf } from './testimony.ts';
@@ -65,7 +66,9 @@ const untilSent = (input: RoleInput, { primary }: Standings, epoch: number): Rol
   if (local.streams !== true || primary?.readOnly !== true || primary.executed === undefined)
     return undefined;
   const hasAll = gtid.contains(unionOf(local.executed, local.retrieved), primary.executed);
-  return hasAll && isFenced(primary, epoch)
+  // A primary that has released its epoch disconnects nobody any more.
+  const isOver = wordOf(input, primary.voter.instance)?.closedEpochs.includes(epoch) === true;
+  return hasAll && (isOver || isFenced(primary, epoch))
     ? undefined
     : wait(
         'the old primary has disconnected its clients, and all its transactions are here',

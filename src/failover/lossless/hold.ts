@@ -9,10 +9,11 @@ import { isFenced, isRelayed, receivedIn, type Standing, type Standings, soleRep
 import { unionOf } from './testimony.ts';
 
 /**
- * What the hook does. `go`: returns. `brief`: waits for another word, at most 10 s in all. `hold`: waits without a limit,
- * but in a takeover like `brief`. `takeover`: like `brief` in a takeover, else like `go`. `abort`: ends the recovery.
+ * What the hook does. `go`: returns. `brief`: waits for another word, at most 10 s in all. `firm`: like `brief`, but a takeover
+ * is then aborted. `hold`: waits without a limit, but in a takeover like `firm`. `takeover`: like `brief` in a takeover, else
+ * like `go`. `abort`: ends the recovery.
  */
-export type Hold = 'go' | 'brief' | 'hold' | 'takeover' | 'abort';
+export type Hold = 'go' | 'brief' | 'firm' | 'hold' | 'takeover' | 'abort';
 
 export interface HoldInput {
   readonly opened: WriterEntry;
@@ -42,10 +43,12 @@ const isHandedOver = ({ opened, standings, gtid }: HoldInput): boolean => {
 const holdOf = (input: HoldInput): Hold => {
   const { opened, standings, gtid } = input;
   const { primary, replicas } = standings;
-  if (primary?.readOnly === true) return isHandedOver(input) ? 'go' : 'brief';
+  // The old primary may have been opened again since Orchestrator compared the successor with it.
+  const unfinished = opened.lossless === undefined ? 'brief' : 'firm';
+  if (primary?.readOnly === true) return isHandedOver(input) ? 'go' : unfinished;
   if (!isRelayed(opened, standings)) return 'go';
   // Its report may be a moment old. If it does live, it takes its replicas back afterwards.
-  if (primary?.readOnly === false) return 'brief';
+  if (primary?.readOnly === false) return unfinished;
   const received = replicas.flatMap((replica) => receivedIn(replica, opened.epoch) ?? []);
   const isSafe =
     received.every(({ final }) => final) &&

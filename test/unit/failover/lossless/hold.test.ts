@@ -1,0 +1,94 @@
+/** What the hook before a failover is told. */
+import { describe, expect, it } from 'vitest';
+import { holdLines } from '../../../../src/failover/lossless/hold.ts';
+import { standingsIn } from '../../../../src/failover/lossless/standing.ts';
+import type { SeenRecovery } from '../../../../src/model/arbiter.ts';
+import {
+  firstEpoch,
+  type LosslessCase,
+  losslessCase,
+  receiving,
+  report,
+  told,
+  witness,
+} from '../../../support/builders/lossless.ts';
+import { addressOf, writerEntry } from '../../../support/builders/mysql.ts';
+import { recovery, words } from '../../../support/builders/role.ts';
+
+const address = addressOf('i-1');
+const asynchronous = { writers: [writerEntry(1, 'i-1')] };
+
+const lines = (given: LosslessCase, recoveries: readonly SeenRecovery[], settled = '') => {
+  const [input, record] = losslessCase(given);
+  const [opened = firstEpoch] = record.writers;
+  const standings = standingsIn(input, record, opened);
+  return holdLines({ opened, address, standings, gtid: words }, recoveries, ({ uid }) => uid === settled);
+};
+
+const word = (given: LosslessCase) => lines(given, [recovery('r1', 'i-1')])[0]?.[1];
+
+describe('a recovery of a silent primary', () => {
+  it('is held while a replica may still receive', () => {
+    expect(word({ peers: [told('i-3', 'a', receiving('a'))] })).toBe('hold');
+  });
+
+  it('is held until one replica has applied all that any received', () => {
+    expect(word({ peers: [told('i-3', 'a', witness('a,b'))] })).toBe('hold');
+    expect(word({ peers: [told('i-3', 'a,b', witness('a,b'))] })).toBe('go');
+  });
+
+  it('does not wait for a transaction that a filter has skipped', () => {
+    expect(word({ peers: [told('i-3', 'a', witness('a,b'), { received: 'applied' })] })).toBe('go');
+  });
+
+  it('waits only briefly for a replica whose agent is silent', () => {
+    expect(word({})).toBe('brief');
+  });
+
+  it('is not held in an async epoch', () => {
+    expect(word({ record: asynchronous, peers: [told('i-3', 'a', receiving('a,b'))] })).toBe('go');
+  });
+});
+
+describe('a takeover', () => {
+  const below = told('i-3', 'a', report(), { replicatesFrom: addressOf('i-2') });
+  const own = { ...witness('a'), commits: 'lossless' } as const;
+  const fenced = report({ fenced: 1 });
+
+  it('goes on when the old primary is fenced, and the successor has all of it and waits for replicas', () => {
+    expect(word({ own, peers: [told('i-1', 'a', fenced), below] })).toBe('go');
+  });
+
+  it.each([
+    ['the old primary still has its clients', own, told('i-1', 'a', report())],
+    ['the old primary is writable again', own, told('i-1', 'a', report(), { readOnly: false })],
+    ['the successor lacks a transaction', own, told('i-1', 'a,b', fenced)],
+    ["the successor's commits would not wait", witness('a'), told('i-1', 'a', fenced)],
+  ])('is aborted rather than finished while %s', (_, successor, primary) => {
+    expect(word({ own: successor, peers: [primary, below] })).toBe('firm');
+  });
+
+  it('in an async epoch waits only briefly for the clients to go, and not for an agent of an older release', () => {
+    expect(word({ record: asynchronous, peers: [told('i-1', 'a', report()), below] })).toBe('brief');
+    expect(word({ record: asynchronous, peers: [told('i-1', 'a', undefined), below] })).toBe('go');
+  });
+});
+
+describe("the hook's file", () => {
+  it("ends with a word for the primary's recoveries that the agent has not seen yet", () => {
+    expect(lines({}, [])).toEqual([[address, 'hold']]);
+    expect(lines({ record: asynchronous }, [])).toEqual([[address, 'takeover']]);
+    expect(lines({ record: asynchronous, own: report({ wanted: 'semi-sync' }) }, [])).toEqual([
+      [address, 'brief'],
+    ]);
+  });
+
+  it('aborts a recovery that was acknowledged, or that an epoch has settled', () => {
+    expect(lines({}, [recovery('r1', 'i-1', undefined, { acknowledged: true })])[0]).toEqual(['r1', 'abort']);
+    expect(lines({}, [recovery('r1', 'i-1')], 'r1')[0]).toEqual(['r1', 'abort']);
+  });
+
+  it('has no line for a recovery that has ended, or for that of another server', () => {
+    expect(lines({}, [recovery('r2', 'i-3'), recovery('r1', 'i-1', 'i-2')])).toEqual([[address, 'hold']]);
+  });
+});
