@@ -43,7 +43,7 @@ export const create = (world: World, host: Host, { key, value }: Of<'create'>['e
   return world.store.create(host.index, key, text, world.now);
 };
 
-const carryOut = (world: World, host: Host, decision: RoleDecision, asked: number): void => {
+export const carryOut = (world: World, host: Host, decision: RoleDecision, asked: number): void => {
   const { server, disk } = host;
   switch (decision.kind) {
     case 'create':

@@ -7,7 +7,7 @@ import { addressOf } from '../../builders/mysql.ts';
 import { type Host, isServing, setOpen } from './host.ts';
 import type { World } from './world.ts';
 
-interface Recovery {
+export interface Recovery {
   readonly uid: string;
   readonly kind: 'master' | 'intermediate' | 'takeover';
   readonly failed: number;
@@ -53,7 +53,7 @@ export class Arbiter {
     return hosts.filter((h) => this.peers.has(h.index)).length > this.peers.size / 2;
   }
 
-  #leads(): boolean {
+  protected leads(): boolean {
     const leader = this.#world.hosts[this.leader];
     return (
       leader?.powered === true &&
@@ -78,7 +78,7 @@ export class Arbiter {
     this.#electedAt = now + 3_000;
   }
 
-  #alive(host: Host | undefined): host is Host {
+  protected alive(host: Host | undefined): host is Host {
     return host?.server.up === true && this.#reached().includes(host);
   }
 
@@ -87,7 +87,7 @@ export class Arbiter {
     // Who is no voter is registered must_not, but for the first moments.
     const isEarly = this.#world.hosts.length > this.#world.count && this.#world.chance.happens(0.1);
     const able = this.#world.hosts
-      .filter((h) => h.index !== failed && this.#alive(h) && h.agent.alive && h.server.master === failed)
+      .filter((h) => h.index !== failed && this.alive(h) && h.agent.alive && h.server.master === failed)
       .filter((h) => isEarly || this.peers.has(h.index))
       .toSorted(
         (a, b) =>
@@ -97,7 +97,7 @@ export class Arbiter {
           a.server.received.length,
       );
     const best = chosen === undefined ? able[0] : able.find((h) => h.index === chosen);
-    if (best === undefined || old === undefined || this.empty || !this.#leads()) return;
+    if (best === undefined || old === undefined || this.empty || !this.leads()) return;
     if (kind === 'takeover') setOpen(old, false, this.#world.now);
     this.recoveries.unshift({
       uid: `r${this.recoveries.length + 1}`,
@@ -112,16 +112,16 @@ export class Arbiter {
     });
   }
 
-  #end(recovery: Recovery): void {
+  protected end(recovery: Recovery): void {
     const best = this.#world.hosts[recovery.chosen];
     const old = this.#world.hosts[recovery.failed];
-    if (!this.#alive(best) || old === undefined) return;
-    const others = this.#world.hosts.filter((h) => h !== best && h !== old && this.#alive(h));
+    if (!this.alive(best) || old === undefined) return;
+    const others = this.#world.hosts.filter((h) => h !== best && h !== old && this.alive(h));
     for (const host of others)
       if (!host.server.open) Object.assign(host.server, { master: best.index, replicates: true });
     best.server.replicates = false;
     if (recovery.kind === 'takeover') {
-      if (!this.#alive(old)) return;
+      if (!this.alive(old)) return;
       for (const row of old.server.executed) best.server.executed.add(row);
       best.server.received = [];
       Object.assign(best.server, { master: undefined });
@@ -133,9 +133,14 @@ export class Arbiter {
     recovery.ended = true;
   }
 
+  /** Whether an earlier recovery keeps it from beginning one by itself. */
+  protected isBlocked(): boolean {
+    return false;
+  }
+
   #detect(): void {
     const { now, hosts, chance } = this.#world;
-    const open = hosts.find((h) => isServing(h) && this.#alive(h));
+    const open = hosts.find((h) => isServing(h) && this.alive(h));
     if (open !== undefined) this.master = open.index;
     const last = this.recoveries[0];
     const stillRuns = last !== undefined && !last.ended && !last.orphaned && !last.acknowledged;
@@ -144,23 +149,23 @@ export class Arbiter {
     // Who lived, and was followed again, is the master as before.
     const isBack = chosen?.replicates === true && chosen.master === this.master;
     const awaited = successor === undefined || isBack ? this.master : successor;
-    if (stillRuns || this.#alive(hosts[awaited])) {
+    if (stillRuns || this.alive(hosts[awaited])) {
       this.#deadSince = undefined;
       return;
     }
     this.#deadSince ??= now + chance.number(800);
     if (now < this.#deadSince) return;
     this.#deadSince = undefined;
-    this.begin(awaited, awaited === this.master ? 'master' : 'intermediate');
+    if (!this.isBlocked()) this.begin(awaited, awaited === this.master ? 'master' : 'intermediate');
   }
 
   step(): void {
-    if (!this.#leads()) {
+    if (!this.leads()) {
       if (this.#world.now >= this.#electedAt) this.elect();
       return;
     }
     for (const r of this.recoveries)
-      if (!r.ended && !r.orphaned && !r.acknowledged && this.#world.now >= r.endsAt) this.#end(r);
+      if (!r.ended && !r.orphaned && !r.acknowledged && this.#world.now >= r.endsAt) this.end(r);
     this.#detect();
   }
 
@@ -188,7 +193,7 @@ export class Arbiter {
 
   #seen(recovery: Recovery): SeenRecovery {
     const failed = this.#world.hosts[recovery.failed];
-    const back = this.#alive(failed) && !failed.server.open && recovery.kind !== 'intermediate';
+    const back = this.alive(failed) && !failed.server.open && recovery.kind !== 'intermediate';
     return {
       uid: recovery.uid,
       kind: back ? 'takeover' : recovery.kind === 'takeover' ? 'master' : recovery.kind,
@@ -204,7 +209,7 @@ export class Arbiter {
   /** Undefined where this host reaches no leader with a quorum. */
   view(host: Host, asked: ArbiterView['asked']): ArbiterView | undefined {
     const leader = this.#world.hosts[this.leader];
-    if (leader === undefined || !this.#leads() || !this.#world.linked(leader, host)) return undefined;
+    if (leader === undefined || !this.leads() || !this.#world.linked(leader, host)) return undefined;
     return {
       asked,
       leader: addressOf(leader.id),
@@ -213,7 +218,7 @@ export class Arbiter {
         address: at(h.index),
         ...(h.server.master === undefined ? {} : { master: at(h.server.master) }),
         readOnly: !h.server.open,
-        alive: this.#alive(h),
+        alive: this.alive(h),
         downtimed: false,
       })),
     };

@@ -108,7 +108,7 @@ export const powerOff = (world: World, who: number, backAfter: number): void => 
   host.closesAt = undefined;
 };
 
-const befall = (world: World, { kind, who, other }: Event): void => {
+export const befall = (world: World, { kind, who, other }: Event): void => {
   const host = world.hosts[who];
   if (host === undefined || host.terminated) return;
   switch (kind) {

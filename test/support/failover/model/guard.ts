@@ -51,6 +51,7 @@ const renew = (world: World, host: Host): void => {
 
 const close = (world: World, host: Host): void => {
   setOpen(host, false, world.now);
+  world.closed(host);
   host.lease = undefined;
   const { note } = host.disk;
   if (host.agent.alive && note?.start === `s${host.server.start}`)

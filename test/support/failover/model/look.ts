@@ -15,7 +15,7 @@ import { type Host, monoOf } from './host.ts';
 import { heard } from './versions.ts';
 import type { World } from './world.ts';
 
-const began = Date.parse('2026-01-01T00:00:00Z');
+export const began = Date.parse('2026-01-01T00:00:00Z');
 const instant = (world: World, host: Host) => ({
   wall: began + world.now,
   mono: monoOf(host, world.now),

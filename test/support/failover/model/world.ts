@@ -6,6 +6,7 @@
 import { defaultTerms, holderTerms } from '../../../../src/failover/lease/terms.ts';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
 import type { RoleDecision, RoleInput } from '../../../../src/failover/role/types.ts';
+import type { WriterEntry } from '../../../../src/model/roles.ts';
 import { addressOf, openedEntry, serverOf, votersEntry, writerEntry } from '../../builders/mysql.ts';
 import { act } from './act.ts';
 import { Arbiter } from './arbiter.ts';
@@ -73,8 +74,8 @@ export class World {
   readonly count: number;
   #rows = 0;
 
-  /** `spares`: hosts of the group that are no voters at first. */
-  constructor(count: number, seed: number, rules: Rules = houseRules, spares = 0) {
+  /** `spares`: hosts of the group that are no voters at first. `claim`: more fields of writer/1. */
+  constructor(count: number, seed: number, rules = houseRules, spares = 0, claim: Partial<WriterEntry> = {}) {
     this.rules = rules;
     this.count = count;
     this.chance = chanceOf(seed);
@@ -86,7 +87,7 @@ export class World {
     this.store.put('voters/1', JSON.stringify(votersEntry(ids)), before);
     this.store.put(
       'writer/1',
-      JSON.stringify(writerEntry(1, 'i-1', { baseGtid: 'row', terms: holderTerms() })),
+      JSON.stringify(writerEntry(1, 'i-1', { baseGtid: 'row', terms: holderTerms(), ...claim })),
       before,
     );
     this.store.put('opened/1', JSON.stringify(openedEntry(1)), before);
@@ -136,8 +137,17 @@ export class World {
     this.observe();
   }
 
-  #replicate(host: Host): void {
+  /** Its guard has closed it. */
+  closed(_host: Host): void {}
+
+  protected start(host: Host): void {
+    startServer(host, this.now, bootsOpen(this, host));
+  }
+
+  /** One step of its server: clients write, and replication goes on. */
+  protected work(host: Host): void {
     const { server } = host;
+    if (isServing(host) && this.chance.happens(0.15)) server.executed.add(`row${++this.#rows}`);
     const master = server.master === undefined ? undefined : this.hosts[server.master];
     if (!host.powered || !server.up || !server.replicates || server.open) return;
     const reached = master?.powered === true && master.server.up && this.linked(host, master);
@@ -152,7 +162,13 @@ export class World {
     }
   }
 
-  #turn(host: Host): void {
+  /** From a look to its effect, ms. */
+  protected passMs(): number {
+    const share = this.chance.number(1);
+    return this.chance.number(share < 0.8 ? 100 : share < 0.95 ? 1_500 : 20_000);
+  }
+
+  protected turn(host: Host): void {
     const { agent } = host;
     const { turn } = agent;
     if (turn !== undefined) {
@@ -162,9 +178,7 @@ export class World {
       act(this, host, turn.input);
       changeVoters(this, host, turn.input);
     } else if (this.now >= agent.nextTurnAt && host.server.up) {
-      const share = this.chance.number(1);
-      const delay = share < 0.8 ? 100 : share < 0.95 ? 1_500 : 20_000;
-      agent.turn = { actAt: this.now + this.chance.number(delay), input: lookOf(this, host) };
+      agent.turn = { actAt: this.now + this.passMs(), input: lookOf(this, host) };
     }
   }
 
@@ -172,14 +186,12 @@ export class World {
     this.now += stepMs;
     this.arbiter.step();
     for (const host of this.hosts) {
-      if (host.powered && isServing(host) && this.chance.happens(0.15))
-        host.server.executed.add(`row${++this.#rows}`);
-      this.#replicate(host);
+      this.work(host);
       if (!host.powered) continue;
-      if (!host.server.up && this.chance.happens(0.1)) startServer(host, this.now, bootsOpen(this, host));
+      if (!host.server.up && this.chance.happens(0.1)) this.start(host);
       if (!host.agent.alive && !host.unguarded && this.now >= host.agent.startsAt) startAgent(host, this.now);
       guard(this, host);
-      if (host.agent.alive) this.#turn(host);
+      if (host.agent.alive) this.turn(host);
     }
     this.observe();
   }

@@ -1,0 +1,77 @@
+/** What the clients of the model were told, and whether each new primary keeps to it. */
+import type { RoleRecord } from '../../../../../src/model/roles.ts';
+import type { Commit, Member } from './database.ts';
+
+/** `lossless`: by its epoch's claim. `replicated`: a replica acknowledged it all the same. */
+export type Assurance = 'lossless' | 'replicated' | 'none';
+
+export interface Acknowledged {
+  readonly row: string;
+  readonly epoch: number | undefined;
+  readonly assurance: Assurance;
+  /** True ms. */
+  readonly at: number;
+}
+
+interface Court {
+  readonly now: number;
+  readonly store: { readonly record: RoleRecord };
+  readonly violations: string[];
+}
+
+const unpromised = (one: Acknowledged): Acknowledged =>
+  one.assurance === 'lossless' ? { ...one, assurance: 'replicated' } : one;
+
+export class Books {
+  readonly #world: Court;
+  #kept: Acknowledged[] = [];
+  #primary: { readonly member: Member; readonly epoch: number } | undefined;
+  /** Acknowledged, and not on a later primary, whether or not a rule forbids that. */
+  readonly lost: Acknowledged[] = [];
+  /** The newest that a client saw succeed. */
+  last: Acknowledged | undefined;
+
+  constructor(world: Court) {
+    this.#world = world;
+  }
+
+  /** The client gets OK. An old primary may say so after its successor has opened. */
+  acknowledge({ row, epoch, ackedBy }: Commit): void {
+    const { now, store } = this.#world;
+    const isLossless = store.record.writers.some((w) => w.epoch === epoch && w.lossless !== undefined);
+    const assurance = isLossless ? 'lossless' : ackedBy.size > 0 ? 'replicated' : 'none';
+    this.last = { row, epoch, assurance, at: now };
+    this.#kept.push(this.last);
+    const primary = this.#primary;
+    if (primary !== undefined && epoch !== undefined && primary.epoch > epoch)
+      this.judge(primary.member, primary.epoch);
+  }
+
+  /** The record says that this server is the primary of that epoch. */
+  judge(member: Member, epoch: number): void {
+    const { store, violations } = this.#world;
+    if (epoch < (this.#primary?.epoch ?? 0)) return;
+    this.#primary = { member, epoch };
+    const has = ({ row }: Acknowledged): boolean => member.server.executed.has(row);
+    const missing = this.#kept.filter((one) => !has(one));
+    this.#kept = this.#kept.filter(has);
+    this.lost.push(...missing);
+    const claim = store.record.writers.find((entry) => entry.epoch === epoch);
+    // Whoever changes to async gives up the promise for the commits before, too.
+    if (claim?.lossless === undefined) this.#kept = this.#kept.map(unpromised);
+    const { handover } = store.record.opened.find((entry) => entry.epoch === epoch) ?? {};
+    const isGivenUp = claim?.unproved === 'given-up';
+    const recorded = missing.filter((one) => one.epoch !== undefined);
+    const isComplete = handover?.kind === 'complete';
+    const owed = isComplete
+      ? recorded
+      : isGivenUp
+        ? []
+        : recorded.filter((one) => one.assurance === 'lossless');
+    if (owed.length === 0) return;
+    const rows = owed.map(({ row }) => row).join(', ');
+    violations.push(
+      `epoch ${epoch} on ${member.id}${isComplete ? ' is called complete, and' : ''} lacks the acknowledged ${rows}`,
+    );
+  }
+}

@@ -1,0 +1,138 @@
+/** What the agent of a replica does while the primary stays: as src/services/mysql/desired/{acknowledging,follow}.ts. */
+import { isCurrent } from '../../../../../src/failover/lossless/testimony.ts';
+import { highestWriter } from '../../../../../src/failover/record/epochs.ts';
+import { isProved, successionOf } from '../../../../../src/failover/record/handovers.ts';
+import { isRunning, successorOf, unsettled } from '../../../../../src/failover/role/evidence.ts';
+import type { RoleDecision } from '../../../../../src/failover/role/types.ts';
+import { peerOf, publishedBy } from '../../../../../src/failover/role/voters.ts';
+import { isMadeBy, type Member, repoint, startApplier, startReplication, stopReceiver } from './database.ts';
+import type { Pass } from './look.ts';
+import type { CommitWorld } from './world.ts';
+
+export interface Following extends Pass {
+  readonly world: CommitWorld;
+  readonly member: Member;
+  readonly decision: Extract<RoleDecision, { kind: 'follow' }>;
+}
+
+const astrayMs = 30_000;
+
+const isLossless = ({ record }: Pass): boolean =>
+  record !== undefined && highestWriter(record)?.lossless !== undefined;
+
+const isHere = ({ input, decision }: Following): boolean => input.local.source === decision.address;
+
+export const wasCutOff = ({ input, db }: Pass): boolean =>
+  input.local.receives !== true && !db.applies && db.failed;
+
+/** Whether it changed the setting. */
+const acknowledge = (follow: Following): boolean => {
+  const { world, member, input, db } = follow;
+  const wanted = input.durability?.report.wanted;
+  const votes = input.voters.kind === 'agreed' || !world.commitRules.onlyVotersAcknowledge;
+  const on = isLossless(follow) || wanted === 'lossless' ? votes : wanted === 'semi-sync';
+  const isMute = on && isHere(follow) && db.connection?.acknowledges === false && db.applies;
+  if (db.acknowledges === on && !isMute) return false;
+  member.db.acknowledges = on;
+  if (input.local.receives === true && db.applies) {
+    stopReceiver(member);
+    member.db.commands += 1;
+    if (member.db.applies) member.server.replicates = true;
+    else startReplication(member);
+  }
+  return true;
+};
+
+const noteWitness = (follow: Following): void => {
+  const { member, input, decision, marks, primaryHas } = follow;
+  const { notes } = member.db;
+  const { epoch } = decision;
+  if (!isLossless(follow) || input.voters.kind !== 'agreed') return;
+  if (!isHere(follow)) notes.witness = undefined;
+  else if (primaryHas !== undefined)
+    notes.witness = { epoch, voters: input.voters.entry.number, needs: primaryHas, marks };
+  else if (isCurrent(notes.witness, epoch, marks)) notes.witness = { ...notes.witness, marks };
+};
+
+/** Its transactions that the primary lacks; undefined while the primary's agent does not tell. */
+export const errantOf = ({
+  input,
+  decision,
+}: Pick<Following, 'input' | 'decision'>): readonly string[] | undefined =>
+  decision.executed === undefined ? undefined : input.gtid.lacks(decision.executed, input.local.executed);
+
+/** An old primary cuts off what it never acknowledged, if the record proves that (src/services/mysql/rejoin). */
+export const repairsItself = (
+  member: Member,
+  { record, input }: Pass,
+  errant: readonly string[],
+): boolean => {
+  const succession = record && successionOf(record, input.self);
+  if (record === undefined || succession === undefined || !isProved(record, succession)) return false;
+  return input.local.source === undefined && errant.every((row) => isMadeBy(member, row));
+};
+
+const setUp = (follow: Following): void => {
+  const { world, member, decision } = follow;
+  const errant = errantOf(follow);
+  const primary = world.members.find(({ id }) => id === decision.writer.instance);
+  if (errant === undefined || primary === undefined) return;
+  if (errant.length > 0 && !isHere(follow)) {
+    if (!repairsItself(member, follow, errant)) return;
+    member.server.executed = new Set([...member.server.executed].filter((row) => !errant.includes(row)));
+  }
+  Object.assign(member.db.notes, { witness: undefined, drain: undefined, astraySince: undefined });
+  repoint(member, primary.index);
+};
+
+/** The relay log is applied first. */
+const renew = (follow: Following): void => {
+  const { member, input } = follow;
+  if (input.local.received === 'applied') setUp(follow);
+  else startApplier(member);
+};
+
+const recoveriesOf = ({ input: { arbiter }, record }: Following) =>
+  arbiter?.kind === 'known' && record !== undefined ? unsettled(record, arbiter.value) : undefined;
+
+const isMoving = (follow: Following): boolean =>
+  recoveriesOf(follow)?.some((recovery) => {
+    const other = (successorOf(recovery)?.host ?? follow.decision.address) !== follow.decision.address;
+    return isRunning(recovery) || (other && !recovery.acknowledged && recovery.kind !== 'intermediate');
+  }) ?? true;
+
+const ledAstray = (follow: Following): void => {
+  const { world, member, input, db } = follow;
+  const { notes } = member.db;
+  const standsStill = (input.local.receives !== true || !db.applies) && !(db.failed && db.applies);
+  if (input.local.source !== undefined && standsStill) return;
+  notes.astraySince = isMoving(follow) ? undefined : (notes.astraySince ?? world.now);
+  if (world.now - (notes.astraySince ?? world.now) >= astrayMs) setUp(follow);
+};
+
+const settled = (follow: Following): void => {
+  const { member, input, decision, db } = follow;
+  const { notes } = member.db;
+  const { epoch, writer } = decision;
+  const isStopped = input.local.receives !== true;
+  const isOpen = publishedBy(peerOf(input, writer.instance), input.service).readOnly === false;
+  const [newest] = isMoving(follow) ? [] : (recoveriesOf(follow) ?? []);
+  if (isOpen && wasCutOff(follow) && newest !== undefined && successorOf(newest) === undefined)
+    notes.drain = { ...notes.drain, epoch, resumes: true };
+  if (input.local.streams === true && db.applies)
+    Object.assign(notes, { following: epoch, drain: undefined, astraySince: undefined });
+  else if (isStopped && isOpen && notes.drain?.epoch === epoch && notes.drain.resumes) renew(follow);
+  else if (isStopped && !db.applies && notes.following !== epoch) startReplication(member);
+};
+
+export const followPrimary = (follow: Following): void => {
+  const { member, input, decision } = follow;
+  const { notes } = member.db;
+  if (acknowledge(follow)) return;
+  noteWitness(follow);
+  const isNew = notes.following !== decision.epoch;
+  const wasDrained = input.local.receives !== true && notes.drain !== undefined;
+  if (isNew && (!isHere(follow) || wasDrained)) setUp(follow);
+  else if (isHere(follow)) settled(follow);
+  else ledAstray(follow);
+};

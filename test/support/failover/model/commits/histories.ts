@@ -1,0 +1,160 @@
+/** Random histories for the commits of the model. */
+import fc from 'fast-check';
+import { kinds } from '../events.ts';
+import { type CommitEvent, type CommitHistory, commitKinds } from './events.ts';
+import type { Setting } from './world.ts';
+
+type Kind = CommitEvent['kind'];
+type Events = fc.Arbitrary<readonly CommitEvent[]>;
+
+const pause = fc.oneof(fc.nat(1_500), fc.nat(12_000));
+
+/** One event of these kinds. */
+export const one = (
+  among: readonly Kind[],
+  who: fc.Arbitrary<CommitEvent['who']>,
+  after = pause,
+  other: fc.Arbitrary<number> = fc.constant(0),
+): Events => fc.record({ kind: fc.constantFrom(...among), who, other, after }).map((event) => [event]);
+
+const upTo = (maxLength: number, events: Events): Events =>
+  fc.array(events, { maxLength }).map((found) => found.flat());
+
+export const historiesOf = (
+  setting: Partial<Setting>,
+  ...parts: readonly Events[]
+): fc.Arbitrary<CommitHistory> =>
+  fc
+    .record({
+      seed: fc.nat(),
+      dialect: fc.constantFrom('mariadb' as const, 'mysql' as const),
+      picks: fc.constantFrom('executed' as const, 'any' as const),
+      roleStore: fc.constantFrom('dynamodb' as const, 'ssm' as const),
+      events: fc.tuple(...parts).map((found) => found.flat()),
+    })
+    .map((drawn) => ({ count: 3, spares: 0, durability: 'lossless', ...drawn, ...setting }));
+
+export const primary = fc.constant('primary' as const);
+
+const hostLosses: readonly Kind[] = ['host loses power', 'host is terminated', 'host is cut off'];
+const moves: readonly Kind[] = [...hostLosses, 'host reboots', 'mysqld dies', 'false death', 'takeover'];
+const lags: readonly Kind[] = ['applier is locked', 'receiver is starved'];
+
+const replicaOf = (count: number) => fc.integer({ min: 1, max: count - 1 });
+
+/** A settled cluster, in which replicas may lag, loses one host: mostly its primary. */
+export const singleLosses = (setting: Partial<Setting> & Pick<Setting, 'count'>) =>
+  historiesOf(
+    setting,
+    upTo(2, one(lags, replicaOf(setting.count))),
+    one(
+      [...hostLosses, 'host reboots', 'mysqld dies'],
+      fc.oneof({ weight: 4, arbitrary: primary }, replicaOf(setting.count)),
+      fc.constant(0),
+    ),
+  );
+
+/** The primary moves, or seems to, once or twice, while anything else befalls any host. */
+export const troubles = (setting: Partial<Setting> & Pick<Setting, 'count'>) => {
+  const host = fc.nat(setting.count + (setting.spares ?? 0) - 1);
+  const among = [...kinds.filter((kind) => kind !== 'recoveries are acknowledged'), ...commitKinds, ...lags];
+  const any = one(among, host, pause, host);
+  const move = one(moves, primary, fc.oneof(pause, fc.nat(30_000)));
+  return historiesOf(setting, upTo(3, any), move, upTo(3, any), upTo(1, move), upTo(2, any));
+};
+
+const at = (kind: Kind, who: CommitEvent['who'], after: fc.Arbitrary<number> = fc.constant(0)): Events =>
+  one([kind], fc.constant(who), after);
+
+const between = (min: number, max: number): fc.Arbitrary<number> => fc.integer({ min, max });
+
+const loss = one(hostLosses, primary, fc.nat(600));
+
+/** For some seconds only host 1 receives and acknowledges, and it applies nothing. */
+const onlyInRelayLog = [at('applier is locked', 1), at('receiver is starved', 2, between(2_000, 8_000))];
+
+/** The primary is lost while one relay log has the only other copy of some commits. */
+export const unapplied = (setting: Partial<Setting> = {}) => historiesOf(setting, ...onlyInRelayLog, loss);
+
+/** That replica is lost too, or its relay log is. */
+export const secondLosses = (among: readonly Kind[]) =>
+  historiesOf({}, ...onlyInRelayLog, one(among, fc.constant(1), fc.constant(0)), at('host loses power', 0));
+
+/** Orchestrator does nothing, and a person promotes the replica that has less. */
+export const hastyPromotions = () =>
+  historiesOf(
+    {},
+    at('Orchestrator forgets', 0),
+    ...onlyInRelayLog,
+    at('host is terminated', 0, between(1_000, 14_000)),
+    at('a person promotes', 2),
+  );
+
+/** Only one of five hosts receives. It is lost and leaves the voters; then the primary is lost. */
+export const departures = (how: Events = at('host is terminated', 4, between(14_000, 24_000))) =>
+  historiesOf(
+    { count: 5 },
+    at('receiver is starved', 1),
+    at('receiver is starved', 2),
+    at('receiver is starved', 3, between(2_000, 6_000)),
+    how,
+    loss,
+  );
+
+/** Only a host that is no voter receives. */
+export const bystanders = () =>
+  historiesOf(
+    { spares: 1 },
+    at('receiver is starved', 1),
+    at('receiver is starved', 2, between(4_000, 9_000)),
+    loss,
+  );
+
+/** Voters leave, some of them running on, and spares take their places while more befalls the hosts. */
+export const replacements = (setting: Pick<Setting, 'count'>) => {
+  const replica = replicaOf(setting.count + 2);
+  const among = [
+    ...lags,
+    ...lags,
+    'host loses the store',
+    'agent dies',
+    'mysqld dies',
+    'link breaks',
+  ] as const;
+  const any = one(among, replica, pause, fc.nat(setting.count + 1));
+  const leaving = one(['host is terminated', 'host is detached'], replicaOf(setting.count), fc.nat(30_000));
+  return historiesOf(
+    { ...setting, spares: 2 },
+    upTo(2, any),
+    leaving,
+    upTo(4, any),
+    one(moves, primary),
+    upTo(1, any),
+  );
+};
+
+/** Raft's leader changes while the hook holds its recovery. */
+export const lostLeaders = () =>
+  historiesOf({}, ...onlyInRelayLog, at('host loses power', 0, between(1_000, 12_000)), at('leader dies', 1));
+
+/** A voter is detached and runs on, and its agent does not learn that it has lost its vote. */
+export const unawareVoters = () =>
+  historiesOf(
+    { count: 5 },
+    one(['host loses the store', 'agent dies'], fc.constant(4), fc.constant(0)),
+    at('host is detached', 4, between(20_000, 40_000)),
+    at('receiver is starved', 1),
+    at('receiver is starved', 2),
+    at('receiver is starved', 3, between(2_000, 6_000)),
+    loss,
+  );
+
+/** The successor of a takeover is slow to catch up, and the old primary restarts meanwhile. */
+export const restartsInTakeovers = () =>
+  historiesOf(
+    {},
+    at('applier is locked', 1),
+    at('applier is locked', 2, between(24_000, 34_000)),
+    at('takeover', 0, between(600, 2_000)),
+    at('host reboots', 0, fc.constant(40_000)),
+  );

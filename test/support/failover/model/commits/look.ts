@@ -1,0 +1,137 @@
+/** What an agent sees of its server's commits and publishes: as src/services/mysql/durability.ts and observe-witness.ts. */
+import { holdLines } from '../../../../../src/failover/lossless/hold.ts';
+import { wantedDurability } from '../../../../../src/failover/lossless/origin.ts';
+import type { DurabilityReport } from '../../../../../src/failover/lossless/report.ts';
+import { standingsOf } from '../../../../../src/failover/lossless/standing.ts';
+import { isCurrent, testimonyOf } from '../../../../../src/failover/lossless/testimony.ts';
+import { lastRemoval } from '../../../../../src/failover/lossless/witnesses.ts';
+import { highestWriter, lastOpened, openedOf } from '../../../../../src/failover/record/epochs.ts';
+import { unsettled } from '../../../../../src/failover/role/evidence.ts';
+import type { Gtids, RoleInput } from '../../../../../src/failover/role/types.ts';
+import { publishedIn } from '../../../../../src/failover/role/voters.ts';
+import type { PeerStatus } from '../../../../../src/model/peer.ts';
+import { lastKnown } from '../../../../../src/model/reading.ts';
+import type { RoleRecord } from '../../../../../src/model/roles.ts';
+import { addressOf } from '../../../builders/mysql.ts';
+import { words } from '../../../builders/role.ts';
+import { lookOf, statusOf } from '../look.ts';
+import { type Database, isMadeBy, type Member } from './database.ts';
+import type { CommitWorld } from './world.ts';
+
+/** One look. Its effects come later, when the server may be in another state. */
+export interface Pass {
+  readonly input: RoleInput;
+  readonly record: RoleRecord | undefined;
+  readonly up: boolean;
+  readonly db: Readonly<Database>;
+  readonly marks: readonly string[];
+  /** What the primary's server answered, if it was asked. */
+  readonly primaryHas: string | undefined;
+}
+
+const gtid: Gtids = { ...words, contains: (a, b) => a === b || words.contains(a, b) };
+
+const sourceAddress = ({ server: { master } }: Member): string | undefined =>
+  master === undefined ? undefined : addressOf(`i-${master + 1}`);
+
+const testimony = (world: CommitWorld, member: Member, record: RoleRecord | undefined) => {
+  const { server, db } = member;
+  const opened = record && lastOpened(record);
+  if (opened === undefined || opened.holder.instance === member.id) return {};
+  const replica = {
+    follows: sourceAddress(member) === addressOf(opened.holder.instance),
+    receives: server.replicates,
+    marks: world.commitRules.marks(member),
+    holds: [...server.executed, ...server.received].filter((row) => !isMadeBy(member, row)).join(','),
+  };
+  return testimonyOf(opened.epoch, replica, db.notes, gtid);
+};
+
+const reportOf = (world: CommitWorld, member: Member, record: RoleRecord | undefined): DurabilityReport => {
+  const { waits, connection, notes } = member.db;
+  return {
+    wanted: wantedDurability({ option: world.option, fencing: 'strict' }, record),
+    capable: true,
+    commits: waits === undefined ? 'async' : waits.forever ? 'lossless' : 'semi-sync',
+    acknowledges: connection?.acknowledges === true,
+    stalled: false,
+    ...testimony(world, member, record),
+    ...(member.server.open || notes.fenced === undefined
+      ? {}
+      : { fencedWith: [...member.server.executed].join(','), ...notes.fenced }),
+  };
+};
+
+const askPrimary = (
+  world: CommitWorld,
+  member: Member,
+  record: RoleRecord | undefined,
+): string | undefined => {
+  const top = record && highestWriter(record);
+  if (record === undefined || top?.lossless === undefined || !openedOf(record, top.epoch)) return undefined;
+  const { witness } = member.db.notes;
+  const isNoted = isCurrent(witness, top.epoch, world.commitRules.marks(member));
+  if (member.db.connection === undefined || (isNoted && witness.voters >= lastRemoval(record, top)))
+    return undefined;
+  const primary = world.members.find(({ id }) => id === top.holder.instance);
+  if (primary === undefined || primary === member || !world.reaches(member, primary)) return undefined;
+  return [...primary.server.executed].filter((row) => !isMadeBy(member, row)).join(',');
+};
+
+export const passOf = (world: CommitWorld, member: Member): Pass => {
+  const { server, db } = member;
+  const seen = lookOf(world, member);
+  const record = lastKnown(seen.roles)?.value;
+  const source = sourceAddress(member);
+  const input: RoleInput = {
+    ...seen,
+    gtid,
+    local: {
+      ...seen.local,
+      received: server.replicates || server.received.length > 0 ? 'pending' : 'applied',
+      ...(source === undefined
+        ? {}
+        : { source, streams: db.connection !== undefined, retrieved: server.received.join(',') }),
+    },
+    durability: {
+      option: world.option,
+      report: reportOf(world, member, record),
+      released: member.disk.closed,
+    },
+  };
+  const [marks, primaryHas] = [world.commitRules.marks(member), askPrimary(world, member, record)];
+  return { input, record, up: server.up, db: { ...db }, marks, primaryHas };
+};
+
+/** All of it is as old as the look. */
+export const statusIn = (member: Member, { input, up, db }: Pass): PeerStatus => {
+  const { local, self, durability } = input;
+  const status = statusOf(member, input);
+  const told = {
+    blank: false,
+    executed: local.executed,
+    readOnly: !local.open,
+    received: local.received,
+    ...(local.source === undefined ? {} : { replicatesFrom: local.source }),
+    ...(local.streams === true && db.applies ? { lagSeconds: 0 } : {}),
+    ...(durability === undefined ? {} : { durability: durability.report }),
+  };
+  const mysql = { server: self.server, adopted: false, ...(up ? told : {}) };
+  return { ...status, services: { ...status.services, mysql } };
+};
+
+/** As src/services/mysql/desired/hold.ts. */
+export const holdFileOf = ({ agent, db }: Member, { input, record }: Pass): Database['hold'] => {
+  const { arbiter, self } = input;
+  const opened = record && lastOpened(record);
+  if (record === undefined || opened === undefined) return db.hold;
+  const own = { ...publishedIn(agent.published.services['mysql']), voter: self };
+  const view = arbiter?.kind === 'known' ? arbiter.value : undefined;
+  const open = view === undefined ? [] : unsettled(record, view);
+  const [address, standings] = [addressOf(opened.holder.instance), standingsOf(input, own, record, opened)];
+  return holdLines(
+    { opened, address, standings, gtid },
+    view?.recoveries ?? [],
+    (one) => !open.includes(one),
+  );
+};

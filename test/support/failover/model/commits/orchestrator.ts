@@ -1,0 +1,196 @@
+/**
+ * Orchestrator as it treats relay logs: it waits for the hook, stops the replicas, picks one by what it executed or any other,
+ * and repoints the rest. A recovery goes on where it began, even if that host no longer leads.
+ */
+import type { Hold } from '../../../../../src/failover/lossless/hold.ts';
+import { highestWriter, openedOf } from '../../../../../src/failover/record/epochs.ts';
+import type { RoleInput } from '../../../../../src/failover/role/types.ts';
+import type { Recovery as Row } from '../../../../../src/services/orchestrator/api.ts';
+import { recoveriesWants } from '../../../../../src/services/orchestrator/desired-recoveries.ts';
+import { addressOf } from '../../../builders/mysql.ts';
+import { Arbiter, type Recovery } from '../arbiter.ts';
+import { isServing, setOpen } from '../host.ts';
+import { began } from '../look.ts';
+import { type Member, repoint, stopReceiver, stopReplication } from './database.ts';
+import type { CommitWorld } from './world.ts';
+
+/** Each `yield` lets one step pass. */
+type Steps<T = void> = Generator<undefined, T>;
+
+interface Run {
+  readonly on: Member;
+  readonly boot: number;
+  readonly steps: Steps;
+}
+
+/** The default of `block_seconds`. */
+const blockMs = 300_000;
+
+const inTakeover = (word: Hold): Hold => (word === 'hold' ? 'firm' : word === 'takeover' ? 'brief' : word);
+
+export class Orchestrator extends Arbiter {
+  readonly #world: CommitWorld;
+  #runs: Run[] = [];
+  readonly #begun = new Map<string, { readonly at: number; readonly on: Member; readonly boot: number }>();
+
+  constructor(world: CommitWorld, leader: number) {
+    super(world, leader);
+    this.#world = world;
+  }
+
+  #replicasOf(on: Member, source: number): readonly Member[] {
+    const world = this.#world;
+    return world.members.filter((m) => m.server.master === source && !m.server.open && world.reaches(on, m));
+  }
+
+  #pick(replicas: readonly Member[]): Member | undefined {
+    const { chance, setting } = this.#world;
+    const able = replicas.filter(({ index }) => this.peers.has(index));
+    return setting.picks === 'any'
+      ? able[Math.floor(chance.number(able.length))]
+      : able.toSorted((a, b) => b.server.executed.size - a.server.executed.size)[0];
+  }
+
+  *#until(isDone: () => boolean, ms: number): Steps<boolean> {
+    const end = this.#world.now + ms;
+    while (!isDone() && this.#world.now < end) yield;
+    return isDone();
+  }
+
+  /** As `hold_recovery` in packaging/launcher.sh. False if it aborts the recovery. */
+  *#hook(on: Member, { uid, kind, failed }: Recovery): Steps<boolean> {
+    const [until, subjects] = [this.#world.now + 10_000, [uid, addressOf(`i-${failed + 1}`)]];
+    for (let unnamed: Hold = 'go'; this.#world.commitRules.holds; unnamed = 'abort') {
+      const [, found = unnamed] = on.db.hold.find(([subject]) => subjects.includes(subject)) ?? [];
+      const word = kind === 'takeover' ? inTakeover(found) : found;
+      if (word === 'abort') return false;
+      if (word === 'go' || word === 'takeover') break;
+      if (word !== 'hold' && this.#world.now >= until) return word !== 'firm' || kind !== 'takeover';
+      yield;
+    }
+    return true;
+  }
+
+  #register(on: Member, failed: number, kind: Recovery['kind']): Recovery {
+    const uid = `r${this.#begun.size + 1}`;
+    const state = { successor: undefined, ended: false, acknowledged: false, orphaned: false };
+    const recovery = { uid, kind, failed, chosen: failed, endsAt: this.#world.now, ...state };
+    this.#begun.set(uid, { at: this.#world.now, on, boot: on.db.boot });
+    this.recoveries.unshift(recovery);
+    return recovery;
+  }
+
+  /** The host whose Orchestrator began it, while that process lives. */
+  #processOf(uid: string): Member | undefined {
+    const { on, boot } = this.#begun.get(uid) ?? {};
+    return on?.db.boot === boot ? on : undefined;
+  }
+
+  /** Only the leader records an end. */
+  #finish(recovery: Recovery, successor: Member | undefined): void {
+    if (!recovery.orphaned && this.leads())
+      Object.assign(recovery, { successor: successor?.index, ended: true, endsAt: this.#world.now });
+  }
+
+  *#recover(on: Member, recovery: Recovery): Steps {
+    if (!(yield* this.#hook(on, recovery))) return;
+    const replicas = this.#replicasOf(on, recovery.failed);
+    replicas.forEach(stopReceiver);
+    const isApplied = (): boolean => replicas.every(({ server }) => server.received.length === 0);
+    if (on.db.dialect === 'mysql') yield* this.#until(isApplied, 10_000);
+    const reached = (): readonly Member[] => replicas.filter((m) => this.#world.reaches(on, m));
+    reached().forEach(stopReplication);
+    const best = this.#pick(reached());
+    yield;
+    for (const other of reached()) if (best !== undefined && other !== best) repoint(other, best.index);
+    this.#finish(recovery, best);
+  }
+
+  /** The siblings go below the successor while the old primary still writes. Setting read_only waits for commits that wait. */
+  *#takeOver(on: Member, old: Member, best: Member): Steps {
+    const world = this.#world;
+    const isThere = (): boolean => world.reaches(on, old) && world.reaches(on, best);
+    for (const other of this.#replicasOf(on, old.index)) if (other !== best) repoint(other, best.index);
+    yield;
+    if (!(yield* this.#until(() => old.db.waiting.length === 0, 30_000)) || !isThere()) return;
+    setOpen(old, false, world.now);
+    const last = [...old.server.executed];
+    const hasAll = (): boolean => last.every((row) => best.server.executed.has(row));
+    if (!(yield* this.#until(hasAll, 20_000)) || !isThere() || world.members[this.leader] !== on) return;
+    const recovery = this.#register(on, old.index, 'takeover');
+    if (!(yield* this.#hook(on, recovery)) || !world.reaches(on, best)) {
+      if (world.reaches(on, old)) setOpen(old, true, world.now);
+      // `agent switchover` does that.
+      recovery.acknowledged = true;
+      return;
+    }
+    this.#finish(recovery, best);
+    repoint(best, undefined);
+    best.db.epoch = undefined;
+    setOpen(best, true, world.now);
+    this.master = best.index;
+    if (!world.reaches(on, old)) return;
+    setOpen(old, false, world.now);
+    repoint(old, best.index);
+  }
+
+  override begin(failed: number, kind: Recovery['kind']): void {
+    const [on, old] = [this.#world.members[this.leader], this.#world.members[failed]];
+    if (on === undefined || old === undefined || this.empty || !this.leads()) return;
+    const isBusy = this.#runs.some((run) => run.on === on);
+    const best = this.#pick(this.#replicasOf(on, failed));
+    if (best === undefined || isBusy) return;
+    // `agent switchover` refuses these.
+    const isFit = best.db.connection !== undefined && best.agent.alive && old.agent.alive && isServing(old);
+    if (kind === 'takeover' && (!isFit || this.recoveries.some(({ acknowledged }) => !acknowledged))) return;
+    const steps =
+      kind === 'takeover'
+        ? this.#takeOver(on, old, best)
+        : this.#recover(on, this.#register(on, failed, kind));
+    this.#runs.push({ on, boot: on.db.boot, steps });
+  }
+
+  /** Each run ends its own recovery. */
+  protected override end(): void {}
+
+  protected override isBlocked(): boolean {
+    const { now } = this.#world;
+    return this.recoveries.some((r) => !r.acknowledged && now - (this.#begun.get(r.uid)?.at ?? 0) < blockMs);
+  }
+
+  override step(): void {
+    this.#runs = this.#runs.filter(({ on, boot, steps }) => boot === on.db.boot && !steps.next().done);
+    super.step();
+    for (const recovery of this.recoveries)
+      recovery.orphaned = !recovery.ended && this.#processOf(recovery.uid)?.index !== this.leader;
+  }
+
+  /** The agent beside the leader acknowledges recoveries, by the real code. */
+  tidy(leader: Member, { arbiter, roles, at, self, incarnation }: RoleInput): void {
+    if (arbiter?.kind !== 'known' || roles.kind !== 'known' || arbiter.value.leader !== self.address) return;
+    if (this.recoveries.every(({ acknowledged }) => acknowledged)) return;
+    const top = highestWriter(roles.value);
+    const rows = [...this.#begun].map(([UID, begun]) => ({
+      UID,
+      RecoveryStartTimestamp: new Date(began + begun.at).toISOString(),
+    }));
+    const wants = recoveriesWants({
+      caller: { stage: '', port: 3000, auth: [] },
+      at,
+      incarnation,
+      record: roles.value,
+      view: arbiter.value,
+      recoveries: rows as unknown as readonly Row[],
+      instances: [],
+      livesOn: (uid) => {
+        const on = this.#processOf(uid);
+        return on?.agent.alive === true && this.#world.linked(leader, on);
+      },
+      ...(top && openedOf(roles.value, top.epoch) ? { writer: addressOf(top.holder.instance) } : {}),
+    });
+    for (const recovery of this.recoveries) {
+      if (wants.some((want) => want.kind === 'do' && want.step.id.endsWith(`/${recovery.uid}`)))
+        recovery.acknowledged = true;
+    }
+  }
+}

@@ -1,0 +1,142 @@
+/** The world of the model with commits that are written, received, acknowledged and applied (the successor rule in docs/roles.md). */
+import { currentDefaults, type Durability } from '../../../../../src/failover/lossless/origin.ts';
+import type { RoleDecision } from '../../../../../src/failover/role/types.ts';
+import type { Host } from '../host.ts';
+import { changeVoters } from '../voters.ts';
+import { houseRules, type Rules, World } from '../world.ts';
+import { act } from './act.ts';
+import { Books } from './books.ts';
+import { afterStart, type Dialect, disconnect, type Member, makeDatabase, marksOf } from './database.ts';
+import { holdFileOf, type Pass, passOf, statusIn } from './look.ts';
+import { Orchestrator } from './orchestrator.ts';
+import { apply, commit, receive } from './traffic.ts';
+
+export interface Setting {
+  readonly count: 3 | 5 | 7;
+  /** Hosts that are no voters at first. */
+  readonly spares: number;
+  readonly seed: number;
+  readonly dialect: Dialect;
+  /** What the cluster begins with. */
+  readonly durability: Durability;
+  /** How Orchestrator picks a successor. Promotion rules and zones can make it any replica. */
+  readonly picks: 'executed' | 'any';
+  readonly roleStore: Rules['roleStore'];
+}
+
+/** The parts of the successor rule; a test breaks one of them. */
+export interface CommitRules {
+  readonly decide: Rules['decide'];
+  /** The hook holds Orchestrator back. */
+  readonly holds: boolean;
+  readonly marks: (member: Member) => readonly string[];
+  readonly onlyVotersAcknowledge: boolean;
+}
+
+export const commitRules: CommitRules = {
+  decide: houseRules.decide,
+  holds: true,
+  marks: marksOf,
+  onlyVotersAcknowledge: true,
+};
+
+export class CommitWorld extends World {
+  override readonly arbiter: Orchestrator = new Orchestrator(
+    this,
+    Math.floor(this.chance.number(this.count)),
+  );
+  readonly setting: Setting;
+  readonly commitRules: CommitRules;
+  readonly members: readonly Member[];
+  readonly books = new Books(this);
+  /** The option `durability` on all hosts. */
+  option: Durability;
+  /** The share of the steps in which a client commits. */
+  load = 0.25;
+  /** To trace a history. */
+  onDecision: ((member: Member, decision: RoleDecision) => void) | undefined;
+  readonly #passes = new Map<Host, Pass>();
+
+  constructor(setting: Setting, rules: CommitRules = commitRules) {
+    const { count, seed, spares, dialect, durability, roleStore } = setting;
+    super(count, seed, { ...houseRules, decide: rules.decide, roleStore }, spares, {
+      origin: { defaults: currentDefaults, adopted: false },
+      ...(durability === 'lossless' ? { lossless: { acks: 1 } } : {}),
+    });
+    this.setting = setting;
+    this.commitRules = rules;
+    this.option = durability;
+    this.members = this.hosts.map((host) => Object.assign(host, { db: makeDatabase(dialect) }));
+    for (const member of this.members) this.#settle(member);
+    for (const member of this.members) member.agent.published = statusIn(member, passOf(this, member));
+    for (const member of this.members) member.db.hold = holdFileOf(member, passOf(this, member));
+  }
+
+  /** The cluster has run for a while: each voter acknowledges, and is a witness. */
+  #settle(member: Member): void {
+    const { db, index } = member;
+    const isLossless = this.option === 'lossless';
+    if (index === 0) {
+      db.epoch = 1;
+      if (this.option !== 'async') db.waits = { acks: 1, forever: isLossless };
+      return;
+    }
+    db.applies = true;
+    db.acknowledges = this.option !== 'async' && index < this.count;
+    db.connection = { acknowledges: db.acknowledges };
+    db.notes.following = 1;
+    if (isLossless && index < this.count)
+      db.notes.witness = { epoch: 1, voters: 1, needs: '', marks: this.commitRules.marks(member) };
+  }
+
+  /** The server of `to` answers a connection from that host. */
+  reaches(from: Host, to: Host): boolean {
+    return to.powered && to.server.up && this.linked(from, to);
+  }
+
+  /** Undefined if it has none, or does not reach it. */
+  sourceOf(member: Member): Member | undefined {
+    const source = this.members[member.server.master ?? -1];
+    return source !== undefined && this.reaches(member, source) ? source : undefined;
+  }
+
+  override opened(member: Member, epoch: number): void {
+    member.db.epoch = epoch;
+    this.books.judge(member, epoch);
+    this.openings.push({ epoch, id: member.id });
+    this.observe();
+  }
+
+  override closed(member: Member): void {
+    disconnect(member);
+  }
+
+  protected override start(member: Member): void {
+    super.start(member);
+    afterStart(member);
+  }
+
+  protected override work(member: Member): void {
+    if (!member.powered || !member.server.up) return;
+    commit(this, member);
+    receive(this, member);
+    apply(this, member);
+  }
+
+  protected override turn(member: Member): void {
+    const { agent } = member;
+    const pass = this.#passes.get(member);
+    if (agent.turn !== undefined && pass !== undefined) {
+      if (this.now < agent.turn.actAt) return;
+      agent.turn = undefined;
+      agent.nextTurnAt = this.now + this.chance.number(400);
+      act(this, member, pass);
+      this.arbiter.tidy(member, pass.input);
+      changeVoters(this, member, pass.input);
+    } else if (this.now >= agent.nextTurnAt) {
+      const next = passOf(this, member);
+      this.#passes.set(member, next);
+      agent.turn = { actAt: this.now + this.passMs(), input: next.input };
+    }
+  }
+}

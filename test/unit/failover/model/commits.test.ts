@@ -1,0 +1,136 @@
+/** The successor has every commit that was acknowledged, over random histories. A failing run prints its history. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { broken, withoutTheHook, withoutTheRule } from '../../../support/failover/model/commits/broken.ts';
+import {
+  type CommitHistory,
+  commitsAgain,
+  heal,
+  needsPerson,
+  play,
+} from '../../../support/failover/model/commits/events.ts';
+import {
+  lostLeaders,
+  replacements,
+  restartsInTakeovers,
+  singleLosses,
+  troubles,
+  unapplied,
+} from '../../../support/failover/model/commits/histories.ts';
+import type { CommitRules, CommitWorld } from '../../../support/failover/model/commits/world.ts';
+
+const timeout = 120_000;
+/** HOSTKEEL_MODEL_SEED tries other histories, and HOSTKEEL_MODEL_TIMES that many times as many. */
+const seed = Number(process.env['HOSTKEEL_MODEL_SEED'] ?? 1);
+const times = Number(process.env['HOSTKEEL_MODEL_TIMES'] ?? 1);
+
+type Histories = fc.Arbitrary<CommitHistory>;
+
+const inEach = (histories: Histories, runs: number, check: (history: CommitHistory) => void): void =>
+  fc.assert(
+    fc.property(histories, (history) => void check(history)),
+    { numRuns: runs * times, seed, endOnFailure: true },
+  );
+
+/** Less than `block_seconds`, after which Orchestrator would begin anew. */
+const failoverMs = 200_000;
+
+const played = (history: CommitHistory, rules?: CommitRules): CommitWorld & { readonly commits: boolean } => {
+  const world = play(history, rules);
+  return Object.assign(world, { commits: commitsAgain(world, failoverMs) });
+};
+
+const survives = (history: CommitHistory): void => {
+  const { violations, books, commits } = played(history);
+  expect({ violations, lost: books.lost, commits }).toEqual({ violations: [], lost: [], commits: true });
+};
+
+/** The first history that goes wrong under these rules. */
+const found = (
+  histories: Histories,
+  rules: CommitRules | undefined,
+  isWrong: (world: ReturnType<typeof played>) => boolean,
+) => {
+  const history = fc.sample(histories, { numRuns: 60, seed }).find((one) => isWrong(played(one, rules)));
+  if (history === undefined) throw new Error(`nothing went wrong in 60 histories of seed ${seed}`);
+  return history;
+};
+
+describe('a lossless cluster of the model', { timeout: timeout * times }, () => {
+  it.each([
+    [3, 60],
+    [5, 20],
+    [7, 12],
+  ] as const)(
+    'of %i hosts loses any one of them, and commits again with nothing lost and no person',
+    (count, runs) => {
+      inEach(singleLosses({ count }), runs, survives);
+    },
+  );
+
+  it("does so too when raft's leader changes while the hook holds", () => {
+    inEach(lostLeaders(), 8, survives);
+  });
+
+  it('loses nothing when the old primary restarts and opens again during a takeover', () => {
+    inEach(restartsInTakeovers(), 20, (history) => expect(played(history).violations).toEqual([]));
+  });
+
+  it.each<[string, Histories, number]>([
+    ['3 hosts', troubles({ count: 3 }), 100],
+    ['5 hosts', troubles({ count: 5 }), 25],
+    ['7 hosts', troubles({ count: 7 }), 10],
+    ['3 hosts that began async', troubles({ count: 3, durability: 'async' }), 30],
+    ['3 voters that are replaced', replacements({ count: 3 }), 20],
+  ])(
+    'of %s loses nothing whatever befalls it; then it commits again, or a person is asked',
+    (_, histories, runs) => {
+      let [all, alone] = [0, 0];
+      inEach(histories, runs, (history) => {
+        const world = play(history);
+        world.run(15_000);
+        heal(world);
+        const commits = commitsAgain(world, 400_000);
+        expect(world.violations).toEqual([]);
+        expect(commits || needsPerson(world), 'it commits again, or a person is asked').toBe(true);
+        all += 1;
+        alone += Number(commits);
+      });
+      expect(alone / all).toBeGreaterThan(0.6);
+    },
+  );
+});
+
+describe('the model of commits', { timeout }, () => {
+  it('finds that async loses what a lost primary acknowledged', () => {
+    const history = found(
+      singleLosses({ count: 3, durability: 'async' }),
+      withoutTheRule,
+      ({ books }) => books.lost.length > 0,
+    );
+    survives({ ...history, durability: 'lossless' });
+  });
+
+  it.each(['mariadb', 'mysql'] as const)(
+    'finds that semi-sync on %s loses a relay log unless the replicas drain',
+    (dialect) => {
+      const histories = unapplied({ durability: 'semi-sync', dialect, picks: 'executed' });
+      survives(
+        found(histories, withoutTheRule, ({ books }) =>
+          books.lost.some(({ assurance }) => assurance === 'replicated'),
+        ),
+      );
+    },
+  );
+
+  it('finds that without the hook Orchestrator drops the only copy, and nobody can be promoted', () => {
+    survives(found(unapplied(), withoutTheHook, ({ commits }) => !commits));
+  });
+
+  it.each(Object.entries(broken))('finds a loss if %s', (_, [rules, histories]) => {
+    const history = found(histories, rules, ({ violations }) =>
+      violations.some((text) => text.includes('lacks the acknowledged')),
+    );
+    expect(played(history).violations, 'the same history by the rules').toEqual([]);
+  });
+});
