@@ -1,6 +1,6 @@
 /**
  * Closes a primary before its unit stops it, if its commits wait for replicas (the closing rule in docs/roles.md). At SIGTERM
- * MySQL answers all waiting commits with OK. Other servers stop as they always do.
+ * MySQL answers all waiting commits with OK, and MariaDB some. Other servers stop as they always do.
  */
 import type { Guarded } from '../../model/lease.ts';
 import { type Climbed, climb, type LadderPorts } from './ladder.ts';

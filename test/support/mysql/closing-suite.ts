@@ -43,7 +43,7 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
     beforeAll(async () => {
       const found = await programs();
       dialect = dialects[found.dialect];
-      lab = await startLab(found, { write_probe: {} });
+      lab = await startLab(found, { write_probe: {}, durability: 'async' });
       writer = lab.host('i-1');
       await lab.settle(lab.hosts, formingMs);
       await run(writer, [

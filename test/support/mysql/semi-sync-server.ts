@@ -124,14 +124,26 @@ export const shop = [
 
 export const insert = 'INSERT INTO app.t VALUES ()';
 
-/** Commits that wait, begun in the reverse order of connecting: a kill then meets a group's leader before its followers. */
+/**
+ * Commits that wait. On MariaDB they are one group. Its leader has the newest connection, which is killed first, and idle ones
+ * lie between it and its followers, which thus have the time to be answered.
+ */
 export const waitingCommits = async (server: SemiSyncServer, user: string, count = 30) => {
-  const clients: Client[] = [];
-  for (let i = 0; i < count; i += 1) clients.unshift(await server.connect(user));
-  const answers = clients.map((client) => client.run(insert));
+  const connect = (length: number) => Promise.all(Array.from({ length }, () => server.connect(user)));
+  const followers = await connect(count - 1);
+  await connect(server.dialect === 'mariadb' ? 3 * count : 0);
+  const leader = await server.connect(user);
+  const group = async (size: number): Promise<unknown> =>
+    server.dialect === 'mariadb' &&
+    server.run(`SET GLOBAL binlog_commit_wait_count = ${size}, GLOBAL binlog_commit_wait_usec = 30000000`);
+  await group(count);
+  const answers = [leader.run(insert)];
+  await server.threads(1, `info = '${insert}'`);
+  answers.push(...followers.map((client) => client.run(insert)));
   await server.threads(count, `info = '${insert}'`);
   const waiting = `SELECT COUNT(*) FROM information_schema.processlist WHERE ${awaitingAck}`;
   await until('a commit waits', async () => Number(await server.value(waiting)) > 0);
+  await group(0);
   return { acknowledged: async () => (await Promise.all(answers)).filter((a) => a === 'ok').length };
 };
 

@@ -29,7 +29,7 @@ ExecStart=
 ExecStart=${binary} $MYSQLD_OPTS ${closed.options.join(' ')} --init-file=${sqlFile}
 # It does not boot without either. A later drop-in that resets ExecStart= leaves this line in force.
 ExecStartPre=+/bin/sh ${guardFile} %n
-# SIGTERM makes MySQL confirm commits that wait for a replica, so it is closed first. Ignored if the agent is gone.
+# At SIGTERM it confirms commits that wait for a replica, so it is closed first. Ignored if the agent is gone.
 ExecStop=-+/usr/bin/agent close-before-stop
 `;
 
