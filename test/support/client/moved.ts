@@ -2,9 +2,9 @@
 import { expect } from 'vitest';
 import type { ExecResult, Host } from '../bed/index.ts';
 import { type Cluster, idOf } from '../cluster/cluster.ts';
-import { agent, untilConverged } from '../cluster/look.ts';
+import { agent, until, untilConverged } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
-import { untilTopologyIs, writerOf } from '../cluster/standing.ts';
+import { streamsFrom, untilTopologyIs, writerOf } from '../cluster/standing.ts';
 import { describeSeen, faultsOf, type Load, type Seen } from './load.ts';
 
 export interface Cast {
@@ -23,9 +23,20 @@ export const castOf = async ({ hosts }: Pick<Cluster, 'hosts'>): Promise<Cast> =
 export const switchover = (on: Host, to: Host, ...more: readonly string[]): Promise<ExecResult> =>
   agent(on, 'switchover', '--to', idOf(to), ...more);
 
+/** An agent that was paused tells of its last cycle, in which it had nothing to do. */
+const untilAllFollow = (hosts: readonly Host[]): Promise<void> => {
+  const sources = () => Promise.all(hosts.map(streamsFrom));
+  return until(
+    'all but one replicate',
+    async () => (await sources()).filter((source) => source === undefined).length === 1,
+    async () => (await sources()).join(', '),
+  );
+};
+
 /** No acknowledged row may be missing, whoever acknowledged it. */
 export const endMoved = async (cluster: Cluster, what: string, load: Load): Promise<Seen> => {
   await untilConverged(cluster.hosts);
+  await untilAllFollow(cluster.hosts);
   const seen = await load.stop(cluster.hosts);
   const { writer } = seen;
   console.log(describeSeen(what, seen));

@@ -1,5 +1,6 @@
 /** The primary is lost, and so is the relay log of the one replica that had its last commits. */
 import { expect, it } from 'vitest';
+import { idOf } from '../../../support/cluster/cluster.ts';
 import { agent, sentenceOf, until, writersOf } from '../../../support/cluster/look.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
 import { signalServer } from '../../../support/cluster/server.ts';
@@ -14,11 +15,11 @@ it('nobody is promoted where a replica has restarted; promote says what it would
   await signalServer(restarted, 'KILL');
   await held.release();
   const said = async (): Promise<string> => (await Promise.all(others.map(sentenceOf))).join('; ');
-  const refusal = new RegExp(`may lack commits .* acknowledged: ${restarted.name} .* since it restarted`);
+  const refusal = new RegExp(`may lack commits .* acknowledged: ${idOf(restarted)} .* since it restarted`);
   await until('the successor refuses', async () => refusal.test(await said()), said);
 
   const planned = await agent(other, 'promote', '--writer-gone', '--dry-run');
-  const given = `may lack any commit that ${before.name} .*acknowledged and only ${restarted.name} .*received`;
+  const given = `may lack any commit that ${idOf(before)} acknowledged and only ${idOf(restarted)} received`;
   expect(planned).toMatchObject({ code: 4, stdout: expect.stringMatching(given) });
   expect(planned.stdout).toContain('--give-up-transactions');
   expect(await writersOf(others)).toEqual([]);
