@@ -5,9 +5,10 @@
 import { nameOfVoter } from '../../membership/digest.ts';
 import type { Handover, RoleRecord, WriterEntry } from '../../model/roles.ts';
 import { lastOpened, sameHolder } from '../record/epochs.ts';
+import { addressOf } from '../role/address.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
 import { wordOf } from '../role/voters.ts';
-import { isRelayed, receivedIn, type Standing, standingsIn } from './standing.ts';
+import { isRelayed, receivedIn, type Standing, type Standings, standingsIn } from './standing.ts';
 import { unionOf } from './testimony.ts';
 import { witnessesOf } from './witnesses.ts';
 
@@ -25,9 +26,25 @@ export interface Evidence {
   readonly receiving: readonly Standing[];
   /** What other replicas received and this server lacks. */
   readonly missing: string;
+  /** The replicas that received some of that, and lost it with their relay log. No server that answers can supply it. */
+  readonly dropped: readonly Standing[];
   /** The replicas for lack of whose word nothing is proved. Empty if the witnesses are enough, or none are needed. */
   readonly absent: readonly Standing[];
 }
+
+/** Whether a server has executed the set, or may yet: a relay log lasts only while its replica is not repointed. */
+const isKept = (
+  input: RoleInput,
+  { epoch, holder }: WriterEntry,
+  { primary, replicas }: Standings,
+  set: string,
+): boolean =>
+  [primary, ...replicas].some((server) => {
+    const applies =
+      server?.received !== 'applied' && server?.replicatesFrom === addressOf(input, holder.instance);
+    const relayed = server && applies ? receivedIn(server, epoch)?.gtids : '';
+    return input.gtid.contains(unionOf(server?.executed, relayed), set);
+  });
 
 /** `claimed`: this server's epoch, once it has one. A report counts for it only if its agent has acknowledged that epoch. */
 export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: number): Evidence | undefined => {
@@ -48,8 +65,9 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
   // A transaction that a filter has skipped is applied, but not among those executed.
   const has = unionOf(local.executed, local.received === 'applied' ? local.retrieved : '');
   const final = replicas.filter(isFinal);
-  const sets = final.map((replica) => receivedIn(replica, epoch)?.gtids ?? '');
-  const missing = unionOf(...sets.filter((set) => !gtid.contains(has, set)));
+  const setOf = (replica: Standing): string => receivedIn(replica, epoch)?.gtids ?? '';
+  const ahead = final.filter((replica) => !gtid.contains(has, setOf(replica)));
+  const missing = unionOf(...ahead.map(setOf));
   const witnesses = witnessesOf(
     record,
     opened,
@@ -67,6 +85,7 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
     replicas,
     receiving: replicas.filter((r) => receivedIn(r, epoch) !== undefined && !isFinal(r)),
     missing,
+    dropped: ahead.filter((replica) => !isKept(input, opened, standings, setOf(replica))),
     absent: replicas.filter((r) => doubted.some((v) => v.instance === r.voter.instance)),
   };
 };
@@ -80,12 +99,16 @@ export const whyNoWitness = ({ voter, durability }: Standing): string =>
 const names = (standings: readonly Standing[]): readonly string[] =>
   standings.map(({ voter }) => nameOfVoter(voter));
 
-const unprovable = ({ opened, absent }: Evidence, whatFor: string): RoleDecision => ({
-  kind: 'refuse',
-  exit: 'refused',
-  because: `${whatFor}, but it may lack commits that ${opened.holder.instance} acknowledged: ${absent.map(whyNoWitness).join('; ')}`,
-  remedy: `bring ${opened.holder.instance} or the silent hosts back; or see what would be given up: agent promote --writer-gone --dry-run`,
-});
+const unprovable = ({ opened, absent, dropped }: Evidence, whatFor: string): RoleDecision => {
+  const { instance } = opened.holder;
+  const lost = names(dropped).map((name) => `${name} lost its relay log before it had applied it`);
+  return {
+    kind: 'refuse',
+    exit: 'refused',
+    because: `${whatFor}, but it may lack commits that ${instance} acknowledged: ${[...absent.map(whyNoWitness), ...lost].join('; ')}`,
+    remedy: `bring ${instance} or the silent hosts back; or see what would be given up: agent promote --writer-gone --dry-run`,
+  };
+};
 
 /** The next step towards the proof. Undefined once it holds, and where the old primary promised nothing. */
 export const untilProved = (
@@ -100,6 +123,7 @@ export const untilProved = (
   if (absent.length > 0 && evidence.isClosing)
     return wait('the old primary tells that its epoch is over', [evidence.opened.holder.instance], whatFor);
   const needed = absent.length > 0 ? (primary?.executed ?? missing) : missing;
+  if (evidence.dropped.length > 0) return unprovable(evidence, whatFor);
   if (needed === '') return absent.length > 0 ? unprovable(evidence, whatFor) : undefined;
   const donor = [...(primary === undefined ? [] : [primary]), ...replicas].find(
     ({ voter, executed }) =>

@@ -19,14 +19,27 @@ export const unprovable = (input: RoleInput, record: RoleRecord): readonly Lacke
   const { opened, replicas } = evidence;
   const of = (instance: string) => replicas.find(({ voter }) => voter.instance === instance);
   const witnesses = witnessesOf(record, opened, ({ instance }) => of(instance)?.durability?.witness);
-  return witnesses.doubted
+  const unknown = witnesses.doubted
     .flatMap(({ instance }) => of(instance) ?? [])
-    .map((replica) => ({
-      gtids: `any commit that ${opened.holder.instance} acknowledged and only ${replica.voter.instance} received`,
-      whose: `cannot be ruled out: ${whyNoWitness(replica)}`,
-      set: `unknown of ${replica.voter.instance}`,
+    .map(
+      (replica): Lacked => ({
+        gtids: `any commit that ${opened.holder.instance} acknowledged and only ${replica.voter.instance} received`,
+        whose: `cannot be ruled out: ${whyNoWitness(replica)}`,
+        set: `unknown of ${replica.voter.instance}`,
+        unknown: true,
+      }),
+    );
+  const dropped = evidence.dropped.map((replica): Lacked => {
+    const set = receivedIn(replica, opened.epoch)?.gtids ?? '';
+    const gtids = input.gtid.lacks(input.local.executed, set)?.join(', ') ?? `all of ${set}`;
+    return {
+      gtids,
+      whose: `${nameOfVoter(replica.voter)} received, and lost with its relay log`,
+      set,
       unknown: true,
-    }));
+    };
+  });
+  return [...unknown, ...dropped];
 };
 
 /** What other replicas have received and not yet applied. A promotion that gives anything up does not wait for it. */

@@ -18,6 +18,7 @@ import { arbiter, recovery } from '../../../support/builders/role.ts';
 
 const named = { arbiter: arbiter([recovery('r1', 'i-1', 'i-2')]) };
 const second = writerEntry(2, 'i-2');
+const applying = { received: 'pending', replicatesFrom: addressOf('i-1') };
 const asynchronous = { writers: [writerEntry(1, 'i-1')] };
 
 const step = (given: LosslessCase, claimed?: number) =>
@@ -46,7 +47,7 @@ describe('a successor, before it claims,', () => {
   });
 
   it('waits until a replica that received more has applied it, and then catches up from there', () => {
-    expect(step({ peers: [told('i-3', 'a', witness('a,b'))] })).toMatchObject({
+    expect(step({ peers: [told('i-3', 'a', witness('a,b'), applying)] })).toMatchObject({
       until: 'a replica has applied what it received',
       because: 'it is next, and it lacks b',
     });
@@ -55,6 +56,21 @@ describe('a successor, before it claims,', () => {
       from: { instance: 'i-3' },
     });
   });
+
+  it.each([
+    ['restarted', { ...applying, received: 'applied' }],
+    ['was repointed', { ...applying, replicatesFrom: addressOf('i-2') }],
+  ])(
+    'refuses if that replica %s before it had applied it, unless the old primary is back',
+    (_, published) => {
+      const replica = told('i-3', 'a', witness('a,b'), published);
+      expect(step({ peers: [replica] })).toMatchObject({
+        kind: 'refuse',
+        because: expect.stringContaining('i-3 (10.0.0.3) lost its relay log'),
+      });
+      expect(step({ peers: [told('i-1', 'a,b', report()), replica] })).toMatchObject({ kind: 'fetch' });
+    },
+  );
 
   it('does not stop its receiver while it catches up', () => {
     const local = { source: addressOf('i-3'), receives: true, received: 'pending' } as const;

@@ -1,7 +1,14 @@
 /** What a person is told that a promotion would give up of a lossless epoch. */
 import { describe, expect, it } from 'vitest';
 import { inRelayLogs, unprovable } from '../../../../src/failover/promotion/acknowledged.ts';
-import { drained, losslessCase, receiving, report, told } from '../../../support/builders/lossless.ts';
+import {
+  drained,
+  losslessCase,
+  receiving,
+  report,
+  told,
+  witness,
+} from '../../../support/builders/lossless.ts';
 import { writerEntry } from '../../../support/builders/mysql.ts';
 
 describe('a promotion', () => {
@@ -25,6 +32,13 @@ describe('a promotion', () => {
   it('names this server too, if it has restarted', () => {
     const given = { own: drained('a'), peers: [told('i-3', 'a', receiving('a'))] };
     expect(unprovable(...losslessCase(given))).toMatchObject([{ set: 'unknown of i-2' }]);
+  });
+
+  it('names what a witness received and then lost with its relay log', () => {
+    const peers = [told('i-3', 'a', witness('a,b'), { received: 'applied' })];
+    expect(unprovable(...losslessCase({ peers }))).toMatchObject([
+      { gtids: 'b', whose: 'i-3 (10.0.0.3) received, and lost with its relay log', set: 'a,b' },
+    ]);
   });
 
   it('needs no witness after an async epoch, or with all that a read-only old primary has', () => {
