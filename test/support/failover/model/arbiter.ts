@@ -138,11 +138,16 @@ export class Arbiter {
     return false;
   }
 
+  /** The recovery whose outcome decides whom it watches. */
+  protected latest(): Recovery | undefined {
+    return this.recoveries[0];
+  }
+
   #detect(): void {
     const { now, hosts, chance } = this.#world;
     const open = hosts.find((h) => isServing(h) && this.alive(h));
     if (open !== undefined) this.master = open.index;
-    const last = this.recoveries[0];
+    const last = this.latest();
     const stillRuns = last !== undefined && !last.ended && !last.orphaned && !last.acknowledged;
     const successor = last?.failed === this.master ? last.successor : undefined;
     const chosen = successor === undefined ? undefined : hosts[successor]?.server;

@@ -6,16 +6,20 @@ import {
   type CommitHistory,
   commitsAgain,
   heal,
+  lastResort,
   needsPerson,
   play,
+  refusals,
 } from '../../../support/failover/model/commits/events.ts';
 import {
+  lostAfterDraining,
   lostLeaders,
   replacements,
   restartsInTakeovers,
   singleLosses,
   troubles,
   unapplied,
+  unawareVoters,
 } from '../../../support/failover/model/commits/histories.ts';
 import type { CommitRules, CommitWorld } from '../../../support/failover/model/commits/world.ts';
 
@@ -76,6 +80,15 @@ describe('a lossless cluster of the model', { timeout: timeout * times }, () => 
     inEach(restartsInTakeovers(), 20, (history) => expect(played(history).violations).toEqual([]));
   });
 
+  it('refuses when the only copy of a commit is lost after the drain, and goes on once a person gives it up', () => {
+    const world = played(found(lostAfterDraining(), undefined, ({ commits }) => !commits));
+    expect(refusals(world)).toEqual([expect.stringContaining('lost its relay log')]);
+    lastResort(world);
+    expect(commitsAgain(world, failoverMs)).toBe(true);
+    expect(world.violations).toEqual([]);
+    expect(world.store.record.opened.at(-1)?.handover).toEqual({ kind: 'unproved', why: 'given-up' });
+  });
+
   it.each<[string, Histories, number]>([
     ['3 hosts', troubles({ count: 3 }), 100],
     ['5 hosts', troubles({ count: 5 }), 25],
@@ -125,6 +138,11 @@ describe('the model of commits', { timeout }, () => {
 
   it('finds that without the hook Orchestrator drops the only copy, and nobody can be promoted', () => {
     survives(found(unapplied(), withoutTheHook, ({ commits }) => !commits));
+  });
+
+  it('finds what is not covered: a detached host whose agent cannot act goes on acknowledging without a vote', () => {
+    const history = found(unawareVoters(), undefined, ({ violations }) => violations.length > 0);
+    expect(played(history).violations).toEqual([expect.stringContaining('is called complete, and lacks')]);
   });
 
   it.each(Object.entries(broken))('finds a loss if %s', (_, [rules, histories]) => {

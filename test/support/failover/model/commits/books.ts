@@ -50,24 +50,28 @@ export class Books {
   /** The record says that this server is the primary of that epoch. */
   judge(member: Member, epoch: number): void {
     const { store, violations } = this.#world;
-    if (epoch < (this.#primary?.epoch ?? 0)) return;
+    const { opened, writers } = store.record;
+    const before = this.#primary?.epoch ?? 1;
+    if (epoch < before) return;
     this.#primary = { member, epoch };
     const has = ({ row }: Acknowledged): boolean => member.server.executed.has(row);
     const missing = this.#kept.filter((one) => !has(one));
     this.#kept = this.#kept.filter(has);
     this.lost.push(...missing);
-    const claim = store.record.writers.find((entry) => entry.epoch === epoch);
+    // The holder of an epoch in between may have died after its entry, and before it was open.
+    const since = opened.filter(
+      (entry) => entry.epoch === epoch || (entry.epoch > before && entry.epoch < epoch),
+    );
+    const claims = writers.filter((claim) => since.some((entry) => entry.epoch === claim.epoch));
+    const isComplete = since.every(({ handover }) => handover?.kind === 'complete');
+    const isGivenUp = claims.some(
+      (claim) => claim.unproved === 'given-up' || (claim.epoch < epoch && !claim.lossless),
+    );
     // Whoever changes to async gives up the promise for the commits before, too.
-    if (claim?.lossless === undefined) this.#kept = this.#kept.map(unpromised);
-    const { handover } = store.record.opened.find((entry) => entry.epoch === epoch) ?? {};
-    const isGivenUp = claim?.unproved === 'given-up';
-    const recorded = missing.filter((one) => one.epoch !== undefined);
-    const isComplete = handover?.kind === 'complete';
-    const owed = isComplete
-      ? recorded
-      : isGivenUp
-        ? []
-        : recorded.filter((one) => one.assurance === 'lossless');
+    if (claims.some(({ lossless }) => lossless === undefined)) this.#kept = this.#kept.map(unpromised);
+    const owed = missing.filter((one) =>
+      isComplete ? one.epoch !== undefined : !isGivenUp && one.assurance === 'lossless',
+    );
     if (owed.length === 0) return;
     const rows = owed.map(({ row }) => row).join(', ');
     violations.push(

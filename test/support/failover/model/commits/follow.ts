@@ -4,7 +4,7 @@ import { highestWriter } from '../../../../../src/failover/record/epochs.ts';
 import { isProved, successionOf } from '../../../../../src/failover/record/handovers.ts';
 import { isRunning, successorOf, unsettled } from '../../../../../src/failover/role/evidence.ts';
 import type { RoleDecision } from '../../../../../src/failover/role/types.ts';
-import { peerOf, publishedBy } from '../../../../../src/failover/role/voters.ts';
+import { isGone, peerOf, publishedBy } from '../../../../../src/failover/role/voters.ts';
 import { isMadeBy, type Member, repoint, startApplier, startReplication, stopReceiver } from './database.ts';
 import type { Pass } from './look.ts';
 import type { CommitWorld } from './world.ts';
@@ -22,6 +22,11 @@ const isLossless = ({ record }: Pass): boolean =>
 
 const isHere = ({ input, decision }: Following): boolean => input.local.source === decision.address;
 
+const votesIn = ({ input }: Pass): number | undefined =>
+  input.voters.kind === 'agreed' && !isGone(input, input.self.instance)
+    ? input.voters.entry.number
+    : undefined;
+
 export const wasCutOff = ({ input, db }: Pass): boolean =>
   input.local.receives !== true && !db.applies && db.failed;
 
@@ -29,7 +34,7 @@ export const wasCutOff = ({ input, db }: Pass): boolean =>
 const acknowledge = (follow: Following): boolean => {
   const { world, member, input, db } = follow;
   const wanted = input.durability?.report.wanted;
-  const votes = input.voters.kind === 'agreed' || !world.commitRules.onlyVotersAcknowledge;
+  const votes = votesIn(follow) !== undefined || !world.commitRules.onlyVotersAcknowledge;
   const on = isLossless(follow) || wanted === 'lossless' ? votes : wanted === 'semi-sync';
   const isMute = on && isHere(follow) && db.connection?.acknowledges === false && db.applies;
   if (db.acknowledges === on && !isMute) return false;
@@ -44,13 +49,13 @@ const acknowledge = (follow: Following): boolean => {
 };
 
 const noteWitness = (follow: Following): void => {
-  const { member, input, decision, marks, primaryHas } = follow;
+  const { member, decision, marks, primaryHas } = follow;
+  const voters = votesIn(follow);
   const { notes } = member.db;
   const { epoch } = decision;
-  if (!isLossless(follow) || input.voters.kind !== 'agreed') return;
+  if (!isLossless(follow) || voters === undefined) return;
   if (!isHere(follow)) notes.witness = undefined;
-  else if (primaryHas !== undefined)
-    notes.witness = { epoch, voters: input.voters.entry.number, needs: primaryHas, marks };
+  else if (primaryHas !== undefined) notes.witness = { epoch, voters, needs: primaryHas, marks };
   else if (isCurrent(notes.witness, epoch, marks)) notes.witness = { ...notes.witness, marks };
 };
 
@@ -105,7 +110,7 @@ const ledAstray = (follow: Following): void => {
   const { world, member, input, db } = follow;
   const { notes } = member.db;
   const standsStill = (input.local.receives !== true || !db.applies) && !(db.failed && db.applies);
-  if (input.local.source !== undefined && standsStill) return;
+  if (input.local.source !== undefined && standsStill && notes.drain?.resumes !== true) return;
   notes.astraySince = isMoving(follow) ? undefined : (notes.astraySince ?? world.now);
   if (world.now - (notes.astraySince ?? world.now) >= astrayMs) setUp(follow);
 };
@@ -122,7 +127,6 @@ const settled = (follow: Following): void => {
   if (input.local.streams === true && db.applies)
     Object.assign(notes, { following: epoch, drain: undefined, astraySince: undefined });
   else if (isStopped && isOpen && notes.drain?.epoch === epoch && notes.drain.resumes) renew(follow);
-  else if (isStopped && !db.applies && notes.following !== epoch) startReplication(member);
 };
 
 export const followPrimary = (follow: Following): void => {
@@ -131,8 +135,7 @@ export const followPrimary = (follow: Following): void => {
   if (acknowledge(follow)) return;
   noteWitness(follow);
   const isNew = notes.following !== decision.epoch;
-  const wasDrained = input.local.receives !== true && notes.drain !== undefined;
-  if (isNew && (!isHere(follow) || wasDrained)) setUp(follow);
+  if (isNew && (!isHere(follow) || input.local.receives !== true)) setUp(follow);
   else if (isHere(follow)) settled(follow);
   else ledAstray(follow);
 };

@@ -158,3 +158,12 @@ export const restartsInTakeovers = () =>
     at('takeover', 0, between(600, 2_000)),
     at('host reboots', 0, fc.constant(40_000)),
   );
+
+/** The primary is gone for good. The only replica with its last commits says so, and loses its relay log before it applied them. */
+export const lostAfterDraining = () =>
+  historiesOf(
+    {},
+    ...onlyInRelayLog,
+    at('host is terminated', 0, between(6_000, 20_000)),
+    at('host reboots', 1),
+  );

@@ -5,11 +5,12 @@
 import type { Hold } from '../../../../../src/failover/lossless/hold.ts';
 import { highestWriter, openedOf } from '../../../../../src/failover/record/epochs.ts';
 import type { RoleInput } from '../../../../../src/failover/role/types.ts';
+import type { ArbiterView } from '../../../../../src/model/arbiter.ts';
 import type { Recovery as Row } from '../../../../../src/services/orchestrator/api.ts';
 import { recoveriesWants } from '../../../../../src/services/orchestrator/desired-recoveries.ts';
 import { addressOf } from '../../../builders/mysql.ts';
 import { Arbiter, type Recovery } from '../arbiter.ts';
-import { isServing, setOpen } from '../host.ts';
+import { type Host, isServing, setOpen } from '../host.ts';
 import { began } from '../look.ts';
 import { type Member, repoint, stopReceiver, stopReplication } from './database.ts';
 import type { CommitWorld } from './world.ts';
@@ -152,6 +153,24 @@ export class Orchestrator extends Arbiter {
 
   /** Each run ends its own recovery. */
   protected override end(): void {}
+
+  /** Not one that could not record its end, nor one after which a primary has opened. */
+  protected override latest(): Recovery | undefined {
+    const [last] = this.recoveries;
+    if (last === undefined) return undefined;
+    if (!last.ended) return this.#runs.length > 0 ? last : undefined;
+    return last.endsAt < this.#world.openedAt ? undefined : last;
+  }
+
+  /** As `isReplaced` in src/services/orchestrator/arbiter.ts. */
+  override view(host: Host, asked: ArbiterView['asked']): ArbiterView | undefined {
+    const view = super.view(host, asked);
+    const recoveries = view?.recoveries.filter(
+      ({ endedAt, failed }, i, all) =>
+        endedAt !== undefined || all.slice(0, i).every((r) => r.failed.host !== failed.host),
+    );
+    return view && recoveries && { ...view, recoveries };
+  }
 
   protected override isBlocked(): boolean {
     const { now } = this.#world;

@@ -53,6 +53,8 @@ export class CommitWorld extends World {
   option: Durability;
   /** The share of the steps in which a client commits. */
   load = 0.25;
+  /** True ms: when an agent last opened a server. */
+  openedAt = 0;
   /** To trace a history. */
   onDecision: ((member: Member, decision: RoleDecision) => void) | undefined;
   readonly #passes = new Map<Host, Pass>();
@@ -102,6 +104,8 @@ export class CommitWorld extends World {
 
   override opened(member: Member, epoch: number): void {
     member.db.epoch = epoch;
+    this.openedAt = this.now;
+    this.arbiter.master = member.index;
     this.books.judge(member, epoch);
     this.openings.push({ epoch, id: member.id });
     this.observe();
