@@ -82,8 +82,9 @@ const acknowledgements = (look: RebuildLook): readonly Objection[] => {
       },
     ];
   }
-  if (seed.kind !== 'copy' || seed.from.instance !== writer.instance) return [];
-  const because = `only ${nameOfVoter(writer)} can give a copy, and too few replicas acknowledge its commits: the copy would never end`;
+  // While commits wait, MariaDB does not even say what its binary logs hold.
+  if (seed.kind === 'blank' || (seed.kind === 'copy' && seed.from.instance !== writer.instance)) return [];
+  const because = `too few replicas acknowledge the commits of ${nameOfVoter(writer)}, so a copy of it would never end`;
   return [{ because, remedy: goAsync }];
 };
 
