@@ -61,6 +61,8 @@ export class LabHost {
   mortal = false;
   /** Ids of the steps before which it died. */
   readonly deaths: string[] = [];
+  /** What its daemon would order and know. */
+  daemon: Pick<Facts, 'rebuild' | 'lease'> = {};
   readonly ladder: LadderPorts = { clock, sql: sqlPort, kill: () => this.process.stop('SIGKILL') };
   #cold = '';
   readonly #world: World;
@@ -127,6 +129,7 @@ export class LabHost {
       roles: known(decodeRecord(entries), at),
       state: this.state,
       lease: leaseOf(this.state, at),
+      ...this.daemon,
     };
   }
 
@@ -183,6 +186,12 @@ export class LabHost {
     return undefined;
   }
 
+  /** A stage that the engine runs beside a role that waits. */
+  async passOf(name: string): Promise<void> {
+    const stage = this.service.desired(await this.look()).find((one) => one.name === name);
+    for (const want of stage?.wants ?? []) await this.#bring(want);
+  }
+
   async #bring(want: Want): Promise<void> {
     if (want.kind === 'file') return this.#config(want.path, reveal(want.content));
     if (want.kind === 'directory' && want.path.startsWith(this.dir))
@@ -216,6 +225,8 @@ export class LabHost {
       case 'sql.run':
         await sqlPort.query(step.target, step.statements, ctx);
         return;
+      case 'unit.stop':
+        return this.process.stop();
       case 'server.close':
         await climb(step, this.ladder, step.withinMs);
         return;
