@@ -32,7 +32,7 @@ export const describeFailover = (name: string, programs: () => Promise<Programs>
     beforeAll(async () => {
       const found = await programs();
       say = words[found.dialect];
-      lab = await startLab(found);
+      lab = await startLab(found, { durability: 'async' });
       [one, two, three] = [lab.host('i-1'), lab.host('i-2'), lab.host('i-3')];
       await lab.settle(lab.hosts, formingMs);
       for (const statement of ['CREATE DATABASE app', 'CREATE TABLE app.t (a INT PRIMARY KEY)'])

@@ -4,6 +4,7 @@
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { withEffect } from '../../../src/apply/effects.ts';
 import { ownStatus } from '../../../src/daemon/own-status.ts';
 import { climb, type LadderPorts } from '../../../src/failover/effects/ladder.ts';
 import { decodeRecord } from '../../../src/failover/record/entries.ts';
@@ -12,6 +13,7 @@ import { runChild } from '../../../src/host/processes/child.ts';
 import { reveal } from '../../../src/host/reveal.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import { digest } from '../../../src/membership/digest.ts';
+import type { SeenRecovery } from '../../../src/model/arbiter.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import type { MemberList } from '../../../src/model/membership.ts';
@@ -26,13 +28,15 @@ import { waitFor } from '../../../src/services/common/wants.ts';
 import { mysqlProfile } from '../../../src/services/mysql/index.ts';
 import type { BaseFacts, ServicePorts } from '../../../src/services/profile.ts';
 import { initialise } from './initialised.ts';
-import { leaseOf } from './lease.ts';
+import { claimedOf, leaseOf } from './lease.ts';
 import { labPorts, replaceFile } from './ports.ts';
 import { ServerProcess } from './process.ts';
 import type { Programs } from './programs.ts';
 
 export interface World {
-  readonly members: MemberList;
+  members: MemberList;
+  /** What an Orchestrator would list, newest first. Absent: there is none. */
+  recoveries?: readonly SeenRecovery[];
   readonly store: Map<string, string>;
   /** What each agent published last. */
   readonly published: Map<string, PeerStatus>;
@@ -65,6 +69,7 @@ export class LabHost {
   daemon: Pick<Facts, 'rebuild' | 'lease'> = {};
   readonly ladder: LadderPorts = { clock, sql: sqlPort, kill: () => this.process.stop('SIGKILL') };
   #cold = '';
+  #claimed: Facts['claimed'];
   readonly #world: World;
   readonly #programs: Programs;
   readonly #ports: ServicePorts;
@@ -137,7 +142,15 @@ export class LabHost {
     const base = this.base();
     const ctx = { signal: new AbortController().signal, deadlineMs: 5_000 };
     const observed = await this.service.observe(base, this.#ports, ctx);
-    return { ...base, observed: { mysql: observed } };
+    const { recoveries } = this.#world;
+    const view = recoveries && { asked: base.at, leader: '', recoveries, servers: [] };
+    this.#claimed = claimedOf(this.#claimed, base);
+    return {
+      ...base,
+      ...(view === undefined ? {} : { arbiter: known(view, base.at) }),
+      ...(this.#claimed === undefined ? {} : { claimed: this.#claimed }),
+      observed: { mysql: observed },
+    };
   }
 
   check() {
@@ -177,7 +190,7 @@ export class LabHost {
     const facts = await this.look();
     const status = ownStatus(facts, this.config, [this.service]);
     if (status !== undefined) this.#world.published.set(this.id, status);
-    for (const stage of this.service.desired(facts)) {
+    for (const stage of this.service.desired(facts).filter(({ name }) => name !== 'mysql/hold')) {
       for (const want of stage.wants) {
         if (want.kind === 'wait' || want.kind === 'refuse') return want;
         await this.#bring(want);
@@ -251,6 +264,7 @@ export class LabHost {
         return;
       case 'state.note':
         this.state = { ...this.state, ...step.patch, notes: { ...this.state.notes, ...step.notes } };
+        if (step.effect) this.state = withEffect(step.effect, { at: Date.now(), result: 'done' })(this.state);
         return;
       default:
         throw new Error(`the lab does not know ${step.kind}`);

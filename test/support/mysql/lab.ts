@@ -71,7 +71,8 @@ export const startLab = async (programs: Programs, options: JsonObject = {}): Pr
       for (const h of which) stops.push(await h.pass());
       const idle = which.every((h, i) => h.steps.length === before[i]);
       if (idle && stops.every((s) => s === undefined)) return;
-      if (Date.now() > end) throw new Error(`not settled: ${JSON.stringify(stops, undefined, 1)}`);
+      const told = which.map((h, i) => ({ stop: stops[i], last: h.steps.slice(-3) }));
+      if (Date.now() > end) throw new Error(`not settled: ${JSON.stringify(told, undefined, 1)}`);
       if (idle) await sleep(150);
     }
   };

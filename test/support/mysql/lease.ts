@@ -1,9 +1,12 @@
 /** The guard of a lab's host: it has a proof at any time, for the opening that is noted. */
+import { trackClaimed } from '../../../src/failover/lease/claimed.ts';
 import { defaultTerms, leaseEnd } from '../../../src/failover/lease/terms.ts';
 import type { LeaseView } from '../../../src/model/lease.ts';
+import { lastKnown } from '../../../src/model/reading.ts';
 import type { AgentState } from '../../../src/model/state.ts';
 import type { Instant } from '../../../src/model/time.ts';
 import { openingNote } from '../../../src/services/mysql/desired/role-input.ts';
+import type { BaseFacts } from '../../../src/services/profile.ts';
 
 export const leaseOf = ({ notes }: AgentState, { mono }: Instant): LeaseView => {
   const opening = openingNote(notes['mysql.opening']);
@@ -11,3 +14,14 @@ export const leaseOf = ({ notes }: AgentState, { mono }: Instant): LeaseView => 
   const { epoch, start } = opening;
   return { kind: 'held', epoch, start, end: leaseEnd(mono, defaultTerms), because: 'a lab' };
 };
+
+/** When a majority had acknowledged this host's claim, as the collector tracks it. */
+export const claimedOf = (before: BaseFacts['claimed'], { roles, identity, state, peers, at }: BaseFacts) =>
+  trackClaimed(before, {
+    record: lastKnown(roles)?.value,
+    own: { instance: lastKnown(identity)?.value.instance ?? '', acknowledged: state.acknowledged },
+    peers,
+    cluster: 'orders',
+    incarnation: 'inc-1',
+    now: at,
+  });

@@ -7,6 +7,7 @@ import { isRunning, unsettled } from '../../../failover/role/evidence.ts';
 import type { ArbiterView, SeenRecovery } from '../../../model/arbiter.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
+import { notesOf } from '../durability.ts';
 import type { ReplicationState } from '../observed.ts';
 import { noteKeys } from './role-input.ts';
 import type { FollowInput } from './turn.ts';
@@ -59,7 +60,8 @@ export type Astray =
 export const astrayOf = (follow: FollowInput): Astray => {
   const { facts, input, decision, present } = follow;
   const { replication } = present.server;
-  if (replication !== undefined && standsStill(replication)) return { kind: 'stopped' };
+  const isOwnStop = notesOf(facts, input.service).drain?.resumes === true;
+  if (replication !== undefined && standsStill(replication) && !isOwnStop) return { kind: 'stopped' };
   const because = takeover(follow, present.role.arbiter);
   if (because !== undefined) return { kind: 'takeover', because };
   const now = facts.at.mono;

@@ -97,7 +97,10 @@ const whySetUp = (follow: FollowInput, noted: JsonObject): string | undefined =>
   if (noted['epoch'] !== epoch && !isHere(follow))
     return `${writer.instance} holds epoch ${epoch}, and this server follows ${replication?.host ?? 'nobody'}`;
   // A receiver that was stopped for a failover, or refused by a successor that then had less than this server.
-  const isLeft = noted['epoch'] !== epoch && replication?.io === 'stopped' && isDrained(follow);
+  const isLeft =
+    noted['epoch'] !== epoch &&
+    replication?.io === 'stopped' &&
+    ((replication.sql === 'running' && replication.error === '') || isDrained(follow));
   return isLeft
     ? `${writer.instance} holds epoch ${epoch}, and the receiver was stopped for that`
     : undefined;

@@ -1,0 +1,7 @@
+/** The successor rule on real servers. */
+import { imagePrograms } from '../../support/mysql/image-programs.ts';
+import { describeLossless } from '../../support/mysql/lossless-suite.ts';
+import { mariadbPrograms } from '../../support/mysql/programs.ts';
+
+describeLossless('MariaDB', mariadbPrograms);
+describeLossless('MySQL', imagePrograms);
