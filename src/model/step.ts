@@ -129,6 +129,8 @@ export interface StepKinds {
     /** `user:password` for HTTP basic. */
     readonly auth?: Text;
     readonly timeoutMs: number;
+    /** The service finishes the work without the caller, so a time-out is no failure. */
+    readonly outlasts?: true;
     /** Answers which mean that the wanted state already holds. */
     readonly accept: readonly { readonly status: number; readonly bodyIncludes: string }[];
   };

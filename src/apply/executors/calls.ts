@@ -32,7 +32,11 @@ const calling =
       ...(auth === undefined ? {} : { auth }),
       ...(body === undefined ? {} : { body }),
     };
-    const answer = await http.request(request, within(context, timeoutMs));
+    const answer = await http.request(request, within(context, timeoutMs)).catch((error: unknown) => {
+      if (step.outlasts && error instanceof ProviderError && error.fault === 'timeout') return undefined;
+      throw error;
+    });
+    if (answer === undefined) return { changed: true };
     if (answer.status >= 200 && answer.status < 300) return { changed: true };
     if (means(step, answer)) return { changed: false };
     throw new OperatorError(

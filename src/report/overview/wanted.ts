@@ -37,7 +37,7 @@ const awaited = (input: DurabilityInput, wanted: Durability): string => {
   const older = those(input, (report, host) => !report && toldBy(host, service).readOnly !== undefined);
   if (older !== '') return `upgrade the agent on ${older}, which is of an older release`;
   const unwilling = those(input, (report) => report !== undefined && report.wanted !== wanted);
-  if (unwilling !== '') return `set it on ${unwilling} too, then: systemctl reload hostkeel`;
+  if (unwilling !== '') return `set it on ${unwilling} too, then: systemctl reload --no-block hostkeel`;
   const unable = those(input, (report, host) => report?.capable === false && host !== primary.host);
   if (unable !== '') return `${unable} will restart with the semi-sync plugins, one at a time`;
   if (reportOf(primary.host, service)?.capable === false)
@@ -69,7 +69,7 @@ const ofLossless = (input: DurabilityInput): readonly string[] => {
   return others === ''
     ? []
     : [
-        `commits would not stay lossless after a move to ${others}: set durability: lossless there, then: systemctl reload hostkeel`,
+        `commits would not stay lossless after a move to ${others}: set durability: lossless there, then: systemctl reload --no-block hostkeel`,
       ];
 };
 
@@ -88,6 +88,6 @@ export const remarksOf = (input: DurabilityInput): readonly string[] => {
   if (isChosen || replicas.length + 1 < leastVoters) return [];
   const options = `${settings.fencing === 'fast' ? 'fencing: strict and ' : ''}durability: lossless`;
   return [
-    `an earlier release formed this cluster, and it can lose commits: set ${options} on every host, then: systemctl reload hostkeel (${docPage('durability')})`,
+    `an earlier release formed this cluster, and it can lose commits: set ${options} on every host, then: systemctl reload --no-block hostkeel (${docPage('durability')})`,
   ];
 };

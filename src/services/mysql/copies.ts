@@ -1,4 +1,5 @@
 /** Whether this host's server can give copies of its data, whether it needs a copy itself, and that copy's progress. */
+import { durabilityIn } from '../../failover/lossless/report.ts';
 import { beganWithData, highestWriter, lastOpened } from '../../failover/record/epochs.ts';
 import type { Files } from '../../host/files/port.ts';
 import type { Row, SqlEndpoint } from '../../host/sql/port.ts';
@@ -55,7 +56,10 @@ export const otherWriter = (
   const writer = lastOpened(record) && highestWriter(record)?.holder.instance;
   // A recorded writer whose data is gone starts blank: its new identity makes the others take over.
   if (writer === undefined || writer === lastKnown(identity)?.value.instance) return undefined;
-  const host = peers.find(({ instance }) => instance === writer)?.address;
+  const { address: host, status } = peers.find(({ instance }) => instance === writer) ?? {};
+  // MariaDB then answers no question about its binary logs, and each one would keep a connection.
+  if (Object.values(status?.services ?? {}).some((told) => durabilityIn(told)?.stalled === true))
+    throw new Error(`the commits of ${writer} wait for a replica`);
   if (host === undefined) throw new Error(`the address of ${writer} is not known`);
   const credential = lastKnown(secrets)?.value.credentials['monitor'];
   if (credential === undefined) throw new Error('the secret has no key monitor, or was not read');

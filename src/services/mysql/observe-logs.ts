@@ -3,6 +3,7 @@ import type { CallContext } from '../../model/call.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { ServicePorts } from '../profile.ts';
 import type { Dialect } from './dialect/dialect.ts';
+import { isStalled } from './durability.ts';
 import { roomOf } from './log-hold.ts';
 import type { DatadirState, Observed, ServerState } from './observed.ts';
 import { observeOldLogs, observeOwnLogs } from './old-logs.ts';
@@ -17,6 +18,7 @@ export const observeLogs = async (
   ctx: CallContext,
 ): Promise<Pick<Observed, 'oldLogs' | 'ownLogs'>> => {
   const old = await observeOldLogs(files, server, now);
-  const isShort = datadir.kind === 'unknown' || roomOf(datadir.value) !== 'enough';
+  // Commits that wait for a replica keep MariaDB from answering, as those that wait for space do.
+  const isShort = datadir.kind === 'unknown' || roomOf(datadir.value) !== 'enough' || isStalled(server);
   return { ...old, ...(await observeOwnLogs(sql, socket, dialect, { ...old, isShort }, ctx)) };
 };

@@ -32,8 +32,13 @@ export const silentMs = 20_000;
  * rule), or has a reason not to.
  */
 export const heardMs = 120_000;
-/** The call's timeout, in ms. The call lasts as long as the takeover, which waits for the successor to catch up. */
-const callMs = 60_000;
+/**
+ * How long the pass waits for a refusal, in ms. The call lasts as long as the takeover, whose hook waits for this agent's next
+ * passes.
+ */
+const callMs = 1_000;
+/** How long a takeover may wait for the successor to catch up before it counts as failed, in ms. */
+const takeoverMs = 60_000;
 
 /** The writer is alive, read-only and the source of all other servers, so Orchestrator starts no recovery. */
 const isLeftClosed = ({ view, writer }: TakeoverInput): boolean => {
@@ -90,7 +95,8 @@ export const takeoverWants = (input: TakeoverInput): readonly Want[] => {
   if (held || forMs < (hears ? heardMs : silentMs) || !isPlain(cluster)) return [];
   const effect = { incarnation, epoch: writer.epoch, name: 'takeover' };
   const last = effectOf(facts.state, effect);
-  if (last !== undefined) return [tried(input, last)];
+  if (last !== undefined)
+    return last.result === 'done' && facts.at.wall - last.at < takeoverMs ? [] : [tried(input, last)];
   const why = hears ? 'its agent does not open it' : 'its agent does not answer';
   const because = `${subject} for ${Math.floor(forMs / 1000)} s; ${why}`;
   const { step } = call(
@@ -102,7 +108,7 @@ export const takeoverWants = (input: TakeoverInput): readonly Want[] => {
   );
   const takeover: Want = {
     kind: 'do',
-    step: step.kind === 'api.call' ? { ...step, timeoutMs: callMs } : step,
+    step: step.kind === 'api.call' ? { ...step, timeoutMs: callMs, outlasts: true } : step,
   };
   return [...leftOut(input), takeover];
 };

@@ -174,6 +174,12 @@ describe('a step', () => {
     expect(await passOf(host, step)).toMatchObject({ changed: true, stages: [{ result: 'completed' }] });
   });
 
+  it('that outlasts its caller is done at its time-out, and any other has failed', async () => {
+    host.http.on(`POST ${url}`, new ProviderError('timeout', 'no answer', 'wait'));
+    expect(await passOf(host, { ...call, outlasts: true })).toMatchObject({ stages: [{ result: 'completed' }] });
+    expect(await passOf(host, call)).toMatchObject({ stages: [{ result: 'failed' }] });
+  });
+
   it.each<readonly [string, Bare]>([
     ['an API says that it is so', call],
     ['a file has that content', { kind: 'file.write', path: '/etc/old', content: ['x'], ...root }],

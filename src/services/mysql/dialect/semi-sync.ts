@@ -9,8 +9,8 @@ const words = {
   mysql: { source: 'rpl_semi_sync_source', replica: 'rpl_semi_sync_replica', thread: 'REPLICA IO_THREAD' },
 } as const;
 
-/** The largest time-out that the servers take, ms. */
-const forever = '18446744073709551615';
+/** A hundred years, in ms. The servers take more, but Orchestrator cannot store a server whose time-out is 2^63 or above. */
+const forever = '3155760000000';
 
 /** How a primary waits. Without `acks` it keeps the server's own time-out of 10 s, and then stops waiting. */
 export interface Waiting {

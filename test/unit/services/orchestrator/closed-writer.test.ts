@@ -57,7 +57,7 @@ describe('a writer that is closed and lives', () => {
             effect: { incarnation: 'inc-1', epoch: 2, name: 'takeover' },
             because:
               /^the writer i-2 .* of epoch 2 is closed, and lives for 20 s; its agent does not answer$/,
-            timeoutMs: 60_000,
+            timeoutMs: 1_000, outlasts: true,
           },
         },
       ].map(({ step }) => ({ step: { ...step, because: expect.stringMatching(step.because) } })),
@@ -89,7 +89,7 @@ describe('a writer that is closed and lives', () => {
     ['failed', 'no replica', /takeover failed: no replica$/],
     ['done', undefined, /takeover moved nothing$/],
   ] as const)('is taken over from once an epoch; then a person is told: %s', (result, detail, why) => {
-    const effect = { at: at.wall - 1, result, ...(detail === undefined ? {} : { detail }) };
+    const effect = { at: at.wall - 60_000, result, ...(detail === undefined ? {} : { detail }) };
     const { wants } = stageOf({ state: stateOf(effect) });
     expect(wants).toMatchObject([{ kind: 'refuse', exit: 'refused' }]);
     expect(wants[0]?.kind === 'refuse' && wants[0].because).toMatch(why);
