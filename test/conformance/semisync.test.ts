@@ -86,3 +86,19 @@ test('a MariaDB replica loses what it has received and not applied', { timeout: 
     },
   ),
 );
+
+test(
+  'a server whose semi-sync time-out is 2^63 or more stays as it was seen before',
+  { timeout: playsMs },
+  () =>
+    onStage('hooks-dead-master-semisync-one-replica-down', {}, async ({ lab, leader }) => {
+      const isSeenReadOnly = async (): Promise<boolean | undefined> =>
+        (await leader.json<{ ReadOnly: boolean }>('instance/127.0.0.1/3306'))?.ReadOnly;
+      await lab.database(1).run('set global rpl_semi_sync_master_timeout = 9223372036854775808');
+      await lab.database(1).run('set global read_only = 1');
+      await leader.api('discover/127.0.0.1/3306');
+      expect(await isSeenReadOnly()).toBe(false);
+      await lab.database(1).run('set global rpl_semi_sync_master_timeout = 9223372036854775807');
+      await until('it is seen read-only', 15, isSeenReadOnly);
+    }),
+);

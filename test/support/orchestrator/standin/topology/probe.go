@@ -57,7 +57,7 @@ func identity(key model.Key, c *config.Configuration, db *sql.DB, v, s row) *mod
 		SlaveHosts: []model.Key{}, Replicas: []model.Key{}, Problems: []string{}, ReplicationGroupMembers: []model.Key{},
 		PromotionRule: "neutral", RelaylogCoordinates: model.Coordinates{Type: model.RelayLog},
 		SemiSyncMasterEnabled: v.on("rpl_semi_sync_master_enabled"), SemiSyncReplicaEnabled: v.on("rpl_semi_sync_slave_enabled"),
-		SemiSyncMasterTimeout:             uint64(v.number("rpl_semi_sync_master_timeout")),
+		SemiSyncMasterTimeout:             v.unsigned("rpl_semi_sync_master_timeout"),
 		SemiSyncMasterWaitForReplicaCount: uint(v.number("rpl_semi_sync_master_wait_for_slave_count")),
 		SemiSyncMasterStatus:              s.on("rpl_semi_sync_master_status"), SemiSyncReplicaStatus: s.on("rpl_semi_sync_slave_status"),
 		SemiSyncMasterClients: uint(s.number("rpl_semi_sync_master_clients")),

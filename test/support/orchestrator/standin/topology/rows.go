@@ -15,6 +15,11 @@ func (r row) number(name string) int64 {
 	return n
 }
 
+func (r row) unsigned(name string) uint64 {
+	n, _ := strconv.ParseUint(r[name], 10, 64)
+	return n
+}
+
 func (r row) nullable(name string) sql.NullInt64 {
 	text, ok := r[name]
 	n, err := strconv.ParseInt(text, 10, 64)

@@ -3,6 +3,7 @@ package topology
 
 import (
 	"database/sql"
+	"math"
 	"sync"
 	"time"
 
@@ -102,7 +103,10 @@ func (t *Topology) Read(key model.Key) (*model.Instance, error) {
 		return nil, err
 	}
 	t.place(instance)
-	if t.store.IsKnown(instance.Key) {
+	if instance.SemiSyncMasterTimeout > math.MaxInt64 {
+		// The real one cannot write such a number to SQLite, and keeps what it knew before.
+		journal.Warning("%s is not stored: uint64 values with high bit set are not supported", key)
+	} else if t.store.IsKnown(instance.Key) {
 		t.store.Seen(*instance)
 	}
 	t.learn(instance.MasterKey)
