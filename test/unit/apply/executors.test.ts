@@ -175,8 +175,10 @@ describe('a step', () => {
   });
 
   it('that outlasts its caller is done at its time-out, and any other has failed', async () => {
-    host.http.on(`POST ${url}`, new ProviderError('timeout', 'no answer', 'wait'));
-    expect(await passOf(host, { ...call, outlasts: true })).toMatchObject({ stages: [{ result: 'completed' }] });
+    host.http.on(`POST ${url}`, 'silent');
+    expect(await passOf(host, { ...call, outlasts: true })).toMatchObject({
+      stages: [{ result: 'completed' }],
+    });
     expect(await passOf(host, call)).toMatchObject({ stages: [{ result: 'failed' }] });
   });
 
