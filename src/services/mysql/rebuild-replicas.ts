@@ -64,7 +64,7 @@ export const acknowledgersOf = (look: RebuildLook): Pick<RebuildPlan, 'acknowled
 };
 
 const goAsync =
-  'set durability: async and run systemctl reload hostkeel on every host, rebuild, and set it back: meanwhile a failover can lose commits';
+  'set durability: async and run systemctl reload --no-block hostkeel on every host, rebuild, and set it back: meanwhile a failover can lose commits';
 
 /** Where commits wait already, a rebuild may be what ends that, unless it needs a copy of the primary. */
 const acknowledgements = (look: RebuildLook): readonly Objection[] => {
