@@ -51,6 +51,8 @@ export interface ReplicationState {
   readonly received: Received;
   /** The GTIDs that the receiver reports. On MariaDB they include what a start of replication has dropped since. */
   readonly retrieved?: string;
+  /** MySQL: the applier cannot read its relay log, which a loss of power has torn. */
+  readonly relayDamaged?: true;
   /** Tries each second to reach its source, for as long as that takes. */
   readonly persistent: boolean;
   /** Set only when starting the applier alone would delete the relay log: it must then be told where to resume. */

@@ -2,6 +2,8 @@
  * The successor rule on real servers, the same for every dialect. A row counts as acknowledged when its INSERT has returned.
  * Orchestrator's recoveries are written by hand, and always name the worse replica.
  */
+import { readdirSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { decodeRecord } from '../../../src/failover/record/entries.ts';
 import type { SeenRecovery } from '../../../src/model/arbiter.ts';
@@ -96,6 +98,15 @@ export const describeLossless = (name: string, programs: () => Promise<Programs>
       await lab.settle();
       expect(one.steps).toContain('mysql/role/sql.run/login');
       await insert(one, 1);
+    });
+
+    it('gets a replica going whose relay log a loss of power has emptied', async () => {
+      await two.process.stop('SIGKILL');
+      for (const file of readdirSync(two.datadir).filter((name) => /^relay\.\d+$/.test(name)))
+        truncateSync(join(two.datadir, file));
+      await restart(two);
+      await lab.settle();
+      await until('it has the row', async () => (await rows(two)).includes(1));
     });
 
     it('promotes a replica that has received less only after it has caught up from the other', async () => {

@@ -4,7 +4,7 @@
 
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { type Credential, secretTag } from '../../../model/secret.ts';
+import type { Credential } from '../../../model/secret.ts';
 import type { Want } from '../../../model/want.ts';
 import type { ReplicationState } from '../observed.ts';
 import { isLossless } from './acknowledging.ts';
@@ -12,17 +12,14 @@ import { applyWants } from './apply-received.ts';
 import { astrayOf } from './astray.ts';
 import { isCaughtUp, needsData } from './broken.ts';
 import { errantWants } from './errant.ts';
+import { hasNewPassword, lacksLogin, standsStill, tagNow } from './replica-login.ts';
 import { noteKeys } from './role-input.ts';
 import { slowToReturn } from './slow.ts';
 import { note, sql, waitFor } from './steps.ts';
-import { fruitlessRecovery, isDrained, isLeftForNothing, isStranded } from './stranded.ts';
+import { fruitlessRecovery, isDrained, isLeftForNothing, isStranded, isWriterOpen } from './stranded.ts';
 import type { FollowInput } from './turn.ts';
 
-const tagNow = ({ username, password }: Credential): string => `${username} ${secretTag(password)}`;
-
 const isRunning = (r: ReplicationState | undefined): boolean => r?.io === 'running' && r.sql === 'running';
-
-const standsStill = (r: ReplicationState | undefined): boolean => r?.io === 'stopped' && r.sql === 'stopped';
 
 /**
  * Notes that this server follows the writer. If replication stops after that, an operator stopped it. `credential`: the tag
@@ -61,7 +58,11 @@ const setUp = (
   const { replication, version } = present.server;
   const source = { address: decision.address, port: input.options.port, credential };
   const statements = [
-    ...(replication === undefined ? [] : dialect.stopReplication),
+    ...(replication === undefined
+      ? []
+      : replication.relayDamaged
+        ? dialect.resetReplication
+        : dialect.stopReplication),
     ...dialect.follow(source, demoted, version),
   ];
   const noted = follow.facts.state.notes[noteKeys.following(input.service)];
@@ -106,19 +107,6 @@ const whySetUp = (follow: FollowInput, noted: JsonObject): string | undefined =>
     : undefined;
 };
 
-/** A lossless primary needs its replicas to acknowledge the change of their password, so they switch after it. */
-const hasNewPassword = (follow: FollowInput, credential: Credential, noted: JsonObject): boolean => {
-  const { decision, present } = follow;
-  const { replication, accounts } = present.server;
-  if (noted['epoch'] !== decision.epoch || decision.executed === undefined || standsStill(replication))
-    return false;
-  const isKnown = accounts.some(({ username, tag }) => `${username} ${tag}` === tagNow(credential));
-  return (
-    noted['credential'] !== tagNow(credential) &&
-    (isKnown || !isLossless(follow) || replication?.io !== 'running')
-  );
-};
-
 const waitToRun = ({ input, decision, present }: FollowInput, more?: string): Want => {
   const { replication } = present.server;
   const { writer, address } = decision;
@@ -128,13 +116,6 @@ const waitToRun = ({ input, decision, present }: FollowInput, more?: string): Wa
   const because = rest === undefined ? seen : `${seen}; ${rest}`;
   return waitFor('barrier', `replication from ${address} runs`, [`${writer.instance} (${address})`], because);
 };
-
-/**
- * Orchestrator makes a demoted master follow its successor, with no account if it could not query one. Nobody stopped such a
- * receiver, as its applier still runs.
- */
-const lacksLogin = (r: ReplicationState | undefined, { username }: Credential): r is ReplicationState =>
-  r?.io === 'stopped' && r.sql === 'running' && r.user !== username;
 
 /** Restarts replication. The relay log is applied first, as a start would delete it (the opening rule in docs/roles.md). */
 const resume = (follow: FollowInput, credential: Credential, recovery: string): readonly Want[] => {
@@ -173,6 +154,8 @@ const settled = (follow: FollowInput, credential: Credential, noted: JsonObject)
   const fruitless = fruitlessRecovery(follow);
   const isAnswered = fruitless === undefined || noted['recovery'] === fruitless;
   const isNoted = noted['epoch'] === epoch && isAnswered;
+  if (replication?.relayDamaged && isWriterOpen(follow))
+    return setUp(follow, credential, 'its relay log cannot be read, and the primary has all of it');
   const slow = slowToReturn(follow);
   if (slow !== undefined) return renew(follow, credential, slow);
   if (isRunning(replication)) {

@@ -88,6 +88,14 @@ const readServer = (answers: readonly (readonly Row[])[]): ServerBase => {
   };
 };
 
+/** 13121 is a relay log's read failure. 13117 is any fatal error of the applier, among them a file that it cannot open. */
+const isRelayDamaged = (row: Row): boolean => {
+  const code = number(row, 'Last_SQL_Errno');
+  return (
+    code === 13_121 || (code === 13_117 && /reading the header|bad magic/.test(text(row, 'Last_SQL_Error')))
+  );
+};
+
 const readReplication: Dialect['readReplication'] = (rows) => {
   const row = rows[0];
   if (row === undefined) return undefined;
@@ -103,6 +111,7 @@ const readReplication: Dialect['readReplication'] = (rows) => {
     applierError: text(row, 'Last_SQL_Error'),
     received: mysqlReceived(row),
     retrieved: text(row, 'Retrieved_Gtid_Set').replaceAll(/\s/g, ''),
+    ...(isRelayDamaged(row) ? { relayDamaged: true as const } : {}),
     // By default the replica gives up after ten tries from 8.4 on, and after a day in earlier versions.
     persistent: number(row, 'Connect_Retry') <= 1 && number(row, 'Source_Retry_Count') >= 86_400,
   };
