@@ -19,7 +19,7 @@ it('nobody is promoted where a replica has restarted; promote says what it would
   await until('the successor refuses', async () => refusal.test(await said()), said);
 
   const planned = await agent(other, 'promote', '--writer-gone', '--dry-run');
-  const given = `may lack any commit that ${idOf(before)} acknowledged and only ${idOf(restarted)} received`;
+  const given = `may lack any commit that ${before.name} acknowledged and only ${restarted.name} received`;
   expect(planned).toMatchObject({ code: 4, stdout: expect.stringMatching(given) });
   expect(planned.stdout).toContain('--give-up-transactions');
   expect(await writersOf(others)).toEqual([]);
