@@ -40,12 +40,14 @@ const whyDrain = (
   const top = highestWriter(record) ?? opened;
   if (input.local.open || !isRelayed(opened, standings) || sameHolder(opened.holder, input.self))
     return undefined;
+  const recovery = recoveryOf(input, record);
   if (top.epoch > opened.epoch) {
     const stays = sameHolder(top.holder, opened.holder) && primary?.readOnly !== undefined;
-    return stays ? undefined : `epoch ${top.epoch} is claimed`;
+    if (!stays) return `epoch ${top.epoch} is claimed`;
+    // It does not open its own claim while a recovery names another server.
+    if (recovery === undefined) return undefined;
   }
   if (primary?.readOnly === false) return undefined;
-  const recovery = recoveryOf(input, record);
   if (recovery !== undefined) return `recovery ${recovery.uid} moves the primary`;
   // This host cannot see the recovery, and the others wait for its report.
   const ahead = standings.replicas.find((replica) => receivedIn(replica, opened.epoch)?.final === true);

@@ -74,6 +74,11 @@ describe('a replica', () => {
     expect(drain({ record: claimedBy('i-1') })?.next).toMatchObject({ step: 'stop' });
   });
 
+  it('leaves that primary all the same if a recovery moves it', () => {
+    const given = { record: claimedBy('i-1'), input: recovering, peers: [told('i-1', 'a', report())] };
+    expect(drain(given)?.next).toMatchObject({ step: 'stop' });
+  });
+
   it('does as another replica has done if it cannot ask Orchestrator', () => {
     const peers = [told('i-3', 'a', witness('a'))];
     expect(drain({ input: { arbiter: unknown('no leader') }, peers })?.because).toBe(

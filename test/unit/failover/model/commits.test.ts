@@ -55,8 +55,8 @@ const found = (
   rules: CommitRules | undefined,
   isWrong: (world: ReturnType<typeof played>) => boolean,
 ) => {
-  const history = fc.sample(histories, { numRuns: 60, seed }).find((one) => isWrong(played(one, rules)));
-  if (history === undefined) throw new Error(`nothing went wrong in 60 histories of seed ${seed}`);
+  const history = fc.sample(histories, { numRuns: 300, seed }).find((one) => isWrong(played(one, rules)));
+  if (history === undefined) throw new Error(`nothing went wrong in 300 histories of seed ${seed}`);
   return history;
 };
 

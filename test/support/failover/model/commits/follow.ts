@@ -127,15 +127,17 @@ const settled = (follow: Following): void => {
   if (input.local.streams === true && db.applies)
     Object.assign(notes, { following: epoch, drain: undefined, astraySince: undefined });
   else if (isStopped && isOpen && notes.drain?.epoch === epoch && notes.drain.resumes) renew(follow);
+  else if (isStopped && !db.applies && notes.following !== epoch) startReplication(member);
 };
 
 export const followPrimary = (follow: Following): void => {
-  const { member, input, decision } = follow;
+  const { member, input, decision, db } = follow;
   const { notes } = member.db;
   if (acknowledge(follow)) return;
   noteWitness(follow);
   const isNew = notes.following !== decision.epoch;
-  if (isNew && (!isHere(follow) || input.local.receives !== true)) setUp(follow);
+  const isLeft = input.local.receives !== true && ((db.applies && !db.failed) || notes.drain !== undefined);
+  if (isNew && (!isHere(follow) || isLeft)) setUp(follow);
   else if (isHere(follow)) settled(follow);
   else ledAstray(follow);
 };
