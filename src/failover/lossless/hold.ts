@@ -75,7 +75,9 @@ export const holdLines = (
   const unended = recoveries.filter(({ endedAt }) => endedAt === undefined);
   return [
     ...unended.flatMap((recovery) => {
-      if (recovery.acknowledged || isSettled(recovery)) return [[recovery.uid, 'abort'] as const];
+      // A former raft leader cannot finish its recovery. It would only take the replicas from a primary that lives.
+      const isVain = recovery.orphaned === true && standings.primary?.readOnly !== undefined;
+      if (recovery.acknowledged || isVain || isSettled(recovery)) return [[recovery.uid, 'abort'] as const];
       return recovery.failed.host === address ? [[recovery.uid, holdOf(input)] as const] : [];
     }),
     [address, unseen],

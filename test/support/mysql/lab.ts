@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { MemberList } from '../../../src/model/membership.ts';
 import type { SecretBundle } from '../../../src/model/secret.ts';
+import type { Want } from '../../../src/model/want.ts';
 import { bundle, config, ids } from '../builders/mysql.ts';
 import { folderInMemory } from '../in-memory.ts';
 import { LabHost, type World } from './host.ts';
@@ -67,7 +68,7 @@ export const startLab = async (programs: Programs, options: JsonObject = {}): Pr
     const end = Date.now() + limitMs;
     for (;;) {
       const before = which.map((h) => h.steps.length);
-      const stops = [];
+      const stops: (Want | undefined)[] = [];
       for (const h of which) stops.push(await h.pass());
       const idle = which.every((h, i) => h.steps.length === before[i]);
       if (idle && stops.every((s) => s === undefined)) return;

@@ -43,7 +43,8 @@ export const acknowledgeWants = (follow: FollowInput): readonly Want[] => {
     : acknowledge(name, on);
   const because = on ? 'the primary may wait for this replica' : 'the primary must not count on this replica';
   return [
-    sql(stage, 'acknowledge', input.options.socket, statements, because),
+    // A paused host whose server has restarted may be the only replica left.
+    evenPaused(sql(stage, 'acknowledge', input.options.socket, statements, because)),
     waitFor('local', 'the receiver is seen again', [dialect.unit], because),
   ];
 };

@@ -54,6 +54,10 @@ describe('a replica', () => {
     ]);
   });
 
+  it('does so during a pause too', () => {
+    expect(stepOf(roleWants(following(), replica({}, silent)), 'acknowledge').evenPaused).toBe(true);
+  });
+
   it('does not reconnect beside a stopped applier: that would drop its relay log', () => {
     const statements = statementsOf(
       roleWants(following(), replica({ sql: 'stopped' }, silent)),
