@@ -106,7 +106,7 @@ const unprovable = ({ opened, absent, dropped }: Evidence, whatFor: string): Rol
     kind: 'refuse',
     exit: 'refused',
     because: `${whatFor}, but it may lack commits that ${instance} acknowledged: ${[...absent.map(whyNoWitness), ...lost].join('; ')}`,
-    remedy: `bring ${instance} or the silent hosts back; or see what would be given up: agent promote --writer-gone --dry-run`,
+    remedy: `bring ${instance} back, or a replica that is silent; or see what would be given up: agent promote --writer-gone --dry-run`,
   };
 };
 

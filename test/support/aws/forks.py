@@ -35,7 +35,8 @@ signal.signal(signal.SIGCHLD, signal.SIG_IGN)
 server = socket.socket(socket.AF_UNIX)
 server.bind(sys.argv[1])
 server.listen()
-print("ready", flush=True)
+# One write: the reader closes the pipe at the first bytes.
+os.write(1, b"ready\n")
 while True:
     connection, _ = server.accept()
     if os.fork() == 0:

@@ -88,6 +88,12 @@ describe("the hook's file", () => {
     expect(lines({}, [recovery('r1', 'i-1')], 'r1')[0]).toEqual(['r1', 'abort']);
   });
 
+  it('aborts the recovery of a former raft leader only while the primary answers', () => {
+    const orphan = [recovery('r1', 'i-1', undefined, { orphaned: true })];
+    expect(lines({ peers: [told('i-1', 'a', report())] }, orphan)[0]).toEqual(['r1', 'abort']);
+    expect(lines({}, orphan)[0]).not.toEqual(['r1', 'abort']);
+  });
+
   it('has no line for a recovery that has ended, or for that of another server', () => {
     expect(lines({}, [recovery('r2', 'i-3'), recovery('r1', 'i-1', 'i-2')])).toEqual([[address, 'hold']]);
   });
