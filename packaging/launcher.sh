@@ -77,7 +77,8 @@ hold_recovery() {
       */abort) echo "agent failover-hook: recovery $ORC_RECOVERY_UID is settled without Orchestrator" && return 4 ;;
       failover/hold) ;;
       takeover/hold | takeover/firm)
-        if ((now >= until)); then
+        # Twice the time: an aborted takeover costs the clients more than a slow one.
+        if ((now >= until + 10000)); then
           echo "agent failover-hook: the successor is not known to have all commits of $ORC_FAILED_HOST, which stays the primary"
           return 4
         fi

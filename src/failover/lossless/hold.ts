@@ -10,7 +10,7 @@ import { unionOf } from './testimony.ts';
 
 /**
  * What the hook does. `go`: returns. `brief`: waits for another word, at most 10 s in all. `firm`: like `brief`, but a takeover
- * is then aborted. `hold`: waits without a limit, but in a takeover like `firm`. `takeover`: like `brief` in a takeover, else
+ * waits 20 s and is then aborted. `hold`: waits without a limit, but in a takeover like `firm`. `takeover`: like `brief` in a takeover, else
  * like `go`. `abort`: ends the recovery.
  */
 export type Hold = 'go' | 'brief' | 'firm' | 'hold' | 'takeover' | 'abort';

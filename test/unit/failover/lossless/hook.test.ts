@@ -11,7 +11,7 @@ afterAll(() => rmSync(room, { recursive: true, force: true }));
 
 const stillHeld = 99;
 
-/** `files`: what the agent writes, by second. A hook that holds for 14 s is ended. */
+/** `files`: what the agent writes, by second. A hook that holds for 24 s is ended. */
 const hook = (kind: 'failover' | 'takeover', files: { readonly [second: number]: string }) => {
   const writes = Object.entries(files).map(
     ([at, lines]) => `${at}) echo '${lines}' >"$HOSTKEEL_HOLD_FILE" ;;`,
@@ -20,7 +20,7 @@ const hook = (kind: 'failover' | 'takeover', files: { readonly [second: number]:
     second=-1
     boot_ms() {
       now=$((++second * 1000))
-      case $second in ${writes.join(' ')} 14) exit ${stillHeld} ;; esac
+      case $second in ${writes.join(' ')} 24) exit ${stillHeld} ;; esac
     }
     trap 'echo "$second" >&2' EXIT
     hold_recovery`;
@@ -44,13 +44,13 @@ describe('the hook before a failover', () => {
     ['failover', 'takeover', 0, 1],
     ['failover', 'brief', 0, 10],
     ['failover', 'firm', 0, 10],
-    ['failover', 'hold', stillHeld, 14],
+    ['failover', 'hold', stillHeld, 24],
     ['failover', 'abort', 4, 1],
     ['takeover', 'go', 0, 1],
     ['takeover', 'takeover', 0, 10],
     ['takeover', 'brief', 0, 10],
-    ['takeover', 'firm', 4, 10],
-    ['takeover', 'hold', 4, 10],
+    ['takeover', 'firm', 4, 20],
+    ['takeover', 'hold', 4, 20],
     ['takeover', 'abort', 4, 1],
   ] as const)('in a %s answers the word %s with exit code %i after %i s', (kind, word, status, seconds) => {
     expect(hook(kind, { 0: `r1 ${word}` })).toMatchObject({ status, seconds });

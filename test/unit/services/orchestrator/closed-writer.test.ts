@@ -57,7 +57,8 @@ describe('a writer that is closed and lives', () => {
             effect: { incarnation: 'inc-1', epoch: 2, name: 'takeover' },
             because:
               /^the writer i-2 .* of epoch 2 is closed, and lives for 20 s; its agent does not answer$/,
-            timeoutMs: 1_000, outlasts: true,
+            timeoutMs: 1_000,
+            outlasts: true,
           },
         },
       ].map(({ step }) => ({ step: { ...step, because: expect.stringMatching(step.because) } })),

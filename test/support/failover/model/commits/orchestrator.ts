@@ -66,7 +66,8 @@ export class Orchestrator extends Arbiter {
       const word = kind === 'takeover' ? inTakeover(found) : found;
       if (word === 'abort') return false;
       if (word === 'go' || word === 'takeover') break;
-      if (word !== 'hold' && this.#world.now >= until) return word !== 'firm' || kind !== 'takeover';
+      const aborts = word === 'firm' && kind === 'takeover';
+      if (word !== 'hold' && this.#world.now >= until + (aborts ? 10_000 : 0)) return !aborts;
       yield;
     }
     return true;
