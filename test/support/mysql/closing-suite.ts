@@ -87,9 +87,8 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
       await run(writer, readOnly);
       expect(await isReadOnly(writer)).toBe(true);
       expect(replicas).toHaveLength(2);
-      // MariaDB's replicas are not even disconnected.
-      if (dialect.name === 'mariadb') expect(await column(writer, dumping)).toEqual(replicas);
-      await until('replicas again', async () => (await column(writer, dumping)).length === 2);
+      // If they lost it too, Orchestrator would take it for dead.
+      expect(await column(writer, dumping)).toEqual(replicas);
     });
 
     it('is closed by the ladder, and clients may come again, but not write', async () => {

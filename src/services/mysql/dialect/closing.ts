@@ -5,19 +5,10 @@
  *
  * The steps stand in the lease file, where a program of an earlier release may find them. So they decide in SQL what is safe.
  */
-import { encodeText } from '../../../model/secret.ts';
 import type { DialectName } from '../observed.ts';
+import { quote, when } from './conditional.ts';
 
 type Steps = readonly (readonly string[])[];
-
-const quote = (value: string): string => `'${encodeText(value, 'sql')}'`;
-
-/** MySQL has no IF outside of stored programs. */
-const when = (condition: string, statement: string): readonly string[] => [
-  `SET @statement = IF(${condition}, ${quote(statement)}, 'DO 0')`,
-  'PREPARE conditional FROM @statement',
-  'EXECUTE conditional',
-];
 
 /** An operator's sql_mode may change the syntax and switch escapes off. */
 const plainSyntax = "SET SESSION sql_mode = ''";
@@ -89,14 +80,12 @@ const mysqlClients = (spared: readonly string[]): string =>
   `SELECT id AS disconnect ${clients(spared)} AND command <> 'Killed'`;
 
 /**
- * offline_mode disconnects at once all who may not administer connections. That includes replicas, which return in a second.
+ * Semi-sync stays on: an account that writes despite read_only must not be told that its rows are safe. MySQL's offline_mode
+ * is of no use here: it disconnects the replicas too, and Orchestrator then takes the server for dead.
  */
-const [offline, online] = ['SET GLOBAL offline_mode = 1', 'SET GLOBAL offline_mode = 0'];
-
-/** Semi-sync stays on: an account that writes despite read_only must not be told that its rows are safe. */
 export const closing = {
   mariadb: [mariadbReadOnly, mariadbDisconnect([])],
-  mysql: [mysqlReadOnly, [...mysqlQuiet, offline, online, mysqlClients([])]],
+  mysql: [mysqlReadOnly, [...mysqlQuiet, mysqlClients([])]],
 } as const satisfies Record<DialectName, Steps>;
 
 /**

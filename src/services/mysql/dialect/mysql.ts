@@ -215,7 +215,7 @@ export const mysql: Dialect = {
   readReplication,
   logsQuestion: ['SELECT @@global.gtid_purged AS purged'],
   readLogs,
-  // An interrupted closing may have left the server in offline_mode.
+  // An earlier release's closing may have left the server in offline_mode.
   open: [['SET GLOBAL offline_mode = 0'], ['SET GLOBAL super_read_only = 0'], ['SET GLOBAL read_only = 0']],
   closing: closing.mysql,
   forget: (variables) => variables.map((name) => [`RESET PERSIST IF EXISTS \`${name}\``]),

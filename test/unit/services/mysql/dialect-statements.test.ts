@@ -32,17 +32,11 @@ describe('letting writes in', () => {
 describe('keeping writes out', () => {
   it.each([
     [mariadb, 'SET GLOBAL read_only = 1', 'KILL CONNECTION'],
-    [mysql, 'SET GLOBAL super_read_only = 1', 'offline_mode = 1'],
+    [mysql, 'SET GLOBAL super_read_only = 1', 'SELECT id AS disconnect'],
   ])('by rungs waits one second for locks, and then ends the clients: $name', (dialect, close, kill) => {
     const [first, second, ...rest] = dialect.closing;
     expect([first?.[0], first?.at(-1), rest]).toEqual(['SET SESSION lock_wait_timeout = 1', close, []]);
     expect(second?.join()).toContain(kill);
-  });
-
-  it('leaves MySQL online, closed', () => {
-    expect(mysql.closing.flat().findLast((s) => s.includes('offline_mode'))).toBe(
-      'SET GLOBAL offline_mode = 0',
-    );
   });
 
   const kill = mariadb.closing[1]?.at(-1) ?? '';
