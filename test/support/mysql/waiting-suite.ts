@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { Prober } from '../../../src/daemon/write-probe.ts';
 import { climb } from '../../../src/failover/effects/ladder.ts';
 import { disconnecting } from '../../../src/services/mysql/dialect/closing.ts';
-import { startWaiting } from '../../../src/services/mysql/dialect/semi-sync.ts';
+import { reconnect, startWaiting } from '../../../src/services/mysql/dialect/semi-sync.ts';
 import { optionsSchema } from '../../../src/services/mysql/options.ts';
 import { writeProbe } from '../../../src/services/mysql/probe.ts';
 import { guardedServer } from '../fakes/guard.ts';
@@ -13,6 +13,7 @@ import type { Programs } from './programs.ts';
 import { attach, type Pair, usePair } from './semi-sync-pair.ts';
 import { awaitingAck, insert, type SemiSyncServer, waitingCommits } from './semi-sync-server.ts';
 import { stoppingTests } from './stopping-suite.ts';
+import { words } from './words.ts';
 
 /** Long enough for a busy machine. A lock is given up after a second whatever this is. */
 const patientMs = 20_000;
@@ -130,11 +131,28 @@ const probingTests = (pair: Pair): void => {
   });
 };
 
+const reconnectTests = (pair: Pair): void => {
+  it('gets a new connection from a replica that streams, and none from one that was stopped since', async () => {
+    const { primary, replica } = pair;
+    const say = words[replica.dialect];
+    const newest = () => primary.value(`SELECT MAX(id) FROM information_schema.processlist WHERE ${dumping}`);
+    await attach(pair);
+    const before = Number(await newest());
+    await replica.run(...reconnect(replica.dialect, []));
+    await until('it has connected anew', async () => Number(await newest()) > before);
+    for (const stop of [say.stopReceiver, say.stop]) {
+      await replica.run(stop, ...reconnect(replica.dialect, []));
+      expect((await replica.run(say.status))[0]?.[say.receiver], stop).toBe('No');
+    }
+  });
+};
+
 export const describeWaiting = (name: string, programs: () => Promise<Programs>): void => {
   describe(`a primary of ${name} that waits for replicas`, () => {
     const pair = usePair(programs);
     fencingTests(pair);
     probingTests(pair);
+    reconnectTests(pair);
     lostAckTests(pair);
     stoppingTests(pair);
   });

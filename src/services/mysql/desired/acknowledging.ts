@@ -4,7 +4,7 @@ import { highestWriter } from '../../../failover/record/epochs.ts';
 import { isGone } from '../../../failover/role/voters.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
-import { acknowledge, startReceiver, stopReceiver } from '../dialect/semi-sync.ts';
+import { acknowledge, reconnect } from '../dialect/semi-sync.ts';
 import { inIncarnation, notesOf, wantedOf } from '../durability.ts';
 import { noteKeys } from '../notes.ts';
 import type { Observed } from '../observed.ts';
@@ -38,13 +38,12 @@ export const acknowledgeWants = (follow: FollowInput): readonly Want[] => {
   if (semiSync.replica === on && !isMute) return [];
   const restarts = replication !== undefined && replication.io !== 'stopped' && replication.sql === 'running';
   const { name } = dialect;
-  const statements = restarts
-    ? [stopReceiver(name), ...acknowledge(name, on), startReceiver(name)]
-    : acknowledge(name, on);
+  const statements = restarts ? reconnect(name, acknowledge(name, on)) : acknowledge(name, on);
   const because = on ? 'the primary may wait for this replica' : 'the primary must not count on this replica';
+  const switched = sql(stage, 'acknowledge', input.options.socket, statements, because);
   return [
     // A paused host whose server has restarted may be the only replica left.
-    evenPaused(sql(stage, 'acknowledge', input.options.socket, statements, because)),
+    isLossless(follow) ? evenPaused(switched) : switched,
     waitFor('local', 'the receiver is seen again', [dialect.unit], because),
   ];
 };

@@ -2,6 +2,7 @@
 import type { Row } from '../../../host/sql/port.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { DialectName, SemiSyncState } from '../observed.ts';
+import { when } from './conditional.ts';
 import { text } from './rows.ts';
 
 const words = {
@@ -45,8 +46,35 @@ export const acknowledge = (dialect: DialectName, on: boolean): readonly Text[] 
 
 export const stopReceiver = (dialect: DialectName): Text => [`STOP ${words[dialect].thread}`];
 
-/** On MariaDB this drops the relay log, unless the applier runs. */
-export const startReceiver = (dialect: DialectName): Text => [`START ${words[dialect].thread}`];
+const threads = {
+  mariadb: {
+    receives: "EXISTS (SELECT 1 FROM information_schema.processlist WHERE command = 'Slave_IO')",
+    applies: "EXISTS (SELECT 1 FROM information_schema.processlist WHERE command = 'Slave_SQL')",
+  },
+  mysql: {
+    receives:
+      "EXISTS (SELECT 1 FROM performance_schema.replication_connection_status WHERE service_state <> 'OFF')",
+    applies:
+      "EXISTS (SELECT 1 FROM performance_schema.replication_applier_status WHERE service_state = 'ON')",
+  },
+} as const;
+
+/**
+ * Restarts the receiver, if both threads run. The server judges that, because Orchestrator may have stopped them since they
+ * were read. A start would undo its stop, and without the applier MariaDB would drop the relay log.
+ */
+export const reconnect = (dialect: DialectName, meanwhile: readonly Text[]): readonly Text[] => {
+  const { receives, applies } = threads[dialect];
+  const { thread } = words[dialect];
+  const only = (condition: string, statement: string): readonly Text[] =>
+    when(condition, statement).map((one) => [one]);
+  return [
+    [`SET @streamed = ${receives} AND ${applies}`],
+    ...only('@streamed', `STOP ${thread}`),
+    ...meanwhile,
+    ...only(`@streamed AND ${applies}`, `START ${thread}`),
+  ];
+};
 
 /** The statements with which MariaDB may drop its relay log. */
 const dropping = ['com_start_slave', 'com_start_all_slaves', 'com_change_master', 'com_reset'];

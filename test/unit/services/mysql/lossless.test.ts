@@ -47,15 +47,18 @@ describe('a replica', () => {
 
   it('that votes acknowledges, and reconnects for that', () => {
     const statements = statementsOf(roleWants(following(), replica({}, silent)), 'acknowledge');
-    expect([statements.at(0), ...statements.slice(-2)]).toEqual([
-      'STOP SLAVE IO_THREAD',
-      'SET GLOBAL rpl_semi_sync_slave_enabled = 1',
-      'START SLAVE IO_THREAD',
-    ]);
+    expect(statements.join(';')).toMatch(
+      /STOP SLAVE IO_THREAD.*SET GLOBAL rpl_semi_sync_slave_enabled = 1.*START SLAVE IO_THREAD/,
+    );
   });
 
   it('does so during a pause too', () => {
     expect(stepOf(roleWants(following(), replica({}, silent)), 'acknowledge').evenPaused).toBe(true);
+  });
+
+  it("leaves a person's setting alone during a pause, unless the epoch is lossless", () => {
+    const wants = roleWants(living('i-2', { state: noted({}) }), replica({}, { semiSync: semiSync() }));
+    expect(stepOf(wants, 'acknowledge').evenPaused).toBeUndefined();
   });
 
   it('does not reconnect beside a stopped applier: that would drop its relay log', () => {
