@@ -38,15 +38,15 @@ const contentOf = (service: string, facts: Facts, observed: Observed): string | 
     .join('');
 };
 
-/** Only the daemon keeps the file, and only beside an Orchestrator. */
+/** Only beside an Orchestrator. Only the daemon keeps the file: `agent once` has the stage, and nothing to do in it. */
 export const holdStages = (
   { service }: ProfileInput<MysqlOptions>,
   facts: Facts,
   observed: Observed,
 ): readonly DesiredStage[] => {
-  if (facts.lease === undefined || facts.arbiter === undefined) return [];
+  if (facts.arbiter === undefined) return [];
   const name = `${service}/hold`;
-  const content = contentOf(service, facts, observed);
+  const content = facts.lease === undefined ? undefined : contentOf(service, facts, observed);
   const because = 'Orchestrator repoints no replica before what it received is safe';
   const wants =
     content === undefined || content === observed.hold
