@@ -22,6 +22,8 @@ const allPass = {
   'read-only': 'pass',
   durability: 'pass',
   settings: 'pass',
+  tables: 'pass',
+  events: 'pass',
 };
 
 export const describeServers = (name: string, programs: () => Promise<Programs>): void => {

@@ -1,7 +1,7 @@
 /** The writer is lost in one way or another: at every instant at most one server takes writes, and in the end one does. */
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../support/bed/index.ts';
-import { agent, sql, until } from '../../../support/cluster/look.ts';
+import { agent, sentenceOf, sql, until } from '../../../support/cluster/look.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
 import { signalServer } from '../../../support/cluster/server.ts';
 import { orchestratorApi, orderOfLeader, streamsFrom } from '../../../support/cluster/standing.ts';
@@ -80,13 +80,16 @@ describe('a recovery that finds no successor', () => {
       async () => JSON.stringify(await newest()),
     );
     await before.run(['rm', late, held]);
-    await load.untilAcknowledged(Date.now(), [before]);
+    // Its commits wait until a replica is resumed.
+    const isOpen = async (): Promise<boolean> => (await sql(before, 'SELECT @@read_only')) === '0';
+    await until('the primary is open again', isOpen, () => sentenceOf(before));
     // One that Orchestrator did not reach at that moment was not stopped.
     expect(await Promise.all(others.map(streamsFrom))).toContain(undefined);
     const told = async (): Promise<string> => (await agent(before, 'check', 'orchestrator')).stdout;
     const words = `recovery ${(await newest())?.UID} found none`;
     await until(`agent check tells: ${words}`, async () => (await told()).includes(words), told);
     for (const host of others) await host.run(['agent', 'resume']);
+    await load.untilAcknowledged(Date.now(), [before]);
     const { writer, epoch } = await losses.end('nobody could succeed', loss);
     expect({ writer, epoch }).toEqual({ writer: before, epoch: loss.epoch });
     // What nobody acknowledged keeps the next recovery back.

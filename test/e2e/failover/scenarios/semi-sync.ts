@@ -26,10 +26,13 @@ const untilWaits = (): Promise<void> =>
     async () => numberOf(await writerOf(cluster.hosts), 'clients'),
   );
 
+/** They wait only until the lease ends. A slow look finds the server fenced already. */
 const untilCommitsWait = (writer: Host): Promise<void> =>
   until(
     'commits wait',
-    async () => Number(await numberOf(writer, 'wait_sessions')) >= 3,
+    async () =>
+      Number(await numberOf(writer, 'wait_sessions')) >= 3 ||
+      (await sql(writer, 'SELECT @@read_only')) === '1',
     () => numberOf(writer, 'wait_sessions'),
   );
 

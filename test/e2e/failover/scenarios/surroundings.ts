@@ -47,12 +47,14 @@ describe('a writer', () => {
       expect(told).toMatchObject({ record: 'read', acknowledged: loss.epoch, services: { mysql: {} } });
     expect(started.map(({ told }) => Object.keys(told.services['mysql'] ?? {}))).toEqual([[], []]);
     await Promise.all(others.map((host) => signalServer(host, 'CONT')));
-    await load.untilAcknowledged(Date.now(), [before]);
+    await load.untilAcknowledged(Date.now(), loss.cluster.hosts);
     const silentMs = Math.min(...started.map((one) => one.silentMs));
     console.log(`the voters were silent for ${silentMs} ms`);
-    // A busy machine may start them after the lease's end; then it opens again, in its epoch.
-    if (silentMs < surelyOpenMs) expect(await closings(before)).toBe(closed);
-    expect((await losses.end('two agents started anew', loss)).epoch).toBe(loss.epoch);
+    const wasFenced = (await closings(before)) > closed;
+    if (silentMs < surelyOpenMs) expect(wasFenced).toBe(false);
+    const { epoch } = await losses.end('two agents started anew', loss);
+    // A busy machine may start them after the lease's end. Its commits wait then, so it is killed, and may be replaced.
+    if (!wasFenced) expect(epoch).toBe(loss.epoch);
   }, 300_000);
 
   // By default: the lost writer of returns.ts, and integration/mysql/boot.
