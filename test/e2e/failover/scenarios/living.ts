@@ -1,6 +1,7 @@
 /** The writer's server lives, but its agent is gone or Orchestrator takes it for dead: never are two open. */
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../support/bed/index.ts';
+import { untilEpoch } from '../../../support/cluster/record.ts';
 import { orchestratorApi, orderOfLeader, untilLeads } from '../../../support/cluster/standing.ts';
 import { losses, twoOf } from '../../../support/failover/shared.ts';
 
@@ -29,13 +30,19 @@ describe('a writer whose agent is gone for good', () => {
 });
 
 describe('a writer that is taken for dead, and lives', () => {
-  it('gets its replicas back, and no row is lost', async () => {
+  it('claims the next epoch itself; in the end all follow one primary, and no row is lost', async () => {
     const loss = await losses.begin();
     const { before, load, epoch } = loss;
-    const at = Date.now();
     await orderOfLeader(loss.cluster.hosts, 'force-master-failover/orders');
-    await load.untilAcknowledged(at + 1_000, loss.cluster.hosts);
-    const ended = await losses.end('taken for dead', loss);
-    expect([ended.writer, ended.epoch]).toEqual([before, epoch + 1]);
+    await untilEpoch(loss.cluster.aws, epoch + 1);
+    await load.untilAcknowledged(Date.now(), loss.cluster.hosts);
+    await losses.end('taken for dead', loss);
+    // Its commits wait without replicas, so the claim costs a kill. Orchestrator may fail over before it is back.
+    const record = Object.entries(await loss.cluster.aws.world.parameters('/hostkeel/orders'));
+    const claim = record.find(([key]) => key.endsWith(`/writer/${epoch + 1}`))?.[1] ?? '{}';
+    expect(JSON.parse(claim)).toMatchObject({
+      holder: { instance: before.instanceId },
+      reason: 'the writer lived',
+    });
   }, 300_000);
 });
