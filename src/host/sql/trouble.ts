@@ -32,6 +32,7 @@ const denied = new Set([
   'ER_SPECIFIC_ACCESS_DENIED_ERROR',
   'ER_HOST_NOT_PRIVILEGED',
 ]);
+const tooManyConnections = 1040;
 const lost = new Set(['PROTOCOL_CONNECTION_LOST', 'ECONNRESET', 'EPIPE']);
 const away = new Set([
   'ECONNREFUSED',
@@ -46,6 +47,7 @@ const away = new Set([
 /** Errors from the server have an errno. Network errors have only a code. */
 const faultOf = (cause: Cause, sent: boolean): ProviderFault => {
   if (denied.has(cause.code)) return 'denied';
+  if (cause.errno === tooManyConnections) return 'throttled';
   if (cause.code === 'ETIMEDOUT') return 'timeout';
   if (lost.has(cause.code)) return sent ? 'doubt' : 'unreachable';
   return away.has(cause.code) || cause.errno === undefined ? 'unreachable' : 'invalid';
@@ -54,6 +56,7 @@ const faultOf = (cause: Cause, sent: boolean): ProviderFault => {
 const remedies: { readonly [fault in ProviderFault]?: string } = {
   denied: 'compare the account and its password with the secret (agent doctor)',
   unreachable: 'look whether the server runs and listens there (systemctl status, ss -lntx)',
+  throttled: 'end connections that clients do not need, or raise max_connections',
   timeout: 'look at the load of the server and its process list',
   doubt: 'the next reading shows whether it had its effect',
   invalid: "look at the server's error log",

@@ -1,5 +1,6 @@
 /** Looks at this host's server: its program, unit, data directory, and what it says over the local socket. */
 import type { CallContext } from '../../model/call.ts';
+import { ProviderError } from '../../model/errors.ts';
 import { holdPath } from '../../model/places.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import { attempt, unitOf, within } from '../common/look.ts';
@@ -41,6 +42,9 @@ const isRemoving = async (ports: ServicePorts, service: string, ctx: CallContext
 /** Not `inspect`: that would read all of a server's binary for its hash, at every look. */
 const isThere = (ports: ServicePorts, path: string): Promise<boolean> =>
   ports.files.exists(path).catch(() => false);
+
+const isThrottled = (error: unknown): boolean =>
+  error instanceof ProviderError && error.fault === 'throttled';
 
 const observeHold = async ({ files }: ServicePorts): Promise<Pick<Observed, 'hold'>> => {
   const hold = await files.read(holdPath).catch(() => undefined);
@@ -133,7 +137,9 @@ export const observe = async (
     start: lastKnown(unit)?.value.invocation ?? '',
     boot: base.host.bootId,
   };
-  const server = await attempt(base.at, () => askServer(ports, dialect, run, ctx));
+  const asking = askServer(ports, dialect, run, ctx);
+  const server = await attempt(base.at, () => asking);
+  const isFull = await asking.then(({ semiSync }) => semiSync?.connectionsFull === true, isThrottled);
   const because = stopped ? `${dialect.unit} is ${unit.value.active}` : undefined;
   const isDown = unit.kind === 'known' && ['inactive', 'failed'].includes(unit.value.active);
   const isTaken = isDown && server.kind === 'unknown' && (await isPortTaken(ports.files, options.port));
@@ -159,6 +165,7 @@ export const observe = async (
     unit,
     datadir,
     ...(isTaken ? { portTaken: true as const } : {}),
+    ...(isFull ? { connectionsFull: true as const } : {}),
     server: whole,
     ...copies,
     ...(await observeAdoption(ports.files, options, dialect, datadir)),

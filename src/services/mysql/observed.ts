@@ -98,6 +98,8 @@ export interface SemiSyncState {
   readonly waitingSeconds?: number;
   /** Commits since the server's start that were answered without an acknowledgement although the source's side was on. */
   readonly unacknowledged: number;
+  /** `max_connections` are in use, so no further replica can connect. */
+  readonly connectionsFull?: true;
   /** The replica's side is on. That takes effect when the receiver connects. */
   readonly replica: boolean;
   /** The receiver acknowledges. */
@@ -198,6 +200,8 @@ export interface Observed {
   readonly server: Reading<ServerState>;
   /** The unit is down, and something else listens on the server's port. */
   readonly portTaken?: true;
+  /** The server turns new clients away, because `max_connections` are in use. It may have turned the agent away too. */
+  readonly connectionsFull?: true;
   /** MySQL: the package's own unit, whose name differs from the agent's; absent once it is masked. */
   readonly otherUnit?: UnitState;
   /** MySQL: the data has no marker, and is as the installation of a package left it. */

@@ -14,6 +14,7 @@ import { driftWants } from './drift.ts';
 import { fenceWant } from './fence.ts';
 import { followWants } from './follow.ts';
 import { disconnectWants, drainWants, fencedWants, fetchWants } from './leaving.ts';
+import { lockedOutWants } from './locked-out.ts';
 import { openWants, serveWants } from './primary.ts';
 import { recordStage } from './record-stage.ts';
 import { serverIdWants } from './server-id.ts';
@@ -129,11 +130,13 @@ export const closeWants = (
   observed: Observed,
 ): readonly Want[] => {
   const present = turnOf(input, facts, observed);
-  if (typeof present === 'string') return [];
-  const turn = { ...present, stage: closeStage(input.service) };
+  const stage = closeStage(input.service);
+  const lockedOut = lockedOutWants(stage, input.service, facts, observed);
+  if (typeof present === 'string') return lockedOut;
+  const turn = { ...present, stage };
   const decision = decideRole(turn.present.role);
   if (decision.kind === 'close') return [fenceWant(turn, decision.because)];
   if (decision.kind === 'disconnect') return disconnectWants(turn, decision);
   if (decision.kind === 'drain') return drainWants(turn, decision);
-  return decision.kind === 'open' ? [] : fencedWants(turn);
+  return decision.kind === 'open' ? [] : [...fencedWants(turn), ...lockedOut];
 };

@@ -3,7 +3,7 @@ import type { Row } from '../../../host/sql/port.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { DialectName, SemiSyncState } from '../observed.ts';
 import { when } from './conditional.ts';
-import { text } from './rows.ts';
+import { number, text } from './rows.ts';
 
 const words = {
   mariadb: { source: 'rpl_semi_sync_master', replica: 'rpl_semi_sync_slave', thread: 'SLAVE IO_THREAD' },
@@ -83,11 +83,12 @@ export const semiSyncQuestions: readonly Text[] = [
   ["SHOW GLOBAL VARIABLES WHERE variable_name LIKE 'rpl_semi_sync%' OR variable_name = 'relay_log_recovery'"],
   [
     "SHOW GLOBAL STATUS WHERE variable_name LIKE 'rpl_semi_sync%'",
-    ` OR variable_name IN (${dropping.map((name) => `'${name}'`).join(', ')})`,
+    ` OR variable_name IN (${[...dropping, 'threads_connected'].map((name) => `'${name}'`).join(', ')})`,
   ],
   [
     "SELECT MAX(IF(state LIKE 'Waiting for semi-sync ACK%' AND user <> 'system user', time, NULL)) AS waiting,",
-    " MAX(IF(command = 'Slave_SQL', id, NULL)) AS applier FROM information_schema.processlist",
+    " MAX(IF(command = 'Slave_SQL', id, NULL)) AS applier, @@global.max_connections AS most",
+    ' FROM information_schema.processlist',
   ],
 ];
 
@@ -137,6 +138,8 @@ export const readSemiSync = (
     replicas: Number(value(`${source}_clients`)),
     ...(waiting === '' ? {} : { waitingSeconds: Number(waiting) }),
     unacknowledged: Number(value(`${source}_no_tx`)),
+    // The connection that asks is counted too.
+    ...(Number(value('threads_connected')) > number(threads, 'most') ? { connectionsFull: true } : {}),
     replica: value(`${replica}_enabled`) === 'ON',
     acknowledges: value(`${replica}_status`) === 'ON',
     relayMarks: marksOf(dialect, value, text(threads, 'applier'), run),

@@ -2,8 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { isAcknowledged } from '../../../support/client/row.ts';
-import { untilAnswered } from '../../../support/cluster/look.ts';
+import { sql, untilAnswered } from '../../../support/cluster/look.ts';
 import { signalServer } from '../../../support/cluster/server.ts';
+import { orderOfLeader } from '../../../support/cluster/standing.ts';
 import { losses } from '../../../support/failover/shared.ts';
 
 /** Longer than semi-sync waits before it falls back, ms. */
@@ -22,4 +23,22 @@ it('commits wait while both replicas are away, status and the check say so, and 
   await load.untilAcknowledged(Date.now(), [before]);
   const { writer, epoch } = await losses.end('both replicas away', loss);
   expect([writer, epoch]).toEqual([before, loss.epoch]);
+}, 300_000);
+
+it('commits go on when they have used up the connections that the replicas need, with no person', async () => {
+  const loss = await losses.begin({ clients: 12, betweenMs: 400 });
+  const { before, cluster, load } = loss;
+  // Otherwise Orchestrator may replace a primary that turns it away.
+  await orderOfLeader(cluster.hosts, 'disable-global-recoveries');
+  const dumps = await sql(
+    before,
+    "SELECT id FROM information_schema.processlist WHERE command = 'Binlog Dump'",
+  );
+  const kills = dumps.split('\n').map((id) => `KILL ${id};`);
+  await sql(before, `SET GLOBAL max_connections = 10; ${kills.join(' ')}`);
+  const lockedOut = Date.now();
+  await load.untilAcknowledged(lockedOut + 10_000, cluster.hosts, 120_000);
+  await orderOfLeader(cluster.hosts, 'enable-global-recoveries');
+  expect(await sql(before, 'SELECT @@max_connections > 10')).toBe('1');
+  await losses.end('connections used up', loss);
 }, 300_000);
