@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { isAcknowledged } from '../../../support/client/row.ts';
-import { sql, untilAnswered } from '../../../support/cluster/look.ts';
+import { sql, until, untilAnswered } from '../../../support/cluster/look.ts';
 import { signalServer } from '../../../support/cluster/server.ts';
 import { orderOfLeader } from '../../../support/cluster/standing.ts';
 import { losses } from '../../../support/failover/shared.ts';
@@ -28,6 +28,9 @@ it('commits wait while both replicas are away, status and the check say so, and 
 it('commits go on when they have used up the connections that the replicas need, with no person', async () => {
   const loss = await losses.begin({ clients: 12, betweenMs: 400 });
   const { before, cluster, load } = loss;
+  const clients = () =>
+    sql(before, "SELECT COUNT(*) FROM information_schema.processlist WHERE user = 'client'");
+  await until('all clients are connected', async () => Number(await clients()) >= 12, clients);
   // Otherwise Orchestrator may replace a primary that turns it away.
   await orderOfLeader(cluster.hosts, 'disable-global-recoveries');
   const dumps = await sql(
