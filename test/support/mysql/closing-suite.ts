@@ -82,7 +82,8 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
       await expect(run(writer, readOnly)).rejects.toThrow(/lock wait timeout|max_statement_time/i);
       expect(performance.now() - started).toBeLessThan(1_500);
       expect(await isReadOnly(writer)).toBe(false);
-      await run(writer, kill);
+      for (const { disconnect } of (await run(writer, kill)).flat())
+        await run(writer, [[`KILL ${disconnect}`]]).catch(() => undefined);
       expect(await ended).toBeInstanceOf(Error);
       await run(writer, readOnly);
       expect(await isReadOnly(writer)).toBe(true);

@@ -20,6 +20,7 @@ const remedies = {
   unreachable: 'look whether the server runs and listens there (systemctl status, ss -lntx)',
   timeout: 'look at the load of the server and its process list',
   doubt: 'the next reading shows whether it had its effect',
+  throttled: 'end connections that clients do not need, or raise max_connections',
   invalid: "look at the server's error log",
 };
 
@@ -50,7 +51,8 @@ describe('a login that failed', () => {
     ['ECONNRESET', -104, 'unreachable'],
     ['EPIPE', -32, 'unreachable'],
     ['ETIMEDOUT', -110, 'timeout'],
-    ['ER_CON_COUNT_ERROR', 1040, 'invalid'],
+    ['ER_CON_COUNT_ERROR', 1040, 'throttled'],
+    ['ER_HOST_IS_BLOCKED', 1129, 'invalid'],
   ] as const)('with %s (%i) is %s', (code, errno, fault) => {
     const label = errno > 0 ? `${code} ${errno}` : code;
     expect(connectTrouble(network, error(code, errno))).toMatchObject({
