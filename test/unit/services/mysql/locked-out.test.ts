@@ -17,12 +17,12 @@ const replica = (id: string, more: JsonObject = {}) =>
 const full: Observed = { ...by.observed('i-1', { server: 'Too many connections' }), connectionsFull: true };
 
 /** Replicas were first seen locked out so long ago. */
-const after = (ms: number, start = 'start-1') =>
+const lockedOutFor = (ms: number, start = 'start-1') =>
   stateWith({ notes: { 'mysql.locked-out': { start, since: by.now.mono - ms } } });
 
 const wants = (more: Partial<Facts>, observed: Observed = full) => {
   const roles = recordOf({ lossless: { acks: 1 } });
-  const facts = living('i-1', { roles, peers: [replica('i-2')], state: after(10_000), ...more });
+  const facts = living('i-1', { roles, peers: [replica('i-2')], state: lockedOutFor(10_000), ...more });
   return closeStageOf(facts, observed)?.wants ?? [];
 };
 
@@ -34,10 +34,10 @@ describe('a lossless primary without a connection for its replica', () => {
     expect(stepOf(wants({ state: stateWith() }), 'locked-out')).toMatchObject({
       notes: { 'mysql.locked-out': { start: 'start-1', since: by.now.mono } },
     });
-    expect([restarts({ state: after(9_999) }), restarts({ state: after(10_000, 'start-0') })]).toEqual([
-      false,
-      false,
-    ]);
+    expect([
+      restarts({ state: lockedOutFor(9_999) }),
+      restarts({ state: lockedOutFor(10_000, 'start-0') }),
+    ]).toEqual([false, false]);
     expect(stepOf(wants({}), 'restart')).toMatchObject({
       argv: ['systemctl', 'restart', '--no-block', 'mariadb.service'],
     });
