@@ -153,7 +153,7 @@ export const applyPlan = async (plan: Plan, executors: Executors, deps: ApplyDep
         executors,
         deps,
       );
-    })();
+    })().finally(() => deps.onEnded?.(stage.name));
     turns.set(stage.name, promise);
     return promise;
   };

@@ -40,6 +40,8 @@ export interface ApplyDeps {
   /** The stages of these services work only in a free slot. */
   readonly limit?: { readonly slots: Slots; readonly services: ReadonlySet<string> };
   readonly onStep?: (event: StepEvent) => void;
+  /** Called once a stage has ended and its record is saved. */
+  readonly onEnded?: ((stage: string) => void) | undefined;
   /** Called with errors that are bugs, not OperatorErrors. The outcome does not include their stack. */
   readonly onBug?: ((error: unknown) => void) | undefined;
   /**

@@ -4,7 +4,8 @@
  */
 import type { LoadedConfig } from '../config/load.ts';
 import { selectServices } from '../config/services.ts';
-import { Cycle, type Engine, type OwnFacts } from '../daemon/cycle.ts';
+import { Cycle } from '../daemon/cycle.ts';
+import type { Engine, OwnFacts } from '../daemon/cycle-deps.ts';
 import { Governor } from '../daemon/governor.ts';
 import { Collector, type CollectPorts } from '../facts/collect.ts';
 import { decodeRecord } from '../failover/record/entries.ts';

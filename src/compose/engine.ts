@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { makeExecutors } from '../apply/executors/index.ts';
 import { applyPlan } from '../apply/run.ts';
 import type { ApplyDeps, Boundary, StepEvent } from '../apply/stage.ts';
-import type { Engine } from '../daemon/cycle.ts';
+import type { Engine } from '../daemon/cycle-deps.ts';
 import type { CollectPorts } from '../facts/collect.ts';
 import { inspect } from '../facts/inspect.ts';
 import type { StateHolder } from '../host/state/holder.ts';
@@ -137,7 +137,7 @@ export const createEngine = (options: EngineOptions): Engine => {
       const plan = makePlan({ desired, current, state: before, at, grants, turn, watchedSince });
       return heldByPause(plan, before.pause, at);
     },
-    apply: async (plan, ctx, doing) => {
+    apply: async (plan, ctx, doing, onEnded) => {
       const onBoundary = await boundaries(options.env);
       const faults = onBoundary === undefined ? {} : { onBoundary };
       const onStep = (event: StepEvent): void => {
@@ -145,8 +145,8 @@ export const createEngine = (options: EngineOptions): Engine => {
         if (event.phase === 'done' && event.step.logged) options.onLogged?.(event.step.because);
       };
       const { onBug } = options;
-      const deps = { state, clock, signal: ctx.signal, random: Math.random, limit, onStep, onBug, ...faults };
-      return applyPlan(plan, executors, deps);
+      const deps = { state, clock, signal: ctx.signal, random: Math.random, limit, onStep, onEnded, onBug };
+      return applyPlan(plan, executors, { ...deps, ...faults });
     },
     state: () => state.now(),
     remember: (facts) => state.update((before) => withReadings(before, facts)),

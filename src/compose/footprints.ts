@@ -1,6 +1,6 @@
 /** Records in the state what each service leaves on this host, before the first step makes any of it. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Engine } from '../daemon/cycle.ts';
+import type { Engine } from '../daemon/cycle-deps.ts';
 import type { StateHolder } from '../host/state/holder.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { DataPlace, ServiceRecord } from '../model/footprint.ts';

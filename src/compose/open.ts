@@ -1,7 +1,7 @@
 /** Opens the agent: the starting point of every command that reads or changes the host. */
 import { loadConfig } from '../config/load.ts';
 import { Agent, type AgentDeps } from '../daemon/agent.ts';
-import type { Engine } from '../daemon/cycle.ts';
+import type { Engine } from '../daemon/cycle-deps.ts';
 import type { PeerKey } from '../daemon/http/view-port.ts';
 import type { OwnBoard } from '../daemon/run.ts';
 import { takeEvents } from '../failover/inbox/intake.ts';

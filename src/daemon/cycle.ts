@@ -2,80 +2,16 @@
  * Runs one cycle: passes of read, plan and act, repeated until a pass changes nothing or waits for other hosts. The next
  * cycle does what this one could not finish. Progress is carried over only through the saved state.
  */
-import type { Collector } from '../facts/collect.ts';
-import type { Clock } from '../host/clock/port.ts';
-import type { CallContext } from '../model/call.ts';
-import type { AgentConfig } from '../model/config.ts';
-import type { Current } from '../model/current.ts';
-import type { Facts } from '../model/facts.ts';
 import type { Outcome, Plan } from '../model/plan.ts';
 import type { Selection } from '../model/selection.ts';
-import type { AgentState } from '../model/state.ts';
 import type { Verdict } from '../model/verdict.ts';
-import type { DesiredStage } from '../model/want.ts';
-import { onlyUrgent } from '../plan/pause.ts';
 import { selected } from '../plan/select.ts';
-import type { BoundService } from '../services/bind.ts';
-import type { BaseFacts } from '../services/profile.ts';
-import { freshnessOf } from './freshness.ts';
-import type { Governor } from './governor.ts';
-import { PauseNews, wasResumed } from './pause-news.ts';
+import type { CycleDeps, Progress } from './cycle-deps.ts';
+import { maxPasses, type Pass, Passes, unbounded, waitsLocally } from './passes.ts';
+import { wasResumed } from './pause-news.ts';
+import { RolePasses } from './role-passes.ts';
 import { isConverged, type Snapshot } from './snapshot.ts';
-import { calm, isNews, trackUrgency, type Urgency } from './urgency.ts';
 
-/** Reports progress during a cycle. Installing a package alone may take too long to show nothing. */
-export interface Progress {
-  /** A step begins. `words` describes it and contains no secrets. */
-  doing(words: string): void;
-  /** A pass ended, and another follows. */
-  passed(outcome: Outcome): void;
-}
-
-/** The phases, handed in by the composition root. */
-export interface Engine {
-  readonly inspect: (desired: readonly DesiredStage[], ctx: CallContext) => Promise<Current>;
-  /** `grants`: units whose governed restart this host may do now. */
-  readonly plan: (
-    desired: readonly DesiredStage[],
-    current: Current,
-    facts: Facts,
-    grants: ReadonlySet<string>,
-  ) => Plan;
-  /** Saves the state as it goes. Returns the outcome of this pass. */
-  readonly apply: (plan: Plan, ctx: CallContext, doing?: Progress['doing']) => Promise<Outcome>;
-  readonly state: () => AgentState;
-  readonly remember: (facts: Facts) => Promise<void>;
-}
-
-/** Facts that only a daemon has: its server's lease, and operators' requests. */
-export type OwnFacts = Pick<Facts, 'lease' | 'failedSwitchover' | 'promotion' | 'rebuild' | 'dataBytes'>;
-
-export interface CycleDeps {
-  readonly clock: Clock;
-  readonly config: AgentConfig;
-  readonly services: readonly BoundService[];
-  readonly collector: Collector;
-  readonly engine: Engine;
-  readonly governor: Governor;
-  /** Stages that answer the cloud while it waits for this host. */
-  readonly awaited?: (facts: Facts) => readonly DesiredStage[];
-  /** `seen`: what the last pass observed, if it still holds. */
-  readonly check: (
-    base: BaseFacts,
-    ctx: CallContext,
-    seen?: Facts['observed'],
-  ) => Promise<readonly Verdict[]>;
-  /** Called after each reading, so that peers see changes before the cycle ends. Returns whether the status changed. */
-  readonly see: (facts: Facts) => boolean;
-  readonly own?: () => OwnFacts;
-  /** Called at the start of each pass, to discard what the previous pass read of the host. */
-  readonly anew?: () => void;
-}
-
-/** More passes than any chain of wants needs; a cycle that uses them all oscillates, which is a bug of ours. */
-const maxPasses = 60;
-/** Timeout for one reading of all external sources, ms. */
-const readDeadlineMs = 12_000;
 /** Timeout for all checks together, ms. */
 const checkDeadlineMs = 5_000;
 /** Delay between passes while a local service starts, ms: a tenth of the wait so far, or `least` while the primary moves. */
@@ -86,22 +22,15 @@ const localWaitMs = 15_000;
 const localPauseMs = (waitedMs: number, urgent: boolean): number =>
   urgent ? localPausesMs.least : Math.min(Math.max(waitedMs / 10, localPausesMs.least), localPausesMs.most);
 
-const waitsLocally = (plan: Plan): boolean =>
-  plan.stages.some((s) => s.stop?.kind === 'wait' && s.stop.scope === 'local' && s.leftOut === undefined);
-
 export class Cycle {
   readonly #deps: CycleDeps;
-  /** Whether the last cycle converged: decides how fresh readings must be. */
-  #converged = false;
-  /** This host's status has changed, so the next request to the peers wakes them. */
-  #wakePeers = false;
-  #urgency: Urgency = calm;
-  readonly #pauses = new PauseNews();
-  /** ms since boot: when the last failover hook came. */
-  #hookedMono: number | undefined;
+  readonly #passes: Passes;
+  readonly #roles: RolePasses;
 
   constructor(deps: CycleDeps) {
     this.#deps = deps;
+    this.#passes = new Passes(deps);
+    this.#roles = new RolePasses(deps, this.#passes);
   }
 
   /** Makes the next pass read every source again, so that it sees what an operator has just done elsewhere. */
@@ -116,15 +45,9 @@ export class Cycle {
   }
 
   /** Facts → desired → plan, and nothing else. */
-  async #pass(wake: boolean, signal: AbortSignal): Promise<{ readonly facts: Facts; readonly plan: Plan }> {
-    const { collector, services, engine, config, governor } = this.#deps;
-    const ctx = { signal, deadlineMs: readDeadlineMs };
-    const [members, { pause }] = [engine.state().members?.value.members ?? [], engine.state()];
-    const { urgent } = this.#urgency;
-    this.#deps.anew?.();
-    const fresh = freshnessOf(config, { converged: this.#converged, urgent, members, pause });
-    const base = await collector.base(engine.state(), fresh, wake, ctx);
-    const read = await collector.observe({ ...base, ...this.#deps.own?.() }, services, ctx);
+  async #pass(wakes: boolean, signal: AbortSignal): Promise<Pass> {
+    const { services, governor } = this.#deps;
+    const read = await this.#passes.read(services, wakes, signal);
     const { grants, stages } = governor.read(read);
     const ticket = governor.status?.ticket;
     const facts = ticket === undefined ? read : { ...read, ticket };
@@ -133,15 +56,7 @@ export class Cycle {
       ...stages,
       ...(this.#deps.awaited?.(facts) ?? []),
     ];
-    const current = await engine.inspect(desired, ctx);
-    return { facts, plan: engine.plan(desired, current, facts, grants) };
-  }
-
-  /** Publishes the facts. Returns whether the status shown to peers changed. */
-  #tell(facts: Facts): boolean {
-    const news = this.#deps.see(facts);
-    this.#deps.collector.told(facts.state);
-    return news;
+    return { facts, plan: await this.#passes.plan(desired, facts, grants, signal) };
   }
 
   /** `hooked`: a failover hook came since the last cycle. A cycle of a `selection` is cut short while the primary moves. */
@@ -152,22 +67,17 @@ export class Cycle {
     selection?: Selection,
   ): Promise<Snapshot> {
     const { clock, engine, collector, governor } = this.#deps;
+    const passes = this.#passes;
     const started = clock.now();
-    if (hooked) this.#hooked(started.mono);
+    if (hooked) passes.hooked();
     let changed = false;
     let actedAt = started.mono;
     for (let pass = 1; ; pass += 1) {
-      const wake = this.#wakePeers;
-      this.#wakePeers = false;
-      const { facts, plan: whole } = await this.#pass(wake, signal);
-      await this.#remember(facts, whole, signal);
-      this.#wakePeers = [this.#tell(facts), this.#hasten(facts), this.#pauses.isNews(facts)].includes(true);
-      const plan = selection === undefined ? whole : selected(whole, selection, facts.state);
-      const outcome = await engine.apply(
-        plan,
-        { signal, deadlineMs: Number.POSITIVE_INFINITY },
-        progress?.doing,
-      );
+      const whole = await this.#pass(true, signal);
+      await passes.publish(whole, signal);
+      const { facts } = whole;
+      const plan = selection === undefined ? whole.plan : selected(whole.plan, selection, facts.state);
+      const outcome = await this.#apply({ facts, plan }, progress, signal);
       governor.ended(plan, outcome);
       changed ||= outcome.changed;
       const waitedMs = clock.now().mono - actedAt;
@@ -175,73 +85,51 @@ export class Cycle {
         outcome.changed ||
         wasResumed(facts.state, engine.state()) ||
         (waitsLocally(plan) && waitedMs < localWaitMs);
-      const givesWay = selection !== undefined && this.#urgency.urgent;
+      const givesWay = selection !== undefined && passes.urgent;
       if (!again || givesWay || signal.aborted || pass >= maxPasses) {
-        this.#converged = isConverged(outcome);
-        // `#tell` comes first so that it always runs: the peers must see the state that this pass ended with.
-        this.#wakePeers = this.#tell(facts) || this.#wakePeers;
-        await this.#tellPeers(facts, signal);
-        const verdicts = await this.#check(facts, plan, signal);
-        const durationMs = clock.now().mono - started.mono;
+        passes.converged = isConverged(outcome);
+        await passes.tellPeers(signal);
+        const verdicts = await this.#check({ facts, plan }, progress, signal);
         return {
           at: started,
           facts,
           plan,
           outcome: { ...outcome, changed },
           verdicts,
-          durationMs,
-          converged: this.#converged,
-          urgent: this.#urgency.urgent,
+          durationMs: clock.now().mono - started.mono,
+          converged: passes.converged,
+          urgent: passes.urgent,
         };
       }
       progress?.passed(outcome);
       if (outcome.changed) {
         actedAt = clock.now().mono;
         collector.expireRoles();
-      } else await clock.sleep(localPauseMs(waitedMs, this.#urgency.urgent), signal).catch(() => undefined);
+      } else await clock.sleep(localPauseMs(waitedMs, passes.urgent), signal).catch(() => undefined);
     }
   }
 
-  /**
-   * A full disk ends the cycle, but must not keep a server open or hide the facts from peers (the closing rule in
-   * docs/roles.md). The collector is not told: an acknowledgement that is not on disk must not count for a claim.
-   */
-  async #remember(facts: Facts, plan: Plan, signal: AbortSignal): Promise<void> {
-    const { engine } = this.#deps;
-    try {
-      await engine.remember(facts);
-    } catch (error) {
-      this.#wakePeers = this.#deps.see(facts);
-      await engine.apply(onlyUrgent(plan), { signal, deadlineMs: Number.POSITIVE_INFINITY });
-      throw error;
-    }
-  }
-
-  /** A hook runs on one host only, so this agent wakes the others. */
-  #hooked(mono: number): void {
-    this.#hookedMono = mono;
-    this.#wakePeers = true;
-    this.#deps.collector.expireRoles();
-  }
-
-  /** Updates the urgency. Returns whether there is a new cause that the peers should look at now. */
-  #hasten(facts: Facts): boolean {
-    const before = this.#urgency;
-    this.#urgency = trackUrgency(before, facts, this.#hookedMono);
-    return isNews(before, this.#urgency);
+  #apply({ facts, plan }: Pass, progress: Progress | undefined, signal: AbortSignal): Promise<Outcome> {
+    const busy = new Set(plan.stages.map(({ name }) => name));
+    const done = this.#deps.engine.apply(plan, unbounded(signal), progress?.doing, (name) =>
+      busy.delete(name),
+    );
+    return this.#roles.during({ done, facts, busy }, progress?.beside, signal);
   }
 
   /** The last phase of a cycle: what a client of the services would see now. Only steps call for a second reading. */
-  #check(facts: Facts, plan: Plan, signal: AbortSignal): Promise<readonly Verdict[]> {
+  #check(
+    { facts, plan }: Pass,
+    progress: Progress | undefined,
+    signal: AbortSignal,
+  ): Promise<readonly Verdict[]> {
     const { observed, ...base } = facts;
     const isIdle = plan.stages.every(({ steps }) => steps.length === 0);
-    return this.#deps.check(base, { signal, deadlineMs: checkDeadlineMs }, isIdle ? observed : undefined);
-  }
-
-  /** Wakes the peers if the cycle ends with a change, so that they need not wait for their own next cycle. */
-  async #tellPeers(facts: Facts, signal: AbortSignal): Promise<void> {
-    if (!this.#wakePeers || signal.aborted) return;
-    this.#wakePeers = false;
-    await this.#deps.collector.wakePeers(facts, { signal, deadlineMs: 2_000 });
+    const done = this.#deps.check(
+      base,
+      { signal, deadlineMs: checkDeadlineMs },
+      isIdle ? observed : undefined,
+    );
+    return this.#roles.during({ done, facts, busy: new Set() }, progress?.beside, signal);
   }
 }

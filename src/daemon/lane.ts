@@ -12,7 +12,7 @@ import type { JsonObject } from '../model/json.ts';
 import type { StageResult } from '../model/plan.ts';
 import type { Verdict } from '../model/verdict.ts';
 import type { BoundService } from '../services/bind.ts';
-import type { CycleDeps, Engine } from './cycle.ts';
+import type { CycleDeps, Engine } from './cycle-deps.ts';
 
 /** What is built from one configuration. */
 export interface Rig {

@@ -8,7 +8,7 @@ import { OperatorError } from '../model/errors.ts';
 import type { Outcome } from '../model/plan.ts';
 import type { Selection } from '../model/selection.ts';
 import { chosenWake } from './chosen.ts';
-import type { Progress } from './cycle.ts';
+import type { Beside, Progress } from './cycle-deps.ts';
 import type { InboxWatch } from './inbox.ts';
 import type { Board, Snapshot } from './snapshot.ts';
 import type { Supervision } from './supervision.ts';
@@ -98,12 +98,13 @@ export class Loop {
   async #rest(ms: number, signal: AbortSignal): Promise<void> {
     const { clock, wakeups, board, present, log, sentence } = this.#deps;
     const until = clock.now().mono + ms;
+    const quietly = { doing: () => undefined, passed: () => undefined, beside: this.#beside() };
     for (let left = ms; ; left = until - clock.now().mono) {
       const reasons = await wakeups.wait(left, signal);
       if (reasons.length > 0) log.debug({ reasons, at: clock.now().wall }, 'woken');
       if (!reasons.includes(chosenWake)) return;
       const urgent = await board.chosen.serve(async (selection) => {
-        const snapshot = await present().cycle.run(signal, undefined, false, selection);
+        const snapshot = await present().cycle.run(signal, quietly, false, selection);
         log.info({ selection }, sentence(snapshot.outcome));
         return snapshot;
       });
@@ -158,6 +159,24 @@ export class Loop {
         board.doing = sentence(outcome);
         supervision.status(board.doing);
       },
+      beside: this.#beside(),
+    };
+  }
+
+  #beside(): Beside {
+    const { wakeups, log } = this.#deps;
+    return {
+      woken: async (ms, signal) => {
+        await wakeups.overhear(ms, signal);
+        return !signal.aborted && this.#takeEvents();
+      },
+      passed: ({ stages, changed }) => {
+        const steps = stages.flatMap(({ done }) => done);
+        if (changed) log.info({ steps }, 'the roles have moved on while a slow step or check runs');
+      },
+      overtook: () => wakeups.wake('slow work has ended'),
+      failed: (error) =>
+        log.error(explain(error).fields, `beside a slow step or check: ${explain(error).message}`),
     };
   }
 

@@ -16,7 +16,7 @@ import type { PresentAgent } from './agent.ts';
 import { ClusterPauses, type ClusterPausesDeps } from './cluster-pause.ts';
 import { controlOf } from './control.ts';
 import { copiesOf } from './copies.ts';
-import type { OwnFacts } from './cycle.ts';
+import type { OwnFacts } from './cycle-deps.ts';
 import { DataSize } from './data-size.ts';
 import { type DepartureDeps, watchDeparture } from './departure.ts';
 import { drillOf } from './drill.ts';

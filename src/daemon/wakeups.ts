@@ -4,6 +4,8 @@ import type { Clock } from '../host/clock/port.ts';
 export class Wakeups {
   #reasons = new Set<string>();
   #ring: (() => void) | undefined;
+  /** A wake-up has come since the last wait of either kind. */
+  #isNew = false;
   readonly #clock: Clock;
   #busySince: number | undefined;
 
@@ -19,27 +21,39 @@ export class Wakeups {
 
   wake(because: string): void {
     this.#reasons.add(because);
+    this.#isNew = true;
     this.#ring?.();
   }
 
   /** Waits for a wake-up, at most `ms`. Returns the reasons since the last call; none after a timeout. */
   async wait(ms: number, signal: AbortSignal): Promise<readonly string[]> {
     if (this.#reasons.size === 0 && !signal.aborted) {
-      const over = new AbortController();
-      this.#ring = () => over.abort();
       this.#busySince = undefined;
-      try {
-        await this.#clock.sleep(ms, AbortSignal.any([over.signal, signal]));
-      } catch {
-        // Woken or stopped: either way the loop looks at its reasons and at its signal.
-      } finally {
-        this.#ring = undefined;
-      }
+      await this.#sleep(ms, signal);
     }
+    this.#isNew = false;
     this.#busySince = this.#clock.now().mono;
     const reasons = [...this.#reasons];
     this.#reasons.clear();
     return reasons;
+  }
+
+  /** Waits likewise during a cycle. The reasons are kept, so the next cycle still begins at once. */
+  async overhear(ms: number, signal: AbortSignal): Promise<void> {
+    if (!this.#isNew && !signal.aborted) await this.#sleep(ms, signal);
+    this.#isNew = false;
+  }
+
+  async #sleep(ms: number, signal: AbortSignal): Promise<void> {
+    const over = new AbortController();
+    this.#ring = () => over.abort();
+    try {
+      await this.#clock.sleep(ms, AbortSignal.any([over.signal, signal]));
+    } catch {
+      // Woken or stopped: either way the loop looks at its reasons and at its signal.
+    } finally {
+      this.#ring = undefined;
+    }
   }
 }
 

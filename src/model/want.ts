@@ -165,6 +165,8 @@ export interface DesiredStage {
   readonly service: string;
   readonly dependsOn: readonly string[];
   readonly required: boolean;
+  /** A failover needs it. So it also runs beside slow work of other stages, and must have no slow steps itself. */
+  readonly movesRoles?: true;
   /** The timeout for all `local` waits of the stage together, ms. */
   readonly timeoutMs: number;
   readonly shouldRun: { readonly run: boolean; readonly because: string };

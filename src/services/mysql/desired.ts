@@ -48,13 +48,14 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
   const own = ownStage(input, [], serviceWants(input, facts, observed));
   const { required, timeoutMs, shouldRun } = own;
   const shared = { service, required, timeoutMs, shouldRun };
+  const roles = { ...shared, movesRoles: true as const };
   const closing = closeWants(input, facts, observed);
   return [
     ...(closing.length === 0
       ? []
-      : [{ ...shared, name: closeStage(service), dependsOn: [], prerequisites: [], wants: closing }]),
+      : [{ ...roles, name: closeStage(service), dependsOn: [], prerequisites: [], wants: closing }]),
     {
-      ...shared,
+      ...roles,
       name: recordStage(service),
       dependsOn: [],
       prerequisites: [],
@@ -62,7 +63,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
     },
     own,
     {
-      ...shared,
+      ...roles,
       name: `${service}/role`,
       dependsOn: [service],
       prerequisites: missingKeys(facts, neededKeys(input)),

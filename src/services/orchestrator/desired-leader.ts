@@ -203,7 +203,8 @@ export const leaderStages = (
     };
   };
   return [
-    stage('recoveries', (caller) => recoveries(input, facts, observed, caller)),
+    // A recovery that is not acknowledged blocks the next one.
+    { ...stage('recoveries', (caller) => recoveries(input, facts, observed, caller)), movesRoles: true },
     stage('placement', lead, lead),
     stage('candidates', (caller) => candidates(input, facts, observed, caller)),
     stage('takeover', (caller) => takeover(input, facts, observed, caller)),

@@ -6,3 +6,4 @@ shareLosses({ name: 'losses' });
 await import('./scenarios/loss.ts');
 await import('./scenarios/pause.ts');
 await import('./scenarios/power.ts');
+await import('./scenarios/hanging.ts');

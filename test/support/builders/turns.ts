@@ -1,5 +1,6 @@
 /** Agents whose services elect no leader, each with its real cycle and engine, on one store in memory. */
-import { Cycle, type Engine } from '../../../src/daemon/cycle.ts';
+import { Cycle } from '../../../src/daemon/cycle.ts';
+import type { Engine } from '../../../src/daemon/cycle-deps.ts';
 import { Governor } from '../../../src/daemon/governor.ts';
 import type { Collector } from '../../../src/facts/collect.ts';
 import { inspect } from '../../../src/facts/inspect.ts';

@@ -1,6 +1,7 @@
 /** Agents with the profile, each with its real cycle, engine and turns at restarts, on one store in memory. */
 
-import { Cycle, type Engine } from '../../../src/daemon/cycle.ts';
+import { Cycle } from '../../../src/daemon/cycle.ts';
+import type { Engine } from '../../../src/daemon/cycle-deps.ts';
 import { Governor } from '../../../src/daemon/governor.ts';
 import type { Snapshot } from '../../../src/daemon/snapshot.ts';
 import type { Collector } from '../../../src/facts/collect.ts';

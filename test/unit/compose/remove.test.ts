@@ -8,7 +8,7 @@ import { footprintOf, recordingFootprints } from '../../../src/compose/footprint
 import { removeService } from '../../../src/compose/remove.ts';
 import { loadConfig } from '../../../src/config/load.ts';
 import { makePaths } from '../../../src/config/paths.ts';
-import type { Engine } from '../../../src/daemon/cycle.ts';
+import type { Engine } from '../../../src/daemon/cycle-deps.ts';
 import { decodeState } from '../../../src/host/state/decode.ts';
 import type { RemovalWish } from '../../../src/model/footprint.ts';
 import { leftBehind } from '../../../src/report/overview/left.ts';

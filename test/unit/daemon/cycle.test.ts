@@ -1,6 +1,7 @@
 /** A cycle reads, plans and acts until nothing changes, and its peers hear of news at once. */
 import { describe, expect, it } from 'vitest';
-import { Cycle, type CycleDeps } from '../../../src/daemon/cycle.ts';
+import { Cycle } from '../../../src/daemon/cycle.ts';
+import type { CycleDeps } from '../../../src/daemon/cycle-deps.ts';
 import { Governor } from '../../../src/daemon/governor.ts';
 import type { Collector, Freshness } from '../../../src/facts/collect.ts';
 import type { Current } from '../../../src/model/current.ts';

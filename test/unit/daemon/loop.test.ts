@@ -1,6 +1,6 @@
 /** The loop survives everything a turn can do, and speaks only when there is something to say. */
 import { describe, expect, it } from 'vitest';
-import type { Progress } from '../../../src/daemon/cycle.ts';
+import type { Progress } from '../../../src/daemon/cycle-deps.ts';
 import { InboxWatch } from '../../../src/daemon/inbox.ts';
 import { Loop, type LoopDeps } from '../../../src/daemon/loop.ts';
 import { Board, type Snapshot } from '../../../src/daemon/snapshot.ts';

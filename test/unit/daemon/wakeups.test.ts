@@ -35,6 +35,18 @@ describe('a loop', () => {
 });
 
 describe('wake-ups', () => {
+  it('are overheard once during a cycle, and still start the next one', async () => {
+    const clock = patientClock();
+    const wakeups = new Wakeups(clock);
+    wakeups.wake('a peer');
+    await wakeups.overhear(1_000, never);
+    const second = wakeups.overhear(2_000, never);
+    expect([clock.slept, wakeups.busySince]).toEqual([[2_000], 0]);
+    wakeups.wake('a hook');
+    await second;
+    expect(await wakeups.wait(3_000, never)).toEqual(['a peer', 'a hook']);
+  });
+
   it('that came before the wait are answered at once, as one', async () => {
     const clock = patientClock();
     const wakeups = new Wakeups(clock);

@@ -52,5 +52,5 @@ export const holdStages = (
     content === undefined || content === observed.hold
       ? []
       : [evenPaused(write(name, holdPath, 'root', content, because))];
-  return [sideStage({ service, name, timeoutMs: 10_000 }, wants)];
+  return [{ ...sideStage({ service, name, timeoutMs: 10_000 }, wants), movesRoles: true }];
 };

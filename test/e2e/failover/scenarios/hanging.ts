@@ -1,0 +1,44 @@
+/** Other work of the agents hangs while the primary is lost. */
+import { expect } from 'vitest';
+import type { Host } from '../../../support/bed/index.ts';
+import { sentenceOf, until } from '../../../support/cluster/look.ts';
+import { losses } from '../../../support/failover/shared.ts';
+import { variation } from '../../../support/runner/variation.ts';
+
+const [hang, hung, setting] = ['/run/hang', '/run/hung', '/etc/apt/apt.conf.d/99hang'];
+
+const isHung = async (host: Host): Promise<boolean> => (await host.exec(['test', '-e', hung])).code === 0;
+
+/** The agent installs the optional package again, and apt waits as it would for a mirror that never answers. */
+const hangInApt = async (host: Host): Promise<void> => {
+  const wait = `touch ${hung}; while [ -e ${hang} ]; do sleep 0.2; done; rm ${hung}`;
+  await host.writeFile(hang, '');
+  await host.writeFile(
+    setting,
+    `APT::Update::Pre-Invoke { "${wait}"; };\nDPkg::Pre-Invoke { "${wait}"; };\n`,
+  );
+  await host.run(['dpkg', '--purge', 'mariadb-backup']);
+  await host.run(['systemctl', 'reload', 'hostkeel']);
+  await until(
+    `apt hangs on ${host.name}`,
+    () => isHung(host),
+    () => sentenceOf(host),
+  );
+};
+
+// By default: unit/daemon/role-passes.
+variation(
+  'another primary takes writes while apt-get hangs on both replicas',
+  async () => {
+    const loss = await losses.begin();
+    const { before, others, load } = loss;
+    await Promise.all(others.map(hangInApt));
+    await before.pullPlug();
+    await load.untilAcknowledged(Date.now(), others);
+    expect(await Promise.all(others.map(isHung))).toEqual([true, true]);
+    for (const host of others) await host.run(['rm', setting, hang]);
+    await before.boot();
+    await losses.end('power off while apt hangs', loss);
+  },
+  300_000,
+);
