@@ -75,7 +75,8 @@ const noteEffect = async (
   { state, clock }: ApplyDeps,
   what: Omit<EffectRecord, 'at'>,
 ): Promise<void> => {
-  if (effect !== undefined) await state.update(withEffect(effect, { at: clock.now().wall, ...what }));
+  if (effect !== undefined)
+    await state.update(withEffect(effect, { at: effect.at ?? clock.now().wall, ...what }));
 };
 
 const runStep = async (

@@ -116,6 +116,8 @@ export interface EffectRef {
   readonly epoch: number;
   /** `tag i-1`, `action dns`, `acknowledge <uid>`, `end-downtime 10.0.0.1`. */
   readonly name: string;
+  /** When it happened, ms since the epoch. Absent: when its step ends. */
+  readonly at?: number;
 }
 
 export interface EffectRecord {

@@ -87,7 +87,8 @@ const epochEntries = (epoch: EpochReport): readonly Entry[] => {
     what: 'opened',
     detail: `epoch ${epoch.epoch} may write: ${closings[opened.previousClosed] ?? opened.previousClosed}`,
   };
-  return [claimed, ...(open === undefined ? [] : [open]), ...effects.map(effectEntry), ...fenceEntry(epoch)];
+  // One pass may see the majority and open. Entries of the same instant keep this order.
+  return [claimed, ...effects.map(effectEntry), ...fenceEntry(epoch), ...(open === undefined ? [] : [open])];
 };
 
 /** Pure. Includes as much of the failover as this host knows. */

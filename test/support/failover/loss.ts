@@ -71,6 +71,9 @@ export const recovered = ['lost', 'hook post-master', 'hook post', 'acknowledge'
 /** Where nothing but its lease proved that the lost writer was closed. */
 export const recoveredAfterFence = [...recovered, 'fence wait'] as const;
 
+/** Each is a cause of the next. */
+const causes = ['claimed', 'acknowledged by a majority', 'fence wait', 'opened', 'open'];
+
 /** An effect may name whom it is about. */
 const isTold = (told: readonly TimelineEntry[], step: string): boolean =>
   told.some(({ what }) => what === step || what.startsWith(`${step} `));
@@ -99,6 +102,8 @@ const expectWholeStory = async (
     async () => [...told, ...hooks].map(({ what }) => what).join(', '),
   );
   expect(told.find((entry) => entry.what === 'opened')?.detail).toMatch(/: the one before is closed/);
+  const order = told.map(({ what }) => what).filter((what) => causes.includes(what));
+  expect(order).toEqual(causes.filter((what) => order.includes(what)));
   // At least once for each epoch, by the new writer.
   expect(await writer.readFile(toldFile)).toMatch(new RegExp(`^orders/[^/]+/${epoch}$`, 'm'));
 };

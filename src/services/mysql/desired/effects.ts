@@ -183,7 +183,8 @@ const majorityWants = (stage: string, facts: Facts): readonly Want[] => {
   const top = record && highestWriter(record);
   if (facts.claimed === undefined || incarnation === undefined || facts.claimed.epoch !== top?.epoch)
     return [];
-  const effect = { incarnation, epoch: top.epoch, name: 'acknowledged by a majority' };
+  const at = Math.floor(facts.at.wall - (facts.at.mono - facts.claimed.mono));
+  const effect = { incarnation, epoch: top.epoch, name: 'acknowledged by a majority', at };
   if (effectOf(facts.state, effect) !== undefined) return [];
   return [effected(note(stage, 'majority', {}, `a majority acknowledged epoch ${top.epoch}`), effect)];
 };
