@@ -17,6 +17,8 @@ export interface PackageWant {
   readonly beside?: readonly string[];
   /** For messages: which repository has the package, if the distributions do not. */
   readonly source?: string;
+  /** An installed package of this major version or a later one is refused. */
+  readonly tooNew?: { readonly major: number; readonly because: string; readonly remedy: string };
   readonly because: string;
 }
 

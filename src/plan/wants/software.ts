@@ -1,8 +1,8 @@
 /** Plans packages, archives and users. */
-import { isVersion } from '../../lib/version.ts';
+import { isAtLeast, isVersion } from '../../lib/version.ts';
 import { archiveMarker } from '../../model/image.ts';
 import type { ArchiveWant, PackageWant, UserWant } from '../../model/want.ts';
-import { type Part, type PlanContext, skipped, stepId } from '../part.ts';
+import { type Part, type PlanContext, refused, skipped, stepId } from '../part.ts';
 
 /**
  * A fresh host's package lists may be empty, so an unknown name is no reason to refuse: the executor refreshes them first.
@@ -13,10 +13,17 @@ const availability = (anyOf: readonly string[], available: ReadonlySet<string>):
 };
 
 export const planPackage = (want: PackageWant, { stage, current }: PlanContext): Part => {
-  const { anyOf, exact, beside, source } = want;
+  const { anyOf, exact, beside, source, tooNew } = want;
   const found = anyOf.find((name) => current.installed.has(name));
   const version = current.installed.get(found ?? '') ?? '';
   const subject = anyOf.join('|');
+  // A package's version may begin with an epoch, as in `1:3.2.6`.
+  if (tooNew !== undefined && isAtLeast(version.replace(/^\d+:/, ''), tooNew.major))
+    return refused({
+      exit: 'refused',
+      because: `${found} ${version} is installed: ${tooNew.because}`,
+      remedy: tooNew.remedy,
+    });
   if (found !== undefined && (exact === undefined || isVersion(exact.version, version)))
     return skipped(subject, `${found} ${version} is installed`);
   const differs =

@@ -29,6 +29,12 @@ export const packageWant = (options: OrchestratorOptions): PackageWant => ({
   ...(options.packages.includes('percona-orchestrator')
     ? { source: "Percona's has percona-orchestrator: percona-release setup pdps-8.0" }
     : {}),
+  tooNew: {
+    major: 4,
+    because:
+      "that is ProxySQL's Orchestrator, whose raft chooses its leader and keeps its members in another way",
+    remedy: `remove it, and install Percona's or openark's Orchestrator 3.2.6: ${docPage('orchestrator')}`,
+  },
   because: 'the service comes with it',
 });
 
