@@ -91,7 +91,10 @@ const statusOf = (
 };
 
 /** Adds `serving` without its reason, which may quote the server. */
-export const withServing = (status: PeerStatus, { because: _, ...serving }: Serving): PeerStatus => ({
+export const withServing = (
+  status: PeerStatus,
+  { because: _, interrupted: __, staleSeconds: ___, ...serving }: Serving,
+): PeerStatus => ({
   ...status,
   serving,
 });

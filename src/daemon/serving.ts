@@ -18,6 +18,8 @@ const isTimeout = (error: unknown): boolean =>
  */
 export class ServingCache {
   #last: { readonly at: number; readonly value: Promise<Serving> } | undefined;
+  /** Up to when a replica is known to have had the primary's rows, ms since boot. */
+  #currentAt: number | undefined;
   readonly #clock: Clock;
   readonly #ask: (signal: AbortSignal) => Promise<Serving | undefined>;
 
@@ -30,12 +32,21 @@ export class ServingCache {
   async get(): Promise<Serving> {
     const now = this.#clock.now().mono;
     if (this.#last === undefined || now - this.#last.at >= servingMaxAgeMs) {
-      this.#last = { at: now, value: this.#once() };
+      this.#last = { at: now, value: this.#once().then((seen) => this.#aged(seen, now)) };
     }
     const { at, value } = this.#last;
     const serving = await value;
     const age = this.#clock.now().mono - at;
     return age > servingMaxAgeMs ? slow(`the service took ${Math.round(age)} ms to answer`) : serving;
+  }
+
+  /** An interrupted server tells no lag, so its rows are dated from the last answer that had one. */
+  #aged(seen: Serving, mono: number): Serving {
+    if (seen.lagSeconds !== undefined) this.#currentAt = mono - seen.lagSeconds * 1_000;
+    else if (seen.interrupted !== true && seen.silent !== 'slow') this.#currentAt = undefined;
+    return seen.interrupted && this.#currentAt !== undefined
+      ? { ...seen, staleSeconds: (mono - this.#currentAt) / 1_000 }
+      : seen;
   }
 
   async #once(): Promise<Serving> {

@@ -30,6 +30,10 @@ export interface Serving {
   readonly replica: boolean;
   /** Replication lag, s; absent when it is not a replica or could not be seen. */
   readonly lagSeconds?: number;
+  /** A read-only server has lost its source or is moving to another one, as in a failover. */
+  readonly interrupted?: true;
+  /** With `interrupted`: its last known lag plus the time since, s. */
+  readonly staleSeconds?: number;
   /** The server could not be asked, or did not answer in time. */
   readonly silent?: 'down' | 'slow';
   readonly because: string;

@@ -14,6 +14,7 @@ import { dialects } from './dialect/index.ts';
 import { saysOpen } from './dialect/rows.ts';
 import { findErrant } from './errant.ts';
 import { holdOf, tellHold } from './log-hold.ts';
+import { notesOf } from './durability.ts';
 import { names, parseMarker } from './marker.ts';
 import { bounded, observe, observedDialect } from './observe.ts';
 import type { Observed } from './observed.ts';
@@ -132,7 +133,8 @@ export const serving = async (
   const self =
     marker.kind === 'ok' && instance !== undefined ? { instance, server: marker.value.server } : undefined;
   const { role } = recordedRole(base, input.service, input.config.cluster.name, self);
-  return judgeServing(await askBriefly(ports, dialect, input.options.socket, ctx), role);
+  const isDrained = notesOf(base, input.service).drain !== undefined;
+  return judgeServing(await askBriefly(ports, dialect, input.options.socket, ctx), role, isDrained);
 };
 
 /** Uses the local socket and takes no lock, because the lease guard calls it every second. */

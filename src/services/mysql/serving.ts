@@ -4,7 +4,7 @@ import type { ServerState } from './observed.ts';
 import type { RecordedRole } from './verdicts.ts';
 
 /** A primary is open and recorded; a replica is closed, and streams from the recorded writer. */
-export const judgeServing = (server: ServerState, role: RecordedRole): Serving => {
+const judgeNow = (server: ServerState, role: RecordedRole): Serving => {
   const nothing = (because: string): Serving => ({ primary: false, replica: false, because });
   if (role.kind === 'unknown' || role.kind === 'undecided') return nothing(role.because);
   if (role.kind === 'writer') {
@@ -23,4 +23,22 @@ export const judgeServing = (server: ServerState, role: RecordedRole): Serving =
   if (lagSeconds === undefined) return nothing('its lag is not known');
   const because = `it replicates from ${replication.host}, ${lagSeconds} s behind`;
   return { primary: false, replica: true, lagSeconds, because };
+};
+
+/** Not if a person has stopped replication, or the applier has failed. */
+const isInterrupted = (
+  { readOnly, replication }: ServerState,
+  role: RecordedRole,
+  isDrained: boolean,
+): boolean => {
+  if (!readOnly || replication === undefined || replication.applierError !== '') return false;
+  const { io, sql, error, host } = replication;
+  const isMoving = isDrained || role.kind !== 'replica' || (role.address ?? host) !== host;
+  return isMoving || error !== '' || (io !== 'stopped' && sql !== 'stopped');
+};
+
+/** `isDrained`: the agent has stopped the receiver for a failover. */
+export const judgeServing = (server: ServerState, role: RecordedRole, isDrained = false): Serving => {
+  const now = judgeNow(server, role);
+  return !now.replica && isInterrupted(server, role, isDrained) ? { ...now, interrupted: true } : now;
 };

@@ -1,7 +1,10 @@
 /** Other work of the agents hangs while the primary is lost. */
 import { expect } from 'vitest';
 import type { Host } from '../../../support/bed/index.ts';
+import { isAcknowledged } from '../../../support/client/row.ts';
+import type { Cluster } from '../../../support/cluster/cluster.ts';
 import { sentenceOf, until } from '../../../support/cluster/look.ts';
+import { shellGet } from '../../../support/cluster/shell-http.ts';
 import { losses } from '../../../support/failover/shared.ts';
 import { variation } from '../../../support/runner/variation.ts';
 
@@ -26,9 +29,13 @@ const hangInApt = async (host: Host): Promise<void> => {
   );
 };
 
-// By default: unit/daemon/role-passes.
+const replicaAnswer = async ({ bed }: Cluster, { address }: Host): Promise<string> =>
+  (await shellGet((argv) => bed.execInNamespace(argv), `http://${address}:8701/replica`))?.body.trim() ??
+  'none';
+
+// By default: unit/daemon/role-passes and unit/daemon/serving.
 variation(
-  'another primary takes writes while apt-get hangs on both replicas',
+  'another primary takes writes while apt-get hangs on both replicas, and reads go on',
   async () => {
     const loss = await losses.begin();
     const { before, others, load } = loss;

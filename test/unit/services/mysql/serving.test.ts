@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ReplicationState } from '../../../../src/services/mysql/observed.ts';
 import { judgeServing } from '../../../../src/services/mysql/serving.ts';
+import type { RecordedRole } from '../../../../src/services/mysql/verdicts.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { replicating } from '../../../support/builders/mysql-stages.ts';
 
@@ -87,5 +88,31 @@ describe('what load balancers are told', () => {
         because: 'it replicates from 10.0.0.1, 31 s behind',
       },
     );
+  });
+});
+
+describe('a read-only server is only interrupted', () => {
+  const stopped = { io: 'stopped', sql: 'stopped' } as const;
+  const isInterrupted = (more: Partial<ReplicationState>, role: RecordedRole = replica, isDrained = false) =>
+    judgeServing(by.server('i-2', { replication: replicating(more) }), role, isDrained).interrupted === true;
+
+  it('while it has lost its source, is drained or is repointed', () => {
+    expect([
+      isInterrupted({ io: 'connecting' }),
+      isInterrupted({ ...stopped, error: 'error reconnecting to master' }),
+      isInterrupted(stopped, replica, true),
+      isInterrupted(stopped, undecided),
+      isInterrupted({ host: '10.0.0.9' }),
+    ]).toEqual([true, true, true, true, true]);
+  });
+
+  it('not when a person has stopped it, its applier has failed, or it is open', () => {
+    const open = by.server('i-2', { readOnly: false, replication: replicating({ io: 'connecting' }) });
+    expect([
+      isInterrupted(stopped),
+      isInterrupted({ sql: 'stopped' }),
+      isInterrupted({ sql: 'stopped', error: '1062', applierError: '1062' }, undecided),
+      judgeServing(open, replica).interrupted === true,
+    ]).toEqual([false, false, false, false]);
   });
 });
