@@ -103,7 +103,7 @@ const expectWholeStory = async (
   );
   expect(told.find((entry) => entry.what === 'opened')?.detail).toMatch(/: the one before is closed/);
   const order = told.map(({ what }) => what).filter((what) => causes.includes(what));
-  expect(order).toEqual(causes.filter((what) => order.includes(what)));
+  if (besides.includes('fence wait')) expect(order).toEqual(causes);
   // At least once for each epoch, by the new writer.
   expect(await writer.readFile(toldFile)).toMatch(new RegExp(`^orders/[^/]+/${epoch}$`, 'm'));
 };

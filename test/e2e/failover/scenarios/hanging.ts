@@ -30,8 +30,7 @@ const hangInApt = async (host: Host): Promise<void> => {
 };
 
 const replicaAnswer = async ({ bed }: Cluster, { address }: Host): Promise<string> =>
-  (await shellGet((argv) => bed.execInNamespace(argv), `http://${address}:8701/replica`))?.body.trim() ??
-  'none';
+  (await shellGet((argv) => bed.execInNamespace(argv), `http://${address}:8701/replica`)).text.trim();
 
 // By default: unit/daemon/role-passes and unit/daemon/serving.
 variation(
@@ -40,8 +39,21 @@ variation(
     const loss = await losses.begin();
     const { before, others, load } = loss;
     await Promise.all(others.map(hangInApt));
+    const answers = new Map(others.map((host) => [host, new Set<string>()]));
+    const probe = async (): Promise<void> => {
+      for (const [host, seen] of answers) seen.add(await replicaAnswer(loss.cluster, host));
+    };
+    await probe();
     await before.pullPlug();
-    await load.untilAcknowledged(Date.now(), others);
+    const successor = () =>
+      load.rows().find((row) => isAcknowledged(row) && row.host !== before.address)?.host;
+    await until(
+      'a successor takes writes',
+      () => probe().then(() => successor() !== undefined),
+      async () => 'none does',
+    );
+    const readers = others.filter((host) => host.address !== successor());
+    expect(readers.map((host) => [...(answers.get(host) ?? [])])).toEqual([['replica']]);
     expect(await Promise.all(others.map(isHung))).toEqual([true, true]);
     for (const host of others) await host.run(['rm', setting, hang]);
     await before.boot();

@@ -272,6 +272,11 @@ describe('the majority', () => {
       (s) => s.effect?.name,
     );
 
+  it('is dated when it was first seen, not when it is noted', () => {
+    const facts = { roles: unopened, claimed: { ...claimed, mono: now.mono - 700 } };
+    expect(stepsOf(stages({ observed: observed('i-2'), facts })[0])[0]?.effect?.at).toBe(now.wall - 700);
+  });
+
   it('that acknowledged is noted once, before anything opens', () => {
     expect(noted({ claimed })).toEqual(['acknowledged by a majority']);
     expect(noted({ claimed, state: done(['acknowledged by a majority']) })).toEqual([]);
