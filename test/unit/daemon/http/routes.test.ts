@@ -66,6 +66,25 @@ describe('balancers and watchdogs hear by status', () => {
     expect((await callRoute(routes, '/replica', query)).status).toBe(status);
     expect((await callRoute(routes, '/primary')).status).toBe(503);
   });
+
+  it.each([
+    ['', 30, 200],
+    ['', 31, 503],
+    ['lag=5', 6, 503],
+  ])(
+    '/replica?%s while interrupted, with rows that are %s s old: %i',
+    async (query, staleSeconds, status) => {
+      const serving: Serving = {
+        primary: false,
+        replica: false,
+        interrupted: true,
+        staleSeconds,
+        because: '',
+      };
+      const routes = peerRoutes(viewSample({ serving: async () => serving }));
+      expect((await callRoute(routes, '/replica', query)).status).toBe(status);
+    },
+  );
 });
 
 describe('a peer', () => {

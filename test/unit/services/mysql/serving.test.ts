@@ -70,7 +70,11 @@ describe('what load balancers are told', () => {
     [undecided, {}, 'no epoch is open yet'],
     [unseen, {}, 'the role record: no route'],
   ] as const)('%o with %o is nothing because of that', (role, server, because) => {
-    expect(judgeServing(by.server('i-2', server), role)).toEqual({ primary: false, replica: false, because });
+    expect(judgeServing(by.server('i-2', server), role)).toMatchObject({
+      primary: false,
+      replica: false,
+      because,
+    });
   });
 
   it('is nothing while the lag is not known, and the lag where it is', () => {
@@ -79,6 +83,7 @@ describe('what load balancers are told', () => {
       primary: false,
       replica: false,
       because: 'its lag is not known',
+      interrupted: true,
     });
     expect(judgeServing(by.server('i-2', { replication: replicating({ lagSeconds: 31 }) }), replica)).toEqual(
       {
