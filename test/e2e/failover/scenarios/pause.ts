@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../support/bed/index.ts';
 import { holdTable } from '../../../support/cluster/held.ts';
-import { until, writersOf } from '../../../support/cluster/look.ts';
+import { sentenceOf, until, writersOf } from '../../../support/cluster/look.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
 import { signalServer } from '../../../support/cluster/server.ts';
 import { orchestratorApi, untilStreamed } from '../../../support/cluster/standing.ts';
@@ -56,10 +56,14 @@ describe('a cluster that is paused', () => {
       await signalServer(before, 'STOP');
       await untilSeenDead(other);
       expect(Date.now()).toBeLessThan(end);
-      await load.untilAcknowledged(0, [other], 120_000);
-      const first = load.rows().find((r) => r.outcome === 'acknowledged' && r.host === other.address);
-      expect(first?.at).toBeGreaterThan(end);
+      // The recovery names the only replica left, which cannot prove that it has all commits.
+      const isNamed = async (): Promise<boolean> =>
+        (await sentenceOf(other)).includes('makes this server the next writer');
+      await until('a recovery has run', isNamed, () => sentenceOf(other), 120_000);
+      expect(Date.now()).toBeGreaterThan(end);
+      await signalServer(before, 'CONT');
       await on.boot();
+      await load.untilAcknowledged(Date.now(), loss.cluster.hosts, 120_000);
       await losses.end('paused by a host that is off', loss);
     },
     300_000,
