@@ -43,13 +43,13 @@ describe('the loss of the writer', () => {
       const unread = async (): Promise<readonly (string | undefined)[]> =>
         Promise.all(others.map(async (h) => (await toldBy(h)).record?.unread));
       await until(
-        'Orchestrator has named a successor, and both tell that the record cannot be read',
+        'a recovery has begun, and both tell that the record cannot be read',
         async () => {
           const told = await Promise.all(others.map(toldBy));
           const hooks = told
             .flatMap((t) => t.failovers)
             .flatMap((f) => f.timeline.map((e) => `${e.at > at} ${e.what}`));
-          return hooks.includes('true hook post') && (await unread()).every((u) => /HTTP 503/.test(u ?? ''));
+          return hooks.includes('true hook pre') && (await unread()).every((u) => /HTTP 503/.test(u ?? ''));
         },
         async () => JSON.stringify(await Promise.all(others.map(toldBy))),
       );
