@@ -43,7 +43,8 @@ export class ServingCache {
   /** An interrupted server tells no lag, so its rows are dated from the last answer that had one. */
   #aged(seen: Serving, mono: number): Serving {
     if (seen.lagSeconds !== undefined) this.#currentAt = mono - seen.lagSeconds * 1_000;
-    else if (seen.interrupted !== true && seen.silent !== 'slow') this.#currentAt = undefined;
+    // A server that was down may have other data now.
+    else if (seen.primary || seen.silent === 'down') this.#currentAt = undefined;
     return seen.interrupted && this.#currentAt !== undefined
       ? { ...seen, staleSeconds: (mono - this.#currentAt) / 1_000 }
       : seen;

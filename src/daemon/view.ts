@@ -1,6 +1,7 @@
 /** Builds the view of the daemon that the HTTP listeners read. */
 import type { ProofsGiven } from '../failover/lease/proofs-given.ts';
 import type { Clock } from '../host/clock/port.ts';
+import type { StateHolder } from '../host/state/holder.ts';
 import type { PeerStatus } from '../model/peer.ts';
 import { lastKnown } from '../model/reading.ts';
 import type { SecretBundle } from '../model/secret.ts';
@@ -25,6 +26,7 @@ export interface ViewDeps {
   /** Undefined if the secret has no peer key. */
   readonly keyOf: (bundle: SecretBundle) => PeerKey | undefined;
   readonly proofs: ProofsGiven;
+  readonly state?: Pick<StateHolder, 'now'>;
   /** Undefined when no daemon runs. */
   readonly image?: OwnView['image'];
   /** Undefined when no guard keeps leases. */
@@ -37,7 +39,9 @@ export interface ViewDeps {
 const askServing = async (deps: ViewDeps, signal: AbortSignal): Promise<Serving | undefined> => {
   const { assembled, facts } = deps.agent;
   if (assembled === undefined || facts === undefined) return undefined;
-  const { observed: _, ...base } = facts;
+  const { observed: _, ...read } = facts;
+  // The running pass may have noted a step since it read the state, such as stopping the receiver.
+  const base = { ...read, state: deps.state?.now() ?? read.state };
   for (const service of assembled.services) {
     const answer = await service.serving(base satisfies BaseFacts, deps.service, { signal, deadlineMs: 500 });
     if (answer !== undefined) return answer;

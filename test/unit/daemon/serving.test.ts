@@ -29,17 +29,17 @@ describe('what load balancers are told', () => {
     expect(asked()).toBe(2);
   });
 
-  it("dates an interrupted replica's rows from its last lag, unless it was no replica in between", async () => {
+  it("dates an interrupted replica's rows from its last lag, unless it was the primary in between", async () => {
     const stopped: Serving = { primary: false, replica: false, because: '' };
     const [streams, interrupted] = [
       { ...stopped, replica: true, lagSeconds: 2 },
       { ...stopped, interrupted: true as const },
     ];
-    const answers: Serving[] = [interrupted, streams, interrupted, interrupted, stopped, interrupted];
+    const answers: Serving[] = [interrupted, streams, interrupted, stopped, interrupted, open, interrupted];
     const { cache, advance } = setUp(async () => answers.shift());
     const stale: (number | undefined)[] = [];
     for (; answers.length > 0; advance(5_000)) stale.push((await cache.get()).staleSeconds);
-    expect(stale).toEqual([undefined, undefined, 7, 12, undefined, undefined]);
+    expect(stale).toEqual([undefined, undefined, 7, undefined, 17, undefined, undefined]);
   });
 
   it('is no when the service fails to answer', async () => {
