@@ -1,4 +1,5 @@
 /** Writes that are moved on purpose, under load: who is who, how to ask for it, and what must hold afterwards. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import type { ExecResult, Host } from '../bed/index.ts';
 import { type Cluster, idOf } from '../cluster/cluster.ts';
@@ -22,6 +23,19 @@ export const castOf = async ({ hosts }: Pick<Cluster, 'hosts'>): Promise<Cast> =
 
 export const switchover = (on: Host, to: Host, ...more: readonly string[]): Promise<ExecResult> =>
   agent(on, 'switchover', '--to', idOf(to), ...more);
+
+/**
+ * Asks until the switchover begins, or for a minute. It is refused for a moment after a change on its target, and during an
+ * election in raft. A refusal changes nothing, and prints no plan.
+ */
+export const onceAllowed = async (ask: () => Promise<ExecResult>): Promise<ExecResult> => {
+  for (const end = Date.now() + 60_000; ; await sleep(250)) {
+    const said = await ask();
+    const isRefused = (said.code === 3 || said.code === 4) && !said.stderr.includes(' move from ');
+    if (!isRefused || Date.now() > end) return said;
+    console.log(`switchover not yet allowed: ${said.stdout.trim()}`);
+  }
+};
 
 /** An agent that was paused tells of its last cycle, in which it had nothing to do. */
 const untilAllFollow = (hosts: readonly Host[]): Promise<void> => {

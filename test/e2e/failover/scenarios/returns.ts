@@ -8,7 +8,7 @@ import { withNames } from '../../../../src/membership/names.ts';
 import type { Host } from '../../../support/bed/index.ts';
 import { numbersOn } from '../../../support/client/ledger.ts';
 import { describeSeen, faultsOf, type Load, startLoad } from '../../../support/client/load.ts';
-import { castOf, endMoved, switchover } from '../../../support/client/moved.ts';
+import { castOf, endMoved, onceAllowed, switchover } from '../../../support/client/moved.ts';
 import { idOf } from '../../../support/cluster/cluster.ts';
 import { agent, isRefused, sql, statusOf, until, untilConverged } from '../../../support/cluster/look.ts';
 import { dropIn, isClosedAtStart, openEverywhere } from '../../../support/cluster/opening.ts';
@@ -68,7 +68,7 @@ describe('agent switchover', () => {
     const { writer, target, third } = await castOf(cluster);
     const before = await topEpoch(cluster.aws);
     const there = await startLoad(cluster);
-    const moved = await switchover(third, target, '--yes');
+    const moved = await onceAllowed(() => switchover(third, target, '--yes'));
     expect(moved).toMatchObject({
       code: 0,
       stdout: expect.stringContaining(`${target.name} is the writer`),
@@ -84,7 +84,7 @@ describe('agent switchover', () => {
     for (const host of cluster.hosts) await host.run(['rm', '/usr/bin/agent']);
     const back = await startLoad(cluster);
     const argv = ['/usr/lib/hostkeel/agent', 'switchover', '--to', idOf(writer), '--yes'];
-    const returned = await third.exec(argv, { timeoutMs: 120_000 });
+    const returned = await onceAllowed(() => third.exec(argv, { timeoutMs: 120_000 }));
     for (const host of cluster.hosts) await host.run(['ln', '-s', '../lib/hostkeel/agent', '/usr/bin/agent']);
     expect(returned).toMatchObject({
       code: 0,

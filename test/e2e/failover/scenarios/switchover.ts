@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ExecResult, Host } from '../../../support/bed/index.ts';
 import { type Load, type Seen, startLoad } from '../../../support/client/load.ts';
-import { castOf, endMoved, switchover } from '../../../support/client/moved.ts';
+import { castOf, endMoved, onceAllowed, switchover } from '../../../support/client/moved.ts';
 import { idOf } from '../../../support/cluster/cluster.ts';
 import { holdTable } from '../../../support/cluster/held.ts';
 import { agent, sql, until } from '../../../support/cluster/look.ts';
@@ -127,16 +127,18 @@ describe('agent switchover', () => {
       const load = await startLoad(cluster);
       await untilStreamed(cluster.hosts, 'before it fails');
       await untilSeenCaughtUp();
+      // Once the table is held, the target soon lags too much.
+      await untilPlanned(cast[on], ['--to', idOf(target)], 0, /move/);
       const held = await holdTable(target, 'client.numbers');
       // By then the third server has rows that the target lacks.
       await load.untilAcknowledged(Date.now() + 1_000, [writer]);
-      const asked = switchover(cast[on], target, '--yes');
+      const asked = onceAllowed(() => switchover(cast[on], target, '--yes'));
       // Its agent leads it back as soon as the old writer is open again.
       const status = () => third.run(['mariadb', '-e', 'SHOW SLAVE STATUS\\G']);
       const turnedAway = async () => (await status()).includes('Last_IO_Error: Got fatal error 1236');
       await until('the target turns the third server away', turnedAway, status).catch(async (error) => {
         await held.release();
-        throw error;
+        throw new Error(`${error}; the switchover said: ${(await asked).stdout}`);
       });
       const failed = await asked.finally(held.release);
       expect(failed).toMatchObject({
@@ -159,7 +161,7 @@ describe('agent switchover', () => {
     const without = new RegExp(`${third.name} .* does not answer Orchestrator: the writes move without it`);
     await untilPlanned(writer, ['--to', idOf(target)], 0, without);
     const load = await startLoad(cluster, { account: 'all privileges', clients: 6 });
-    const moved = await switchover(writer, target, '--yes');
+    const moved = await onceAllowed(() => switchover(writer, target, '--yes'));
     await agent(third, 'resume');
     expect(moved).toMatchObject({
       code: 0,
