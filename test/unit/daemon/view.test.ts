@@ -20,7 +20,12 @@ import { guardIn } from '../../support/fakes/guard.ts';
 import { fakeStatus } from '../../support/fakes/peers.ts';
 import { ago, at, facts, failed, outcomeOf, result, verdict, waiting } from '../report/sample.ts';
 
-const setUp = (services: readonly BoundService[], now?: Facts, guard?: ViewDeps['guard']) => {
+const setUp = (
+  services: readonly BoundService[],
+  now?: Facts,
+  guard?: ViewDeps['guard'],
+  state?: ViewDeps['state'],
+) => {
   const clock = new FakeClock();
   const board = new Board(clock.now());
   const wakeups = new Wakeups(clock);
@@ -38,9 +43,18 @@ const setUp = (services: readonly BoundService[], now?: Facts, guard?: ViewDeps[
     keyOf: peerKeyOf,
     proofs,
     ...(guard === undefined ? {} : { guard }),
+    ...(state === undefined ? {} : { state }),
   });
   return { clock, board, wakeups, proofs, view };
 };
+
+it('a probe goes by the notes of now, not by those that the running pass has read', async () => {
+  const notes = { 'mysql.drain': { epoch: 1 } };
+  const seen: unknown[] = [];
+  const service = boundService('mysql', { serving: async ({ state }) => void seen.push(state.notes) });
+  await setUp([service], facts(), undefined, { now: () => ({ ...emptyState, notes }) }).view.serving();
+  expect(seen).toEqual([notes]);
+});
 
 describe('what is told to the peers', () => {
   const ageAfter = (ms: number, now?: Facts, isResting = false, guard?: ViewDeps['guard']) => {
