@@ -20,6 +20,7 @@ import { rowsOf } from '../../../support/runner/variation.ts';
 afterEach(() => cluster?.aws.faults.clear());
 
 const nothing = 'converged: nothing to do\n';
+const nothingButDegraded = 'as configured, but the cluster is degraded (see agent status): nothing to do\n';
 const allTraces = () => Promise.all(cluster.hosts.map(tracesOf));
 const leaders = async () => (await raftStanding(cluster.hosts)).leaders;
 
@@ -54,7 +55,9 @@ describe('a second convergence', () => {
       await host.run(['systemctl', 'stop', 'hostkeel']);
       const [before, said, after] = [await tracesOf(host), await agent(host, 'once'), await tracesOf(host)];
       await host.run(['systemctl', 'start', 'hostkeel']);
-      expect(said).toMatchObject({ code: 0, stdout: nothing, stderr: '' });
+      expect(said).toMatchObject({ code: 0, stderr: '' });
+      // A replica without a daemon degrades the cluster, as soon as another agent has noticed it.
+      expect([nothing, nothingButDegraded]).toContain(said.stdout);
       expect(after).toEqual(before);
     }
     await untilConverged(cluster.hosts);
