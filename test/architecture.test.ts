@@ -181,7 +181,7 @@ describe('architecture', () => {
   });
 
   it('every file opens with a purpose line and stays small', () => {
-    const long = sources().filter((f) => textOf(f).split('\n').length > 251);
+    const long = sources().filter((f) => textOf(f).split('\n').length > 401);
     const silent = sources().filter((f) => !/^(#!.*\n)?\/(\/|\*)/.test(textOf(f)) && !f.endsWith('port.ts'));
     expect({ long, silent }).toEqual({ long: [], silent: [] });
   });

@@ -20,12 +20,15 @@ const exits: { readonly [outcome in DrillReport['outcome']]: Exit } = {
 };
 
 export const command: Command = {
-  usage: ['[--lose HOST]', '--graceful [--to HOST]'],
+  usage: ['[--lose HOST]', '--graceful [--to HOST]', '--live [--yes]'],
   about:
     "Plays a failover through with the decisions themselves, from what the hosts' agents tell now, and shows for each\n" +
     'host what it would do, the fence wait, the actions that would run and what blocks it. Nothing is changed anywhere.\n' +
     'Exits 0 when the chain ends with one writer, 1 when it would not, 3 when that cannot be told, 4 where there is nothing\n' +
-    'to rehearse.',
+    'to rehearse.\n\n' +
+    'With --live, on the primary, it is no simulation: it writes a ledger through two switchovers and a killed server, and\n' +
+    'reports the gaps and whether a commit was lost. Exits 0 when none was, 1 when one was, 3 when it did not get through,\n' +
+    '4 when it is refused; without --yes 2 when it could begin.',
   options: [
     {
       name: 'lose',
@@ -35,10 +38,24 @@ export const command: Command = {
     },
     { name: 'graceful', type: 'boolean', summary: 'a planned takeover instead of a loss' },
     { name: 'to', type: 'string', value: 'HOST', summary: 'with --graceful: who takes over' },
+    {
+      name: 'live',
+      type: 'boolean',
+      summary: 'a real switchover and kill; only shows the plan without --yes',
+    },
+    { name: 'yes', type: 'boolean', summary: 'with --live: do it' },
   ],
   run: naming(async (ctx) => {
     const [lose, to] = [optionText(ctx.options, 'lose'), optionText(ctx.options, 'to')];
     const graceful = optionFlag(ctx.options, 'graceful');
+    const live = optionFlag(ctx.options, 'live');
+    if (live ? graceful || lose !== undefined || to !== undefined : optionFlag(ctx.options, 'yes'))
+      throw new OperatorError(
+        'usage',
+        '--live takes only --yes, and --yes is only for --live',
+        'say agent drill --live --yes',
+      );
+    if (live) return (await import('./drill-live.ts')).liveDrill(ctx);
     if (graceful ? lose !== undefined : to !== undefined)
       throw new OperatorError(
         'usage',

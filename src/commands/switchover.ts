@@ -14,7 +14,11 @@ const planMs = 60_000;
 
 const ask = async (ctx: CommandContext, go: boolean): Promise<SwitchoverReport> => {
   const to = optionText(ctx.options, 'to');
-  const query = new URLSearchParams({ ...(to === undefined ? {} : { to }), ...(go ? { go: 'yes' } : {}) });
+  const query = new URLSearchParams({
+    ...(to === undefined ? {} : { to }),
+    ...(go ? { go: 'yes' } : {}),
+    ...(optionFlag(ctx.options, 'force') ? { force: 'yes' } : {}),
+  });
   const options = { signal: ctx.signal, deadlineMs: planMs };
   return (await needDaemon(ctx.paths, 'POST', `/switchover?${query}`, options)) as SwitchoverReport;
 };
@@ -74,9 +78,9 @@ const show = (ctx: CommandContext, report: SwitchoverReport): void =>
   emit(ctx, report, () => switchoverText(report));
 
 export const command: Command = {
-  usage: ['[--to HOST] [--dry-run] [--timeout DURATION]', '--yes [--to HOST] [--timeout DURATION]'],
+  usage: ['[--to HOST] [--dry-run] [--timeout DURATION]', '--yes [--to HOST] [--force] [--timeout DURATION]'],
   about:
-    'Looks whether the writes may be moved, says what will happen, and with --yes lets Orchestrator do it and shows each\n' +
+    'Looks whether the writes may be moved, says what will happen, and with --yes does it and shows each\n' +
     'step. Writes are refused for some seconds. Exits 0 when the new writer is open, 1 when it failed, 4 when it is\n' +
     'refused, 3 when that cannot be told, 75 when it takes longer; without --yes 2 when it could begin.',
   options: [
@@ -88,6 +92,11 @@ export const command: Command = {
     },
     { name: 'dry-run', type: 'boolean', summary: 'only say what would happen; exits 0' },
     { name: 'yes', type: 'boolean', summary: 'do it' },
+    {
+      name: 'force',
+      type: 'boolean',
+      summary: 'disconnect the clients whose locks or statements would block it',
+    },
     { name: 'timeout', type: 'string', value: 'DURATION', summary: 'for watching it; default 3m' },
   ],
   run: naming(async (ctx) => {

@@ -2,6 +2,7 @@
 import { ownStatus } from '../daemon/own-status.ts';
 import { launchOpen, unwell } from '../failover/members/launched.ts';
 import { voteOpen } from '../failover/members/leaving.ts';
+import { publishedIn } from '../failover/role/voters.ts';
 import type { Open } from '../membership/hook-wait.ts';
 import { launchStages, leavingStages } from '../membership/leaving.ts';
 import type { AgentConfig } from '../model/config.ts';
@@ -31,8 +32,9 @@ export const awaitedStages = (
   governor: GovernorStatus | undefined,
 ): readonly DesiredStage[] => {
   const self = lastKnown(facts.identity)?.value;
-  // A single server has no successor, and without Orchestrator nothing moves the primary.
-  const votes = config.cluster.expected !== 1 && hasLeader(config, profiles);
+  const elects = Object.values(facts.published ?? {}).some((told) => publishedIn(told).elects === 'first');
+  // A single server has no successor, and without Orchestrator or an election nothing moves the primary.
+  const votes = config.cluster.expected !== 1 && (elects || hasLeader(config, profiles));
   const launched = (): Open | undefined => {
     const own = ownStatus(facts, config, services, governor);
     if (own === undefined) return unwell({});

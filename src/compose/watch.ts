@@ -14,6 +14,9 @@ const { deadlineMs } = defaultTerms;
 /** Polling interval, ms. Each poll is a login, and a server that somebody else opens has longer than this to claim. */
 const pollMs = 1_000;
 
+/** The same for a primary that no arbiter watches: this poll is what notices its crash. */
+const electingPollMs = 300;
+
 const brief = () => ({ signal: AbortSignal.timeout(deadlineMs), deadlineMs });
 
 const spoken = async (services: readonly BoundService[], ports: ServicePorts): Promise<Seen | undefined> => {
@@ -52,6 +55,7 @@ export const watchOf = ({ adapters, agent }: Opened, wake: OpenWatchDeps['wake']
   return new OpenWatch({
     clock,
     pollMs,
+    openPollMs: () => (agent.facts?.election?.elects === 'first' ? electingPollMs : undefined),
     wake,
     ask: async () => {
       const services = agent.assembled?.services;

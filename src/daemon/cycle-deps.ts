@@ -55,7 +55,10 @@ export interface Engine {
 }
 
 /** Facts that only a daemon has: its server's lease, and operators' requests. */
-export type OwnFacts = Pick<Facts, 'lease' | 'failedSwitchover' | 'promotion' | 'rebuild' | 'dataBytes'>;
+export type OwnFacts = Pick<
+  Facts,
+  'lease' | 'failedSwitchover' | 'switchover' | 'inquiry' | 'promotion' | 'rebuild' | 'dataBytes'
+>;
 
 export interface CycleDeps {
   readonly clock: Clock;

@@ -6,7 +6,7 @@ import type { Outcome, Plan } from '../model/plan.ts';
 import type { Selection } from '../model/selection.ts';
 import type { Verdict } from '../model/verdict.ts';
 import { selected } from '../plan/select.ts';
-import type { CycleDeps, Progress } from './cycle-deps.ts';
+import type { Beside, CycleDeps, Progress } from './cycle-deps.ts';
 import { maxPasses, type Pass, Passes, unbounded, waitsLocally } from './passes.ts';
 import { wasResumed } from './pause-news.ts';
 import { RolePasses } from './role-passes.ts';
@@ -45,9 +45,9 @@ export class Cycle {
   }
 
   /** Facts → desired → plan, and nothing else. */
-  async #pass(wakes: boolean, signal: AbortSignal): Promise<Pass> {
+  async #pass(wakes: boolean, signal: AbortSignal, beside?: Beside): Promise<Pass> {
     const { services, governor } = this.#deps;
-    const read = await this.#passes.read(services, wakes, signal);
+    const read = await this.#roles.read(wakes, beside, signal);
     const { grants, stages } = governor.read(read);
     const ticket = governor.status?.ticket;
     const facts = ticket === undefined ? read : { ...read, ticket };
@@ -73,7 +73,8 @@ export class Cycle {
     let changed = false;
     let actedAt = started.mono;
     for (let pass = 1; ; pass += 1) {
-      const whole = await this.#pass(true, signal);
+      await this.#roles.first(progress?.beside, signal);
+      const whole = await this.#pass(true, signal, progress?.beside);
       await passes.publish(whole, signal);
       const { facts } = whole;
       const plan = selection === undefined ? whole.plan : selected(whole.plan, selection, facts.state);
@@ -89,6 +90,8 @@ export class Cycle {
       if (!again || givesWay || signal.aborted || pass >= maxPasses) {
         passes.converged = isConverged(outcome);
         await passes.tellPeers(signal);
+        // The checks come after a move that this pass has found, and judge how it has ended.
+        if (!signal.aborted && pass < maxPasses && this.#roles.comeFirst(progress?.beside)) continue;
         const verdicts = await this.#check({ facts, plan }, progress, signal);
         return {
           at: started,

@@ -29,21 +29,23 @@ export const drillSettings = (services: readonly BoundService[], facts: Facts): 
 
 export const drillOf =
   (deps: DrillDeps) =>
-  async ({ lose, to, graceful }: DrillOf): Promise<DrillReport> => {
+  async ({ lose, to, graceful, live }: DrillOf): Promise<DrillReport> => {
     const { facts } = await deps.cycle();
     const { status: own, assembled } = deps.agent;
     if (own === undefined || assembled === undefined)
       throw new OperatorError('tempfail', 'this agent does not know itself yet', 'ask again in a moment');
-    return drillReport(
+    const settings = drillSettings(assembled.services, facts);
+    const report = drillReport(
       decideDrill({
         facts,
         own,
         errant: errantOf(assembled.services, facts),
         graceful,
-        settings: drillSettings(assembled.services, facts),
+        settings,
         veto: await vetoOf(deps),
         ...(to === undefined ? {} : { target: to }),
         ...(lose === undefined ? {} : { lose }),
       }),
     );
+    return live && settings.server ? { ...report, server: settings.server } : report;
   };

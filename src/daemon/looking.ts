@@ -41,7 +41,8 @@ export const lookAtFence = async (
 export const takingNames = (control: Control, onlooker: Pick<Onlooker, 'instanceOf'>): Control => ({
   ...control,
   switchover: {
-    ask: async (target, go) => control.switchover.ask(target && onlooker.instanceOf(target), go),
+    ask: async (target, go, force) =>
+      control.switchover.ask(target && onlooker.instanceOf(target), go, force),
     progress: () => control.switchover.progress(),
   },
   promotion: {
@@ -52,9 +53,9 @@ export const takingNames = (control: Control, onlooker: Pick<Onlooker, 'instance
       ),
     progress: () => control.promotion.progress(),
   },
-  drill: async ({ lose, to, graceful }) =>
+  drill: async ({ lose, to, ...rest }) =>
     control.drill({
-      graceful,
+      ...rest,
       ...(lose === undefined ? {} : { lose: onlooker.instanceOf(lose) }),
       ...(to === undefined ? {} : { to: onlooker.instanceOf(to) }),
     }),

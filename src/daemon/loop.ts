@@ -170,13 +170,13 @@ export class Loop {
         await wakeups.overhear(ms, signal);
         return !signal.aborted && this.#takeEvents();
       },
-      passed: ({ stages, changed }) => {
-        const steps = stages.flatMap(({ done }) => done);
-        if (changed) log.info({ steps }, 'the roles have moved on while a slow step or check runs');
+      passed: (outcome) => {
+        const steps = outcome.stages.flatMap(({ done }) => done);
+        const waits = outcome.stages.filter(({ result }) => result === 'waiting').map(({ reason }) => reason);
+        if (outcome.changed) log.info({ steps, waits }, 'the roles have moved on');
       },
       overtook: () => wakeups.wake('slow work has ended'),
-      failed: (error) =>
-        log.error(explain(error).fields, `beside a slow step or check: ${explain(error).message}`),
+      failed: (error) => log.error(explain(error).fields, `beside slow work: ${explain(error).message}`),
     };
   }
 

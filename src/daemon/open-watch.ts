@@ -19,6 +19,8 @@ export interface SeenServer {
 export interface OpenWatchDeps {
   readonly clock: Clock;
   readonly pollMs: number;
+  /** The interval while the server is open, if it is to be shorter. */
+  readonly openPollMs?: () => number | undefined;
   /** Undefined if there is no server, or it does not answer. Never rejects; has a timeout. */
   readonly ask: () => Promise<Omit<SeenServer, 'since' | 'mono'> | undefined>;
   /** What the newest pass saw of the server, and when that pass began; undefined before the first pass. */
@@ -48,10 +50,11 @@ export class OpenWatch {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, pollMs } = this.#deps;
+    const { clock, openPollMs } = this.#deps;
     while (!signal.aborted) {
       const started = clock.now().mono;
       await this.look();
+      const pollMs = (this.#seen?.open === true ? openPollMs?.() : undefined) ?? this.#deps.pollMs;
       await clock.sleep(Math.max(0, pollMs - (clock.now().mono - started)), signal).catch(() => undefined);
     }
   }
@@ -63,6 +66,7 @@ export class OpenWatch {
     const last = this.#seen;
     const isSame = now !== undefined && last?.service === now.service && last.open === now.open;
     this.#seen = now && { ...now, mono, since: isSame ? last.since : mono };
+    if (now === undefined && last?.open === true) wake('its open server does not answer');
     const seen = this.seen;
     const before = seen && told(seen.service);
     if (seen !== undefined && before !== undefined && before.open !== seen.open)

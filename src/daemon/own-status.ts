@@ -1,4 +1,5 @@
 /** Builds the status that this agent reports to its peers, from its own facts. */
+import { ballotOf } from '../failover/election/outage.ts';
 import { highestWriter } from '../failover/record/epochs.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
@@ -49,7 +50,16 @@ const effectsOf = ({ effects }: AgentState, incarnation: string): Pick<PeerStatu
 /** The facts that are read before any service is observed. */
 export type FirstFacts = Pick<
   Facts,
-  'at' | 'identity' | 'members' | 'roles' | 'secrets' | 'stability' | 'failedSwitchover'
+  | 'at'
+  | 'identity'
+  | 'members'
+  | 'roles'
+  | 'secrets'
+  | 'stability'
+  | 'failedSwitchover'
+  | 'election'
+  | 'switchover'
+  | 'inquiry'
 >;
 
 /** `record` is `new` until the role store has been read in this incarnation. Such an agent's answer counts as unknown. */
@@ -84,6 +94,9 @@ const statusOf = (
     ...(holder === undefined ? {} : { holder }),
     ...(pauseInForce(facts.state.pause, facts.at) === undefined ? {} : { paused: true as const }),
     ...(facts.failedSwitchover === undefined ? {} : { failedSwitchover: facts.failedSwitchover }),
+    ...(facts.election === undefined ? {} : { ballot: ballotOf(facts.election) }),
+    ...(facts.switchover === undefined ? {} : { switchover: facts.switchover }),
+    ...(facts.inquiry === undefined ? {} : { inquiry: facts.inquiry }),
     ...effectsOf(facts.state, incarnation),
     ...(governor === undefined ? {} : { governor }),
     services: Object.fromEntries(published),

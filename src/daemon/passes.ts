@@ -25,6 +25,11 @@ export interface Pass {
   readonly plan: Plan;
 }
 
+export interface Manner {
+  readonly wakes: boolean;
+  readonly hurried?: true;
+}
+
 export class Passes {
   /** Whether the last cycle converged: decides how fresh readings must be. */
   converged = false;
@@ -35,7 +40,6 @@ export class Passes {
   readonly #pauses = new PauseNews();
   /** ms since boot: when the last failover hook came. */
   #hookedMono: number | undefined;
-  /** The facts that were published last. */
   #newest: Facts | undefined;
 
   constructor(deps: CycleDeps) {
@@ -53,17 +57,26 @@ export class Passes {
     this.#deps.collector.expireRoles();
   }
 
-  /** `wakes`: the request to the peers passes on the news of this host. */
-  async read(services: readonly BoundService[], wakes: boolean, signal: AbortSignal): Promise<Facts> {
+  /** The facts that were published last. */
+  get newest(): Facts | undefined {
+    return this.#newest;
+  }
+
+  /**
+   * Reads the sources, and concludes nothing yet. `wakes`: the request to the peers passes on the news of this host. `hurried`: for
+   * the roles, which wait for neither the cloud nor the secret.
+   */
+  async gather(services: readonly BoundService[], how: Manner, signal: AbortSignal): Promise<Facts> {
     const { collector, engine, config } = this.#deps;
+    const { wakes, ...hurried } = how;
     const ctx = { signal, deadlineMs: readDeadlineMs };
     const wake = wakes && this.#wakePeers;
     if (wakes) this.#wakePeers = false;
     const [members, { pause }] = [engine.state().members?.value.members ?? [], engine.state()];
     this.#deps.anew?.();
     const fresh = freshnessOf(config, { converged: this.converged, urgent: this.urgent, members, pause });
-    const base = await collector.base(engine.state(), fresh, wake, ctx);
-    return collector.observe({ ...base, ...this.#deps.own?.() }, services, ctx);
+    const base = await collector.base(engine.state(), { ...fresh, ...hurried }, wake, ctx);
+    return collector.look({ ...base, ...this.#deps.own?.() }, services, ctx);
   }
 
   async plan(

@@ -1,7 +1,8 @@
 /**
- * Keeps the roles moving while a cycle waits for a slow step or check. These passes have only the stages that are marked
- * `movesRoles`. They never overlap a pass's reading, and never run a stage that the cycle has yet to end.
+ * Keeps the roles moving apart from all other work: before it while the cluster has no primary, and beside a slow reading, step
+ * or check. These passes have only the stages that are marked `movesRoles`, and never run one that the cycle has yet to end.
  */
+import { isMoving } from '../failover/election/outage.ts';
 import { lastOpened } from '../failover/record/epochs.ts';
 import type { Facts } from '../model/facts.ts';
 import type { Plan } from '../model/plan.ts';
@@ -17,7 +18,11 @@ import { urgentCycleMs } from './urgency.ts';
 /** Work that takes longer than this is slow, ms. */
 const slowMs = 1_000;
 /** Delay between passes while a stage waits for its own server, ms. */
-const localMs = 250;
+const localMs = 100;
+/** How long other work waits for a primary that moves, ms. After that it may be what the roles are waiting for. */
+const firstMs = 15_000;
+/** An arbiter that has let a pass wait this long in vain gets only `briefMs` from then on, until it answers; ms. */
+const arbiterMs = { hungMs: 850, briefMs: 300 };
 
 /** The role stages that may run, and the stages that they need. Those are planned only to see whether they are ready. */
 const freeIn = (all: readonly DesiredStage[], busy: ReadonlySet<string>): readonly DesiredStage[] => {
@@ -27,12 +32,6 @@ const freeIn = (all: readonly DesiredStage[], busy: ReadonlySet<string>): readon
   );
   return [...needed.map((stage) => ({ ...stage, dependsOn: [] })), ...roles];
 };
-
-/** Services that have no part in a failover are not read again. */
-const asSeen = (service: BoundService, facts: Facts): BoundService =>
-  service.guards || service.arbiter(facts) !== undefined
-    ? service
-    : { ...service, observe: async () => facts.observed[service.name] };
 
 const hasPrimary = ({ roles }: Facts): boolean => {
   const record = lastKnown(roles)?.value;
@@ -50,10 +49,76 @@ export interface SlowWork<T> {
 export class RolePasses {
   readonly #deps: CycleDeps;
   readonly #passes: Passes;
+  /** How many of these passes have begun. */
+  #count = 0;
+  /** Since when the primary has been moving, ms since boot. */
+  #movingSince: number | undefined;
+  #isArbiterHung = false;
 
   constructor(deps: CycleDeps, passes: Passes) {
     this.#deps = deps;
     this.#passes = passes;
+  }
+
+  /** Whether the primary has begun to move a moment ago. Not while this host's server is down: the cycle may have to start it. */
+  comeFirst(beside: Beside | undefined): boolean {
+    const [facts, now] = [this.#passes.newest, this.#deps.clock.now().mono];
+    this.#movingSince = facts && isMoving(facts) ? (this.#movingSince ?? now) : undefined;
+    const isYoung = this.#movingSince !== undefined && now - this.#movingSince < firstMs;
+    return beside !== undefined && isYoung && Object.keys(facts?.openness ?? {}).length > 0;
+  }
+
+  /** Runs only the roles for as long as they come first. */
+  async first(beside: Beside | undefined, signal: AbortSignal): Promise<void> {
+    for (let [pauseMs, changes] = [0, 0]; this.comeFirst(beside) && !signal.aborted; ) {
+      const facts = this.#passes.newest;
+      if (beside === undefined || facts === undefined) return;
+      if (await beside.woken(changes < maxPasses ? pauseMs : slowMs, signal)) this.#passes.hooked();
+      pauseMs = await this.#pass({ facts, busy: new Set() }, beside, signal);
+      changes = pauseMs === 0 ? changes + 1 : 0;
+    }
+  }
+
+  /** A reading of all services. If the roles have moved meanwhile, theirs are read again. */
+  async read(wakes: boolean, beside: Beside | undefined, signal: AbortSignal): Promise<Facts> {
+    const { services, collector } = this.#deps;
+    const [facts, count] = [this.#passes.newest, this.#count];
+    const done = this.#passes.gather(services, { wakes }, signal);
+    const seen = await (facts === undefined
+      ? done
+      : this.during({ done, facts, busy: new Set() }, beside, signal));
+    return count === this.#count ? collector.conclude(seen, services) : this.#readRoles(seen, signal);
+  }
+
+  /** Services that have no part in a failover are not read again, and stay as they are in `before`. */
+  async #readRoles(before: Facts, signal: AbortSignal): Promise<Facts> {
+    const { services, collector } = this.#deps;
+    const some = services.map((service): BoundService => {
+      if (service.guards) return service;
+      return service.arbiter(before) === undefined
+        ? { ...service, observe: async () => before.observed[service.name] }
+        : this.#briefly(service);
+    });
+    return collector.conclude(
+      await this.#passes.gather(some, { wakes: true, hurried: true }, signal),
+      services,
+    );
+  }
+
+  #briefly(arbiter: BoundService): BoundService {
+    const { clock } = this.#deps;
+    const observe: BoundService['observe'] = async (base, ports, ctx) => {
+      const [started, wasHung] = [clock.now().mono, this.#isArbiterHung];
+      const seen = await arbiter.observe(
+        base,
+        ports,
+        wasHung ? { ...ctx, deadlineMs: arbiterMs.briefMs } : ctx,
+      );
+      const tookMs = clock.now().mono - started;
+      this.#isArbiterHung = tookMs >= (wasHung ? arbiterMs.briefMs : arbiterMs.hungMs);
+      return seen;
+    };
+    return { ...arbiter, observe };
   }
 
   /** Settles as the work does, once no pass runs any more. */
@@ -88,12 +153,12 @@ export class RolePasses {
   }
 
   /** Returns the delay before the next pass, ms. */
-  async #pass(work: SlowWork<unknown>, beside: Beside, signal: AbortSignal): Promise<number> {
-    const { engine, collector, governor } = this.#deps;
+  async #pass(work: Omit<SlowWork<unknown>, 'done'>, beside: Beside, signal: AbortSignal): Promise<number> {
+    const { engine, collector, governor, services } = this.#deps;
+    this.#count += 1;
     // A stage that ends during the reading may have changed what was read.
     const busy = new Set(work.busy);
-    const services = this.#deps.services.map((service) => asSeen(service, work.facts));
-    const read = await this.#passes.read(services, true, signal);
+    const read = await this.#readRoles(work.facts, signal);
     const ticket = governor.status?.ticket;
     const facts = ticket === undefined ? read : { ...read, ticket };
     const desired = freeIn(

@@ -23,6 +23,7 @@ import { drillOf } from './drill.ts';
 import type { Guard, GuardDeps } from './guard.ts';
 import type { Control } from './http/routes.ts';
 import { InboxWatch } from './inbox.ts';
+import { Inquirer } from './inquiry.ts';
 import { keepGuarding, keepTicking } from './keeping.ts';
 import { Launched, launchedFile } from './launched.ts';
 import { openListeners } from './listeners.ts';
@@ -30,6 +31,7 @@ import { lookAtFence, lookingOf, takingNames } from './looking.ts';
 import { type Log, Loop, type LoopDeps } from './loop.ts';
 import type { Onlooker, OnlookerDeps } from './onlooker.ts';
 import { Parting } from './parting.ts';
+import { watchPrimary } from './primary-watch.ts';
 import { Promotion } from './promotion.ts';
 import { Rebuild, type RebuildDeps } from './rebuild.ts';
 import { Board, type Snapshot } from './snapshot.ts';
@@ -112,7 +114,8 @@ const controlsOf = (
   const { clock, log, agent, service, roles, state, version } = deps;
   const control = controlOf({ clock, board, wakeups, agent, state, version });
   const cycle = () => control.cycle();
-  const switchover = new Switchover({ clock, log, wakeups, agent, service, cycle });
+  const inquirer = new Inquirer({ clock, wakeups, agent });
+  const switchover = new Switchover({ clock, log, wakeups, agent, service, cycle, inquirer });
   const promotion = new Promotion({
     clock,
     log,
@@ -134,10 +137,12 @@ const controlsOf = (
   const size = new DataSize({ clock, agent, measure: deps.measure });
   deps.own.facts = () => {
     const [failedSwitchover, order, anew] = [switchover.failed(), promotion.order(), rebuild.order()];
-    const dataBytes = size.read();
+    const [dataBytes, ordered] = [size.read(), switchover.order()];
     return {
       lease: guard.view,
       ...(failedSwitchover === undefined ? {} : { failedSwitchover }),
+      ...(inquirer.standing === undefined ? {} : { inquiry: inquirer.standing }),
+      ...(ordered === undefined ? {} : { switchover: ordered }),
       ...(order === undefined ? {} : { promotion: order }),
       ...(anew === undefined ? {} : { rebuild: anew }),
       ...(dataBytes === undefined ? {} : { dataBytes }),
@@ -204,6 +209,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   );
   const stopTicking = keepTicking(supervision, paths.runtime, readAgain);
   const stopGuarding = keepGuarding(guard);
+  void watchPrimary({ ...deps, wakeups }, signal);
   void watchDeparture({ clock, agent, wakeups, departs: deps.departs }, signal);
   try {
     const loop = new Loop({

@@ -4,8 +4,10 @@
  */
 import { decideSwitchover } from '../failover/switchover/decide.ts';
 import { failureOf } from '../failover/switchover/lost.ts';
+import { answerTo } from '../failover/switchover/order.ts';
 import { progressOf } from '../failover/switchover/progress.ts';
 import type { Clock } from '../host/clock/port.ts';
+import type { SwitchoverOrder } from '../model/election.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Facts } from '../model/facts.ts';
 import type { SwitchoverDecision, SwitchoverPlan, TakeoverAnswer } from '../model/switchover.ts';
@@ -14,6 +16,7 @@ import { errantOf } from '../services/bind.ts';
 import type { ServicePorts } from '../services/profile.ts';
 import type { PresentAgent } from './agent.ts';
 import type { SwitchoverControl } from './http/routes.ts';
+import type { Inquirer } from './inquiry.ts';
 import type { Log } from './loop.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Wakeups } from './wakeups.ts';
@@ -24,6 +27,8 @@ export interface SwitchoverDeps {
   readonly wakeups: Wakeups;
   readonly agent: Pick<PresentAgent, 'assembled' | 'facts' | 'status'>;
   readonly service: ServicePorts;
+  /** Absent: nobody is asked what would block a switchover. */
+  readonly inquirer?: Pick<Inquirer, 'ask'>;
   /** Runs a new cycle and returns its result. */
   readonly cycle: () => Promise<Snapshot>;
 }
@@ -38,6 +43,8 @@ const freshMs = 1_000;
 interface Begun {
   readonly plan: SwitchoverPlan;
   readonly mono: number;
+  /** Without an arbiter: what the other agents are told. */
+  readonly order?: SwitchoverOrder;
   readonly answered?: { readonly answer: TakeoverAnswer; readonly mono: number };
   /** The old writer was seen open again after a failure. */
   readonly undone?: true;
@@ -67,16 +74,24 @@ export class Switchover implements SwitchoverControl {
     return undefined;
   }
 
+  /** The order that the agents are to carry out, while it stands. */
+  order(): SwitchoverOrder | undefined {
+    const begun = this.#found();
+    return begun?.answered === undefined ? begun?.order : undefined;
+  }
+
   /** The instance that is to become the primary, while a takeover runs. */
   get target(): string | undefined {
     return this.#begun?.answered === undefined ? this.#begun?.plan.to.instance : undefined;
   }
 
-  async ask(target: string | undefined, go: boolean): Promise<SwitchoverReport> {
+  async ask(target: string | undefined, go: boolean, force = false): Promise<SwitchoverReport> {
     const { facts } = await this.#deps.cycle();
-    const decision = this.#isUnderWay() ?? decideSwitchover(this.#input(facts, target));
+    const planned = this.#isUnderWay() ?? decideSwitchover(this.#input(facts, target));
+    const decision = planned.kind === 'plan' ? await this.#unblocked(planned, go, force) : planned;
     if (!go || decision.kind !== 'plan') return switchoverReport(decision);
-    this.#begin(decision, facts);
+    if (decision.byAgents) this.#order(decision, force);
+    else this.#begin(decision, facts);
     return this.progress();
   }
 
@@ -104,8 +119,19 @@ export class Switchover implements SwitchoverControl {
     const begun = this.#begun;
     const { facts, status } = this.#deps.agent;
     const answered = begun?.answered;
-    if (begun === undefined || answered?.answer.kind !== 'doubt') return begun;
-    if (facts === undefined || status === undefined) return begun;
+    if (begun === undefined || facts === undefined || status === undefined) return begun;
+    if (begun.order !== undefined && answered === undefined) {
+      const answer = answerTo(
+        begun.order,
+        begun.plan,
+        this.#deps.clock.now().mono - begun.mono,
+        facts,
+        status,
+      );
+      if (answer !== undefined) this.#answered(begun, answer);
+      return this.#begun;
+    }
+    if (answered?.answer.kind !== 'doubt') return begun;
     const found = failureOf(begun.plan, answered.answer, answered.mono, facts, status);
     if (found === undefined) return begun;
     const { because, ...undone } = found;
@@ -121,11 +147,29 @@ export class Switchover implements SwitchoverControl {
     return { facts, own, errant, ...(target === undefined ? {} : { target }) };
   }
 
+  /** The plan, unless a lock or a long statement would stall the writes. */
+  async #unblocked(plan: SwitchoverPlan, go: boolean, force: boolean): Promise<SwitchoverDecision> {
+    const reasons = (await this.#deps.inquirer?.ask(plan, go && force)) ?? [];
+    if (reasons.length === 0) return this.#isUnderWay() ?? plan;
+    const ended = reasons.map(({ because }) => `${because}; that client is disconnected`);
+    return force && !go ? { ...plan, sentences: [...ended, ...plan.sentences] } : { kind: 'refuse', reasons };
+  }
+
   /** A takeover counts as running until it has an answer. */
   #isUnderWay(): SwitchoverDecision | undefined {
     if (this.#begun === undefined || this.#begun.answered !== undefined) return undefined;
     const because = `a switchover to ${this.#begun.plan.to.instance} is under way`;
     return { kind: 'refuse', reasons: [{ because, remedy: 'wait until it has ended' }] };
+  }
+
+  #order(plan: SwitchoverPlan, force: boolean): void {
+    const { clock, log, wakeups } = this.#deps;
+    const { from, to, epoch } = plan;
+    const { wall, mono } = clock.now();
+    const order = { id: `${wall}-${to.instance}`, epoch, to: to.instance, ...(force ? { force } : {}) };
+    this.#begun = { plan, mono, order };
+    log.warn({ epoch }, `a switchover from ${from.instance} to ${to.instance} begins`);
+    wakeups.wake('a switchover is ordered');
   }
 
   #begin(plan: SwitchoverPlan, facts: Facts): void {

@@ -17,7 +17,7 @@ export const hookMs = 60_000;
 export const patienceMs = 600_000;
 
 interface Cause {
-  readonly kind: 'epoch' | 'voters' | 'recovery' | 'hook' | 'promotion';
+  readonly kind: 'epoch' | 'voters' | 'recovery' | 'hook' | 'promotion' | 'outage' | 'switchover';
   /** Identifies the cause: two causes of one kind have different texts. */
   readonly what: string;
 }
@@ -82,10 +82,30 @@ const promotionCauses = ({ promotion }: Pick<Facts, 'promotion'>): readonly Caus
     ? []
     : [{ kind: 'promotion', what: `a person promotes this host over epoch ${promotion.epoch}` }];
 
+const electionCauses = ({
+  election,
+  switchover,
+  peers,
+}: Pick<Facts, 'election' | 'switchover' | 'peers'>): readonly Cause[] => {
+  const { outage } = election ?? {};
+  const orders = [switchover, ...peers.map(({ status }) => status?.switchover)];
+  return [
+    ...(outage === undefined
+      ? []
+      : [{ kind: 'outage', what: `epoch ${outage.epoch} has no primary` } as const]),
+    ...orders.flatMap((order) =>
+      order ? [{ kind: 'switchover', what: `switchover ${order.id}` } as const] : [],
+    ),
+  ];
+};
+
 /** `hookedMono`: when the last hook came. While the arbiter does not answer, the recoveries that it reported still count. */
 export const trackUrgency = (
   before: Urgency,
-  facts: Pick<Facts, 'at' | 'roles' | 'arbiter' | 'promotion' | 'peers' | 'state'>,
+  facts: Pick<
+    Facts,
+    'at' | 'roles' | 'arbiter' | 'promotion' | 'peers' | 'state' | 'election' | 'switchover'
+  >,
   hookedMono?: number,
 ): Urgency => {
   const now = facts.at.mono;
@@ -97,6 +117,7 @@ export const trackUrgency = (
     ...before.causes.filter(isKept),
     ...hookCauses(now, hookedMono),
     ...promotionCauses(facts),
+    ...electionCauses(facts),
   ];
   const causes = present.map(({ kind, what }) => {
     const since = before.causes.find((cause) => cause.what === what)?.since ?? now;

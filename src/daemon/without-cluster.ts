@@ -14,7 +14,7 @@ export const refusingAlone = (control: Control, agent: { readonly config: AgentC
   return {
     ...control,
     switchover: {
-      ask: only('switchover', (to, go) => switchover.ask(to, go)),
+      ask: only('switchover', (to, go, force) => switchover.ask(to, go, force)),
       progress: () => switchover.progress(),
     },
     promotion: {

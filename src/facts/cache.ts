@@ -4,10 +4,16 @@ import { messageOf } from '../lib/message.ts';
 import type { CallContext } from '../model/call.ts';
 import { ProviderError } from '../model/errors.ts';
 import { type Known, known, type Reading, unknown } from '../model/reading.ts';
+import type { Instant } from '../model/time.ts';
+
+/** How long a glance waits for a new answer, ms. */
+const glanceMs = 200;
 
 export class Cached<T> {
   #good: Known<T> | undefined;
   #stale = false;
+  #last: Reading<T> | undefined;
+  #asking: { readonly since: number; readonly answer: Promise<Reading<T>> } | undefined;
   readonly #clock: Clock;
 
   constructor(clock: Clock, lastGood?: Known<T>) {
@@ -31,9 +37,39 @@ export class Cached<T> {
     const before = this.#clock.now();
     if (this.#good !== undefined && !this.#stale && before.mono - this.#good.at.mono < maxAgeMs)
       return this.#good;
+    const asking = { since: before.mono, answer: this.#ask(ask, ctx, before) };
+    this.#asking = asking;
+    this.#last = await asking.answer;
+    if (this.#asking === asking) this.#asking = undefined;
+    return this.#last;
+  }
+
+  /** Like `get`, but a slow source holds nobody up: its previous answer stands while the request goes on. */
+  async glance(
+    maxAgeMs: number,
+    ask: (ctx: CallContext) => Promise<T>,
+    ctx: CallContext,
+  ): Promise<Reading<T>> {
+    const [last, running] = [this.#last, this.#asking];
+    if (last === undefined) return this.get(maxAgeMs, ask, ctx);
+    const leftMs = glanceMs - (running === undefined ? 0 : this.#clock.now().mono - running.since);
+    if (leftMs <= 0) return last;
+    const over = new AbortController();
+    const late = this.#clock.sleep(leftMs, over.signal).catch(() => undefined);
+    try {
+      return await Promise.race([running?.answer ?? this.get(maxAgeMs, ask, ctx), late.then(() => last)]);
+    } finally {
+      over.abort();
+    }
+  }
+
+  /** Never rejects. */
+  async #ask(ask: (ctx: CallContext) => Promise<T>, ctx: CallContext, before: Instant): Promise<Reading<T>> {
     try {
       // Dated from before the request: a proof must not count as newer than the moment it was requested.
-      this.#good = known(await ask(ctx), before);
+      const answer = known(await ask(ctx), before);
+      // Of two requests that overlap, the earlier one may end last.
+      if (this.#good === undefined || this.#stale || this.#good.at.mono <= before.mono) this.#good = answer;
       this.#stale = false;
       return this.#good;
     } catch (error) {

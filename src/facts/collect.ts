@@ -1,7 +1,6 @@
 /** Reads all sources into one immutable `Facts`. What could not be read is unknown, with its last good value. */
 import { type Claimed, trackClaimed } from '../failover/lease/claimed.ts';
 import type { ProofsGiven } from '../failover/lease/proofs-given.ts';
-import { trackOpenness, trackServers } from '../failover/role/openness.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { Machine } from '../host/machine/port.ts';
 import { newestVoters } from '../membership/listed.ts';
@@ -22,6 +21,7 @@ import type { Secrets } from '../providers/secrets/port.ts';
 import type { BoundService } from '../services/bind.ts';
 import type { BaseFacts, ServicePorts } from '../services/profile.ts';
 import type { Cached } from './cache.ts';
+import { conclude } from './conclude.ts';
 import { expire, keepMemory, type Memory, newMemory } from './memory.ts';
 
 export interface CollectPorts {
@@ -48,6 +48,8 @@ export interface Freshness {
   readonly membersMs: number;
   readonly secretsMs: number;
   readonly rolesMs: number;
+  /** The cloud and the secret are not waited for: see `Cached.glance`. */
+  readonly hurried?: true;
 }
 
 /** Whether the cloud has described the member's machine. If not, as in a zone outage, the record has a voter's address. */
@@ -114,12 +116,13 @@ export class Collector {
   async base(state: AgentState, fresh: Freshness, wake: boolean, ctx: CallContext): Promise<BaseFacts> {
     const { clock, cloud, secrets } = this.#ports;
     const host = await this.#ports.machine.facts(this.config.host.memoryBytes);
-    const identity = await this.memory.identity.get(Number.POSITIVE_INFINITY, (c) => cloud.identify(c), ctx);
+    const get = fresh.hurried ? 'glance' : 'get';
+    const identity = await this.memory.identity[get](Number.POSITIVE_INFINITY, (c) => cloud.identify(c), ctx);
     // A file costs nothing to read, and without peers nobody else tells of a change.
     const secretsMs = this.config.secrets.provider === 'file' && !hasPeers(this.config) ? 0 : fresh.secretsMs;
     const [members, bundle] = await Promise.all([
-      this.#readMembers(identity, state, fresh.membersMs, ctx),
-      this.memory.secrets.get(secretsMs, (c) => secrets.bundle(c), ctx),
+      this.#readMembers(identity, state, (ask) => this.memory.members[get](fresh.membersMs, ask, ctx)),
+      this.memory.secrets[get](secretsMs, (c) => secrets.bundle(c), ctx),
     ]);
     const peersAsked = clock.now().mono;
     const [roles, peers] = await Promise.all([
@@ -170,18 +173,19 @@ export class Collector {
    * docs/roles.md).
    */
   async observe(base: BaseFacts, services: readonly BoundService[], ctx: CallContext): Promise<Facts> {
+    return this.conclude(await this.look(base, services, ctx), services);
+  }
+
+  /** The part of `observe` that reads. It keeps nothing, so another pass may overtake it. */
+  async look(base: BaseFacts, services: readonly BoundService[], ctx: CallContext): Promise<Facts> {
     const observed = await Promise.all(
       services.map(async (s) => [s.name, await s.observe(base, this.#ports.service, ctx)] as const),
     );
-    const seen = { ...base, observed: Object.fromEntries(observed) };
-    const published = services.map((s) => [s.name, s.publish(seen)] as const);
-    this.memory.openness = trackOpenness(this.memory.openness, published, base.at.mono);
-    const facts = { ...seen, published: Object.fromEntries(published), openness: this.memory.openness };
-    const arbiter = services.map((s) => s.arbiter(facts)).find((view) => view !== undefined);
-    const servers = trackServers(this.memory.servers, arbiter, base.roles, base.at.mono);
-    this.memory.servers = servers;
-    if (arbiter === undefined) return facts;
-    return { ...facts, arbiter, ...(servers === undefined ? {} : { servers }) };
+    return { ...base, observed: Object.fromEntries(observed) };
+  }
+
+  conclude(seen: Facts, services: readonly BoundService[]): Facts {
+    return conclude(this.memory, seen, services, this.#ports.proofs.last);
   }
 
   /** Asks the peers only to wake them. */
@@ -192,8 +196,7 @@ export class Collector {
   async #readMembers(
     identity: Reading<Identity>,
     state: AgentState,
-    maxAgeMs: number,
-    ctx: CallContext,
+    cached: (ask: (ctx: CallContext) => Promise<MemberList>) => Promise<Reading<MemberList>>,
   ): Promise<Reading<MemberList>> {
     const self = lastKnown(identity);
     const reading: Reading<MemberList> =
@@ -202,7 +205,7 @@ export class Collector {
             `who this host is: ${identity.kind === 'unknown' ? identity.because : ''}`,
             this.memory.merged,
           )
-        : await this.memory.members.get(maxAgeMs, (c) => this.#ports.cloud.members(self.value, c), ctx);
+        : await cached((c) => this.#ports.cloud.members(self.value, c));
     const { settleMs } = this.config.cluster;
     const merged = mergeReading(this.memory.merged, reading, settleMs, recordedIn(state));
     this.memory.merged = lastKnown(merged);

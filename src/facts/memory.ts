@@ -1,5 +1,6 @@
 /** What a collector keeps from one pass to the next, and what of that outlives a reload of the configuration. */
 import { isDeepStrictEqual } from 'node:util';
+import type { Tracked } from '../failover/election/outage.ts';
 import type { Claimed } from '../failover/lease/claimed.ts';
 import type { OpennessBy } from '../failover/role/openness.ts';
 import type { Clock } from '../host/clock/port.ts';
@@ -32,6 +33,7 @@ export interface Memory {
   told: AgentState['acknowledged'];
   openness: OpennessBy;
   servers: SeenServers | undefined;
+  election: Tracked | undefined;
 }
 
 export const newMemory = (clock: Clock, state: AgentState): Memory => ({
@@ -46,6 +48,7 @@ export const newMemory = (clock: Clock, state: AgentState): Memory => ({
   told: undefined,
   openness: {},
   servers: undefined,
+  election: undefined,
 });
 
 /** Makes the next pass read every source again, however fresh its answer is. */
@@ -77,7 +80,7 @@ export const keepMemory = (
   const isPlace = isDeepStrictEqual(placeOf(before.config), placeOf(config));
   const isStore = isPlace && isDeepStrictEqual(before.config.roles, config.roles);
   const { identity, members, stability, merged } = isPlace ? memory : fresh;
-  const { roles, claimed, listed, told, servers } = isStore ? memory : fresh;
+  const { roles, claimed, listed, told, servers, election } = isStore ? memory : fresh;
   const { secrets } = isDeepStrictEqual(before.config.secrets, config.secrets) ? memory : fresh;
   const openness = Object.fromEntries(
     Object.entries(memory.openness).filter(([service]) =>
@@ -96,6 +99,7 @@ export const keepMemory = (
     told,
     openness,
     servers,
+    election,
   };
   expire(kept);
   return kept;

@@ -10,8 +10,8 @@ export interface MembershipView {
   /** Why that list is not in effect yet; absent if it is. */
   readonly uncounted?: Uncounted | undefined;
   readonly members: Reading<MemberList>;
-  /** Addresses of raft's live peers, as the leader says. */
-  readonly peers: Reading<readonly string[]>;
+  /** Addresses of raft's live peers, as the leader says. Absent in a cluster without raft. */
+  readonly peers?: Reading<readonly string[]>;
   /**
    * The hosts, this one included, whose Orchestrator just answered and whose agent identified itself. An address alone
    * proves nothing, because a replacement may have it.
@@ -50,7 +50,7 @@ export type MembershipChange =
 
 export interface World {
   readonly voters: readonly Voter[];
-  readonly peers: readonly string[];
+  readonly peers: readonly string[] | undefined;
   readonly members: readonly Member[];
   readonly living: readonly Voter[];
   readonly gone: readonly Voter[];
@@ -63,7 +63,7 @@ export interface World {
   readonly settled: readonly Voter[];
 }
 
-export const look = (view: MembershipView, members: readonly Member[], peers: readonly string[]): World => {
+export const look = (view: MembershipView, members: readonly Member[], peers: World['peers']): World => {
   const { answering, settled, expected, whole } = view;
   const voters = view.voters.members;
   const memberOf = (voter: Voter) => members.find((m) => m.id === voter.instance);

@@ -19,6 +19,11 @@ const manual =
   'when the lost voters will not come back: stop Orchestrator on every survivor, set RaftNodes to the survivors ' +
   'only on each of them, start them together; never do it while a lost voter may still run';
 
+const remedyOf = ({ peers }: World): string =>
+  peers === undefined
+    ? 'bring a lost voter back, or a new instance; if none can come, begin a new cluster from a backup (backup.begin)'
+    : manual;
+
 /** The shortest list of voters. A single raft node would elect itself. */
 const fewest = 2;
 
@@ -31,9 +36,9 @@ const removal = (
   const count = world.voters.length - 1;
   if (count < least) {
     const why = `${nameOfVoter(voter)} is proved gone, but without it the list would have ${count}, fewer than ${least}`;
-    return { kind: 'refuse', because: why, remedy: manual };
+    return { kind: 'refuse', because: why, remedy: remedyOf(world) };
   }
-  const where = world.peers.includes(voter.address) ? 'raft' : 'record';
+  const where = world.peers?.includes(voter.address) ? 'raft' : 'record';
   return { kind: 'remove', where, voter, because };
 };
 
@@ -50,8 +55,9 @@ const addition = (world: World, voter: Voter, because: string): MembershipChange
 /** Finishes a change that is in raft but not in the record, or the other way round. */
 const unfinished = (world: World): MembershipChange | undefined => {
   const listed = new Set(world.voters.map((v) => v.address));
-  const extra = world.peers.filter((p) => !listed.has(p));
-  const absent = world.voters.filter((v) => !world.peers.includes(v.address));
+  const { peers = [...listed] } = world;
+  const extra = peers.filter((p) => !listed.has(p));
+  const absent = world.voters.filter((v) => !peers.includes(v.address));
   if (extra.length + absent.length === 0) return undefined;
   if (extra.length + absent.length > 1) {
     const differing = [...extra, ...absent.map(nameOfVoter)].join(', ');
@@ -122,7 +128,7 @@ const next = (world: World, open: Uncounted | undefined): MembershipChange => {
     return {
       kind: 'refuse',
       because: `the majority is lost for good: ${names} are proved gone, and ${needed} of ${world.voters.length} voters must live`,
-      remedy: manual,
+      remedy: remedyOf(world),
     };
   }
   if (world.living.length < needed) {
@@ -217,7 +223,7 @@ export const planMembershipChange = (view: MembershipView): MembershipChange => 
   if (view.members.kind === 'unknown') {
     return wait('a complete member list is read', ['the member list'], view.members.because);
   }
-  if (view.peers.kind === 'unknown')
+  if (view.peers?.kind === 'unknown')
     return wait('the peers of raft are read', ['raft-peers'], view.peers.because);
-  return next(look(view, view.members.value.members, view.peers.value), view.uncounted);
+  return next(look(view, view.members.value.members, view.peers?.value), view.uncounted);
 };

@@ -13,7 +13,7 @@ export interface ServerAddress {
 /**
  * `master`: the primary died. `intermediate`: a replica with replicas died. `takeover`: the old primary is alive and
  * read-only, either in a planned switchover or because it died and came back (Orchestrator does not tell these two apart).
- * `other`: a recovery that names no successor to the primary.
+ * `other`: any other analysis, such as that of a dead co-master.
  */
 export type RecoveryKind = 'master' | 'intermediate' | 'takeover' | 'other';
 
@@ -43,6 +43,10 @@ export interface SeenServer {
   readonly downtimed: boolean;
   /** Orchestrator will never promote this server. */
   readonly barred?: true;
+  /** An operator's downtime or filter keeps it from being promoted. */
+  readonly excluded?: true;
+  /** The operator's order by which its loss is not recovered. */
+  readonly spared?: string;
 }
 
 /** The view of a leader that is part of a quorum; without one, the reading is unknown. Lists may be empty, never guessed. */

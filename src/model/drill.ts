@@ -3,13 +3,23 @@ import type { RolesConfig } from './config.ts';
 import type { Voter } from './roles.ts';
 import type { Objection, Place } from './switchover.ts';
 
+/** How a live drill reaches this host's server. */
+export interface DrillServer {
+  readonly socket: string;
+  readonly port: number;
+  readonly unit: string;
+}
+
 /** The settings that affect a failover. Each service of this host contributes its own part. */
 export interface DrillSettings {
   readonly fencing?: 'strict' | 'fast';
+  /** The agents replace a lost primary without an arbiter. */
+  readonly byAgents?: true;
   /** The option as it is written. */
   readonly durability?: string;
   /** The command with which root runs SQL on a server, up to the statement. */
   readonly client?: string;
+  readonly server?: DrillServer;
   readonly roleStore?: RolesConfig['provider'];
   /** The transactions of `b` that are not in `a`; undefined if either set cannot be parsed. */
   readonly lacks?: (a: string, b: string) => readonly string[] | undefined;

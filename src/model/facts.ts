@@ -1,5 +1,6 @@
 /** Everything that is known at the start of one pass: immutable, with the time as a field. */
 import type { ArbiterView } from './arbiter.ts';
+import type { Election, SwitchoverOrder } from './election.ts';
 import type { HostFacts } from './host.ts';
 import type { JsonObject } from './json.ts';
 import type { LeaseView } from './lease.ts';
@@ -11,6 +12,7 @@ import type { RebuildOrder } from './rebuild.ts';
 import type { RoleRecord } from './roles.ts';
 import type { SecretBundle } from './secret.ts';
 import type { AgentState } from './state.ts';
+import type { Inquiry } from './switchover.ts';
 import type { Instant } from './time.ts';
 
 /** The member list's fingerprint and how long it has been the same. */
@@ -66,6 +68,12 @@ export interface Facts {
   readonly lease?: LeaseView;
   /** The primary's epoch, if a switchover requested on this host has just failed (the reopening rule in docs/roles.md). */
   readonly failedSwitchover?: number;
+  /** Absent where the agents do not elect, and until the cluster has had a primary. */
+  readonly election?: Election;
+  /** The switchover that was ordered on this host, in a cluster without an arbiter. */
+  readonly switchover?: SwitchoverOrder;
+  /** What this host asks before a switchover. */
+  readonly inquiry?: Inquiry;
   /** A person wants this host's server promoted (docs/failover.md). */
   readonly promotion?: PromotionOrder;
   /** An operator wants this host's server rebuilt from the others' data, or asks what that would do. */

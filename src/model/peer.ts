@@ -1,7 +1,9 @@
 /** The status that an agent publishes to the other agents on /peer. */
+import type { Ballot, SwitchoverOrder } from './election.ts';
 import type { JsonObject } from './json.ts';
 import type { Holder } from './roles.ts';
 import type { EffectsRecord } from './state.ts';
+import type { Inquiry } from './switchover.ts';
 import type { Serving } from './verdict.ts';
 
 /** Permits one host to restart one unit now. */
@@ -80,6 +82,12 @@ export interface PeerStatus {
   readonly paused?: true;
   /** The primary's epoch, if a switchover requested on this host has just failed (the reopening rule in docs/roles.md). */
   readonly failedSwitchover?: number;
+  /** Absent: the agent takes no part in elections (the election rule in docs/roles.md). */
+  readonly ballot?: Ballot;
+  /** Asked on this host before a switchover. */
+  readonly inquiry?: Inquiry;
+  /** The switchover that was ordered on this host, while it runs. */
+  readonly switchover?: SwitchoverOrder;
   /** The agent's follow-up actions for the newest epochs, without their details. Absent: none, or an older agent. */
   readonly effects?: EffectsRecord['epochs'];
   /** Absent in the first cycle of an agent. */

@@ -49,6 +49,10 @@ export interface WriterEntry {
   readonly lossless?: { readonly acks: number };
   /** The holder opens even if it cannot prove that it has every acknowledged commit, and why it may. */
   readonly unproved?: 'given-up' | 'takeover';
+  /** The agents chose the holder, and it opens without the arbiter's word. `reopening`: it held the epoch before, too. */
+  readonly elected?: 'failover' | 'switchover' | 'reopening';
+  /** When the claimant last had a sign of the primary that the agents replaced. It is only shown. */
+  readonly lostAt?: string;
   /** The claimant's executed GTID set. */
   readonly baseGtid: string;
   /** Number of the voter list in force. */

@@ -19,6 +19,16 @@ export interface Objection {
  */
 export type FindErrant = (writer: Holder, own: string, writers: string) => readonly string[] | undefined;
 
+/** A request to two agents for what would block a switchover on their servers. It stands while its agent tells it. */
+export interface Inquiry {
+  readonly id: string;
+  /** Instances. */
+  readonly from: string;
+  readonly to: string;
+  /** They disconnect what they find. */
+  readonly ends?: true;
+}
+
 /** What a switchover would do. */
 export interface SwitchoverPlan {
   readonly kind: 'plan';
@@ -26,6 +36,8 @@ export interface SwitchoverPlan {
   readonly epoch: number;
   readonly from: Place;
   readonly to: Place;
+  /** The cluster has no arbiter: the agents carry it out. */
+  readonly byAgents?: true;
   /** What will happen, as sentences in order. */
   readonly sentences: readonly string[];
 }

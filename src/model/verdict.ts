@@ -34,6 +34,8 @@ export interface Serving {
   readonly interrupted?: true;
   /** With `interrupted`: its last known lag plus the time since, s. */
   readonly staleSeconds?: number;
+  /** The server has no connection left, and is judged by its agent's notes. */
+  readonly full?: true;
   /** The server could not be asked, or did not answer in time. */
   readonly silent?: 'down' | 'slow';
   readonly because: string;

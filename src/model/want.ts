@@ -169,6 +169,8 @@ export interface DesiredStage {
   readonly required: boolean;
   /** A failover needs it. So it also runs beside slow work of other stages, and must have no slow steps itself. */
   readonly movesRoles?: true;
+  /** The cluster has no primary, so an earlier failure of this stage holds no step back. */
+  readonly withoutBackoff?: true;
   /** The timeout for all `local` waits of the stage together, ms. */
   readonly timeoutMs: number;
   readonly shouldRun: { readonly run: boolean; readonly because: string };

@@ -44,6 +44,7 @@ const phasesOf = (start: number, ends: readonly (readonly [PhaseName, number])[]
 };
 
 const kindOf = (epoch: EpochReport): Move['kind'] => {
+  if (epoch.elected === 'failover' || epoch.elected === 'switchover') return epoch.elected;
   if (isFromTakeover(epoch)) return 'switchover';
   return epoch.recoveryUid === null ? 'other' : 'failover';
 };

@@ -97,6 +97,6 @@ export const settle = (given: PlannedStage, context: PlanContext, at: Instant): 
     return { ...planned, steps: [...urgent, ...steps], pending, diffs: [], stop: later(record, at) };
   }
   const acts = planned.steps.some(mayWait) || waitsLocally(stop);
-  if (!backingOff(record, at) || !acts) return planned;
+  if (!backingOff(record, at) || !acts || context.stage.withoutBackoff) return planned;
   return { ...planned, steps: urgent, diffs: [], stop: later(record, at) };
 };

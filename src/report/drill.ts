@@ -1,6 +1,14 @@
 /** The report of `agent drill`, a simulated failover, as text and as JSON. Pure. */
 import { columns } from '../lib/columns.ts';
-import type { Drill, DrillAction, DrillCase, DrillDecision, DrillFence, DrillHost } from '../model/drill.ts';
+import type {
+  Drill,
+  DrillAction,
+  DrillCase,
+  DrillDecision,
+  DrillFence,
+  DrillHost,
+  DrillServer,
+} from '../model/drill.ts';
 import type { Voter } from '../model/roles.ts';
 import type { Objection } from '../model/switchover.ts';
 
@@ -11,6 +19,8 @@ export interface DrillReport {
   /** Why the outcome is unknown, or why there is nothing to simulate. */
   readonly reasons: readonly Objection[];
   readonly drill?: Drill;
+  /** Only for a live drill. */
+  readonly server?: DrillServer;
 }
 
 /** Whether there is exactly one primary in the end, whomever the arbiter names. */
@@ -75,7 +85,8 @@ const endText = ({ ends, writer, epoch }: DrillCase): string =>
 
 const caseText = (one: DrillCase): readonly string[] => {
   const { successor, hooks, fence, hosts, blocks } = one;
-  const title = successor === undefined ? 'the writer stays:' : `when Orchestrator names ${name(successor)}:`;
+  const named = hooks.length === 0 ? 'the agents choose' : 'Orchestrator names';
+  const title = successor === undefined ? 'the writer stays:' : `when ${named} ${name(successor)}:`;
   const heard = columns(
     hooks.map(({ phase, says, invalid, veto }) => [
       `hook ${phase}`,

@@ -18,6 +18,10 @@ export interface EpochReport {
   /** A planned takeover led to it. Absent where the entry does not say so (release f010111). */
   readonly takeover?: boolean;
   readonly recoveryUid: string | null;
+  /** The agents chose the holder, for this reason. */
+  readonly elected?: NonNullable<WriterEntry['elected']>;
+  /** When the claimant last had a sign of the primary that the agents replaced. */
+  readonly lostAt?: string;
   /** By the claimant's clock. */
   readonly claimedAt: string;
   /** Absent until the epoch opens. Before that, nobody can have written in it. */
@@ -65,6 +69,8 @@ const epochReport = (facts: Facts, entry: WriterEntry): EpochReport => {
     reason: entry.reason,
     ...(entry.takeover === undefined ? {} : { takeover: entry.takeover }),
     recoveryUid: entry.recoveryUid,
+    ...(entry.elected === undefined ? {} : { elected: entry.elected }),
+    ...(entry.lostAt === undefined ? {} : { lostAt: entry.lostAt }),
     claimedAt: entry.at,
     ...(opened === undefined ? {} : { opened: { previousClosed: opened.previousClosed, at: opened.at } }),
     ...(verdict === undefined ? {} : { verdict }),

@@ -53,6 +53,8 @@ const startOf = ({ recoveryUid }: EpochReport): number =>
 
 /** When Orchestrator saw the primary dead. The hook that reports this ran before the recovery, on one host only. */
 const lostEntry = (events: readonly ShownEvent[], epoch: EpochReport): readonly Entry[] => {
+  if (epoch.lostAt !== undefined)
+    return [{ at: Date.parse(epoch.lostAt), what: 'lost', detail: 'the agents have no writable primary' }];
   if (epoch.recoveryUid === null || isFromTakeover(epoch)) return [];
   // Only `Dead…` counts. Earlier detections (unreachable, no replicas) may be transient.
   const seen = events.findLast((e) => e.phase === 'detection' && factsOf(e).failureType?.startsWith('Dead'));
@@ -67,9 +69,11 @@ const effectEntry = ({ name, at, result, detail, by }: EpochReport['effects'][nu
   return { at, what: name, detail: by === undefined ? words : `${words} (${by})` };
 };
 
+const majority = 'acknowledged by a majority';
+
 /** The fence wait starts at the acknowledgement that completes the majority. */
 const fenceEntry = ({ opened, effects }: EpochReport): readonly Entry[] => {
-  const from = effects.find(({ name }) => name === 'acknowledged by a majority');
+  const from = effects.find(({ name }) => name === majority);
   if (from === undefined || opened?.previousClosed !== 'lease') return [];
   const detail = 'nothing proves that the one before is closed: the end of its lease is waited for';
   return [{ at: from.at, what: 'fence wait', detail }];
@@ -87,8 +91,12 @@ const epochEntries = (epoch: EpochReport): readonly Entry[] => {
     what: 'opened',
     detail: `epoch ${epoch.epoch} may write: ${closings[opened.previousClosed] ?? opened.previousClosed}`,
   };
-  // One pass may see the majority and open. Entries of the same instant keep this order.
-  return [claimed, ...effects.map(effectEntry), ...fenceEntry(epoch), ...(open === undefined ? [] : [open])];
+  // One pass may see the majority and open, and a later one dates that by another clock. Entries of one instant keep this order.
+  const dated = effects.map((one) =>
+    one.name === majority && open ? { ...one, at: Math.min(one.at, open.at) } : one,
+  );
+  const fence = fenceEntry({ ...epoch, effects: dated });
+  return [claimed, ...dated.map(effectEntry), ...fence, ...(open === undefined ? [] : [open])];
 };
 
 /** Pure. Includes as much of the failover as this host knows. */

@@ -41,7 +41,10 @@ export interface ProfileInput<Options> {
 }
 
 /** Facts before any service was observed. */
-export type BaseFacts = Omit<Facts, 'observed' | 'published' | 'arbiter' | 'openness' | 'servers'>;
+export type BaseFacts = Omit<
+  Facts,
+  'observed' | 'published' | 'arbiter' | 'openness' | 'servers' | 'election'
+>;
 
 /** A health check. It only does the I/O; pure functions turn the answers into verdicts. */
 export type Check<Options> = (
@@ -170,9 +173,9 @@ export interface Data<Options, Observed> {
   readonly repository?: (input: ProfileInput<Options>) => Repository | undefined;
   /**
    * Whether the service now recovers from lost hosts by itself. A pause of the cluster suspends that (the pause rule in
-   * docs/roles.md).
+   * docs/roles.md). Undefined if it never does.
    */
-  readonly recovers?: Says<Options, Observed, Reading<boolean>>;
+  readonly recovers?: Says<Options, Observed, Reading<boolean> | undefined>;
   /**
    * Whether the other hosts can do without this one when it leaves (`drain` in the state, or a notice from the cloud). If
    * that cannot be read, the host counts as needed.

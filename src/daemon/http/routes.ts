@@ -34,7 +34,7 @@ export interface PlanOf {
 /** A switchover that an operator requests. */
 export interface SwitchoverControl {
   /** With `go`, starts the switchover unless it is refused. Does not wait for its end. */
-  ask(target: string | undefined, go: boolean): Promise<SwitchoverReport>;
+  ask(target: string | undefined, go: boolean, force?: boolean): Promise<SwitchoverReport>;
   /** Progress of the last switchover that was started. */
   progress(): SwitchoverReport;
 }
@@ -50,6 +50,8 @@ export interface DrillOf {
   readonly lose?: string;
   readonly to?: string;
   readonly graceful: boolean;
+  /** The report is to say how this host's server is reached. */
+  readonly live?: true;
 }
 
 /** A promotion of this host that an operator requests. */
@@ -142,13 +144,20 @@ export const controlRoutes = (view: View, control: Control): Routes => ({
     ...copyKeyRoute(() => view.peerKey()),
     ...rebuildRoutes(control.rebuild).post,
     '/switchover': ({ query }) =>
-      done(() => control.switchover.ask(query.get('to') ?? undefined, query.get('go') === 'yes')),
+      done(() =>
+        control.switchover.ask(
+          query.get('to') ?? undefined,
+          query.get('go') === 'yes',
+          query.get('force') === 'yes',
+        ),
+      ),
     '/promotion': ({ query }) => done(() => control.promotion.ask(wishOf(query), query.get('go') === 'yes')),
     '/drill': ({ query }) => {
       const [lose, to] = [query.get('lose'), query.get('to')];
       return done(() =>
         control.drill({
           graceful: query.get('graceful') === 'yes',
+          ...(query.get('live') === 'yes' ? { live: true } : {}),
           ...(lose === null ? {} : { lose }),
           ...(to === null ? {} : { to }),
         }),

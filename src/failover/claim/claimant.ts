@@ -61,25 +61,29 @@ export interface Claim {
   /** A takeover may have opened this server already. */
   readonly takeover?: boolean;
   readonly because: string;
-  /** The writable primary claims for itself. */
+  /** The primary claims for itself. */
   readonly reclaims?: true;
   /** A person has given up commits that this server may lack. */
   readonly givesUp?: boolean;
+  readonly elected?: NonNullable<WriterEntry['elected']>;
+  /** When the primary was lost, Unix ms. */
+  readonly lostAt?: number;
 }
 
 /**
  * UIDs of the recoveries that have ended, or are acknowledged or orphaned. No later claim may rely on them. Empty when
- * Orchestrator does not answer.
+ * Orchestrator does not answer. `all`: the running ones too, which the hook then aborts.
  */
 export const settledNow = (
   { arbiter }: RoleInput,
   record: RoleRecord | undefined,
   own: string | null = null,
+  all = false,
 ): readonly string[] => {
   if (arbiter?.kind !== 'known') return [];
   const left = record === undefined ? arbiter.value.recoveries : unsettled(record, arbiter.value);
   return left
-    .filter((recovery) => recovery.uid !== own && (!isRunning(recovery) || recovery.orphaned === true))
+    .filter((recovery) => recovery.uid !== own && (all || !isRunning(recovery) || recovery.orphaned === true))
     .map((recovery) => recovery.uid)
     .toSorted();
 };
@@ -99,7 +103,7 @@ export const claimOf = (
   top: WriterEntry,
   claim: Claim,
 ): RoleDecision => {
-  const { recoveryUid, reason, takeover = false, because } = claim;
+  const { recoveryUid, reason, takeover = false, because, elected, lostAt } = claim;
   const lossless = nextTerms(input, record, entry);
   const isTakenOver = input.local.open && claim.reclaims === undefined;
   const unproved = claim.givesUp ? 'given-up' : isTakenOver ? 'takeover' : undefined;
@@ -111,12 +115,14 @@ export const claimOf = (
         epoch: top.epoch + 1,
         holder: { instance: input.self.instance, server: input.self.server },
         recoveryUid,
-        recoveries: settledNow(input, record, recoveryUid),
+        recoveries: settledNow(input, record, recoveryUid, elected !== undefined),
         reason,
         takeover,
         terms: holderTerms(),
         ...(lossless === undefined ? {} : { lossless }),
         ...(unproved === undefined || input.durability === undefined ? {} : { unproved }),
+        ...(elected === undefined ? {} : { elected }),
+        ...(lostAt === undefined ? {} : { lostAt: new Date(lostAt).toISOString() }),
         baseGtid: baseOf(input, top, claim, lossless !== undefined),
         voters: entry.number,
         at: new Date(input.at.wall).toISOString(),

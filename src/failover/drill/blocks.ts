@@ -6,7 +6,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { moving } from '../switchover/decide.ts';
-import { type SwitchoverLook, seenAt } from '../switchover/look.ts';
+import { publishedOf, type SwitchoverLook, seenAt } from '../switchover/look.ts';
 import type { DrillInput } from './case.ts';
 
 /** Orchestrator's raft needs its own majority. A node is counted out only if its agent reports it outside the quorum. */
@@ -28,8 +28,22 @@ const withoutRaft = ({ statuses, list }: SwitchoverLook, heard: readonly Voter[]
   ];
 };
 
-export const nobodyToPromote = ({ list, writer }: SwitchoverLook): Block => ({
-  because: 'Orchestrator may promote nobody',
+/** Each agent that answers must take part in an election. */
+const withoutBallots = ({ statuses, service }: SwitchoverLook, heard: readonly Voter[]): readonly Block[] => {
+  const out = heard.filter(({ instance }) => {
+    const { server, elects } = publishedOf({ statuses, service }, instance);
+    return server !== undefined && elects === undefined;
+  });
+  return out.map((voter) => ({
+    because: `the agent of ${nameOfVoter(voter)} takes no part in elections`,
+    remedy: 'bring it to this version, and set failover: agents in the options of mysql there',
+    part: 'agents',
+    instances: [voter.instance],
+  }));
+};
+
+export const nobodyToPromote = ({ list, writer, byAgents }: SwitchoverLook): Block => ({
+  because: `${byAgents ? 'the agents' : 'Orchestrator'} may promote nobody`,
   remedy: 'bring a voter that follows the writer: agent peers',
   part: 'servers',
   instances: list.members.map(({ instance }) => instance).filter((id) => id !== writer.instance),
@@ -41,6 +55,7 @@ const unrecovered = (
   look: SwitchoverLook,
 ): readonly Objection[] => {
   const [name, seen] = [nameOfVoter(look.writer), seenAt(look, look.writer.address)];
+  if (look.byAgents) return [];
   if (seen === undefined)
     return [{ because: `Orchestrator does not know ${name}`, remedy: 'agent check orchestrator' }];
   if (seen.downtimed)
@@ -86,8 +101,10 @@ export const blocksOf = (
     ...(view.enabled === false
       ? [
           {
-            because: 'the recoveries of Orchestrator are disabled for all clusters',
-            remedy: 'agent resume --cluster, or enable-global-recoveries in Orchestrator',
+            because: look.byAgents
+              ? 'the cluster is paused'
+              : 'the recoveries of Orchestrator are disabled for all clusters',
+            remedy: `agent resume --cluster${look.byAgents ? '' : ', or enable-global-recoveries in Orchestrator'}`,
             part: 'recoveries' as const,
           },
         ]
@@ -102,7 +119,7 @@ export const blocksOf = (
             instances: rest.map(({ instance }) => instance),
           },
         ]),
-    ...withoutRaft(look, heard),
+    ...(look.byAgents ? withoutBallots(look, heard) : withoutRaft(look, heard)),
     ...(lost?.instance === look.writer.instance ? unrecovered(input.settings, look) : []),
     ...(record === undefined ? [] : moving(record, look)),
   ];

@@ -43,6 +43,7 @@ export const worldOf = (look: SwitchoverLook, settings: DrillSettings): DrillWor
     at: facts.at,
     record,
     view,
+    ...(look.byAgents ? { byAgents: {} } : {}),
     statuses: new Map([...statuses].filter(([instance]) => voters.has(instance))),
     notes: new Map([[writer.instance, note]]),
     claimed: new Map(),
@@ -137,6 +138,27 @@ const caseOf = (
   };
 };
 
+/** Without an arbiter. `to`: the target of a switchover. Otherwise all agents have lost the primary, and elect. */
+export const rehearseElection = (
+  { settings }: DrillInput,
+  look: SwitchoverLook,
+  world: DrillWorld,
+  to?: Voter,
+): DrillCase => {
+  const { epoch } = look.top;
+  const lost = look.writer.instance;
+  const left = [...without(world, lost).statuses].map(
+    ([id, told]) => [id, { ...told, ballot: { lost: epoch } }] as const,
+  );
+  const run =
+    to === undefined
+      ? runDrill({ ...world, statuses: new Map(left), byAgents: { lost: epoch } }, { lost })
+      : runDrill({ ...world, byAgents: { order: { id: 'drill', epoch, to: to.instance } } }, {});
+  const holder = highestWriter(run.world.record)?.holder.instance;
+  const successor = look.list.members.find(({ instance }) => instance === holder && instance !== lost);
+  return caseOf(look, settings, run, { hooks: [], named: undefined }, successor && placeOf(look, successor));
+};
+
 export const rehearse = (
   input: DrillInput,
   look: SwitchoverLook,
@@ -201,6 +223,6 @@ export const withoutReplica = (
           remedy: 'bring the other voters or the role store back: agent peers, agent doctor',
         },
       ];
-  const ends = run.ends && keeps && facts.arbiter !== undefined;
+  const ends = run.ends && keeps && (look.byAgents || facts.arbiter !== undefined);
   return caseOf(look, input.settings, { ...run, ends, blocks }, { hooks: [], named: undefined }, undefined);
 };

@@ -9,7 +9,7 @@ import type { Voter } from '../../model/roles.ts';
 import { decideSwitchover, lookOf } from '../switchover/decide.ts';
 import type { SwitchoverLook } from '../switchover/look.ts';
 import { aboutLeader, blocksOf, nobodyToPromote } from './blocks.ts';
-import { type DrillInput, rehearse, withoutReplica, worldOf } from './case.ts';
+import { type DrillInput, rehearse, rehearseElection, withoutReplica, worldOf } from './case.ts';
 import { withoutAcknowledgers, withoutWitnesses } from './lossless.ts';
 import { successorsOf } from './successors.ts';
 import type { DrillWorld } from './world.ts';
@@ -29,7 +29,12 @@ const takeoverDrill = (input: DrillInput, look: SwitchoverLook, world: DrillWorl
     return { ...common, cases: [], blocks: all, concerns: [] };
   }
   const to = list.members.find(({ instance }) => instance === plan.to.instance) ?? plan.to;
-  return { ...common, cases: [rehearse(input, look, world, to)], blocks, concerns: [] };
+  return {
+    ...common,
+    cases: [(look.byAgents ? rehearseElection : rehearse)(input, look, world, to)],
+    blocks,
+    concerns: [],
+  };
 };
 
 const lossDrill = (
@@ -62,7 +67,9 @@ const lossDrill = (
     return { kind: 'unknown', because: doubt.because, remedy: doubt.remedy };
   return {
     ...common,
-    cases: possible.map((to) => rehearse(input, look, world, to)),
+    cases: look.byAgents
+      ? possible.slice(0, 1).map(() => rehearseElection(input, look, world))
+      : possible.map((to) => rehearse(input, look, world, to)),
     blocks,
     concerns: [...(possible.length === 0 ? [] : excluded), ...concerns, ...aboutLeader(look, lost)],
   };

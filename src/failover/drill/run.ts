@@ -30,6 +30,8 @@ const wordsOf = (decision: RoleDecision): string | undefined => {
       return `disconnects its clients: ${decision.because}`;
     case 'require-acks':
       return `makes its commits wait for replicas: ${decision.because}`;
+    case 'resign':
+      return `becomes read-only: ${decision.because}`;
     case 'close':
       return `closes its server: ${decision.because}`;
     case 'open':

@@ -28,6 +28,7 @@ const unfit = (look: SwitchoverLook, voter: Voter, barred: readonly string[]): s
   if (status.paused === true) return 'its agent is paused, so it is not promoted';
   if (barred.includes(voter.address))
     return 'it is registered must_not at Orchestrator, or a filter names it';
+  if (look.byAgents) return seen?.alive === true ? undefined : 'its server does not answer';
   if (seen?.alive !== true) return 'Orchestrator does not see it alive';
   if (seen.downtimed) return 'Orchestrator has it in downtime';
   return seen.master?.host === writer.address

@@ -2,6 +2,7 @@
 import { digest } from '../../membership/digest.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { DrillSettings } from '../../model/drill.ts';
+import type { SwitchoverOrder } from '../../model/election.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
@@ -23,6 +24,8 @@ export interface DrillWorld {
   readonly at: Instant;
   readonly record: RoleRecord;
   readonly view: ArbiterView;
+  /** The cluster has no arbiter. `lost`: the epoch whose holder all agents have lost. `order`: a switchover. */
+  readonly byAgents?: { readonly lost?: number; readonly order?: SwitchoverOrder };
   /** The statuses of the hosts that take part, by instance id. */
   readonly statuses: ReadonlyMap<string, PeerStatus>;
   readonly notes: ReadonlyMap<string, OpeningNote>;
@@ -75,6 +78,17 @@ const peersOf = ({ list, statuses }: DrillWorld, id: string): readonly PeerAnswe
     return [status === undefined ? { instance, address, because: 'it takes no part' } : answerOf(status)];
   });
 
+const electionOf = ({ byAgents, facts }: DrillWorld, { paused }: PeerStatus): Partial<RoleInput> => {
+  const { lost, order } = byAgents ?? {};
+  const since = facts.at.mono;
+  const outage = lost && { epoch: lost, since, cause: 'silent' as const, causeSince: since, votedAt: since };
+  return {
+    election: { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, ...(outage ? { outage } : {}) },
+    ...(order === undefined ? {} : { switchover: order }),
+    paused: paused === true,
+  };
+};
+
 /** The input for this host's role decision. Undefined if the host takes no part. */
 export const inputOf = (world: DrillWorld, id: string): RoleInput | undefined => {
   const { facts, settings, service, list, at, record, view, notes } = world;
@@ -101,7 +115,7 @@ export const inputOf = (world: DrillWorld, id: string): RoleInput | undefined =>
     peers,
     peersAsked: at.mono,
     acknowledged,
-    arbiter: known({ ...view, asked: at }, at),
+    ...(world.byAgents ? electionOf(world, status) : { arbiter: known({ ...view, asked: at }, at) }),
     ...(opening === undefined ? {} : { opening }),
     ...(claimed === undefined ? {} : { claimed }),
     bootstrapTimeoutMs: 0,
@@ -175,6 +189,7 @@ const effectOf = (world: DrillWorld, id: string, decision: RoleDecision): DrillW
         replicatesFrom: null,
       });
     case 'close':
+    case 'resign':
       return seenOpen(withServer(world, id, { readOnly: true }), id, false);
     case 'open': {
       const open = withServer(world, id, { readOnly: false, replicatesFrom: null });

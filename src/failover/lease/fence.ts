@@ -5,9 +5,10 @@
 import { newestVoters } from '../../membership/listed.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { OpenedEntry, RoleRecord, WriterEntry } from '../../model/roles.ts';
+import { chainedTo, unleased } from '../election/takeovers.ts';
 import { isFromTakeover, lastOpened, openedOf, sameHolder } from '../record/epochs.ts';
 import { addressOf, nameAt } from '../role/address.ts';
-import { successorOf } from '../role/evidence.ts';
+import { successorOf, unsettled } from '../role/evidence.ts';
 import { type RoleInput, takeoverGraceMs } from '../role/types.ts';
 import { isOff, isTerminatedAt, peerOf, publishedBy, wordOf } from '../role/voters.ts';
 import { fenceEnd, formerTerms, termsOf } from './terms.ts';
@@ -75,8 +76,13 @@ const openWithoutEpoch = (input: RoleInput, top: WriterEntry, claimed: number): 
   const recoveries = input.arbiter?.kind === 'known' ? input.arbiter.value.recoveries : [];
   const record = lastKnown(input.roles)?.value;
   const voters = record === undefined ? [] : (newestVoters(record)?.members ?? []);
-  const named = recoveries
-    .filter(({ uid }) => top.recoveries.includes(uid) || uid === top.recoveryUid)
+  const isElected = top.elected !== undefined && record !== undefined && input.arbiter !== undefined;
+  const later = isElected && input.arbiter?.kind === 'known' ? unsettled(record, input.arbiter.value) : [];
+  const isUntold = isElected && input.arbiter?.kind === 'unknown';
+  const concerned = recoveries.filter(
+    (one) => top.recoveries.includes(one.uid) || one.uid === top.recoveryUid || later.includes(one),
+  );
+  const named = concerned
     .filter(({ kind }) => kind === 'master' || kind === 'takeover')
     .flatMap((recovery) => {
       const successor = successorOf(recovery);
@@ -85,14 +91,18 @@ const openWithoutEpoch = (input: RoleInput, top: WriterEntry, claimed: number): 
       const others = voters.filter(({ address }) => address !== recovery.failed.host);
       return recovery.endedAt === undefined ? others.map(({ address }) => address) : [];
     });
-  return [...new Set(named)]
+  // A takeover that still runs may open its successor after that one has reported.
+  const mayRun = isUntold || (isElected && concerned.some(({ endedAt }) => endedAt === undefined));
+  const chained = mayRun ? chainedTo(input, record) : [];
+  return [...new Set([...named, ...chained, ...(isUntold ? unleased(record) : [])])]
     .filter((address) => address !== input.self.address)
     .filter((address) => {
       const instance = voters.find((voter) => voter.address === address)?.instance;
       if (instance === undefined) return !isTerminatedAt(input, address);
       const closed = publishedBy(peerOf(input, instance), input.service).readOnly === true;
       const acknowledged = wordOf(input, instance)?.acknowledged === top.epoch;
-      return !(closed && acknowledged) && !isOff(input, instance, claimed);
+      const isProved = closed && acknowledged && !chained.includes(address);
+      return !isProved && !isOff(input, instance, claimed);
     })
     .map((address) => nameAt(input, address));
 };

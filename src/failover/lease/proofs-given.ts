@@ -25,6 +25,11 @@ export class ProofsGiven {
     this.#highest = { epoch, at };
   }
 
+  /** The time of the last answer for any epoch. */
+  get last(): number {
+    return this.lastBelow(Number.POSITIVE_INFINITY);
+  }
+
   /** The time of the last answer for an epoch below `epoch`. Never earlier than the true time. */
   lastBelow(epoch: number): number {
     return this.#highest.epoch < epoch ? Math.max(this.#highest.at, this.#below) : this.#below;

@@ -3,6 +3,7 @@
  * in docs/roles.md). The primary disconnects its clients. Each replica stops receiving, notes what it has, and applies it. Pure.
  */
 import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
+import { isElecting, moveOf } from '../election/move.ts';
 import { highestWriter, lastOpened, openedOf, sameHolder } from '../record/epochs.ts';
 import { addressOf } from '../role/address.ts';
 import { currentRecovery, isRunning } from '../role/evidence.ts';
@@ -15,6 +16,13 @@ import { unionOf } from './testimony.ts';
 const recoveryOf = (input: RoleInput, record: RoleRecord) =>
   input.arbiter?.kind === 'known' ? currentRecovery(input, record, input.arbiter.value) : undefined;
 
+const whyMoving = (input: RoleInput, record: RoleRecord): string | undefined => {
+  const recovery = recoveryOf(input, record);
+  return recovery === undefined
+    ? moveOf(input, record)?.because
+    : `recovery ${recovery.uid} moves the primary`;
+};
+
 /** For a read-only server. Orchestrator's takeover and a person's read_only leave the clients connected. */
 export const decideDisconnect = (input: RoleInput, record: RoleRecord): RoleDecision | undefined => {
   const { durability, self } = input;
@@ -25,8 +33,8 @@ export const decideDisconnect = (input: RoleInput, record: RoleRecord): RoleDeci
   if (durability.report.fenced === epoch || durability.released.includes(epoch)) return undefined;
   if (!sameHolder(top.holder, self))
     return { kind: 'disconnect', epoch, because: `epoch ${top.epoch} is held by ${top.holder.instance}` };
-  const recovery = top.epoch === epoch ? recoveryOf(input, record) : undefined;
-  return recovery && { kind: 'disconnect', epoch, because: `recovery ${recovery.uid} moves the primary` };
+  const because = top.epoch === epoch ? whyMoving(input, record) : undefined;
+  return because === undefined ? undefined : { kind: 'disconnect', epoch, because };
 };
 
 /** Why the replicas must leave the primary; undefined while it stays, or nothing rests on their relay logs. */
@@ -38,17 +46,17 @@ const whyDrain = (
 ): string | undefined => {
   const { primary } = standings;
   const top = highestWriter(record) ?? opened;
-  if (input.local.open || !isRelayed(opened, standings) || sameHolder(opened.holder, input.self))
-    return undefined;
-  const recovery = recoveryOf(input, record);
+  if (input.local.open || sameHolder(opened.holder, input.self)) return undefined;
+  if (!isRelayed(opened, standings) && !isElecting(input, record)) return undefined;
+  const moving = whyMoving(input, record);
   if (top.epoch > opened.epoch) {
     const stays = sameHolder(top.holder, opened.holder) && primary?.readOnly !== undefined;
     if (!stays) return `epoch ${top.epoch} is claimed`;
     // It does not open its own claim while a recovery names another server.
-    if (recovery === undefined) return undefined;
+    if (moving === undefined) return undefined;
   }
   if (primary?.readOnly === false) return undefined;
-  if (recovery !== undefined) return `recovery ${recovery.uid} moves the primary`;
+  if (moving !== undefined) return moving;
   // This host cannot see the recovery, and the others wait for its report.
   const ahead = standings.replicas.find((replica) => receivedIn(replica, opened.epoch)?.final === true);
   return input.arbiter?.kind === 'unknown' && ahead

@@ -4,6 +4,7 @@
  */
 import { nameOfVoter } from '../../membership/digest.ts';
 import type { Handover, RoleRecord, WriterEntry } from '../../model/roles.ts';
+import { isElecting } from '../election/move.ts';
 import { lastOpened, sameHolder } from '../record/epochs.ts';
 import { addressOf } from '../role/address.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
@@ -14,7 +15,7 @@ import { witnessesOf } from './witnesses.ts';
 
 export interface Evidence {
   readonly opened: WriterEntry;
-  /** Commits may have waited for replicas. */
+  /** The replicas are compared: commits may have waited for them, or the agents elect. */
   readonly relayed: boolean;
   readonly complete: Extract<Handover, { kind: 'complete' }>['by'] | undefined;
   /** The old primary, if it is read-only and can write no more. */
@@ -78,7 +79,7 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
   const doubted = opened.lossless === undefined ? [] : witnesses.doubted;
   return {
     opened,
-    relayed: isRelayed(opened, standings),
+    relayed: isRelayed(opened, standings) || isElecting(input, record),
     complete: sameHolder(opened.holder, self) || hasPrimarys ? 'primary' : byReplicas,
     primary,
     isClosing: primary === undefined && standings.primary?.readOnly === true,
@@ -99,7 +100,7 @@ export const whyNoWitness = ({ voter, durability }: Standing): string =>
 const names = (standings: readonly Standing[]): readonly string[] =>
   standings.map(({ voter }) => nameOfVoter(voter));
 
-const unprovable = ({ opened, absent, dropped }: Evidence, whatFor: string): RoleDecision => {
+export const unprovable = ({ opened, absent, dropped }: Evidence, whatFor: string): RoleDecision => {
   const { instance } = opened.holder;
   const lost = names(dropped).map((name) => `${name} lost its relay log before it had applied it`);
   return {

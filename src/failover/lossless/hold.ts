@@ -19,6 +19,8 @@ export interface HoldInput {
   readonly opened: WriterEntry;
   /** The address of its holder. */
   readonly address: string;
+  /** The address of the primary that the agents are replacing, or have replaced for this epoch. */
+  readonly replaced?: string | undefined;
   readonly standings: Standings;
   readonly gtid: Pick<Gtids, 'contains'>;
 }
@@ -70,16 +72,19 @@ export const holdLines = (
   recoveries: readonly SeenRecovery[],
   isSettled: (recovery: SeenRecovery) => boolean,
 ): readonly (readonly [subject: string, word: Hold])[] => {
-  const { opened, address, standings } = input;
+  const { opened, address, standings, replaced } = input;
   const unseen = opened.lossless !== undefined ? 'hold' : isRelayed(opened, standings) ? 'brief' : 'takeover';
   const unended = recoveries.filter(({ endedAt }) => endedAt === undefined);
   return [
     ...unended.flatMap((recovery) => {
       // A former raft leader cannot finish its recovery. It would only take the replicas from a primary that lives.
       const isVain = recovery.orphaned === true && standings.primary?.readOnly !== undefined;
-      if (recovery.acknowledged || isVain || isSettled(recovery)) return [[recovery.uid, 'abort'] as const];
+      const isOverruled = recovery.failed.host === replaced;
+      if (recovery.acknowledged || isVain || isOverruled || isSettled(recovery))
+        return [[recovery.uid, 'abort'] as const];
       return recovery.failed.host === address ? [[recovery.uid, holdOf(input)] as const] : [];
     }),
-    [address, unseen],
+    ...(replaced === undefined ? [] : [[replaced, 'abort'] as const]),
+    ...(replaced === address ? [] : [[address, unseen] as const]),
   ];
 };

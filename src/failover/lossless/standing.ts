@@ -9,6 +9,7 @@ import type { DurabilityReport } from './report.ts';
 export interface Standing {
   readonly voter: Voter;
   readonly server?: string | undefined;
+  readonly version?: string | undefined;
   readonly readOnly?: boolean | undefined;
   readonly executed?: string | undefined;
   /** `applied`: it has applied all that it received, and receives no more. */
@@ -55,6 +56,7 @@ export const standingsIn = (input: RoleInput, record: RoleRecord, opened: Writer
   const own = {
     voter: { instance: self.instance, address: self.address },
     server: self.server,
+    version: local.version,
     readOnly: !local.open,
     executed: local.executed,
     received: local.received,

@@ -1,5 +1,5 @@
 /**
- * Decides, on the raft leader's host, whether the voters of a running cluster change now (the record rule in docs/roles.md).
+ * Decides, on the coordinator's host, whether the voters of a running cluster change now (the record rule in docs/roles.md).
  * A host that is proved gone is removed, and one that replicates from the primary takes its place. Pure.
  */
 import { isFields } from '../../lib/json.ts';
@@ -32,8 +32,8 @@ export interface MembersInput
   readonly expected: number;
   /** Address of the primary, as the raft leader sees it. */
   readonly writer: string;
-  /** Addresses of raft's peers, and the name under which the raft service publishes. */
-  readonly raft: { readonly service: string; readonly peers: readonly string[] };
+  /** Addresses of raft's peers, and the name under which the raft service publishes. Absent in a cluster without raft. */
+  readonly raft?: { readonly service: string; readonly peers: readonly string[] };
   /** Addresses of the primary and its replicas, as far as the raft leader sees them alive. */
   readonly following: readonly string[];
 }
@@ -42,10 +42,10 @@ export interface MembersInput
 const wordsOf = ({ peers, cluster, incarnation }: MembersInput): readonly PeerStatus[] =>
   kinOf(peers, cluster, incarnation).filter(({ ageMs = 0 }) => ageMs <= staleAfterMs);
 
-/** Whether that host's agent sees its Orchestrator. */
-const runsRaft = ({ raft: { service } }: MembersInput, { services }: PeerStatus): boolean => {
-  const raft = services[service]?.['raft'];
-  return isFields(raft) && raft['known'] === true;
+/** Whether that host's agent sees its Orchestrator, if the cluster has any. */
+const runsRaft = ({ raft }: MembersInput, { services }: PeerStatus): boolean => {
+  const told = raft && services[raft.service]?.['raft'];
+  return raft === undefined || (isFields(told) && told['known'] === true);
 };
 
 /**
@@ -115,7 +115,7 @@ export const decideMembers = (input: MembersInput): MembershipChange | undefined
     ),
     members: withKept(members, [holder, self.instance]),
     whole: wholeOf(input, words),
-    peers: known(raft.peers, at),
+    ...(raft === undefined ? {} : { peers: known(raft.peers, at) }),
     answering: [self, ...words.filter((status) => runsRaft(input, status)).map(placeOf)],
     settled: words.filter((status) => isSettled(input, top, status)).map(placeOf),
     leads: true,

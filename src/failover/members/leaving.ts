@@ -66,7 +66,7 @@ export const voteOpen = (
   return {
     until: 'this host has no vote any more',
     for: others,
-    because: `the agent beside raft's leader takes it once enough others have the data${smallerGroup(facts, voters)}`,
+    because: `the coordinating agent takes it once enough others have the data${smallerGroup(facts, voters)}`,
   };
 };
 

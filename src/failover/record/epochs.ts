@@ -98,3 +98,15 @@ export const highestKnown = (
     ...(record?.writers ?? []).map((entry) => entry.epoch),
     ...kin.map((status) => status.acknowledged),
   );
+
+/**
+ * The instance that the agents' election is replacing as the primary, or has replaced for the newest open epoch. The arbiter
+ * must no longer recover it: that would take the replicas from the elected primary.
+ */
+export const replacedByElection = (record: RoleRecord): string | undefined => {
+  const top = highestWriter(record);
+  if (top?.elected === undefined) return undefined;
+  const before = record.writers.findLast(({ epoch }) => epoch < top.epoch && openedOf(record, epoch));
+  const stays = before?.holder.instance === top.holder.instance && openedOf(record, top.epoch) !== undefined;
+  return stays ? undefined : before?.holder.instance;
+};

@@ -74,6 +74,8 @@ const writerShape = shape({
   origin: added(shape({ defaults: isNumber, adopted: (v) => typeof v === 'boolean' })),
   lossless: added(shape({ acks: isNumber })),
   unproved: added(isText),
+  elected: added(isText),
+  lostAt: added(isText),
   baseGtid: isText,
   voters: isNumber,
   at: isText,

@@ -9,6 +9,7 @@ import type { RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { unapplied } from '../claim/claimant.ts';
 import { decideClaim } from '../claim/decide.ts';
 import { decideFirstEpoch } from '../claim/first-epoch.ts';
+import { decideElection } from '../election/decide.ts';
 import { beforeTakeover, decideDisconnect, drainOf } from '../lossless/drain.ts';
 import { decideOrdered } from '../promotion/decide.ts';
 import { highestWriter, lastOpened, openedOf, sameHolder } from '../record/epochs.ts';
@@ -18,7 +19,7 @@ import { freshMs } from './clear.ts';
 import { mustClose } from './close.ts';
 import { decideFollower } from './follow.ts';
 import { decideOpening, decideWithoutStore, decideWriter } from './open.ts';
-import { type RoleDecision, type RoleInput, wait } from './types.ts';
+import { type RefuseDecision, type RoleDecision, type RoleInput, type WaitDecision, wait } from './types.ts';
 
 /**
  * A host that is not a voter follows the writable primary, so that it can become a voter. It never claims or opens, because
@@ -50,6 +51,11 @@ const whileMoving = (input: RoleInput, record: RoleRecord, entry: VotersEntry): 
   );
 };
 
+const isStep = (
+  decision: RoleDecision | undefined,
+): decision is Exclude<RoleDecision, WaitDecision | RefuseDecision> =>
+  decision !== undefined && decision.kind !== 'wait' && decision.kind !== 'refuse';
+
 const fromRecord = (input: RoleInput, record: RoleRecord): RoleDecision => {
   const { voters } = input;
   const first = decideAcknowledgement(input);
@@ -70,10 +76,13 @@ const fromRecord = (input: RoleInput, record: RoleRecord): RoleDecision => {
     return decideOrdered({ input, record, entry, top }) ?? decideOpening(input, record, entry, top);
   }
   const claim = decideClaim(input, record, entry, top);
-  if (claim !== undefined && claim.kind !== 'wait') return claim;
+  if (isStep(claim)) return claim;
+  const election = decideElection(input, record, entry, top);
+  if (isStep(election)) return election;
+  if (claim?.kind === 'refuse') return claim;
   const leaving = whileMoving(input, record, entry);
-  if (leaving !== undefined && leaving.kind !== 'wait') return leaving;
-  const waiting = claim ?? leaving;
+  if (isStep(leaving)) return leaving;
+  const waiting = claim ?? election ?? leaving;
   if (waiting !== undefined) return waiting;
   if (isOpen) return decideFollower(input, top);
   return wait(

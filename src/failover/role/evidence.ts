@@ -53,7 +53,10 @@ export const movingRecoveries = (
   for (const recovery of recoveries.toReversed()) {
     const { kind, failed } = recovery;
     const isYoung = kind === 'intermediate' && isSuccessor && !moving.some(mayMove);
-    const ofWriter = (kind === 'master' || kind === 'takeover' || isYoung) && failed.host === writer;
+    // Whatever Orchestrator calls it: a recovery of the primary that names a successor has moved the replicas.
+    const isMove =
+      kind === 'master' || kind === 'takeover' || (kind === 'other' && successorOf(recovery) !== undefined);
+    const ofWriter = (isMove || isYoung) && failed.host === writer;
     const ofSuccessor = kind !== 'other' && unopened.has(failed.host);
     if (!ofWriter && !ofSuccessor) continue;
     moving.unshift(recovery);

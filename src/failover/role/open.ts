@@ -7,6 +7,8 @@ import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts'
 import { unapplied } from '../claim/claimant.ts';
 import { unproved } from '../claim/proved.ts';
 import { decideReclaim } from '../claim/reclaim.ts';
+import { overrule, untilRecoveryRests } from '../election/decide.ts';
+import { orderOf } from '../election/move.ts';
 import { type Fence, fenceOf, isOpenedByArbiter } from '../lease/fence.ts';
 import { defaultTerms, leaseEnd } from '../lease/terms.ts';
 import { decideChange } from '../lossless/change.ts';
@@ -67,8 +69,10 @@ export const decideOpening = (
       'the proof is asked for after the older writers closed',
     );
   }
-  const objection = arbiterObjects(input, record, entry, top);
-  if (objection !== undefined) return objection;
+  const objection = top.elected === undefined ? arbiterObjects(input, record, entry, top) : undefined;
+  if (objection !== undefined) return overrule(input, record, entry, top, objection, claimed);
+  const resting = top.elected === undefined ? undefined : untilRecoveryRests(input, top, claimed);
+  if (resting !== undefined) return resting;
   const { previousClosed } = fence;
   const at = new Date(input.at.wall).toISOString();
   const evidence = input.durability && evidenceOf(input, record, epoch);
@@ -125,20 +129,26 @@ export const decideWriter = (
   const { opening, local } = input;
   const { epoch } = top;
   const phase = opening?.epoch === epoch && opening.start === local.start ? opening.phase : undefined;
+  const order = orderOf(input, record, epoch);
+  const ordered = `a switchover to ${order?.to} is ordered`;
   if (local.open) {
     const noted = phase === 'open';
+    if (order !== undefined && noted) return { kind: 'resign', order, because: ordered };
     const change = noted ? decideChange(input, record, entry, top) : undefined;
     return decideReclaim(input, record, entry, top) ?? change ?? { kind: 'serve', epoch, noted };
   }
   if (!local.reachable) return admit(epoch);
+  if (order !== undefined) return wait('the next epoch is claimed', [order.to], ordered);
   const why = phase === 'open' ? keepsClosed(input, record, entry, top) : undefined;
   if (why !== undefined) return heldClosed(epoch, why);
   const pending = unapplied(input, `epoch ${epoch} is this server's`);
   if (pending !== undefined) return pending;
   const until = provedUntil(input, entry, epoch);
   if (typeof until !== 'number') return until;
-  const objection = arbiterObjects(input, record, entry, top);
-  if (objection !== undefined) return objection;
+  // The fence wait of an elected epoch has covered whatever the arbiter may have opened until then.
+  const isCleared = top.elected !== undefined && (opening?.epoch !== epoch || phase === 'opening');
+  const objection = isCleared ? undefined : arbiterObjects(input, record, entry, top);
+  if (objection !== undefined) return overrule(input, record, entry, top, objection, local.closedSince);
   return { kind: 'open', epoch, notAfter: until, because: whyNow(input, top, phase) };
 };
 

@@ -29,6 +29,7 @@ export const keepsClosed = (
   const afterMs = isFailedSwitchover(input, top.epoch) ? undoneAfterMs : settledAfterMs;
   if (forMs < afterMs)
     return `${Math.floor(forMs / 1000)} s ago, and it is undone after ${afterMs / 1000} s at the earliest`;
+  if (input.election?.elects === 'first') return undefined;
   // Orchestrator may itself wait for this server, if the host died after its first opening and before Orchestrator ran.
   if (input.arbiter?.kind !== 'known')
     return byVoters(input, entry, top, '') === undefined

@@ -2,6 +2,7 @@
 import type { VotersDecision } from '../../membership/voters-decision.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { RolesConfig } from '../../model/config.ts';
+import type { Election, SwitchoverOrder } from '../../model/election.ts';
 import type { Exit } from '../../model/errors.ts';
 import type { MemberList } from '../../model/membership.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
@@ -44,6 +45,9 @@ export interface LocalServer {
   /** Since when the server has been seen writable, or read-only, without a gap: monotonic ms. Absent: unknown. */
   readonly openSince?: number;
   readonly closedSince?: number;
+  readonly version?: string;
+  /** The id of the switchover that this host has given up. */
+  readonly declined?: string;
 }
 
 /**
@@ -95,6 +99,12 @@ export interface RoleInput {
   readonly arbiter?: Reading<ArbiterView>;
   /** The primary's epoch, if a switchover requested on this host has just failed (the reopening rule). */
   readonly failedSwitchover?: number;
+  /** Absent where the agents do not elect. */
+  readonly election?: Election;
+  /** The switchover that was ordered on this host. */
+  readonly switchover?: SwitchoverOrder;
+  /** An operator has paused this agent. */
+  readonly paused?: boolean;
   /** A person wants this server promoted. */
   readonly promotion?: PromotionOrder;
   /** The members are static, so no cloud can prove that one is gone. */
@@ -147,6 +157,8 @@ export type RoleDecision =
   | { readonly kind: 'apply'; readonly because: string }
   /** The server is read-only and gives up this epoch's role, so its clients must go. */
   | { readonly kind: 'disconnect'; readonly epoch: number; readonly because: string }
+  /** The primary tries once to become read-only for a switchover, and gives up if a client keeps it from that. */
+  | { readonly kind: 'resign'; readonly order: SwitchoverOrder; readonly because: string }
   /** Leaves this epoch's primary. `stop`: stops the receiver. `note`: saves what it has received. */
   | {
       readonly kind: 'drain';

@@ -23,7 +23,7 @@ export const publishedIn = (fields: JsonObject | undefined) => {
     const value = fields?.[name];
     return typeof value === 'boolean' ? value : undefined;
   };
-  const { lagSeconds, dataBytes } = fields ?? {};
+  const { lagSeconds, dataBytes, elects, port } = fields ?? {};
   return {
     dialect: text('dialect'),
     version: text('version'),
@@ -41,6 +41,21 @@ export const publishedIn = (fields: JsonObject | undefined) => {
     executed: text('executed'),
     received: text('received'),
     durability: durabilityIn(fields),
+    /** Absent: this agent takes no part in elections. */
+    elects: (['first', 'backstop'] as const).find((one) => one === elects),
+    port: typeof port === 'number' ? port : undefined,
+    /** The server's unit does not run. */
+    down: flag('down') === true,
+    /** The server has no connection left for its agent. */
+    full: flag('full') === true,
+    /** Its receiver is connected. */
+    streams: flag('streams') === true,
+    /** It is read-only, and a person wants that. */
+    held: flag('held') === true,
+    /** It is read-only, and has the lease on which it would open. */
+    leased: flag('leased') === true,
+    /** The id of the switchover that this host has given up. */
+    declined: text('declined'),
   };
 };
 

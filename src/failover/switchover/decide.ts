@@ -6,8 +6,15 @@ import type { RoleRecord, Voter } from '../../model/roles.ts';
 import type { Objection, Place, SwitchoverDecision } from '../../model/switchover.ts';
 import { acknowledgedUnder, highestWriter, openedOf } from '../record/epochs.ts';
 import { isRunning, successorOf, unsettled } from '../role/evidence.ts';
-import { serviceOf } from '../role/voters.ts';
-import { publishedOf, type SwitchoverInput, type SwitchoverLook, seenAt, statusesOf } from './look.ts';
+import { publishedIn, serviceOf } from '../role/voters.ts';
+import {
+  publishedOf,
+  type SwitchoverInput,
+  type SwitchoverLook,
+  seenAt,
+  statusesOf,
+  viewOfAgents,
+} from './look.ts';
 import { decideTarget, withErrant } from './target.ts';
 
 const unknown = (because: string, remedy: string) => ({
@@ -31,12 +38,13 @@ export const lookOf = (
       "bring this host's agent to that version",
     );
   const service = serviceOf(own);
-  if (arbiter === undefined || service === undefined)
+  const byAgents = publishedIn(own.services[service ?? '']).elects === 'first';
+  if ((arbiter === undefined && !byAgents) || service === undefined)
     return refuse({
       because: 'this host does not run a server and an Orchestrator',
-      remedy: 'run it on a host that runs both',
+      remedy: 'run it on a host that runs both, or set failover: agents in the options of mysql',
     });
-  if (arbiter.kind === 'unknown')
+  if (arbiter?.kind === 'unknown')
     return unknown(`Orchestrator: ${arbiter.because}`, 'agent check on this host says what is wrong');
   const list = newestVoters(roles.value);
   const top = highestWriter(roles.value);
@@ -49,7 +57,8 @@ export const lookOf = (
   const statuses = statusesOf(input);
   return {
     facts,
-    view: arbiter.value,
+    view: arbiter?.value ?? viewOfAgents(facts, statuses, service),
+    byAgents,
     list,
     top,
     writer,
@@ -68,6 +77,14 @@ export const moving = (record: RoleRecord, { top, view, statuses }: SwitchoverLo
       {
         because: `epoch ${Math.max(known, top.epoch)} is not open yet: the writes are moving already`,
         remedy: 'wait until it is open: agent failovers',
+      },
+    ];
+  const ordered = [...statuses.values()].find((status) => status.switchover?.epoch === top.epoch);
+  if (ordered !== undefined)
+    return [
+      {
+        because: `a switchover that ${ordered.instance} asked for is under way`,
+        remedy: 'wait until it has ended',
       },
     ];
   const failed = [...statuses.values()].find((status) => status.failedSwitchover === top.epoch);
@@ -106,6 +123,12 @@ const aboutWriter = (look: SwitchoverLook): readonly Objection[] => {
     return [{ because: `the server of ${name} is not the one that holds epoch ${top.epoch}`, remedy }];
   if (status.acknowledged !== top.epoch)
     return [{ because: `the agent of the writer ${name} has not acknowledged epoch ${top.epoch}`, remedy }];
+  if (look.byAgents && status.ballot === undefined)
+    return [{ because: `the agent of the writer ${name} does not have failover: agents`, remedy }];
+  if (look.byAgents && status.paused === true)
+    return [
+      { because: `the agent of the writer ${name} is paused`, remedy: `on ${writer.instance}: agent resume` },
+    ];
   const seen = seenAt(look, writer.address);
   if (readOnly !== false)
     return [{ because: `the writer ${name} is closed, or its server is silent`, remedy }];
@@ -148,19 +171,38 @@ const leftOut = ({ view, list, writer }: SwitchoverLook, target: Voter): readonl
       return `${name} does not answer Orchestrator: the writes move without it, and its agent lets it follow ${nameOfVoter(target)} when it is back`;
     });
 
-const sentencesOf = (look: SwitchoverLook, target: Voter): readonly string[] => {
-  const { top, list, writer } = look;
-  const [from, to] = [nameOfVoter(writer), nameOfVoter(target)];
-  const others = list.members.filter(
-    ({ instance }) => ![writer.instance, target.instance].includes(instance),
-  );
+const byOrchestrator = (look: SwitchoverLook, target: Voter, claim: string): readonly string[] => {
+  const [from, to] = [nameOfVoter(look.writer), nameOfVoter(target)];
   return [
     `Orchestrator lets the other servers follow ${to}, and sets ${from} read_only: writes fail from then on`,
-    `when ${to} has applied everything, Orchestrator opens it; its agent claims the epoch after ${top.epoch}, which ${quorumOf(list.members.length)} of ${list.members.length} voters acknowledge`,
+    `when ${to} has applied everything, Orchestrator opens it; its agent ${claim}`,
     `once the agent of ${from} says that it is closed, /primary is 200 at ${to}; clients connect anew`,
     `${from} follows ${to}`,
     `if Orchestrator gives up, ${from} is opened again by its own agent as soon as everybody follows it`,
     ...leftOut(look, target),
+  ];
+};
+
+const byTheAgents = (look: SwitchoverLook, target: Voter, claim: string): readonly string[] => {
+  const [from, to] = [nameOfVoter(look.writer), nameOfVoter(target)];
+  return [
+    `${from} becomes read-only and disconnects its clients: writes fail from then on`,
+    `when ${to} has applied everything, its agent ${claim}`,
+    `${to} becomes writable, and /primary is 200 there; clients connect anew`,
+    `${from} and the other servers follow ${to}`,
+    `if a lock holds ${from} up for a second, or ${to} has not caught up after two, ${from} stays the primary`,
+  ];
+};
+
+const sentencesOf = (look: SwitchoverLook, target: Voter): readonly string[] => {
+  const { top, list, writer } = look;
+  const to = nameOfVoter(target);
+  const others = list.members.filter(
+    ({ instance }) => ![writer.instance, target.instance].includes(instance),
+  );
+  const claim = `claims the epoch after ${top.epoch}, which ${quorumOf(list.members.length)} of ${list.members.length} voters acknowledge`;
+  return [
+    ...(look.byAgents ? byTheAgents : byOrchestrator)(look, target, claim),
     ...others.flatMap((voter) => {
       const errant = withErrant(look, voter);
       return errant === undefined ? [] : [`${errant.because}; it may be unable to follow ${to}`];
@@ -186,6 +228,7 @@ export const decideSwitchover = (input: SwitchoverInput): SwitchoverDecision => 
     epoch: look.top.epoch,
     from: place(look.writer),
     to: place(to),
+    ...(look.byAgents ? { byAgents: true } : {}),
     sentences: sentencesOf(look, to),
   };
 };

@@ -5,7 +5,8 @@ import type { PeerStatus } from '../../model/peer.ts';
 import type { Voter, VotersEntry, WriterEntry } from '../../model/roles.ts';
 import type { FindErrant } from '../../model/switchover.ts';
 import { kinOf } from '../record/epochs.ts';
-import { executedOpen, publishedBy } from '../role/voters.ts';
+import { clusterPause } from '../recovery/pause.ts';
+import { executedOpen, publishedBy, publishedIn } from '../role/voters.ts';
 
 export interface SwitchoverInput {
   readonly facts: Facts;
@@ -19,7 +20,10 @@ export interface SwitchoverInput {
 /** The facts of a switchover, once all of them are known. */
 export interface SwitchoverLook {
   readonly facts: Facts;
+  /** The arbiter's view. Without an arbiter, the servers as their agents report them. */
   readonly view: ArbiterView;
+  /** The cluster has no arbiter: the agents move the primary. */
+  readonly byAgents: boolean;
   readonly list: VotersEntry;
   readonly top: WriterEntry;
   readonly writer: Voter;
@@ -38,6 +42,28 @@ export const statusesOf = ({
   new Map(
     [own, ...kinOf(facts.peers, own.cluster, own.incarnation)].map((status) => [status.instance, status]),
   );
+
+/** What an arbiter would see, from the agents' reports. */
+export const viewOfAgents = (
+  { at, roles }: Facts,
+  statuses: ReadonlyMap<string, PeerStatus>,
+  service: string,
+): ArbiterView => ({
+  asked: at,
+  leader: '',
+  recoveries: [],
+  enabled: clusterPause(roles, at) === undefined,
+  servers: [...statuses.values()].map(({ address, services }): SeenServer => {
+    const { readOnly, replicatesFrom, port = 3306 } = publishedIn(services[service]);
+    return {
+      address: { host: address, port },
+      ...(replicatesFrom === undefined ? {} : { master: { host: replicatesFrom, port } }),
+      readOnly: readOnly !== false,
+      alive: readOnly !== undefined,
+      downtimed: false,
+    };
+  }),
+});
 
 export const seenAt = ({ view }: SwitchoverLook, address: string): SeenServer | undefined =>
   view.servers.find((server) => server.address.host === address);

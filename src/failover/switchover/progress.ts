@@ -16,13 +16,16 @@ import { publishedOf, statusesOf } from './look.ts';
 /** A reading shows the old primary reopened only if taken this long after the failure, ms. Earlier ones may predate it. */
 const settledMs = 5_000;
 
+/** The same without an arbiter, where the primary learns at once that the order is withdrawn; ms. */
+const orderMs = 1_000;
+
 const isOpenAt = (facts: Facts, address: string): boolean =>
   facts.arbiter?.kind === 'known' &&
   facts.arbiter.value.servers.some((s) => s.address.host === address && s.alive && !s.readOnly);
 
 /** An older reading of the record still counts, since entries never change. `mono`: when the answer came. */
 export const progressOf = (
-  { epoch, from, to }: SwitchoverPlan,
+  { epoch, from, to, byAgents }: SwitchoverPlan,
   answered: { readonly answer: TakeoverAnswer; readonly mono: number } | undefined,
   facts: Facts,
   own: PeerStatus,
@@ -36,14 +39,14 @@ export const progressOf = (
   const opened =
     claimed && record !== undefined && openedOf(record, top.epoch) !== undefined && next.readOnly === false;
   const failed = answered?.answer.kind === 'failed' && !moved;
-  const isNews = (facts.peersAsked ?? 0) - (answered?.mono ?? 0) >= settledMs;
+  const isNews = (facts.peersAsked ?? 0) - (answered?.mono ?? 0) >= (byAgents ? orderMs : settledMs);
   const seen: { readonly [step in SwitchoverStep]: boolean } = {
-    answered: answered?.answer.kind === 'done',
+    answered: answered?.answer.kind === 'done' && byAgents === undefined,
     claimed,
     opened,
     closed: opened && old.readOnly === true,
     follows: opened && old.readOnly === true && old.replicatesFrom === to.address,
-    undone: failed && isNews && old.readOnly === false && isOpenAt(facts, from.address),
+    undone: failed && isNews && old.readOnly === false && (byAgents ?? isOpenAt(facts, from.address)),
   };
   const steps = switchoverSteps.filter((name) => seen[name]);
   if (moved && !claimed) return { steps, result: 'overtaken' };

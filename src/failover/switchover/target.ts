@@ -3,14 +3,9 @@ import { nameOfVoter } from '../../membership/digest.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
+import { seriesOf } from '../election/candidates.ts';
 import { successorLagSeconds } from '../role/voters.ts';
 import { errantAt, publishedOf, type SwitchoverLook, seenAt } from './look.ts';
-
-/** Release series as a number: 10.11.6-MariaDB is 10011. */
-const seriesOf = (version: string | undefined): number | undefined => {
-  const match = /^(\d+)\.(\d+)/.exec(version ?? '');
-  return match === null ? undefined : Number(match[1]) * 1_000 + Number(match[2]);
-};
 
 /** All others will replicate from this voter, and none may replicate from a newer release series or another product. */
 const newerThan = (look: SwitchoverLook, voter: Voter): string | undefined => {
@@ -35,6 +30,7 @@ const byAgent = (look: SwitchoverLook, voter: Voter): string | undefined => {
   const status = statuses.get(voter.instance);
   if (status === undefined) return 'its agent does not answer';
   if (status.paused === true) return 'its agent is paused';
+  if (look.byAgents && status.ballot === undefined) return 'its agent does not have failover: agents';
   if (status.record !== 'read' || status.acknowledged !== top.epoch)
     return `its agent has not acknowledged epoch ${top.epoch}`;
   if (status.governor?.well !== true)
@@ -46,7 +42,9 @@ const byServer = (look: SwitchoverLook, voter: Voter): string | undefined => {
   const { writer } = look;
   const seen = seenAt(look, voter.address);
   if (seen?.alive !== true || seen.downtimed)
-    return 'Orchestrator does not see it alive, or has it in downtime';
+    return look.byAgents
+      ? 'its server does not answer'
+      : 'Orchestrator does not see it alive, or has it in downtime';
   const { readOnly, replicatesFrom, lagSeconds } = publishedOf(look, voter.instance);
   if (readOnly !== true) return 'it is open, or silent';
   if (replicatesFrom !== writer.address || seen.master?.host !== writer.address)

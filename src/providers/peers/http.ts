@@ -54,6 +54,8 @@ const askOne = async (
  * agent answers from memory. The request itself keeps its full deadline, so that a slow peer is noticed again.
  */
 const silentMs = 300;
+/** The same for a pass, after two timeouts in a row. A failover takes a dozen passes. */
+const goneMs = 30;
 
 /** The errors for a host without power, once ARP has given up. A host that refuses the connection is up. */
 const absent = new Set(['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH']);
@@ -63,8 +65,8 @@ const isSilence = ({ fault, cause }: ProviderError): boolean =>
 
 /** Rejects only if the caller aborts. A peer that does not answer gets a `because` instead of a status. */
 export const createHttpPeers = (options: HttpPeersOptions): Peers => {
-  /** Instances that did not answer in time at the last request. */
-  const silent = new Set<string>();
+  /** For each instance, how many requests in a row it has not answered in time. */
+  const silent = new Map<string, number>();
   const askInFull = async (question: Question, ctx: CallContext): Promise<PeerAnswer> => {
     const { instance, address } = question.peer;
     try {
@@ -74,20 +76,22 @@ export const createHttpPeers = (options: HttpPeersOptions): Peers => {
     } catch (error) {
       ctx.signal.throwIfAborted();
       if (!(error instanceof ProviderError)) throw error;
-      if (isSilence(error)) silent.add(instance);
+      if (isSilence(error)) silent.set(instance, (silent.get(instance) ?? 0) + 1);
       else silent.delete(instance);
       return { instance, address, because: error.message };
     }
   };
   const askBriefly = async (question: Question, ctx: CallContext): Promise<PeerAnswer> => {
     const { instance, address } = question.peer;
-    const wasSilent = silent.has(instance);
+    const misses = silent.get(instance) ?? 0;
+    const isPass = question.lease === undefined && question.look === undefined;
     const asked = askInFull(question, ctx);
-    if (!wasSilent) return asked;
+    if (misses === 0) return asked;
+    const waitMs = isPass && misses > 1 ? goneMs : silentMs;
     // It may reject after the caller has stopped waiting for it.
     asked.catch(() => undefined);
     try {
-      return await withDeadline({ ...ctx, deadlineMs: Math.min(ctx.deadlineMs, silentMs) }, () => asked);
+      return await withDeadline({ ...ctx, deadlineMs: Math.min(ctx.deadlineMs, waitMs) }, () => asked);
     } catch (error) {
       if (!(error instanceof DeadlineExceeded)) throw error;
       return { instance, address, because: `its agent is silent: ${error.message}` };

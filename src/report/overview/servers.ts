@@ -8,6 +8,7 @@ import {
   errant,
   filling,
   findingOf,
+  full,
   isDown,
   misplaced,
   slow,
@@ -46,6 +47,13 @@ export const primaryOf = (host: Host, service: string): Server => {
   const row = { primary: true, parts: partsAs(host, service, 'primary'), ...(lease && { lease }) } as const;
   const server = { host, serves: false, sound: false, problems: [] };
   if (status === undefined) return { ...server, row };
+  if (status.serving?.full === true)
+    return {
+      ...server,
+      serves: status.serving.primary,
+      row: { ...row, state: 'full' },
+      problems: [findingOf(host, full(host))],
+    };
   if (status.serving?.primary ?? toldBy(host, service).readOnly === false)
     return { ...server, serves: true, row: { ...row, state: 'writable' } };
   if (status.serving?.silent === 'slow')

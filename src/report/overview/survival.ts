@@ -52,7 +52,11 @@ const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: num
     ({ host, serves }) => serves && (!canVote(host) || host.status?.about?.unfenced === true),
   );
   if (trap !== undefined)
-    return no(`Orchestrator may promote ${trap.host.name}, which would stay read-only`, 'agents', [trap]);
+    return no(
+      `${input.failover.settings.byAgents ? 'the agents' : 'Orchestrator'} may promote ${trap.host.name}, which would stay read-only`,
+      'agents',
+      [trap],
+    );
   if (!named.some(({ sound }) => sound)) return no('no replica that may be promoted is sound', 'servers');
   return outlook.doubt === undefined ? { survives: true } : { survives: undefined, reason: outlook.doubt };
 };
@@ -60,7 +64,7 @@ const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: num
 /** `replicas`: those that vote. */
 export const survivalOf = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
   if (voters === 1 && replicas.length === 0) return { survives: false, intended: 'it is the only server' };
-  if (!Object.values(input.profiles).includes('orchestrator'))
+  if (!Object.values(input.profiles).includes('orchestrator') && input.failover.settings.byAgents !== true)
     return { survives: false, intended: 'no Orchestrator is configured' };
   return foreseen(input, replicas, voters);
 };

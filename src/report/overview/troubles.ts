@@ -1,6 +1,7 @@
 /** What can be wrong with a database server, what would explain it, and the command that mends it. Pure. */
 import { lacksData } from '../../failover/drill/acknowledgers.ts';
 import { publishedBy } from '../../failover/role/voters.ts';
+import { isFields } from '../../lib/json.ts';
 import type { Problem } from '../../model/overview.ts';
 import { detailOf } from './ailments.ts';
 import { type Cause, type Finding, type Matter, on } from './causes.ts';
@@ -37,6 +38,29 @@ export const slow = (host: Host, service: string): Finding =>
     because: 'its server did not answer within half a second',
     remedy: onHost(`agent check ${service}`, host),
   });
+
+export const full = (host: Host): Trouble => ({
+  state: 'full',
+  severity: 'fail',
+  because: 'too many connections: it serves the clients that it has, and lets no other in',
+  remedy: `${onHost('ss -tnp state established', host)} # shows who holds them; end some, or raise max_connections`,
+  is: ['absent'],
+});
+
+/** Its receiver was stopped for a failover, and its applier has work left. */
+const applying = (host: Host, service: string): Trouble | undefined => {
+  const { backlog } = host.services[service] ?? {};
+  if (!isFields(backlog)) return undefined;
+  const { lagSeconds } = toldBy(host, service);
+  const late = lagSeconds === undefined ? '' : `, ${lagSeconds} s behind`;
+  return {
+    state: 'catching up',
+    severity: 'degraded',
+    because: `it applies what it received from the lost primary: ${String(backlog['gtids'])}${late}`,
+    remedy: 'agent status --watch # it needs no person, unless a lock holds its applier up',
+    is: [`role ${service}`],
+  };
+};
 
 export const down = (host: Host, service: string): Trouble => ({
   state: 'down',
@@ -111,7 +135,10 @@ export const whyNotStreaming = (
   service: string,
   input: OverviewInput,
 ): Trouble => {
+  if (host.status?.serving?.full === true) return full(host);
   if (isDown(host, service)) return down(host, service);
+  const behind = applying(host, service);
+  if (behind !== undefined) return behind;
   if (toldBy(host, service).readOnly === false)
     return misplaced(host, service, 'writable', 'it is writable, and the record names another primary');
   const stopped = misplaced(host, service, 'stopped', 'it does not replicate from the primary');

@@ -1,4 +1,5 @@
 /** Reads the state of this host's server over its local socket. */
+import { ledgerSql } from '../../failover/drill/ledger.ts';
 import type { Row } from '../../host/sql/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Text } from '../../model/secret.ts';
@@ -17,6 +18,7 @@ const tablesQuestion: Text = [
 const ownQuestions = {
   identity: 'SELECT cluster, incarnation FROM hostkeel.identity LIMIT 1',
   origin: 'SELECT defaults, adopted FROM hostkeel.origin LIMIT 1',
+  drill: ledgerSql.isOver.join(''),
   account: 'SELECT purpose, username, tag, grants FROM hostkeel.account',
 };
 
@@ -75,6 +77,7 @@ export const askServer = async (
       ? {}
       : { origin: { defaults: number(origin, 'defaults'), adopted: flag(origin, 'adopted') } }),
     ...(semiSync === undefined ? {} : { semiSync }),
+    ...(flag(rowsOf('drill')[0], 'ended') ? { staleLedger: true } : {}),
     accounts,
   };
 };

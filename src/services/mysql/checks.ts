@@ -9,6 +9,7 @@ import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { askBriefly } from './ask-server.ts';
 import { checkBackups } from './backup-seen.ts';
 import { bypassRules } from './contents/bypass.ts';
+import { noteKeys, openingNote } from './desired/role-input.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { dialects } from './dialect/index.ts';
 import { saysOpen } from './dialect/rows.ts';
@@ -16,11 +17,11 @@ import { notesOf } from './durability.ts';
 import { findErrant } from './errant.ts';
 import { holdOf, tellHold } from './log-hold.ts';
 import { names, parseMarker } from './marker.ts';
-import { bounded, observe, observedDialect } from './observe.ts';
+import { bounded, isThrottled, observe, observedDialect } from './observe.ts';
 import type { Observed } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 import { recordedRole } from './recorded-role.ts';
-import { judgeServing } from './serving.ts';
+import { judgeFull, judgeServing } from './serving.ts';
 import { judgeContents } from './verdict-contents.ts';
 import { judgeDurability } from './verdict-durability.ts';
 import {
@@ -134,7 +135,12 @@ export const serving = async (
     marker.kind === 'ok' && instance !== undefined ? { instance, server: marker.value.server } : undefined;
   const { role } = recordedRole(base, input.service, input.config.cluster.name, self);
   const isDrained = notesOf(base, input.service).drain !== undefined;
-  return judgeServing(await askBriefly(ports, dialect, input.options.socket, ctx), role, isDrained);
+  try {
+    return judgeServing(await askBriefly(ports, dialect, input.options.socket, ctx), role, isDrained);
+  } catch (error) {
+    if (!isThrottled(error)) throw error;
+    return judgeFull(role, openingNote(base.state.notes[noteKeys.opening(input.service)]));
+  }
 };
 
 /** Uses the local socket and takes no lock, because the lease guard calls it every second. */

@@ -2,6 +2,7 @@
  * Lists the stages of a database server: the agent's acknowledgement of the role record, the server itself, its role, and
  * the effects of an epoch. Level-triggered, pure.
  */
+import { isMoving } from '../../failover/election/outage.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { DesiredStage } from '../../model/want.ts';
 import { missingKeys, peerKeyUse } from '../common/desired-secret.ts';
@@ -12,7 +13,7 @@ import { neededPurposes } from './desired/accounts.ts';
 import { effectStages } from './desired/effects.ts';
 import { maskWants } from './desired/package.ts';
 import { recordStage, recordWants } from './desired/record-stage.ts';
-import { closeStage, closeWants, roleWants } from './desired/role-stage.ts';
+import { closeStage, closeWants, resignStageWants, roleWants } from './desired/role-stage.ts';
 import { isMember, serviceWants } from './desired/service-stage.ts';
 import { versionWants } from './desired/version.ts';
 import type { Observed } from './observed.ts';
@@ -48,9 +49,18 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
   const own = ownStage(input, [], serviceWants(input, facts, observed));
   const { required, timeoutMs, shouldRun } = own;
   const shared = { service, required, timeoutMs, shouldRun };
-  const roles = { ...shared, movesRoles: true as const };
+  const roles = {
+    ...shared,
+    movesRoles: true as const,
+    ...(isMoving(facts) ? { withoutBackoff: true as const } : {}),
+  };
   const closing = closeWants(input, facts, observed);
+  const resign = `${service}/resign`;
+  const resigning = resignStageWants(resign, input, facts, observed);
   return [
+    ...(resigning.length === 0
+      ? []
+      : [{ ...roles, required: false, name: resign, dependsOn: [], prerequisites: [], wants: resigning }]),
     ...(closing.length === 0
       ? []
       : [{ ...roles, name: closeStage(service), dependsOn: [], prerequisites: [], wants: closing }]),

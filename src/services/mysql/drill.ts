@@ -17,7 +17,9 @@ export const drill = (
 ): DrillSettings => ({
   fencing: input.options.fencing,
   ...(input.options.durability && { durability: input.options.durability }),
+  ...(input.options.failover === 'agents' ? { byAgents: true } : {}),
   client: clientOf(dialect, input.options),
+  server: { socket: input.options.socket, port: input.options.port, unit: dialects[dialect].unit },
   roleStore: input.config.roles.provider,
   lacks: (a, b) => dialects[dialect].errant(b, a),
   tags: tagsOf(input).length > 0,

@@ -1,8 +1,9 @@
 /** Profile `mysql`: a MariaDB or MySQL server, closed until the record says that it writes. */
 
+import { clusterPause } from '../../failover/recovery/pause.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
-import { lastKnown } from '../../model/reading.ts';
+import { known, lastKnown } from '../../model/reading.ts';
 import type { Profile, ProfileInput } from '../profile.ts';
 import { actionAdvice } from './actions.ts';
 import { backupOf } from './backup.ts';
@@ -13,17 +14,20 @@ import { lacksBaseline } from './desired/adoption.ts';
 import { backupStages } from './desired/backup-timer.ts';
 import { tellBeginning } from './desired/beginning.ts';
 import { contentStages } from './desired/contents.ts';
+import { coordinatorStages } from './desired/coordinator.ts';
 import { errantStages } from './desired/errant.ts';
 import { holdStages } from './desired/hold.ts';
 import { leftCopyStages } from './desired/left-copy.ts';
 import { logExpiryStages } from './desired/log-expiry.ts';
 import { forgetStages } from './desired/removal.ts';
 import { markerOf } from './desired/role-input.ts';
+import { unblockStages } from './desired/unblock.ts';
 import { desired } from './desired.ts';
 import { render } from './desired-specimen.ts';
 import { dialects } from './dialect/index.ts';
 import { drill } from './drill.ts';
-import { reportOf } from './durability.ts';
+import { gtidsOf, reportOf } from './durability.ts';
+import { tellElection } from './election.ts';
 import { findErrant } from './errant.ts';
 import { guarded } from './guarded.ts';
 import { haltOf } from './halt.ts';
@@ -62,7 +66,7 @@ export const publish = (observed: Observed): JsonObject => {
   if (server.kind === 'unknown') return told;
   if (marker?.kind === 'ok' && lacksBaseline(marker.value, server.value)) return told;
   const { blank, executed, readOnly, version, replication } = server.value;
-  const { watchedSince } = observed;
+  const { watchedSince, blockers } = observed;
   return {
     ...told,
     ...(watchedSince === undefined ? {} : { watchedSince }),
@@ -74,15 +78,19 @@ export const publish = (observed: Observed): JsonObject => {
     lagSeconds: replication?.lagSeconds ?? null,
     received: receivedOf(server.value),
     ...haltOf(server.value),
+    ...(blockers && { blockers: { id: blockers.inquiry.id, found: blockers.found } }),
   };
 };
 
 const tellDurability = (input: ProfileInput<MysqlOptions>, observed: Observed, facts: Facts): JsonObject => {
   const [marker, { server }] = [markerOf(observed), observed];
   if (marker === undefined || server.kind === 'unknown') return {};
-  return {
-    durability: reportOf(input, facts, { dialect: dialects[observed.dialect], marker, server: server.value }),
-  };
+  const dialect = dialects[observed.dialect];
+  const durability = reportOf(input, facts, { dialect, marker, server: server.value });
+  const { received } = durability;
+  const isApplying = received?.final === true && server.value.replication?.sql === 'running';
+  const left = (isApplying && gtidsOf(dialect).lacks(server.value.executed, received.gtids)) || [];
+  return { durability, ...(left.length === 0 ? {} : { backlog: { gtids: left.join(', ') } }) };
 };
 
 export const mysqlProfile: Profile<MysqlOptions, Observed> = {
@@ -98,6 +106,8 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
   desired: (input, facts, observed) => [
     ...desired(input, facts, observed),
     ...errantStages(input, facts, observed),
+    ...coordinatorStages(input, facts),
+    ...unblockStages(input, observed),
     ...holdStages(input, facts, observed),
     ...contentStages(input, facts, observed),
     ...forgetStages(input, facts, observed),
@@ -109,6 +119,7 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
     ...publish(observed),
     ...tellBeginning(input, observed, facts),
     ...tellDurability(input, observed, facts),
+    ...tellElection(input, facts, observed),
     ...tellRejoin(input, facts, observed),
   }),
   check,
@@ -125,5 +136,7 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
   data: {
     copies: ({ options }, _facts, observed) => giverOf(options, observed),
     backup: ({ options }) => backupOf(options),
+    recovers: ({ options }, { roles, at }) =>
+      options.failover === 'agents' ? known(clusterPause(roles, at) === undefined, at) : undefined,
   },
 };

@@ -17,6 +17,8 @@ export const noteKeys = {
   drain: (service: string): string => `${service}.drain`,
   /** The former primary's clients were disconnected. */
   fenced: (service: string): string => `${service}.fenced`,
+  /** The switchover for which the primary has tried to become read-only. */
+  resigning: (service: string): string => `${service}.resigning`,
   /** Since when the primary has had no connection left for a replica. */
   lockedOut: (service: string): string => `${service}.locked-out`,
   /** The replication account was changed on the primary alone. */

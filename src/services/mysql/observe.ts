@@ -6,6 +6,7 @@ import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts'
 import { attempt, unitOf, within } from '../common/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { askServer } from './ask-server.ts';
+import { observeBlockers } from './blockers.ts';
 import { observeLeftOut } from './clones.ts';
 import { observeContents } from './contents/observe.ts';
 import { copyTool, observeCopy, observeSource } from './copies.ts';
@@ -43,7 +44,7 @@ const isRemoving = async (ports: ServicePorts, service: string, ctx: CallContext
 const isThere = (ports: ServicePorts, path: string): Promise<boolean> =>
   ports.files.exists(path).catch(() => false);
 
-const isThrottled = (error: unknown): boolean =>
+export const isThrottled = (error: unknown): boolean =>
   error instanceof ProviderError && error.fault === 'throttled';
 
 const observeHold = async ({ files }: ServicePorts): Promise<Pick<Observed, 'hold'>> => {
@@ -150,7 +151,7 @@ export const observe = async (
     dialect.name === 'mysql' && !(unit.kind === 'known' && unit.value.active === 'deactivating');
   const asksTables = dialect.name === 'mysql' && server.kind === 'known' && server.value.clones === true;
   const { kept, marker } = lastKnown(datadir)?.value ?? {};
-  const [whole, copies, leftOut, leftCopy, removing] = await Promise.all([
+  const [whole, copies, leftOut, leftCopy, removing, blockers] = await Promise.all([
     server.kind === 'unknown' && because !== undefined
       ? unknown<ServerState>(because)
       : withSettings(input, base, ports, { dialect, unit, datadir, server }, ctx),
@@ -158,6 +159,7 @@ export const observe = async (
     asksTables ? observeLeftOut(ports.sql, options.socket, base.at, ctx) : undefined,
     asksCopy ? observeLeftCopy(ports, options.socket, base.host.bootId, ctx) : undefined,
     kept !== undefined && isRemoving(ports, input.service, ctx),
+    observeBlockers(base, ports, { dialect: dialect.name, socket: options.socket }, ctx),
   ]);
   return {
     dialect: dialect.name,
@@ -180,6 +182,7 @@ export const observe = async (
     ...(base.dataBytes === undefined ? {} : { dataBytes: base.dataBytes }),
     ...(whole.kind === 'known'
       ? {
+          ...(blockers && { blockers }),
           lacking: await observeLacking(input, base, ports),
           ...(marker?.kind === 'ok'
             ? await observeWitness(

@@ -2,6 +2,7 @@
 import type { CopyProgress } from '../../model/copy.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { Origin } from '../../model/roles.ts';
+import type { Inquiry } from '../../model/switchover.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Parsed } from '../common/marker-file.ts';
 import type { Contents } from './contents/observed.ts';
@@ -100,6 +101,8 @@ export interface SemiSyncState {
   readonly unacknowledged: number;
   /** `max_connections` are in use, so no further replica can connect. */
   readonly connectionsFull?: true;
+  /** MariaDB: the thread of a replica's former connection does not end, and its new connections wait for that. */
+  readonly senderHangs?: true;
   /** The replica's side is on. That takes effect when the receiver connects. */
   readonly replica: boolean;
   /** The receiver acknowledges. */
@@ -109,6 +112,8 @@ export interface SemiSyncState {
 }
 
 export interface ServerState {
+  /** It has the ledger of a live drill that has ended, or was killed. */
+  readonly staleLedger?: true;
   readonly version: string;
   readonly serverUuid?: string;
   readonly serverId: number;
@@ -191,6 +196,15 @@ export interface LeftCopy {
   readonly filledBy?: number;
 }
 
+/** What would block a switchover on this server. */
+export interface Blockers {
+  readonly inquiry: Inquiry;
+  /** For people. */
+  readonly found: readonly string[];
+  /** The connections that would have to end. */
+  readonly connections: readonly number[];
+}
+
 export interface Observed {
   readonly dialect: DialectName;
   /** The server's program is there. */
@@ -239,6 +253,8 @@ export interface Observed {
   readonly ownLogs?: SourceLogs;
   /** The primary's transactions, asked after this server was read. Only while this one is to become a witness. */
   readonly primaryHas?: Reading<string>;
+  /** Only while an agent asks before a switchover. */
+  readonly blockers?: Blockers;
   /** The content of the file that holds Orchestrator back. */
   readonly hold?: string;
   /** Events, tables and accounts in the server; absent while it does not answer. */

@@ -3,6 +3,8 @@
 import * as z from 'zod';
 import { managedByAgent } from '../../config/profiles.ts';
 import { parseSize } from '../../lib/quantity.ts';
+import type { AgentConfig } from '../../model/config.ts';
+import type { Elects } from '../../model/election.ts';
 import { docPage } from '../../model/remedies.ts';
 import { absolute, port, user } from '../common/options.ts';
 import type { ProfileInput } from '../profile.ts';
@@ -56,6 +58,12 @@ export const optionsSchema = z.strictObject({
     .optional()
     .describe(
       `whether a commit waits for a replica: always, for up to 10 s, or never (async, default); absent: lossless in a new cluster of three or more, else async (${docPage('durability')})`,
+    ),
+  failover: z
+    .enum(['orchestrator', 'orchestrator-only', 'agents'])
+    .default('orchestrator')
+    .describe(
+      `who replaces a lost primary: the service orchestrator if there is one, and the agents when it is late; that service alone; or the agents, without it (${docPage('failover')})`,
     ),
   allow_read_only_writers: z
     .boolean()
@@ -148,8 +156,29 @@ const durabilityProblems = ({ durability, fencing }: MysqlOptions): readonly str
     ? ['durability: lossless needs fencing: strict; set that, or durability: semi-sync']
     : [];
 
+const hasOrchestrator = ({ services }: AgentConfig): boolean =>
+  Object.values(services).some(({ profile }) => profile === 'orchestrator');
+
+/** Undefined if the agents do not elect. With fast fencing, Orchestrator opens successors that an election would not know of. */
+export const electsOf = ({ options, config }: ProfileInput<MysqlOptions>): Elects | undefined => {
+  if (options.failover === 'agents') return 'first';
+  const isBacked = options.failover === 'orchestrator' && options.fencing === 'strict';
+  return isBacked && hasOrchestrator(config) ? 'backstop' : undefined;
+};
+
+const failoverProblems = ({ options, config }: ProfileInput<MysqlOptions>): readonly string[] => {
+  if (options.failover !== 'agents') return [];
+  return [
+    ...(hasOrchestrator(config)
+      ? ['failover: agents is for a cluster without Orchestrator; remove that service, or this option']
+      : []),
+    ...(options.fencing === 'fast' ? ['failover: agents needs fencing: strict; remove fencing: fast'] : []),
+  ];
+};
+
 /** Reports settings that the agent manages itself, and values that the server cannot read or has no memory for. */
-export const problemsOf = ({ options, config }: ProfileInput<MysqlOptions>): readonly string[] => [
+export const problemsOf = ({ service, options, config }: ProfileInput<MysqlOptions>): readonly string[] => [
+  ...failoverProblems({ service, options, config }),
   ...namedTwice(options.actions),
   ...durabilityProblems(options),
   ...backupProblems(options),

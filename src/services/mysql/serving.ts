@@ -1,4 +1,5 @@
 /** The answer to a load balancer's probe, from the server's current state and the role record. Pure. */
+import type { OpeningNote } from '../../failover/role/types.ts';
 import type { Serving } from '../../model/verdict.ts';
 import type { ServerState } from './observed.ts';
 import type { RecordedRole } from './verdicts.ts';
@@ -42,3 +43,11 @@ export const judgeServing = (server: ServerState, role: RecordedRole, isDrained 
   const now = judgeNow(server, role);
   return !now.replica && isInterrupted(server, role, isDrained) ? { ...now, interrupted: true } : now;
 };
+
+/** A primary that lets nobody in any more still commits for the clients that it has. The guard answers for its lease. */
+export const judgeFull = (role: RecordedRole, opening: OpeningNote | undefined): Serving => ({
+  primary: role.kind === 'writer' && opening?.epoch === role.epoch && opening.phase === 'open',
+  replica: false,
+  full: true,
+  because: 'too many connections',
+});

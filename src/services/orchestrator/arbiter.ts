@@ -16,6 +16,7 @@ import type { ProfileInput } from '../profile.ts';
 import type { InstanceKey, Recovery, TopologyInstance } from './api.ts';
 import type { Observed } from './observe.ts';
 import type { OrchestratorOptions } from './options.ts';
+import { ordersAbout } from './orders.ts';
 import { orphansOf } from './orphans.ts';
 import { raftLeader } from './raft-leader.ts';
 import { isSeenSince } from './stamps.ts';
@@ -102,6 +103,7 @@ const seenServer = (server: TopologyInstance, recoveries: readonly Recovery[]): 
 };
 
 const serversOf = (
+  { options }: Input,
   cluster: Cluster,
   instances: readonly TopologyInstance[],
   recoveries: readonly Recovery[],
@@ -109,7 +111,7 @@ const serversOf = (
   instances.flatMap((instance) => {
     const server = seenServer(instance, recoveries);
     const isOurs = instance.SuggestedClusterAlias === cluster.name || has(cluster, server?.address);
-    return server === undefined || !isOurs ? [] : [server];
+    return server === undefined || !isOurs ? [] : [{ ...server, ...ordersAbout(options, instance) }];
   });
 
 const seenRecovery = (
@@ -160,7 +162,7 @@ export const arbiter = (
   if (recoveries.kind === 'unknown') return unknown(recoveries.because);
   if (instances.kind === 'unknown') return unknown(instances.because);
   const cluster = clusterOf(input, facts);
-  const servers = serversOf(cluster, instances.value, recoveries.value);
+  const servers = serversOf(input, cluster, instances.value, recoveries.value);
   const orphans = orphansOf(input.service, facts, observed, leader.address);
   const ours = recoveries.value.flatMap((r) => seenRecovery(cluster, servers, orphans, r) ?? []);
   const asked = recoveries.at;

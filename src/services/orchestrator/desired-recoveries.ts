@@ -3,13 +3,14 @@
  * back (the claim, reopening and follow-up rules in docs/roles.md). An acknowledged recovery no longer blocks the next one,
  * so a recovery is not acknowledged while its successor may still have to open.
  */
-import { highestWriter, openedOf } from '../../failover/record/epochs.ts';
+import { highestWriter, openedOf, replacedByElection } from '../../failover/record/epochs.ts';
 import type { ArbiterView, SeenRecovery, SeenServer } from '../../model/arbiter.ts';
 import type { RoleRecord, WriterEntry } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
 import type { Want } from '../../model/want.ts';
 import type { Recovery, TopologyInstance } from './api.ts';
-import { type Caller, call, isPlain, leftOut } from './desired-call.ts';
+import { type Caller, call, isPlain } from './desired-call.ts';
+import { isAutomaticDowntime } from './orders.ts';
 import { stampMs } from './stamps.ts';
 
 export interface RecoveriesInput {
@@ -135,12 +136,24 @@ const lostSuccessor = (
   return { because: 'its successor died before it opened' };
 };
 
+/** It began after the agents had elected another primary, and the hook has aborted it. */
+const overruled = ({ record, writer }: RecoveriesInput, { failed }: SeenRecovery): Settled | undefined => {
+  const former = replacedByElection(record);
+  const isFormer = record.voters.some(({ members }) =>
+    members.some(({ instance, address }) => instance === former && address === failed.host),
+  );
+  return isFormer && writer !== undefined && writer !== failed.host
+    ? { because: 'the agents have elected another primary' }
+    : undefined;
+};
+
 const settled = (input: RecoveriesInput, recovery: SeenRecovery): Settled | undefined => {
   const known = byRecord(input.record, recovery);
   if (known !== undefined && known !== 'unsettled') return known;
   const lost = lostSuccessor(input, recovery);
   if (known === 'unsettled' || lost !== undefined) return lost;
   return (
+    overruled(input, recovery) ??
     besideWriter(input, recovery) ??
     repeated(input, recovery) ??
     withoutLeader(input, recovery) ??
@@ -166,9 +179,7 @@ const acknowledge = (input: RecoveriesInput, recovery: SeenRecovery): readonly W
 const isLost = (instances: readonly TopologyInstance[], { address }: SeenServer): boolean =>
   instances.some(
     ({ Key, DowntimeReason }) =>
-      Key.Hostname === address.host &&
-      Key.Port === address.port &&
-      ['lost-in-recovery', leftOut].includes(DowntimeReason),
+      Key.Hostname === address.host && Key.Port === address.port && isAutomaticDowntime(DowntimeReason),
   );
 
 const endDowntime = (

@@ -3,6 +3,8 @@
  * docs/roles.md). The agent on the raft leader's host requests one graceful takeover per epoch. If that does not help, it
  * tells the operator what to do.
  */
+import { durabilityIn } from '../../failover/lossless/report.ts';
+import { serviceOf } from '../../failover/role/voters.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -91,7 +93,12 @@ export const takeoverWants = (input: TakeoverInput): readonly Want[] => {
   const status = facts.peers.find((p) => p.instance === writer.instance)?.status;
   const isOwn = lastKnown(facts.identity)?.value.instance === writer.instance;
   const hears = isOwn || isHeard(facts, writer.instance);
-  const held = input.paused || status?.paused === true || view.enabled !== true || !input.steady;
+  // The agents are electing: a takeover would drop the relay logs that they rely on.
+  const elects = facts.peers.some(({ status: told }) => {
+    const { received } = durabilityIn(told?.services[serviceOf(told) ?? '']) ?? {};
+    return told?.ballot?.lost === writer.epoch && received?.epoch === writer.epoch && received.final;
+  });
+  const held = elects || input.paused || status?.paused === true || view.enabled !== true || !input.steady;
   if (held || forMs < (hears ? heardMs : silentMs) || !isPlain(cluster)) return [];
   const effect = { incarnation, epoch: writer.epoch, name: 'takeover' };
   const last = effectOf(facts.state, effect);

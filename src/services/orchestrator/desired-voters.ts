@@ -1,21 +1,11 @@
-/** Turns a change of the voters into steps, in raft or in the role record. Makes one change, then reads everything again. */
-import { decideMembers, type MembersInput, nextList } from '../../failover/members/decide.ts';
-import { encode } from '../../failover/record/entries.ts';
-import type { MembershipChange } from '../../membership/change-view.ts';
-import { nameOfVoter } from '../../membership/digest.ts';
-import { type Expected, expectedMembers } from '../../membership/expected.ts';
-import { newestVoters } from '../../membership/listed.ts';
-import type { AgentConfig } from '../../model/config.ts';
+/** Changes the voters on the raft leader's host: in the role record, and among raft's peers. */
 import type { DoWant, Want } from '../../model/want.ts';
-import { waitFor } from '../common/wants.ts';
+import { type Change, type VotersInput as Shared, votersWants as wantsOf } from '../common/voters-wants.ts';
 import { type Caller, call } from './desired-call.ts';
 
-export interface VotersInput extends Omit<MembersInput, 'expected'> {
+export interface VotersInput extends Omit<Shared, 'stage'> {
   readonly caller: Caller;
-  readonly configured: AgentConfig['cluster']['expected'];
 }
-
-type Change = Extract<MembershipChange, { kind: 'add' | 'remove' }>;
 
 /** Raft's answer when the change was already made (recorded). */
 const done = { add: 'peer already known', remove: 'peer is unknown' } as const;
@@ -27,57 +17,6 @@ const inRaft = ({ caller }: VotersInput, { kind, voter, because }: Change): DoWa
   return { kind: 'do', step: step.kind === 'api.call' ? { ...step, accept } : step };
 };
 
-const inRecord = ({ caller, record, at }: VotersInput, change: Change): readonly Want[] => {
-  const { kind, voter, because } = change;
-  const list = newestVoters(record);
-  if (list === undefined) return [];
-  const { key, value } = encode.voters(nextList(list, change, at));
-  const step = {
-    id: `${caller.stage}/store.create/${key}`,
-    kind: 'store.create',
-    key,
-    value,
-    // The previous leader may have written this entry first.
-    contested: true,
-    because: `${nameOfVoter(voter)} ${kind === 'add' ? 'becomes a voter' : 'is a voter no more'}: ${because}`,
-  } as const;
-  return [
-    { kind: 'do', step },
-    waitFor(
-      'local',
-      `${key} is read back`,
-      ['the role store'],
-      'what counts is what it holds, not what was sent',
-    ),
-  ];
-};
-
-/**
- * How many voters there should be. A group that was shrunk by hand may have a desired size that is invalid for a quorum. A
- * leaving host may still go, as far as the current voter list allows.
- */
-const expectedOf = ({ configured, members, record }: VotersInput): Expected => {
-  const { desired, members: all } = members.value;
-  const expected = expectedMembers(configured, desired);
-  const voters = newestVoters(record)?.members ?? [];
-  const isLeft = voters.some(({ instance }) => all.some(({ id, held }) => id === instance && held === true));
-  return expected.kind === 'refuse' && isLeft ? { kind: 'ok', count: voters.length } : expected;
-};
-
-/** Pure. Only for the agent on the raft leader's host, and only while the writer is not being moved. */
-export const votersWants = (input: VotersInput): readonly Want[] => {
-  const expected = expectedOf(input);
-  if (expected.kind === 'refuse') return [{ ...expected, exit: 'refused' }];
-  const change = decideMembers({ ...input, expected: expected.count });
-  if (change === undefined) return [];
-  switch (change.kind) {
-    case 'none':
-      return [];
-    case 'wait':
-      return [{ ...change, scope: 'barrier' }];
-    case 'refuse':
-      return [{ ...change, exit: 'refused' }];
-    default:
-      return change.where === 'raft' ? [inRaft(input, change)] : inRecord(input, change);
-  }
-};
+/** Pure. Only while the writer is not being moved. */
+export const votersWants = (input: VotersInput): readonly Want[] =>
+  wantsOf({ ...input, stage: input.caller.stage }, (change) => inRaft(input, change));

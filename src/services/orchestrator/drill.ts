@@ -2,9 +2,9 @@
 import type { DrillSettings } from '../../model/drill.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { ProfileInput } from '../profile.ts';
-import { goPatternMatches } from './go-pattern.ts';
 import type { Observed } from './observe.ts';
 import type { OrchestratorOptions } from './options.ts';
+import { isNamedBy, unrecoveredBy } from './orders.ts';
 
 export const drill = (
   { options }: ProfileInput<OrchestratorOptions>,
@@ -13,23 +13,14 @@ export const drill = (
 ): DrillSettings => {
   const { graceful, failover } = options.hooks.veto;
   const known = instances.kind === 'known' ? instances.value : [];
-  const names = (setting: string, host: string): boolean =>
-    [options.settings[setting]]
-      .flat()
-      .some((pattern) => typeof pattern === 'string' && goPatternMatches(pattern, host));
   return {
     vetoes: [...(graceful ? ['pre-graceful'] : []), ...(failover ? ['pre'] : [])],
     barred: known
       .filter(
         ({ PromotionRule, Key }) =>
-          PromotionRule === 'must_not' || names('PromotionIgnoreHostnameFilters', Key.Hostname),
+          PromotionRule === 'must_not' || isNamedBy(options, 'PromotionIgnoreHostnameFilters', Key.Hostname),
       )
       .map(({ Key }) => Key.Hostname),
-    unrecovered: (address) => {
-      if (options.recover.masters.length === 0) return 'recover.masters';
-      return names('RecoveryIgnoreHostnameFilters', address)
-        ? 'settings.RecoveryIgnoreHostnameFilters'
-        : undefined;
-    },
+    unrecovered: (address) => unrecoveredBy(options, address),
   };
 };

@@ -8,3 +8,4 @@ await import('./scenarios/surroundings.ts');
 await import('./scenarios/unspoken.ts');
 await import('./scenarios/waiting.ts');
 await import('./scenarios/partition.ts');
+await import('./scenarios/backstop.ts');

@@ -7,7 +7,7 @@ import type { Host } from '../../support/bed/index.ts';
 import { faultsIn } from '../../support/client/books.ts';
 import { closeBooks, openLedger } from '../../support/client/ledger.ts';
 import { outageOf } from '../../support/client/pauses.ts';
-import type { Cluster } from '../../support/cluster/cluster.ts';
+import { type Cluster, formedCluster, withoutOrchestrator } from '../../support/cluster/cluster.ts';
 import { agent, untilConverged } from '../../support/cluster/look.ts';
 import {
   enter,
@@ -17,6 +17,7 @@ import {
   replacingYaml,
   terminate,
   untilAllVote,
+  untilListed,
   votersOf,
 } from '../../support/cluster/replace.ts';
 import { settledCluster, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
@@ -40,7 +41,8 @@ const replace = async (all: Cluster, old: readonly Host[], yaml: string): Promis
     ...old.map((host) => terminate(all, host)),
     ...launched.map((host) => enter(all, host)),
   ]);
-  await untilAllVote(all, present);
+  if (yaml.includes('profile: orchestrator')) await untilAllVote(all, present);
+  else await untilListed(all, present);
   await untilConverged(present);
   const notes = await ledger.stop();
   const writer = await writerOf(present);
@@ -70,4 +72,16 @@ variation(
     expect(await replace(cluster, cluster.hosts, replacingYaml)).toEqual([3, 2, 3, 2, 3, 2, 3]);
   },
   1_200_000,
+);
+
+// By default: the first test, and the switchovers of failover/agents.
+variation(
+  "replaces the writer's host without Orchestrator",
+  async () => {
+    const yaml = withoutOrchestrator(hurriedReplacingYaml);
+    cluster = await formedCluster({ name: 'agents-replaced', yamlAtBoot: yaml });
+    await untilConverged(cluster.hosts);
+    expect(await replace(cluster, [await writerOf(cluster.hosts)], yaml)).toEqual([3, 2, 3]);
+  },
+  900_000,
 );

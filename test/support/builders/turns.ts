@@ -56,7 +56,8 @@ class Member extends EngineHost {
         });
         return base;
       },
-      observe: async (base) => ({ ...base, observed: {} }),
+      look: async (base) => ({ ...base, observed: {} }),
+      conclude: (seen) => seen,
       expireRoles: () => undefined,
       wakePeers: async () => undefined,
       told: () => undefined,

@@ -47,6 +47,12 @@ export const agentYaml: string = agentYamlFor(3);
 export const hurried = (yaml: string, ...timing: readonly string[]): string =>
   `${yaml.replace('cluster:\n', 'cluster:\n  settle: 2s\n')}timing: { ${['forming_cycle: 2s', ...timing].join(', ')} }\n`;
 
+/** The same file with `failover: agents`. */
+export const withoutOrchestrator = (yaml: string): string =>
+  yaml
+    .replace(/^ {2}orchestrator:\n( {4}.*\n)+/m, '')
+    .replace(/profile: mysql\n( {4}options:\n)?/, 'profile: mysql\n    options:\n      failover: agents\n');
+
 export interface Cluster {
   readonly bed: Bed;
   readonly aws: Aws;

@@ -9,6 +9,8 @@ export interface TopEpoch {
   readonly holder: string;
   /** By what it was claimed. */
   readonly reason: string;
+  /** Why the agents chose the holder; absent if they did not. */
+  readonly elected?: string;
   readonly opened: boolean;
   /** How the one before was proved closed; absent while it is not opened. */
   readonly previousClosed?: string;
@@ -23,8 +25,8 @@ export const topEpoch = async (aws: Aws): Promise<TopEpoch> => {
   });
   const top = writers.toSorted((a, b) => b.epoch - a.epoch)[0];
   if (top === undefined) throw new Error('the record has no epoch');
-  const { holder, reason } = JSON.parse(top.value) as Pick<WriterEntry, 'holder' | 'reason'>;
-  const claimed = { epoch: top.epoch, holder: holder.instance, reason };
+  const { holder, reason, elected } = JSON.parse(top.value) as WriterEntry;
+  const claimed = { epoch: top.epoch, holder: holder.instance, reason, ...(elected && { elected }) };
   const opened = entries.find(([key]) => key.endsWith(`/opened/${top.epoch}`))?.[1];
   if (opened === undefined) return { ...claimed, opened: false };
   const { previousClosed } = JSON.parse(opened) as Pick<OpenedEntry, 'previousClosed'>;

@@ -96,3 +96,11 @@ export const untilAllVote = (cluster: Group, hosts: readonly Host[]): Promise<vo
     },
     async () => `${JSON.stringify(await votersOf(cluster))}; ${await seen(hosts)}`,
   );
+
+/** They are the newest list of voters. For a cluster without raft. */
+export const untilListed = (cluster: Group, hosts: readonly Host[]): Promise<void> =>
+  until(
+    `${hosts.map((h) => h.name).join(', ')} vote`,
+    async () => (await votersOf(cluster)).at(-1)?.toSorted().join() === hosts.map(idOf).toSorted().join(),
+    async () => `${JSON.stringify(await votersOf(cluster))}; ${await seen(hosts)}`,
+  );

@@ -4,7 +4,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { until, writersOf } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
 import { shellGet } from '../cluster/shell-http.ts';
-import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
+import { streamsFrom } from '../cluster/standing.ts';
 
 /** Names of the hosts whose agent answers this path with 200. */
 const answering = async ({ bed, hosts }: Cluster, path: string): Promise<readonly string[]> => {
@@ -44,5 +44,4 @@ export const untilAgreed = async (cluster: Cluster, writer: Host): Promise<void>
   const wanted = JSON.stringify(wantedOf(cluster, writer, replicas));
   const seen = async (): Promise<string> => JSON.stringify(await seenIn(cluster, replicas));
   await until(`everybody tells ${wanted}`, async () => (await seen()) === wanted, seen, 60_000);
-  await untilTopologyIs(cluster, writer);
 };

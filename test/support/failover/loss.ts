@@ -6,7 +6,13 @@ import { expect } from 'vitest';
 import type { TimelineEntry } from '../../../src/report/timeline.ts';
 import type { Host } from '../bed/index.ts';
 import { describeSeen, faultsOf, type Load, type LoadOptions, type Seen, startLoad } from '../client/load.ts';
-import { agentYaml, type Cluster, type ClusterOptions, formedCluster } from '../cluster/cluster.ts';
+import {
+  agentYaml,
+  type Cluster,
+  type ClusterOptions,
+  formedCluster,
+  withoutOrchestrator,
+} from '../cluster/cluster.ts';
 import { sentenceOf, statusOf, until, untilConverged } from '../cluster/look.ts';
 import { copyPrograms } from '../cluster/next.ts';
 import { topEpoch } from '../cluster/record.ts';
@@ -88,7 +94,9 @@ const expectWholeStory = async (
   // Who writes again has its tag.
   const tags = writer === before ? [] : [before, writer].map((h) => `tag ${h.instanceId}`);
   const always = ['claimed', 'acknowledged by a majority', 'opened', 'open', ...tags, 'action told'];
-  const steps = [...always, ...besides];
+  // On a busy machine Orchestrator may be so late that the agents elect.
+  const { elected } = await topEpoch(cluster.aws);
+  const steps = [...always, ...besides.filter((step) => elected === undefined || step === 'fence wait')];
   let told: readonly TimelineEntry[] = [];
   let hooks: readonly TimelineEntry[] = [];
   await until(
@@ -109,6 +117,8 @@ const expectWholeStory = async (
 };
 
 export interface LossesOptions extends Pick<ClusterOptions, 'name' | 'dist'> {
+  /** `failover: agents`. */
+  readonly byAgents?: boolean;
   /** What each host of a new cluster needs besides. */
   readonly prepare?: (host: Host) => Promise<void>;
 }
@@ -126,17 +136,25 @@ export class Losses {
   async whole(): Promise<Cluster> {
     this.#cluster ??= await this.#lay();
     await untilConverged(this.#cluster.hosts);
-    await untilTopologyIs(this.#cluster, await writerOf(this.#cluster.hosts));
+    await this.#untilWatched(this.#cluster, await writerOf(this.#cluster.hosts));
     return this.#cluster;
   }
 
+  async #untilWatched(cluster: Cluster, writer: Host): Promise<void> {
+    if (this.#options.byAgents !== true) await untilTopologyIs(cluster, writer);
+  }
+
   async #lay(): Promise<Cluster> {
-    const { name, dist, prepare } = this.#options;
+    const { name, dist, prepare, byAgents } = this.#options;
     // Other programs come after the formation, so that all share one saved cluster.
     const install = async (host: Host): Promise<void> => {
       if (dist !== undefined) copyPrograms(host, dist);
     };
-    const cluster = await formedCluster({ name, yamlAtBoot, prepare: install });
+    const cluster = await formedCluster({
+      name,
+      yamlAtBoot: byAgents ? withoutOrchestrator(yamlAtBoot) : yamlAtBoot,
+      prepare: install,
+    });
     this.#cluster = cluster;
     await untilConverged(cluster.hosts);
     if (prepare !== undefined) await Promise.all(cluster.hosts.map(prepare));
@@ -173,6 +191,7 @@ export class Losses {
     console.log(describeSeen(what, seen));
     expect(faultsOf(seen)).toEqual([]);
     await untilAgreed(cluster, seen.writer);
+    await this.#untilWatched(cluster, seen.writer);
     if (epoch > loss.epoch) await expectWholeStory(loss, ended, besides);
     await cluster.aws.assertNoUnknownActions();
     this.#isUnderWay = false;

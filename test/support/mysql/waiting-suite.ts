@@ -8,6 +8,7 @@ import { optionsSchema } from '../../../src/services/mysql/options.ts';
 import { writeProbe } from '../../../src/services/mysql/probe.ts';
 import { guardedServer } from '../fakes/guard.ts';
 import { until } from './ask.ts';
+import { blockersTests } from './blockers-suite.ts';
 import { lostAckTests } from './lost-ack-suite.ts';
 import type { Programs } from './programs.ts';
 import { attach, type Pair, usePair } from './semi-sync-pair.ts';
@@ -151,6 +152,7 @@ export const describeWaiting = (name: string, programs: () => Promise<Programs>)
   describe(`a primary of ${name} that waits for replicas`, () => {
     const pair = usePair(programs);
     fencingTests(pair);
+    blockersTests(pair);
     probingTests(pair);
     reconnectTests(pair);
     lostAckTests(pair);

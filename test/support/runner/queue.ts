@@ -36,6 +36,7 @@ const long = [
   'integration/zookeeper/truth',
   'trouble/faults',
   'services/shop',
+  'failover/agents',
   'failover/fast',
   'integration/mysql/mysql-backup',
   'forming/preinstalled',

@@ -81,7 +81,8 @@ export class Member extends EngineHost {
         });
         return base;
       },
-      observe: async (base, _services, ctx) => {
+      conclude: (facts) => facts,
+      look: async (base, _services, ctx) => {
         const observed = { zookeeper: await service.observe(base, ports, ctx) };
         this.published = service.publish({ ...base, observed });
         return { ...base, observed };

@@ -44,7 +44,8 @@ const setUp = (passes: readonly Pass[], over: Partial<CycleDeps> = {}, collectin
       const { observed: _, ...base } = facts();
       return { ...base, at: clock.now() };
     },
-    observe: async (base) => ({ ...base, observed: {} }),
+    look: async (base) => ({ ...base, observed: {} }),
+    conclude: (seen) => seen,
     expireRoles: () => void calls.push('expire roles'),
     expireAll: () => void calls.push('expire all'),
     wakePeers: async () => void calls.push('wake'),
@@ -202,10 +203,10 @@ describe('while the writes move', () => {
     observed: {},
     arbiter: arbiter([recovery('u-9', 'i-1')]),
   });
-  const observe: CollectorFake['observe'] = async () => moving();
+  const look: CollectorFake['look'] = async () => moving();
 
   it('each pass asks the store, and the peers are woken by each new cause once', async () => {
-    const { cycle, freshness, calls } = setUp([{ outcome: nothing }], {}, { observe });
+    const { cycle, freshness, calls } = setUp([{ outcome: nothing }], {}, { look });
     expect((await cycle.run(signal)).urgent).toBe(true);
     expect((await cycle.run(signal)).urgent).toBe(true);
     expect(freshness.map((f) => f.rolesMs)).toEqual([1_000, 0]);
@@ -269,20 +270,20 @@ describe('a pause of the cluster that another host has ended', () => {
         state = free;
       },
     };
-    const observe: Collector['observe'] = async (base) => ({ ...base, state, observed: {} });
-    const { cycle, freshness } = setUp([], { engine }, { observe });
+    const look: Collector['look'] = async (base) => ({ ...base, state, observed: {} });
+    const { cycle, freshness } = setUp([], { engine }, { look });
     expect((await cycle.run(signal)).facts.state.pause).toBeUndefined();
     expect(freshness.map(({ rolesMs }) => rolesMs)).toEqual([0, 1_000]);
   });
 
   it('wakes the peers once', async () => {
     const pauses: ClusterPause[] = [];
-    const observe: Collector['observe'] = async (base) => ({
+    const look: Collector['look'] = async (base) => ({
       ...base,
       roles: known({ ...record(), pauses }, base.at),
       observed: {},
     });
-    const { cycle, calls } = setUp([], {}, { observe });
+    const { cycle, calls } = setUp([], {}, { look });
     await cycle.run(signal);
     expect(calls).not.toContain('wake');
     pauses.push({ number: 2, by: 'ann', reason: 'agent resume', instance: 'i-2', at: '', until: '' });

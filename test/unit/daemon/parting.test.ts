@@ -18,8 +18,8 @@ const setUp = (terminationHook?: string) => {
     log: { ...log, warn: (_, words) => void said.push(words) },
     config: () => ({ cluster: clusterConfig(terminationHook === undefined ? {} : { terminationHook }) }),
     switchover: {
-      ask: async (...order) => {
-        asked.push(order);
+      ask: async (target, go) => {
+        asked.push([target, go]);
         return (answers.shift() ?? refused('it is 40 s behind'))();
       },
     },

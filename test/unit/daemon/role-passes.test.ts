@@ -1,4 +1,4 @@
-/** While a step or a check hangs, the stages that move the roles go on, and nothing else does. */
+/** While a reading, a step or a check hangs, the stages that move the roles go on, and nothing else does. */
 import { describe, expect, it } from 'vitest';
 import type { Executors } from '../../../src/apply/executor.ts';
 import { applyPlan } from '../../../src/apply/run.ts';
@@ -42,7 +42,7 @@ const setUp = (hung: string, kind: StepKind = 'package.install', more: Partial<F
   const state = stateHolder({ load: async () => emptyState, save: async () => undefined }, emptyState);
   const { promise: hanging, resolve: release } = Promise.withResolvers<void>();
   const seen = {
-    due: new Set([hung]),
+    due: new Set([hung.startsWith('reading of') ? 'web' : hung]),
     did: [] as string[],
     read: [] as string[],
     told: [] as number[],
@@ -57,7 +57,10 @@ const setUp = (hung: string, kind: StepKind = 'package.install', more: Partial<F
   const service = (name: string) =>
     boundService(name, {
       ...(name === 'mysql' ? { guards: true } : {}),
-      observe: async () => seen.read.push(name),
+      observe: async () => {
+        seen.read.push(name);
+        if (hung === `reading of ${name}` && seen.did.length > 0) await hanging;
+      },
       desired: () =>
         stages
           .filter((one) => one.service === name)
@@ -67,8 +70,12 @@ const setUp = (hung: string, kind: StepKind = 'package.install', more: Partial<F
           }),
     });
   const collector: Partial<Collector> = {
-    base: async (now) => ({ ...living('i-2', more), at: clock.now(), state: now }),
-    observe: async (base, services, ctx) => {
+    base: async (now, { hurried }) => {
+      if (hung === 'reading of the cloud' && seen.did.length > 0 && !hurried) await hanging;
+      return { ...living('i-2', more), at: clock.now(), state: now };
+    },
+    conclude: (facts) => facts,
+    look: async (base, services, ctx) => {
       for (const one of services) await one.observe(base, undefined as never, ctx);
       return { ...base, observed: {} };
     },
@@ -121,7 +128,7 @@ const setUp = (hung: string, kind: StepKind = 'package.install', more: Partial<F
     ring();
     await settled();
   };
-  return { seen, state, wake, release, ended };
+  return { seen, state, clock, wake, release, ended };
 };
 
 describe('beside slow work', () => {
@@ -143,6 +150,20 @@ describe('beside slow work', () => {
     expect((await ended).converged).toBe(true);
     expect(seen.did.slice(3)).toEqual(['web']);
   });
+
+  it.each(['reading of web', 'reading of the cloud'])(
+    'they move while a %s hangs, and are read again after it',
+    async (hung) => {
+      const { seen, wake, release, ended } = setUp(hung);
+      await wake('mysql/record', 'mysql/role');
+      expect(seen.did).toEqual(['web', 'mysql/record', 'mysql/role']);
+      const before = seen.read.length;
+      release();
+      await ended;
+      expect(seen.read.slice(before).at(-1)).toBe('mysql');
+      expect(seen.told).toEqual(seen.told.toSorted((a, b) => a - b));
+    },
+  );
 
   it('they move while a check hangs, and another cycle follows', async () => {
     const { seen, wake, release, ended } = setUp('check');
@@ -192,6 +213,21 @@ describe('beside slow work', () => {
     release();
     await ended;
   });
+});
+
+it('while the cluster has no primary, the roles come before all other work, but not for ever', async () => {
+  const outage = { epoch: 1, since: 0, cause: 'silent', causeSince: 0 } as const;
+  const election = { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, outage } as const;
+  const { seen, wake, clock, ended } = setUp('nothing', 'sql.run', {
+    election,
+    openness: { mysql: { open: false, since: 0 } },
+  });
+  await wake('web', 'mysql/role');
+  expect(seen.did).toEqual(['mysql/role']);
+  clock.advance(15_000);
+  await wake();
+  await ended;
+  expect(seen.did).toEqual(['mysql/role', 'web']);
 });
 
 it('marks the stages that fence a database server, acknowledge an epoch and set its role', () => {

@@ -56,7 +56,7 @@ describe('commands in messages', () => {
 
   it.each([
     ['look at it: agent stauts', 'no command agent stauts'],
-    ['move the writes (agent switchover --to … --force)', 'agent switchover has no --force'],
+    ['move the writes (agent switchover --to … --now)', 'agent switchover has no --now'],
     ['the agent waits; run agent backup create', 'agent backup has no create'],
   ])('would be found wrong in "%s"', (text, complaint) => {
     expect(wrongCommands(text)).toEqual([complaint]);

@@ -4,6 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isRunning, unsettled } from '../../../failover/role/evidence.ts';
+import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
 import type { ArbiterView, SeenRecovery } from '../../../model/arbiter.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
@@ -17,6 +18,8 @@ import type { FollowInput } from './turn.ts';
  * seconds until its recovery is listed, the claim, and a fence wait of at most 12 s (the lease rule in docs/roles.md).
  */
 const astrayMs = 30_000;
+/** The same while the primary's agent reports it writable. A takeover makes it read-only right after it has moved the replicas. */
+const besideOpenMs = 8_000;
 
 const namesAnother = ({ kind, successful, successor }: SeenRecovery, writer: string): boolean =>
   kind !== 'intermediate' && successful && successor !== undefined && successor.host !== writer;
@@ -62,16 +65,21 @@ export const astrayOf = (follow: FollowInput): Astray => {
   const { replication } = present.server;
   const isOwnStop = notesOf(facts, input.service).drain?.resumes === true;
   if (replication !== undefined && standsStill(replication) && !isOwnStop) return { kind: 'stopped' };
-  const because = takeover(follow, present.role.arbiter);
+  const { arbiter, election } = present.role;
+  const isOpen =
+    election !== undefined &&
+    publishedBy(peerOf(facts, decision.writer.instance), input.service).readOnly === false;
+  const waitMs = isOpen ? besideOpenMs : astrayMs;
+  const because = isOpen && arbiter?.kind === 'unknown' ? undefined : takeover(follow, arbiter);
   if (because !== undefined) return { kind: 'takeover', because };
   const now = facts.at.mono;
   const source = replication === undefined ? 'nobody' : `${replication.host}:${replication.port}`;
   const place = { epoch: decision.epoch, source, boot: facts.host.bootId };
   const { since, ...noted } = facts.state.notes[noteKeys.astray(input.service)] ?? {};
   if (typeof since !== 'number' || !isDeepStrictEqual(noted, place)) {
-    return { kind: 'waits', ms: astrayMs, note: { ...place, since: now } };
+    return { kind: 'waits', ms: waitMs, note: { ...place, since: now } };
   }
-  if (now - since < astrayMs) return { kind: 'waits', ms: since + astrayMs - now };
+  if (now - since < waitMs) return { kind: 'waits', ms: since + waitMs - now };
   const writer = decision.writer.instance;
   const seconds = Math.round((now - since) / 1_000);
   return {

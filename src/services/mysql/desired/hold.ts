@@ -4,7 +4,7 @@
  */
 import { holdLines } from '../../../failover/lossless/hold.ts';
 import { standingsOf } from '../../../failover/lossless/standing.ts';
-import { lastOpened } from '../../../failover/record/epochs.ts';
+import { lastOpened, replacedByElection } from '../../../failover/record/epochs.ts';
 import { unsettled } from '../../../failover/role/evidence.ts';
 import { publishedIn } from '../../../failover/role/voters.ts';
 import { addressOf } from '../../../membership/listed.ts';
@@ -24,15 +24,21 @@ const contentOf = (service: string, facts: Facts, observed: Observed): string | 
   const [record, self] = [lastKnown(facts.roles)?.value, lastKnown(facts.identity)?.value];
   const opened = record && lastOpened(record);
   if (record === undefined || opened === undefined || self === undefined) return undefined;
-  const { instance } = opened.holder;
-  const address = instance === self.instance ? self.address : addressOf(facts, instance);
+  const at = (instance: string) => (instance === self.instance ? self.address : addressOf(facts, instance));
+  const [address, former] = [at(opened.holder.instance), replacedByElection(record)];
   if (address === undefined) return undefined;
   const own = { ...publishedIn(facts.published?.[service]), voter: self };
   const standings = standingsOf({ peers: facts.peers, service }, own, record, opened);
   // Every host names the recoveries: a hook may still wait on a host that no longer leads raft.
   const view = facts.arbiter?.kind === 'known' ? facts.arbiter.value : undefined;
   const open = view === undefined ? [] : unsettled(record, view);
-  const input = { opened, address, standings, gtid: gtidsOf(dialects[observed.dialect]) };
+  const input = {
+    opened,
+    address,
+    replaced: former && at(former),
+    standings,
+    gtid: gtidsOf(dialects[observed.dialect]),
+  };
   return holdLines(input, view?.recoveries ?? [], (recovery) => !open.includes(recovery))
     .map((line) => `${line.join(' ')}\n`)
     .join('');

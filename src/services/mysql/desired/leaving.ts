@@ -8,13 +8,32 @@ import { fencedWith, inIncarnation, notesOf } from '../durability.ts';
 import { noteKeys } from '../notes.ts';
 import { applyWants } from './apply-received.ts';
 import { needsData } from './broken.ts';
-import { disconnectWant } from './fence.ts';
+import { disconnectWant, fenceWant } from './fence.ts';
 import { evenPaused, note, refuse, sql, waitFor } from './steps.ts';
 import { wasCutOff } from './stranded.ts';
 import type { Turn } from './turn.ts';
 import { stopWaitingWants } from './waiting.ts';
 
 type Of<K extends RoleDecision['kind']> = Extract<RoleDecision, { readonly kind: K }>;
+
+/**
+ * The notes come first. They make this the only try, and the read-only server the agent's own doing, so that it opens again at
+ * once if the switchover comes to nothing. The first step of closing gives up after a second, and disconnects nobody.
+ */
+export const resignWants = (turn: Turn, { order, because }: Of<'resign'>): readonly Want[] => {
+  const { stage, input, dialect, present } = turn;
+  const notes = {
+    [noteKeys.resigning(input.service)]: { id: order.id },
+    [noteKeys.opening(input.service)]: { epoch: order.epoch, start: present.start, phase: 'closed' },
+  };
+  const statements = (dialect.closing[0] ?? []).map((statement) => [statement]);
+  return [
+    note(stage, 'resigning', { notes }, because),
+    order.force
+      ? fenceWant(turn, because)
+      : sql(stage, 'read-only', input.options.socket, statements, because),
+  ];
+};
 
 export const disconnectWants = (turn: Turn, { epoch, because }: Of<'disconnect'>): readonly Want[] => {
   const notes = { [noteKeys.fenced(turn.input.service)]: inIncarnation(turn.facts, { epoch }) };

@@ -1,7 +1,7 @@
 /**
- * Restarts a lossless primary that has no connection left for a replica (docs/durability.md). Each waiting commit keeps its
- * connection until a replica acknowledges, so that state never ends by itself. Killing single connections would not do: MariaDB
- * answers other waiting commits with OK then. Pure.
+ * Restarts a lossless primary that lets no replica in (docs/durability.md): it has no connection left, or hangs on a replica's
+ * former one. Each waiting commit keeps its connection until a replica acknowledges, so that state never ends by itself. Killing
+ * single connections would not do: MariaDB answers other waiting commits with OK then. Pure.
  */
 import { highestWriter, openedOf, sameHolder } from '../../../failover/record/epochs.ts';
 import { publishedBy } from '../../../failover/role/voters.ts';
@@ -57,17 +57,17 @@ export const lockedOutWants = (
   const { start, since } = facts.state.notes[key] ?? {};
   const noting = (value: JsonObject, because: string): Want =>
     note(stage, 'locked-out', { notes: { [key]: value } }, because);
+  const hangs = server.kind === 'known' && server.value.semiSync?.senderHangs === true;
   const isLockedOut =
-    connectionsFull === true &&
+    (hangs || (connectionsFull === true && isReplicaOutside(facts, service))) &&
     (server.kind === 'unknown' || isStalled(server.value)) &&
-    isLosslessPrimary(facts, observed) &&
-    isReplicaOutside(facts, service);
+    isLosslessPrimary(facts, observed);
   if (!isLockedOut) return since === undefined ? [] : [noting({}, 'no replica is locked out')];
-  const because =
-    'its connections are used up, so no replica can connect and acknowledge the commits that wait';
+  const why = hangs ? "it hangs on a replica's former connection" : 'its connections are used up';
+  const because = `${why}, so no replica can connect and acknowledge the commits that wait`;
   const begun = noting({ start: unit.value.invocation, since: facts.at.mono }, because);
   if (start !== unit.value.invocation || typeof since !== 'number') return [begun];
-  if (facts.at.mono - since < patienceMs) return [];
+  if (facts.at.mono - since < patienceMs && !hangs) return [];
   // The unit's ExecStop= fences the server first.
   const restart = ['systemctl', 'restart', '--no-block', dialects[observed.dialect].unit];
   return [begun, command(stage, 'restart', restart, because)];

@@ -1,4 +1,5 @@
 /** The wants of the primary: it opens, and then keeps its accounts and its durability as they should be. Pure. */
+import { ledgerSql } from '../../../failover/drill/ledger.ts';
 import { originOf } from '../../../failover/lossless/origin.ts';
 import { beganWithData } from '../../../failover/record/epochs.ts';
 import type { RoleDecision } from '../../../failover/role/types.ts';
@@ -64,6 +65,7 @@ const ownStatements = ({ input, facts, dialect, present }: Turn): readonly Text[
       ...originStatements(present.server, originOf(lastKnown(facts.roles)?.value)),
       ...identityStatements(dialect, present.server, bundle, cluster, incarnation),
       ...probeStatements(input.options, present.server),
+      ...(present.server.staleLedger ? ledgerSql.drop : []),
     ]
   );
 };

@@ -4,9 +4,11 @@ import { decideVoters } from '../../../membership/voters.ts';
 import type { Facts, Openness } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { pauseInForce } from '../../../model/state.ts';
 import type { ProfileInput } from '../../profile.ts';
 import { dialects } from '../dialect/index.ts';
 import { gtidsOf, originOfData, reportOf, type Seen } from '../durability.ts';
+import { declinedBy } from '../election.ts';
 import type { Marker } from '../marker.ts';
 import { noteKeys } from '../notes.ts';
 import { type Observed, receivedOf, type ServerState } from '../observed.ts';
@@ -65,6 +67,7 @@ const localOf = (server: ServerState, marker: Marker, start: string): RoleInput[
     open: !server.readOnly,
     blank: server.blank,
     executed: server.executed,
+    version: server.version,
     start,
     adopted: marker.adopted,
     ...(marker.restored === undefined ? {} : { restored: marker.restored }),
@@ -109,13 +112,18 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
   if (start === undefined) return 'the unit of the server';
   const [server, dialect] = [observed.server.value, dialects[observed.dialect]];
   const opening = openingNote(facts.state.notes[noteKeys.opening(input.service)]);
+  const declined = declinedBy(input, facts, observed);
   const role: RoleInput = {
     at: facts.at,
     service: input.service,
     cluster: input.config.cluster.name,
     incarnation,
     self: { instance: self.instance, server: marker.server, address: self.address },
-    local: { ...localOf(server, marker, start), ...sinceOf(facts.openness?.[input.service]) },
+    local: {
+      ...localOf(server, marker, start),
+      ...sinceOf(facts.openness?.[input.service]),
+      ...(declined === undefined ? {} : { declined }),
+    },
     roles: facts.roles,
     voters: decideVoters(facts, input.config),
     members: facts.members,
@@ -128,6 +136,9 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
     ...(facts.failedSwitchover === undefined ? {} : { failedSwitchover: facts.failedSwitchover }),
     ...(facts.claimed === undefined ? {} : { claimed: facts.claimed }),
     ...(facts.promotion === undefined ? {} : { promotion: facts.promotion }),
+    ...(facts.election === undefined ? {} : { election: facts.election }),
+    ...(facts.switchover === undefined ? {} : { switchover: facts.switchover }),
+    paused: pauseInForce(facts.state.pause, facts.at) !== undefined,
     unproved: input.config.cluster.provider === 'static',
     gtid: gtidsOf(dialect),
     bootstrapTimeoutMs: input.config.cluster.bootstrapTimeoutMs,

@@ -13,7 +13,7 @@ import { awaitsData } from './beginning.ts';
 import { driftWants } from './drift.ts';
 import { fenceWant } from './fence.ts';
 import { followWants } from './follow.ts';
-import { disconnectWants, drainWants, fencedWants, fetchWants } from './leaving.ts';
+import { disconnectWants, drainWants, fencedWants, fetchWants, resignWants } from './leaving.ts';
 import { lockedOutWants } from './locked-out.ts';
 import { openWants, serveWants } from './primary.ts';
 import { recordStage } from './record-stage.ts';
@@ -38,6 +38,8 @@ const byDecision = (turn: Turn, decision: RoleDecision, observed: Observed): rea
       return [waitFor('local', 'the server is seen closed', ['the server'], decision.because)];
     case 'disconnect':
       return [waitFor('local', 'its clients are disconnected', ['the server'], decision.because)];
+    case 'resign':
+      return [waitFor('local', 'the server is seen read-only', ['the server'], decision.because)];
     case 'drain':
       return [waitFor('local', 'what it has received is noted', ['the server'], decision.because)];
     case 'fetch':
@@ -48,7 +50,11 @@ const byDecision = (turn: Turn, decision: RoleDecision, observed: Observed): rea
         waitFor('local', 'its commits wait for replicas', ['the server'], decision.because),
       ];
     case 'create':
-      return [create(stage, decision.entry, decision.because), readBack(decision.entry.key)];
+      // Two candidates may claim at once. The loser reads who has won.
+      return [
+        create(stage, decision.entry, decision.because, decision.entry.key.startsWith('writer/')),
+        readBack(decision.entry.key),
+      ];
     case 'acknowledge': {
       const until = `the acknowledgement of ${decision.epoch} is on disk`;
       return [waitFor('local', until, [recordStage(input.service)], decision.because)];
@@ -139,4 +145,18 @@ export const closeWants = (
   if (decision.kind === 'disconnect') return disconnectWants(turn, decision);
   if (decision.kind === 'drain') return drainWants(turn, decision);
   return decision.kind === 'open' ? [] : [...fencedWants(turn), ...lockedOut];
+};
+
+/** Stage `<service>/resign` exists only in the pass that tries a switchover. Its failure must delay no other stage. */
+export const resignStageWants = (
+  stage: string,
+  input: ProfileInput<MysqlOptions>,
+  facts: Facts,
+  observed: Observed,
+): readonly Want[] => {
+  const isOrdered = facts.switchover !== undefined || facts.peers.some(({ status }) => status?.switchover);
+  const turn = isOrdered ? turnOf(input, facts, observed) : 'no switchover';
+  if (typeof turn === 'string') return [];
+  const decision = decideRole(turn.present.role);
+  return decision.kind === 'resign' ? resignWants({ ...turn, stage }, decision) : [];
 };

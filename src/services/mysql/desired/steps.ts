@@ -61,9 +61,21 @@ export const write = (
   },
 });
 
-export const create = (stage: string, { key, value }: RecordEntry, because: string): DoWant => ({
+export const create = (
+  stage: string,
+  { key, value }: RecordEntry,
+  because: string,
+  contested = false,
+): DoWant => ({
   kind: 'do',
-  step: { id: `${stage}/store.create/${key}`, kind: 'store.create', key, value, because },
+  step: {
+    id: `${stage}/store.create/${key}`,
+    kind: 'store.create',
+    key,
+    value,
+    because,
+    ...(contested ? { contested } : {}),
+  },
 });
 
 export const note = (

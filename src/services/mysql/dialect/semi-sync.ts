@@ -87,6 +87,7 @@ export const semiSyncQuestions: readonly Text[] = [
   ],
   [
     "SELECT MAX(IF(state LIKE 'Waiting for semi-sync ACK%' AND user <> 'system user', time, NULL)) AS waiting,",
+    " MAX(IF(command = 'Killed' AND state = 'Waiting to finalize termination', time, NULL)) AS ending,",
     " MAX(IF(command = 'Slave_SQL', id, NULL)) AS applier, @@global.max_connections AS most",
     ' FROM information_schema.processlist',
   ],
@@ -112,6 +113,9 @@ const marksOf = (dialect: DialectName, value: (name: string) => string, applier:
   const commands = `${run.start} commands ${dropping.map(value).join(' ')}`;
   return applier === '' ? [commands] : [commands, `${run.start} applier ${applier}`];
 };
+
+/** The thread that sends the binary log to a replica ends within milliseconds of its kill. */
+const senderSeconds = 5;
 
 /** `answers`: the results of `semiSyncQuestions`. Undefined unless the server has both sides. */
 export const readSemiSync = (
@@ -140,6 +144,7 @@ export const readSemiSync = (
     unacknowledged: Number(value(`${source}_no_tx`)),
     // The connection that asks is counted too.
     ...(Number(value('threads_connected')) > number(threads, 'most') ? { connectionsFull: true } : {}),
+    ...(Number(text(threads, 'ending')) >= senderSeconds ? { senderHangs: true } : {}),
     replica: value(`${replica}_enabled`) === 'ON',
     acknowledges: value(`${replica}_status`) === 'ON',
     relayMarks: marksOf(dialect, value, text(threads, 'applier'), run),

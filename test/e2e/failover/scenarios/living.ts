@@ -1,7 +1,7 @@
 /** The writer's server lives, but its agent is gone or Orchestrator takes it for dead: never are two open. */
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../support/bed/index.ts';
-import { untilEpoch } from '../../../support/cluster/record.ts';
+import { topEpoch, untilEpoch } from '../../../support/cluster/record.ts';
 import { orchestratorApi, orderOfLeader, untilLeads } from '../../../support/cluster/standing.ts';
 import { losses, twoOf } from '../../../support/failover/shared.ts';
 
@@ -9,7 +9,7 @@ const recoveriesOf = async (host: Host): Promise<readonly string[]> =>
   ((await orchestratorApi(host, 'audit-recovery')) as readonly { readonly UID: string }[]).map((r) => r.UID);
 
 describe('a writer whose agent is gone for good', () => {
-  it('is closed in time although its server lives, and is taken over from once, also where it leads raft', async () => {
+  it('is closed in time although its server lives, and the agents elect another, also where it leads raft', async () => {
     const loss = await losses.begin();
     const { before, others, load, epoch } = loss;
     const [leader] = twoOf(loss);
@@ -21,7 +21,8 @@ describe('a writer whose agent is gone for good', () => {
     await before.run(['systemctl', 'mask', '--runtime', '--now', 'hostkeel']);
     await load.untilAcknowledged(at, others, 120_000);
     expect(await pidOf(), await before.journal('hostkeel-close.service')).toBe(pid);
-    expect(await recoveriesOf(leader)).toHaveLength(known.length + 1);
+    expect(await recoveriesOf(leader)).toEqual(known);
+    expect(await topEpoch(loss.cluster.aws)).toMatchObject({ elected: 'failover' });
     await before.run(['systemctl', 'unmask', '--runtime', 'hostkeel']);
     await before.run(['systemctl', 'start', '--no-block', 'hostkeel']);
     const ended = await losses.end('agent gone for good', loss);

@@ -6,6 +6,7 @@ import { topEpoch } from '../../../support/cluster/record.ts';
 import { signalServer } from '../../../support/cluster/server.ts';
 import { orchestratorApi, orderOfLeader, streamsFrom } from '../../../support/cluster/standing.ts';
 import { recovered } from '../../../support/failover/loss.ts';
+import { untilRevoked } from '../../../support/failover/privileges.ts';
 import { losses } from '../../../support/failover/shared.ts';
 
 const serverPid = async (host: Host): Promise<string> =>
@@ -101,11 +102,7 @@ describe("Orchestrator's graceful takeover", () => {
   it('moves the writes to another member, whose agent claims what Orchestrator opened; ALL PRIVILEGES lose no row', async () => {
     const loss = await losses.begin({ account: 'all privileges' });
     const { before, others, load, cluster } = loss;
-    // The clients' sessions are older, and keep the privilege.
-    const grants = (): Promise<string> => sql(before, 'SHOW GRANTS FOR owner');
-    const isRevoked = async (): Promise<boolean> => !/ALL PRIVILEGES|READ_ONLY ADMIN/.test(await grants());
-    await before.run(['systemctl', 'reload', 'hostkeel']);
-    await until('READ_ONLY ADMIN is revoked', isRevoked, grants);
+    await untilRevoked(before);
     const [to] = others;
     if (to === undefined) throw new Error('there is nobody to take over');
     const at = Date.now();

@@ -3,6 +3,7 @@
 import { defaultTerms, leaseEnd } from '../../../../src/failover/lease/terms.ts';
 import { decideAcknowledgement } from '../../../../src/failover/role/acknowledge.ts';
 import type { RoleDecision, RoleInput } from '../../../../src/failover/role/types.ts';
+import { withBallot } from './election.ts';
 import { startClosing } from './guard.ts';
 import { type Host, monoOf, setOpen } from './host.ts';
 import { closedFor, statusOf } from './look.ts';
@@ -55,6 +56,10 @@ export const carryOut = (world: World, host: Host, decision: RoleDecision, asked
     case 'close':
       startClosing(world, host, world.now);
       break;
+    case 'resign':
+      disk.note = { epoch: decision.order.epoch, start: `s${server.start}`, phase: 'closed' };
+      setOpen(host, false, world.now);
+      break;
     case 'apply':
       for (const row of server.received) server.executed.add(row);
       server.received = [];
@@ -64,7 +69,7 @@ export const carryOut = (world: World, host: Host, decision: RoleDecision, asked
       open(world, host, decision, asked);
       break;
     case 'serve':
-      disk.note = { epoch: decision.epoch, start: `s${server.start}`, phase: 'open' };
+      if (!decision.noted) disk.note = { epoch: decision.epoch, start: `s${server.start}`, phase: 'open' };
       break;
     case 'follow':
       follow(world, host, decision);
@@ -81,7 +86,7 @@ export const act = (world: World, host: Host, input: RoleInput): void => {
     host.agent.published = { ...host.agent.published, services: {} };
     return;
   }
-  host.agent.published = statusOf(host, input);
+  host.agent.published = withBallot(statusOf(host, input), input);
   carryOut(world, host, world.rules.decide(input), input.peersAsked ?? input.at.mono);
   // A stage of its own, which waits for no closing.
   const acknowledgement = decideAcknowledgement(input);

@@ -1,5 +1,6 @@
 /** What may befall the world of the model, and how a history is played. */
 import fc from 'fast-check';
+import { orderSwitchover } from './election.ts';
 import { killAgent } from './host.ts';
 import { befallByPerson, type PersonKind } from './promotions.ts';
 import { isSurrounding, type SurroundingKind, surround } from './surroundings.ts';
@@ -161,10 +162,12 @@ export const befall = (world: World, { kind, who, other }: Event): void => {
       for (const other of world.hosts) other.deaf = false;
       break;
     case 'false death':
-      world.arbiter.begin(world.arbiter.master, 'master');
+      if (world.rules.elects !== 'first') world.arbiter.begin(world.arbiter.master, 'master');
       break;
     case 'takeover':
-      if (world.writer?.index === world.arbiter.master) world.arbiter.begin(world.arbiter.master, 'takeover');
+      if (world.rules.elects === 'first') orderSwitchover(world, host);
+      else if (world.writer?.index === world.arbiter.master)
+        world.arbiter.begin(world.arbiter.master, 'takeover');
       break;
     case 'leader dies':
       world.arbiter.elect();

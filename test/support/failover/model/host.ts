@@ -1,7 +1,9 @@
 /** One host of the model: its clock, its database server, its agent, and what each of them keeps. */
+import type { Tracked } from '../../../../src/failover/election/outage.ts';
 import type { Claimed } from '../../../../src/failover/lease/claimed.ts';
 import { ProofsGiven } from '../../../../src/failover/lease/proofs-given.ts';
 import type { OpeningNote, RoleInput } from '../../../../src/failover/role/types.ts';
+import type { SwitchoverOrder } from '../../../../src/model/election.ts';
 import type { MemberList } from '../../../../src/model/membership.ts';
 import type { PeerStatus } from '../../../../src/model/peer.ts';
 import type { PromotionOrder } from '../../../../src/model/promotion.ts';
@@ -47,6 +49,9 @@ export interface Agent {
   members: Known<MemberList> | undefined;
   /** A person's order, and whether that person's word is all there is. */
   ordered: { readonly promotion: PromotionOrder; readonly unproved: boolean } | undefined;
+  election: Tracked | undefined;
+  /** The switchover that was ordered here, and when; true ms. */
+  order: { readonly order: SwitchoverOrder; readonly at: number } | undefined;
   /** Its process remembers whom it proved a lease for. */
   proofs: ProofsGiven;
   /** What its listener answers. */
@@ -139,6 +144,8 @@ export const makeHost = (
       listed: undefined,
       members: undefined,
       ordered: undefined,
+      election: undefined,
+      order: undefined,
       proofs: new ProofsGiven(offset),
       published: peerStatus(id, { acknowledged: 1, voters: 1, holder }, published),
     },
@@ -185,5 +192,7 @@ export const killAgent = (host: Host, noticedAt: number, startsAt: number): void
     listed: undefined,
     members: undefined,
     ordered: undefined,
+    election: undefined,
+    order: undefined,
   });
 };

@@ -159,7 +159,9 @@ export const lookOf = (world: World, host: Host): RoleInput => {
     peersAsked: now.mono,
     ...(disk.acknowledged === undefined ? {} : { acknowledged: disk.acknowledged }),
     ...(disk.note === undefined ? {} : { opening: disk.note }),
-    arbiter: view === undefined ? unknown('no leader') : known(view, now),
+    ...(world.rules.elects === 'first'
+      ? {}
+      : { arbiter: view === undefined ? unknown('no leader') : known(view, now) }),
     ...(claimed === undefined ? {} : { claimed }),
     ...agent.ordered,
     bootstrapTimeoutMs: 900_000,

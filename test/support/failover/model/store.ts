@@ -12,7 +12,7 @@ interface Entry {
 
 export class Store {
   readonly #chance: Chance;
-  readonly #staleMs: number;
+  #staleMs: number;
   readonly #entries: Entry[] = [];
   readonly #decoded = new Map<string, RoleRecord>();
   readonly #late = new Map<number, number>();
@@ -35,6 +35,11 @@ export class Store {
 
   create(host: number, key: string, value: string, at: number): boolean {
     return !this.away && !this.cut.has(host) && this.put(key, value, at);
+  }
+
+  /** From now on no reading is behind. */
+  catchUp(): void {
+    this.#staleMs = 0;
   }
 
   /** All that stands there. */

@@ -6,11 +6,13 @@
 import { defaultTerms, holderTerms } from '../../../../src/failover/lease/terms.ts';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
 import type { RoleDecision, RoleInput } from '../../../../src/failover/role/types.ts';
+import type { Elects } from '../../../../src/model/election.ts';
 import type { WriterEntry } from '../../../../src/model/roles.ts';
 import { addressOf, openedEntry, serverOf, votersEntry, writerEntry } from '../../builders/mysql.ts';
 import { act } from './act.ts';
 import { Arbiter } from './arbiter.ts';
 import { type Chance, chanceOf } from './chance.ts';
+import { withElection } from './election.ts';
 import { guard } from './guard.ts';
 import { type Host, isServing, makeHost, monoOf, startAgent, startServer } from './host.ts';
 import { lookOf } from './look.ts';
@@ -26,6 +28,8 @@ const staleMs = 10_000;
 /** What the house of rules is; a test breaks one of them. */
 export interface Rules {
   readonly decide: (input: RoleInput) => RoleDecision;
+  /** `first`: there is no arbiter. Undefined: the agents do not elect. */
+  readonly elects: Elects | undefined;
   /** SSM's readings are behind for some hosts. */
   readonly roleStore: RoleInput['roleStore'];
   /** What of the own acknowledgement counts for t_claim: what the others are told. */
@@ -48,6 +52,7 @@ export interface Rules {
 
 export const houseRules: Rules = {
   decide: decideRole,
+  elects: 'backstop',
   roleStore: 'ssm',
   countsOwn: ({ agent }) => ({ epoch: agent.published.acknowledged, voters: agent.published.voters }),
   remembersProofs: true,
@@ -66,6 +71,8 @@ export class World {
   readonly store: Store;
   readonly arbiter: Arbiter;
   now = 0;
+  /** No pass is slow any more. */
+  isCalm = false;
   /** Pairs that do not reach each other, "low-high". */
   readonly cut = new Set<string>();
   readonly violations: string[] = [];
@@ -164,7 +171,7 @@ export class World {
 
   /** From a look to its effect, ms. */
   protected passMs(): number {
-    const share = this.chance.number(1);
+    const share = this.isCalm ? 0 : this.chance.number(1);
     return this.chance.number(share < 0.8 ? 100 : share < 0.95 ? 1_500 : 20_000);
   }
 
@@ -178,13 +185,13 @@ export class World {
       act(this, host, turn.input);
       changeVoters(this, host, turn.input);
     } else if (this.now >= agent.nextTurnAt && host.server.up) {
-      agent.turn = { actAt: this.now + this.passMs(), input: lookOf(this, host) };
+      agent.turn = { actAt: this.now + this.passMs(), input: withElection(this, host, lookOf(this, host)) };
     }
   }
 
   step(): void {
     this.now += stepMs;
-    this.arbiter.step();
+    if (this.rules.elects !== 'first') this.arbiter.step();
     for (const host of this.hosts) {
       this.work(host);
       if (!host.powered) continue;

@@ -130,17 +130,14 @@ describe('a recovery that names this host', () => {
     expect(decide({ record: { writers, opened: both }, recoveries: [below], acked: 2 }).kind).toBe('follow');
   });
 
-  it.each([1, 2])(
-    'does not count when it is of another kind, though epoch %s is of the host that failed',
-    (opened) => {
-      const other = recovery('r2', 'i-3', 'i-2', { kind: 'other' });
-      const record = {
-        writers: [...base('a').writers, by.writerEntry(2, 'i-3', { baseGtid: 'a' })],
-        opened: [1, 2].slice(0, opened).map(by.openedEntry),
-      };
-      expect(decide({ record, recoveries: [other], acked: 2 }).kind).not.toBe('create');
-    },
-  );
+  it("counts under any analysis, such as a dead co-master's, if the host that failed is the primary", () => {
+    const other = recovery('r2', 'i-3', 'i-2', { kind: 'other' });
+    const writers = [...base('a').writers, by.writerEntry(2, 'i-3', { baseGtid: 'a' })];
+    const once = (opened: readonly number[]) =>
+      decide({ record: { writers, opened: opened.map(by.openedEntry) }, recoveries: [other], acked: 2 }).kind;
+    expect(once([1, 2])).toBe('create');
+    expect(once([1])).not.toBe('create');
+  });
 
   it('is history once a newer one names another', () => {
     const newer = recovery('r2', 'i-1', 'i-3');

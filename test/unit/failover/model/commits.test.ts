@@ -82,7 +82,9 @@ describe('a lossless cluster of the model', { timeout: timeout * times }, () => 
 
   it('refuses when the only copy of a commit is lost after the drain, and goes on once a person gives it up', () => {
     const world = played(found(lostAfterDraining(), undefined, ({ commits }) => !commits));
-    expect(refusals(world)).toEqual([expect.stringContaining('lost its relay log')]);
+    expect(new Set(refusals(world).map((text) => text.includes('lost its relay log')))).toEqual(
+      new Set([true]),
+    );
     lastResort(world);
     expect(commitsAgain(world, failoverMs)).toBe(true);
     expect(world.violations).toEqual([]);

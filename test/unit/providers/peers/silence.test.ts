@@ -49,12 +49,12 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 describe('a silent member', () => {
-  it('is waited for briefly from the second time on', async () => {
-    expect(await waits(dark, dark, dark)).toEqual([2_000, 300, 300]);
+  it('is waited for briefly from the second time on, and then hardly at all', async () => {
+    expect(await waits(dark, dark, dark)).toEqual([2_000, 300, 30]);
   });
 
   it.each(['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH'])('stays silent by %s', async (code) => {
-    expect(await waits(dark, [10, failed(code)], dark)).toEqual([2_000, 10, 300]);
+    expect(await waits(dark, [10, failed(code)], dark)).toEqual([2_000, 10, 30]);
   });
 
   it.each(['ECONNREFUSED', 'ECONNRESET'])('is there again by %s, and has all the time', async (code) => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { JsonObject } from '../../../../src/model/json.ts';
 import { known } from '../../../../src/model/reading.ts';
-import type { Observed } from '../../../../src/services/mysql/observed.ts';
+import type { Observed, SemiSyncState } from '../../../../src/services/mysql/observed.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { closeStageOf, living, stateWith, stepOf, told } from '../../../support/builders/mysql-stages.ts';
 
@@ -41,6 +41,18 @@ describe('a lossless primary without a connection for its replica', () => {
     expect(stepOf(wants({}), 'restart')).toMatchObject({
       argv: ['systemctl', 'restart', '--no-block', 'mariadb.service'],
     });
+  });
+
+  it("is restarted if it hangs on a replica's former connection while commits wait, whatever that replica says", () => {
+    const peers = [replica('i-2', { durability: { ...report, acknowledges: true } })];
+    const seen = (more: Partial<SemiSyncState>): Observed => {
+      const waiting = { active: true, waitsForever: true, acks: 1, replicas: 0, unacknowledged: 0 };
+      const semiSync = { ...waiting, replica: false, acknowledges: false, relayMarks: [], ...more };
+      return by.observed('i-1', { server: by.server('i-1', { readOnly: false, semiSync }) });
+    };
+    expect(restarts({ peers }, seen({ waitingSeconds: 5, senderHangs: true }))).toBe(true);
+    expect(restarts({ peers }, seen({ senderHangs: true }))).toBe(false);
+    expect(restarts({ peers }, seen({ waitingSeconds: 5 }))).toBe(false);
   });
 
   it('is restarted for a replica that was drained, and not for one that a person stopped', () => {

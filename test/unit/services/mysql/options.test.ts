@@ -13,6 +13,7 @@ describe('the options of a server', () => {
   it('are complete when nothing is said', () => {
     expect(optionsSchema.parse({})).toEqual({
       dialect: 'auto',
+      failover: 'orchestrator',
       socket: '/run/mysqld/mysqld.sock',
       datadir: '/var/lib/mysql',
       port: 3306,

@@ -220,6 +220,8 @@ describe('a server', () => {
         readOnly: true,
         alive: true,
         downtimed: true,
+        spared: 'the primary is in downtime',
+        excluded: true,
       },
       { address: { host: '10.9.9.9', port: 3306 }, readOnly: false, alive: false, downtimed: false },
     ]);

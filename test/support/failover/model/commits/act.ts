@@ -63,6 +63,10 @@ const byDecision = (world: CommitWorld, member: Member, pass: Pass, decision: Ro
       else stopWaiting(member);
       db.notes.fenced = { fenced: decision.epoch };
       break;
+    case 'resign':
+      // read_only is not granted while a commit waits.
+      if (db.waiting.length === 0) asBefore();
+      break;
     case 'drain':
       drain(member, pass, decision);
       break;

@@ -6,6 +6,7 @@ import { stepMs } from '../world.ts';
 import { afterPowerLoss, type Member, startReplication, stopReplication } from './database.ts';
 import { errantOf, repairsItself } from './follow.ts';
 import { passOf } from './look.ts';
+import type { Failing } from './orchestrator.ts';
 import { type CommitRules, CommitWorld, type Setting } from './world.ts';
 
 export const commitKinds = [
@@ -19,7 +20,7 @@ export const commitKinds = [
 ] as const;
 
 export interface CommitEvent {
-  readonly kind: Event['kind'] | (typeof commitKinds)[number];
+  readonly kind: Event['kind'] | (typeof commitKinds)[number] | `Orchestrator ${Failing}`;
   /** `primary`: whoever the record names by then. */
   readonly who: number | 'primary';
   readonly other: number;
@@ -62,6 +63,12 @@ const befallCommits = (world: CommitWorld, { kind, who, other, after }: CommitEv
       break;
     case 'durability is changed':
       world.option = world.option === 'lossless' ? 'async' : 'lossless';
+      break;
+    case 'Orchestrator is silent':
+    case 'Orchestrator does nothing':
+    case 'Orchestrator never ends a recovery':
+    case 'Orchestrator has unknown analyses':
+      world.arbiter.failing = kind.replace('Orchestrator ', '') as Failing;
       break;
     case 'a person promotes':
       promote(world, member, []);

@@ -15,7 +15,7 @@ export interface Following extends Pass {
   readonly decision: Extract<RoleDecision, { kind: 'follow' }>;
 }
 
-const astrayMs = 30_000;
+const astrayMs = { open: 8_000, otherwise: 30_000 };
 
 const isLossless = ({ record }: Pass): boolean =>
   record !== undefined && highestWriter(record)?.lossless !== undefined;
@@ -101,18 +101,23 @@ const recoveriesOf = ({ input: { arbiter }, record }: Following) =>
   arbiter?.kind === 'known' && record !== undefined ? unsettled(record, arbiter.value) : undefined;
 
 const isMoving = (follow: Following): boolean =>
-  recoveriesOf(follow)?.some((recovery) => {
+  follow.input.arbiter !== undefined &&
+  (recoveriesOf(follow)?.some((recovery) => {
     const other = (successorOf(recovery)?.host ?? follow.decision.address) !== follow.decision.address;
     return isRunning(recovery) || (other && !recovery.acknowledged && recovery.kind !== 'intermediate');
-  }) ?? true;
+  }) ??
+    true);
 
 const ledAstray = (follow: Following): void => {
   const { world, member, input, db } = follow;
   const { notes } = member.db;
   const standsStill = (input.local.receives !== true || !db.applies) && !(db.failed && db.applies);
   if (input.local.source !== undefined && standsStill && notes.drain?.resumes !== true) return;
-  notes.astraySince = isMoving(follow) ? undefined : (notes.astraySince ?? world.now);
-  if (world.now - (notes.astraySince ?? world.now) >= astrayMs) setUp(follow);
+  const told = publishedBy(peerOf(input, follow.decision.writer.instance), input.service);
+  const isOpen = input.election !== undefined && told.readOnly === false;
+  const isHeld = isOpen && input.arbiter?.kind === 'unknown' ? false : isMoving(follow);
+  notes.astraySince = isHeld ? undefined : (notes.astraySince ?? world.now);
+  if (world.now - (notes.astraySince ?? world.now) >= astrayMs[isOpen ? 'open' : 'otherwise']) setUp(follow);
 };
 
 const settled = (follow: Following): void => {

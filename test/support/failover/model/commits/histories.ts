@@ -32,7 +32,14 @@ export const historiesOf = (
       roleStore: fc.constantFrom('dynamodb' as const, 'ssm' as const),
       events: fc.tuple(...parts).map((found) => found.flat()),
     })
-    .map((drawn) => ({ count: 3, spares: 0, durability: 'lossless', ...drawn, ...setting }));
+    .map((drawn) => ({
+      count: 3,
+      spares: 0,
+      durability: 'lossless',
+      elects: 'backstop',
+      ...drawn,
+      ...setting,
+    }));
 
 export const primary = fc.constant('primary' as const);
 

@@ -5,7 +5,12 @@ import type { DurabilityReport } from '../../../../../src/failover/lossless/repo
 import { standingsOf } from '../../../../../src/failover/lossless/standing.ts';
 import { isCurrent, testimonyOf } from '../../../../../src/failover/lossless/testimony.ts';
 import { lastRemoval } from '../../../../../src/failover/lossless/witnesses.ts';
-import { highestWriter, lastOpened, openedOf } from '../../../../../src/failover/record/epochs.ts';
+import {
+  highestWriter,
+  lastOpened,
+  openedOf,
+  replacedByElection,
+} from '../../../../../src/failover/record/epochs.ts';
 import { unsettled } from '../../../../../src/failover/role/evidence.ts';
 import type { Gtids, RoleInput } from '../../../../../src/failover/role/types.ts';
 import { publishedIn } from '../../../../../src/failover/role/voters.ts';
@@ -14,6 +19,7 @@ import { lastKnown } from '../../../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../../../src/model/roles.ts';
 import { addressOf } from '../../../builders/mysql.ts';
 import { words } from '../../../builders/role.ts';
+import { withBallot, withElection } from '../election.ts';
 import { lookOf, statusOf } from '../look.ts';
 import { type Database, isMadeBy, type Member } from './database.ts';
 import type { CommitWorld } from './world.ts';
@@ -100,7 +106,14 @@ export const passOf = (world: CommitWorld, member: Member): Pass => {
     },
   };
   const [marks, primaryHas] = [world.commitRules.marks(member), askPrimary(world, member, record)];
-  return { input, record, up: server.up, db: { ...db }, marks, primaryHas };
+  return {
+    input: withElection(world, member, input),
+    record,
+    up: server.up,
+    db: { ...db },
+    marks,
+    primaryHas,
+  };
 };
 
 /** All of it is as old as the look. */
@@ -117,7 +130,7 @@ export const statusIn = (member: Member, { input, up, db }: Pass): PeerStatus =>
     ...(durability === undefined ? {} : { durability: durability.report }),
   };
   const mysql = { server: self.server, adopted: false, ...(up ? told : {}) };
-  return { ...status, services: { ...status.services, mysql } };
+  return withBallot({ ...status, services: { ...status.services, mysql } }, input);
 };
 
 /** As src/services/mysql/desired/hold.ts. */
@@ -129,8 +142,9 @@ export const holdFileOf = ({ agent, db }: Member, { input, record }: Pass): Data
   const view = arbiter?.kind === 'known' ? arbiter.value : undefined;
   const open = view === undefined ? [] : unsettled(record, view);
   const [address, standings] = [addressOf(opened.holder.instance), standingsOf(input, own, record, opened)];
+  const former = replacedByElection(record);
   return holdLines(
-    { opened, address, standings, gtid },
+    { opened, address, replaced: former && addressOf(former), standings, gtid },
     view?.recoveries ?? [],
     (one) => !open.includes(one),
   );

@@ -24,6 +24,9 @@ interface Run {
   readonly steps: Steps;
 }
 
+/** How Orchestrator fails the cluster, for good. What it has begun before goes on. */
+export type Failing = 'is silent' | 'does nothing' | 'never ends a recovery' | 'has unknown analyses';
+
 /** The default of `block_seconds`. */
 const blockMs = 300_000;
 
@@ -31,6 +34,7 @@ const inTakeover = (word: Hold): Hold => (word === 'hold' ? 'firm' : word === 't
 
 export class Orchestrator extends Arbiter {
   readonly #world: CommitWorld;
+  failing: Failing | undefined;
   #runs: Run[] = [];
   readonly #begun = new Map<string, { readonly at: number; readonly on: Member; readonly boot: number }>();
 
@@ -139,12 +143,15 @@ export class Orchestrator extends Arbiter {
   override begin(failed: number, kind: Recovery['kind']): void {
     const [on, old] = [this.#world.members[this.leader], this.#world.members[failed]];
     if (on === undefined || old === undefined || this.empty || !this.leads()) return;
+    if (this.failing === 'is silent' || this.failing === 'does nothing') return;
     const isBusy = this.#runs.some((run) => run.on === on);
     const best = this.#pick(this.#replicasOf(on, failed));
     if (best === undefined || isBusy) return;
     // `agent switchover` refuses these.
     const isFit = best.db.connection !== undefined && best.agent.alive && old.agent.alive && isServing(old);
     if (kind === 'takeover' && (!isFit || this.recoveries.some(({ acknowledged }) => !acknowledged))) return;
+    if (kind !== 'takeover' && this.failing === 'never ends a recovery')
+      return void this.#register(on, failed, kind);
     const steps =
       kind === 'takeover'
         ? this.#takeOver(on, old, best)
@@ -165,12 +172,16 @@ export class Orchestrator extends Arbiter {
 
   /** As `isReplaced` in src/services/orchestrator/arbiter.ts. */
   override view(host: Host, asked: ArbiterView['asked']): ArbiterView | undefined {
-    const view = super.view(host, asked);
+    const view = this.failing === 'is silent' ? undefined : super.view(host, asked);
+    const isUnknown = this.failing === 'has unknown analyses';
     const recoveries = view?.recoveries.filter(
       ({ endedAt, failed }, i, all) =>
         endedAt !== undefined || all.slice(0, i).every((r) => r.failed.host !== failed.host),
     );
-    return view && recoveries && { ...view, recoveries };
+    const told = recoveries?.map((one) =>
+      isUnknown && one.kind !== 'takeover' ? { ...one, kind: 'other' as const } : one,
+    );
+    return view && told && { ...view, recoveries: told };
   }
 
   protected override isBlocked(): boolean {

@@ -1,6 +1,7 @@
 /** The world of the model with commits that are written, received, acknowledged and applied (the successor rule in docs/roles.md). */
 import { currentDefaults, type Durability } from '../../../../../src/failover/lossless/origin.ts';
 import type { RoleDecision } from '../../../../../src/failover/role/types.ts';
+import type { Elects } from '../../../../../src/model/election.ts';
 import type { Host } from '../host.ts';
 import { changeVoters } from '../voters.ts';
 import { houseRules, type Rules, World } from '../world.ts';
@@ -22,6 +23,8 @@ export interface Setting {
   /** How Orchestrator picks a successor. Promotion rules and zones can make it any replica. */
   readonly picks: 'executed' | 'any';
   readonly roleStore: Rules['roleStore'];
+  /** `never`: only Orchestrator replaces a primary. */
+  readonly elects: Elects | 'never';
 }
 
 /** The parts of the successor rule; a test breaks one of them. */
@@ -61,7 +64,8 @@ export class CommitWorld extends World {
 
   constructor(setting: Setting, rules: CommitRules = commitRules) {
     const { count, seed, spares, dialect, durability, roleStore } = setting;
-    super(count, seed, { ...houseRules, decide: rules.decide, roleStore }, spares, {
+    const elects = setting.elects === 'never' ? undefined : setting.elects;
+    super(count, seed, { ...houseRules, decide: rules.decide, roleStore, elects }, spares, {
       origin: { defaults: currentDefaults, adopted: false },
       ...(durability === 'lossless' ? { lossless: { acks: 1 } } : {}),
     });

@@ -1,0 +1,30 @@
+/**
+ * Wakes the loop when the primary has stopped asking for its lease (the election rule in docs/roles.md). It decides nothing: the
+ * pass that follows asks the primary's agent.
+ */
+import type { ProofsGiven } from '../failover/lease/proofs-given.ts';
+import type { Clock } from '../host/clock/port.ts';
+import type { PresentAgent } from './agent.ts';
+import type { Wakeups } from './wakeups.ts';
+
+export interface PrimaryWatchDeps {
+  readonly clock: Clock;
+  readonly agent: Pick<PresentAgent, 'facts'>;
+  readonly proofs: Pick<ProofsGiven, 'last'>;
+  readonly wakeups: Pick<Wakeups, 'wake'>;
+}
+
+/** Three requests in a row have not come, ms. */
+const silenceMs = 1_500;
+
+export const watchPrimary = async (deps: PrimaryWatchDeps, signal: AbortSignal): Promise<void> => {
+  const { clock, agent, proofs, wakeups } = deps;
+  while (!signal.aborted) {
+    const { election } = agent.facts ?? {};
+    const leftMs = proofs.last + silenceMs - clock.now().mono;
+    // Cycles are urgent during an outage.
+    if (leftMs <= 0 && election?.hearsPrimary === true && election.outage === undefined)
+      wakeups.wake('the primary does not ask for its lease');
+    await clock.sleep(leftMs > 0 ? leftMs : silenceMs, signal).catch(() => undefined);
+  }
+};

@@ -1,0 +1,70 @@
+/** Ranks the voters that could succeed a lost primary (the election rule in docs/roles.md). Pure. */
+import type { WriterEntry } from '../../model/roles.ts';
+import { receivedIn, type Standing, type Standings } from '../lossless/standing.ts';
+import { unionOf } from '../lossless/testimony.ts';
+import type { RoleInput } from '../role/types.ts';
+import { isGone, isLeaving, peerOf, publishedBy } from '../role/voters.ts';
+
+const isPaused = (input: RoleInput, instance: string): boolean =>
+  instance === input.self.instance ? input.paused === true : peerOf(input, instance)?.status?.paused === true;
+
+const isBlank = (input: RoleInput, instance: string): boolean =>
+  instance === input.self.instance
+    ? input.local.blank
+    : publishedBy(peerOf(input, instance), input.service).blank !== false;
+
+/** An operator has told the arbiter not to promote it, or to leave it alone. */
+const isBarred = ({ arbiter }: RoleInput, address: string): boolean =>
+  arbiter?.kind === 'known' &&
+  arbiter.value.servers.some((s) => s.address.host === address && (s.barred === true || s.excluded === true));
+
+const mayServe = (input: RoleInput, { voter: { instance, address }, readOnly }: Standing): boolean =>
+  readOnly === true &&
+  !isGone(input, instance) &&
+  !isLeaving(input, instance) &&
+  !isPaused(input, instance) &&
+  !isBlank(input, instance) &&
+  !isBarred(input, address);
+
+/** Release series as a number: 10.11.6-MariaDB is 10011. */
+export const seriesOf = (version: string | undefined): number | undefined => {
+  const match = /^(\d+)\.(\d+)/.exec(version ?? '');
+  return match === null ? undefined : Number(match[1]) * 1_000 + Number(match[2]);
+};
+
+const compare = (a: readonly number[], b: readonly number[]): number =>
+  a.map((value, i) => value - (b[i] ?? 0)).find((difference) => difference !== 0) ?? 0;
+
+/**
+ * The best first. `top`: the epoch whose holder is lost. `opened`: the newest that took writes. Any of them may be elected,
+ * since it fetches what it lacks. The order only saves time, and keeps the other replicas able to follow.
+ */
+export const candidatesOf = (
+  input: RoleInput,
+  { primary, replicas }: Standings,
+  top: WriterEntry,
+  opened: WriterEntry,
+): readonly Standing[] => {
+  const { contains } = input.gtid;
+  const received = replicas.flatMap((replica) => receivedIn(replica, opened.epoch)?.gtids ?? []);
+  const holds = (one: Standing): string => unionOf(one.executed, receivedIn(one, opened.epoch)?.gtids);
+  const able = [...(primary === undefined ? [] : [primary]), ...replicas].filter(
+    (one) => one.voter.instance !== top.holder.instance && mayServe(input, one),
+  );
+  const complete = able.filter((one) => received.every((set) => contains(holds(one), set)));
+  const flawsOf = (one: Standing): readonly number[] =>
+    [
+      // A takeover that has put the others below a server may still open that one.
+      !replicas.some((other) => other.replicatesFrom === one.voter.address && !other.durability?.witness),
+      able.some((other) => (seriesOf(other.version) ?? 0) < (seriesOf(one.version) ?? 0)),
+      !contains(holds(one), top.baseGtid),
+      !complete.includes(one),
+      // What only one replica has beyond all that was received is errant.
+      one !== primary && complete.some((other) => !contains(holds(other), one.executed ?? '')),
+      !received.every((set) => contains(one.executed ?? '', set)),
+    ].map(Number);
+  return able
+    .map((one) => ({ one, flaws: flawsOf(one) }))
+    .toSorted((a, b) => compare(a.flaws, b.flaws) || (a.one.voter.instance < b.one.voter.instance ? -1 : 1))
+    .map(({ one }) => one);
+};

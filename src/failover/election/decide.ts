@@ -1,0 +1,132 @@
+/**
+ * Decides whether this host claims the next epoch without a recovery of the arbiter: as the agents' choice, or as the holder that
+ * the arbiter keeps from opening (the election rule in docs/roles.md). Pure.
+ */
+import { nameOfVoter } from '../../membership/digest.ts';
+import type { OutageCause } from '../../model/election.ts';
+import type { RoleRecord, VotersEntry, WriterEntry } from '../../model/roles.ts';
+import { claimOf, lacking } from '../claim/claimant.ts';
+import { unproved } from '../claim/proved.ts';
+import { evidenceOf, unprovable } from '../lossless/handover.ts';
+import { addressOf, nameAt } from '../role/address.ts';
+import { type RoleDecision, type RoleInput, type WaitDecision, wait } from '../role/types.ts';
+import { allTakePart, isLost, type Move, moveOf } from './move.ts';
+import { chainedTo } from './takeovers.ts';
+
+/**
+ * How long the arbiter has to bring a successor, from the beginning of the outage; ms. Where the store renews leases too, the whole
+ * fence wait comes after the claim.
+ */
+export const arbiterMs = ({ roleStore }: Pick<RoleInput, 'roleStore'>): number =>
+  roleStore === 'ssm' ? 11_000 : 9_000;
+/** How long each candidate leaves to the one before it, ms. */
+export const turnMs = 3_000;
+/** How long the arbiter may keep a holder from opening, ms. */
+export const objectionMs = 4_000;
+
+const causes: { readonly [cause in OutageCause]: string } = {
+  silent: 'its agent does not answer',
+  down: 'its server is down',
+  hung: 'its server does not answer',
+  closed: 'its server stays read-only',
+};
+
+const holderName = (input: RoleInput, { holder: { instance } }: WriterEntry): string =>
+  nameAt(input, addressOf(input, instance) ?? instance);
+
+/** The wait of a candidate for the arbiter and for better candidates; undefined when its turn has come. */
+const untilTurn = (input: RoleInput, { kind, candidates, because }: Move): WaitDecision | undefined => {
+  const rank = candidates.findIndex(({ instance }) => instance === input.self.instance);
+  const { elects, outage } = input.election ?? {};
+  if (kind === 'switchover' && rank === 0) return undefined;
+  const others = wait('the next epoch is claimed', candidates.slice(0, 1).map(nameOfVoter), because);
+  if (rank < 0 || outage?.votedAt === undefined) return others;
+  const from = Math.max(outage.votedAt, elects === 'backstop' ? outage.since + arbiterMs(input) : 0);
+  const due = from + rank * turnMs;
+  if (input.at.mono >= due) return undefined;
+  const forArbiter = wait('a recovery names a successor, or the agents elect one', ['the arbiter'], because);
+  return { ...(input.at.mono < from ? forArbiter : others), due };
+};
+
+/** The holder is lost, and nobody can succeed it. */
+const withoutSuccessor = (input: RoleInput, record: RoleRecord, top: WriterEntry): RoleDecision => {
+  const lost = `a majority of the voters has lost ${top.holder.instance}`;
+  const evidence = evidenceOf(input, record);
+  const doubted = evidence?.absent.filter((one) => one.durability?.witness?.epoch !== evidence.opened.epoch);
+  if (evidence !== undefined && evidence.primary === undefined && doubted !== undefined && doubted.length > 0)
+    return unprovable(
+      { ...evidence, absent: doubted, dropped: [] },
+      `${lost}, and this server could follow it`,
+    );
+  return wait(
+    'a replica may be promoted',
+    ['the replicas'],
+    `${lost}; each is paused, leaving, barred or empty`,
+  );
+};
+
+/** For a voter that does not hold the highest epoch. Undefined while the agents do not move the primary. */
+export const decideElection = (
+  input: RoleInput,
+  record: RoleRecord,
+  entry: VotersEntry,
+  top: WriterEntry,
+): RoleDecision | undefined => {
+  const move = moveOf(input, record);
+  if (move === undefined)
+    return isLost(input, record, top.epoch) ? withoutSuccessor(input, record, top) : undefined;
+  const { kind } = move;
+  const { outage } = input.election ?? {};
+  const from = holderName(input, top);
+  const isOrdered = kind === 'switchover' || outage === undefined;
+  const reason = isOrdered ? `switchover from ${from}` : `election after ${from}: ${causes[outage.cause]}`;
+  const because = `${move.because}, and this server is the successor`;
+  const lostAt = isOrdered ? {} : { lostAt: input.at.wall - (input.at.mono - outage.since) };
+  return (
+    untilTurn(input, move) ??
+    unproved(input, record, because) ??
+    lacking(input, top, because) ??
+    claimOf(input, record, entry, top, { recoveryUid: null, reason, because, elected: kind, ...lostAt })
+  );
+};
+
+/**
+ * For a holder that only the arbiter keeps read-only. Its new epoch settles every recovery, and opens without the arbiter's word.
+ * `since`: from when it could have opened, ms since boot.
+ */
+export const overrule = (
+  input: RoleInput,
+  record: RoleRecord,
+  entry: VotersEntry,
+  top: WriterEntry,
+  objection: WaitDecision,
+  since: number | undefined,
+): RoleDecision => {
+  const isOverdue = since !== undefined && input.at.mono - since >= objectionMs;
+  if (!isOverdue || input.roles.kind === 'unknown' || !allTakePart(input, record)) return objection;
+  if (chainedTo(input, record).length > 0) return objection;
+  return claimOf(input, record, entry, top, {
+    recoveryUid: null,
+    reason: 'the primary stays',
+    because: `this server holds epoch ${top.epoch}, and has waited in vain until ${objection.until}`,
+    elected: 'reopening',
+    reclaims: true,
+  });
+};
+
+/** How long a recovery that is past its hook may go on repointing replicas, ms. */
+const repointingMs = 3_000;
+
+/** For an elected holder. A recovery that ran at its claim is aborted by its hook, or ends within moments. `claimed`: t_claim. */
+export const untilRecoveryRests = (
+  { arbiter, at }: RoleInput,
+  { recoveries }: WriterEntry,
+  claimed: number,
+): WaitDecision | undefined => {
+  const seen = arbiter?.kind === 'known' ? arbiter.value.recoveries : [];
+  const running = seen.find(({ uid, endedAt }) => endedAt === undefined && recoveries.includes(uid));
+  const due = claimed + repointingMs;
+  return running === undefined || at.mono >= due
+    ? undefined
+    : { ...wait(`recovery ${running.uid} ends`, ['the arbiter'], 'it may still repoint this server'), due };
+};

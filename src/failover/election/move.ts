@@ -1,0 +1,92 @@
+/**
+ * Decides whether the agents move the primary now: because a majority takes it for lost, or an operator has ordered it (the
+ * election rule in docs/roles.md). Pure.
+ */
+import { quorumOf } from '../../membership/digest.ts';
+import { newestVoters } from '../../membership/listed.ts';
+import type { SwitchoverOrder } from '../../model/election.ts';
+import type { PeerStatus } from '../../model/peer.ts';
+import type { RoleRecord, Voter } from '../../model/roles.ts';
+import { type Standings, standingsIn } from '../lossless/standing.ts';
+import { witnessesOf } from '../lossless/witnesses.ts';
+import { highestWriter, kinOf, lastOpened } from '../record/epochs.ts';
+import type { RoleInput } from '../role/types.ts';
+import { publishedIn, staleAfterMs } from '../role/voters.ts';
+import { candidatesOf } from './candidates.ts';
+
+const othersOf = (input: RoleInput, record: RoleRecord): readonly PeerStatus[] =>
+  kinOf(input.peers, input.cluster, input.incarnation).filter(
+    ({ instance, ageMs = 0 }) =>
+      ageMs <= staleAfterMs && newestVoters(record)?.members.some((voter) => voter.instance === instance),
+  );
+
+/** An agent of an earlier release would neither drain for an election, nor hold its Orchestrator back. */
+export const allTakePart = (input: RoleInput, record: RoleRecord): boolean =>
+  input.election !== undefined &&
+  othersOf(input, record).every(({ ballot, services }) => {
+    const { server, elects } = publishedIn(services[input.service]);
+    return ballot !== undefined || elects !== undefined || server === undefined;
+  });
+
+/** The switchover that is ordered for this epoch, unless the primary or the successor has given it up. */
+export const orderOf = (input: RoleInput, record: RoleRecord, epoch: number): SwitchoverOrder | undefined => {
+  if (input.election?.elects !== 'first') return undefined;
+  const kin = kinOf(input.peers, input.cluster, input.incarnation);
+  const declined = [
+    input.local.declined,
+    ...othersOf(input, record).map(({ services }) => publishedIn(services[input.service]).declined),
+  ];
+  return [input.switchover, ...kin.map(({ switchover }) => switchover)]
+    .filter((order) => order !== undefined)
+    .filter((order) => order.epoch === epoch && !declined.includes(order.id))
+    .toSorted((a, b) => (a.id < b.id ? -1 : 1))[0];
+};
+
+/** Whether a majority of the voters, this one included, takes the holder of that epoch for lost. */
+export const isLost = (input: RoleInput, record: RoleRecord, epoch: number): boolean => {
+  const { outage } = input.election ?? {};
+  const own = outage?.epoch === epoch && outage.votedAt !== undefined;
+  const votes = Number(own) + othersOf(input, record).filter(({ ballot }) => ballot?.lost === epoch).length;
+  return votes >= quorumOf(newestVoters(record)?.members.length ?? 0) && allTakePart(input, record);
+};
+
+/** Without a proof in sight the replicas stay attached, so that the old primary has them when it returns. */
+const isProvable = (record: RoleRecord, { primary, replicas }: Standings): boolean => {
+  const opened = lastOpened(record);
+  if (opened?.lossless === undefined || primary?.readOnly === true) return true;
+  const reportOf = ({ instance }: Voter) => replicas.find(({ voter }) => voter.instance === instance);
+  return witnessesOf(record, opened, (voter) => reportOf(voter)?.durability?.witness).enough;
+};
+
+export interface Move {
+  readonly kind: 'failover' | 'switchover';
+  readonly because: string;
+  /** Who may claim, the best first. Never empty. */
+  readonly candidates: readonly Voter[];
+}
+
+export const moveOf = (input: RoleInput, record: RoleRecord): Move | undefined => {
+  const [top, opened] = [highestWriter(record), lastOpened(record)];
+  if (input.election === undefined || top === undefined || opened === undefined) return undefined;
+  const [order, lost] = [orderOf(input, record, top.epoch), isLost(input, record, top.epoch)];
+  if (order === undefined && !lost) return undefined;
+  const standings = standingsIn(input, record, opened);
+  const { instance } = top.holder;
+  if (!lost) {
+    const to = standings.replicas.find(({ voter }) => voter.instance === order?.to)?.voter;
+    return to === undefined || standings.primary?.readOnly !== true
+      ? undefined
+      : { kind: 'switchover', because: `a switchover from ${instance} is ordered`, candidates: [to] };
+  }
+  const candidates = candidatesOf(input, standings, top, opened).map(({ voter }) => voter);
+  return candidates.length === 0 || !isProvable(record, standings)
+    ? undefined
+    : { kind: 'failover', because: `a majority of the voters has lost ${instance}`, candidates };
+};
+
+/** The agents are choosing a successor, or have chosen one that is not open yet. */
+export const isElecting = (input: RoleInput, record: RoleRecord): boolean => {
+  const top = highestWriter(record);
+  const isChosen = top?.elected !== undefined && top.epoch !== lastOpened(record)?.epoch;
+  return isChosen || moveOf(input, record) !== undefined;
+};

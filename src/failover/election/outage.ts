@@ -1,0 +1,173 @@
+/**
+ * Tracks whether the cluster is without a writable primary, and decides when this agent votes that the primary is lost (the
+ * election rule in docs/roles.md). In memory only, and pure.
+ */
+import { newestVoters } from '../../membership/listed.ts';
+import type { ArbiterView } from '../../model/arbiter.ts';
+import type { Election, Outage, OutageCause } from '../../model/election.ts';
+import type { Facts } from '../../model/facts.ts';
+import type { JsonObject } from '../../model/json.ts';
+import type { PeerAnswer } from '../../model/peer.ts';
+import { lastKnown, type Reading } from '../../model/reading.ts';
+import type { RoleRecord, WriterEntry } from '../../model/roles.ts';
+import type { Instant } from '../../model/time.ts';
+import { highestWriter, lastOpened, openedOf } from '../record/epochs.ts';
+import { clusterPause } from '../recovery/pause.ts';
+import { peerOf, publishedIn, staleAfterMs } from '../role/voters.ts';
+
+export interface ElectionLook {
+  readonly at: Instant;
+  /** This instance. */
+  readonly self: string;
+  /** The service that has a primary, and what it reports here. */
+  readonly service: string;
+  readonly own: JsonObject;
+  readonly peers: readonly PeerAnswer[];
+  readonly roles: Reading<RoleRecord>;
+  readonly arbiter?: Reading<ArbiterView> | undefined;
+  /** When a primary last asked this agent for its lease, or else when the agent started; ms since boot. */
+  readonly askedAt: number;
+}
+
+/** How long each cause must have lasted before an agent votes, ms. */
+export const patienceMs = {
+  /** A second more than the lease, so a pause that the primary would ride out elects nobody. */
+  silent: 4_000,
+  /** A server that still sends its log may be open until its agent has been silent for this long. */
+  sending: staleAfterMs,
+  /** The receivers have given up on the server three seconds earlier. */
+  hung: 7_000,
+  /** The primary opens again within seconds if it can, and otherwise votes against itself. */
+  closed: { holder: 10_000, withHolder: 3_000, others: 15_000 },
+  /** After a power cut the primary may only be slower to boot, and may have commits that no replica has. */
+  unseen: 60_000,
+} as const;
+
+interface Seen {
+  readonly look: ElectionLook;
+  readonly top: WriterEntry;
+  readonly isOpened: boolean;
+  readonly isOwn: boolean;
+  readonly address: string | undefined;
+  /** The report about the holder's server. Undefined if its agent is silent or stale. */
+  readonly report: ReturnType<typeof publishedIn> | undefined;
+  readonly own: ReturnType<typeof publishedIn>;
+}
+
+const seenOf = (look: ElectionLook, record: RoleRecord, top: WriterEntry): Seen => {
+  const { instance } = top.holder;
+  const [isOwn, own] = [instance === look.self, publishedIn(look.own)];
+  const status = peerOf(look, instance)?.status;
+  return {
+    look,
+    top,
+    isOpened: openedOf(record, top.epoch) !== undefined,
+    isOwn,
+    address: newestVoters(record)?.members.find((voter) => voter.instance === instance)?.address,
+    report: isOwn ? own : status && publishedIn(status.services[look.service]),
+    own,
+  };
+};
+
+/** Undefined while the holder takes writes, is about to, or is read-only because a person wants that. */
+const causeOf = ({ top, report, isOpened, isOwn, own }: Seen): OutageCause | undefined => {
+  if (report === undefined) return 'silent';
+  if (report.down || (report.server ?? top.holder.server) !== top.holder.server) return 'down';
+  if (report.readOnly === undefined) return report.full && (isOwn || own.streams) ? undefined : 'hung';
+  return !report.readOnly || report.held || (!isOpened && report.leased) ? undefined : 'closed';
+};
+
+const isDue = ({ look, top, isOwn, address, own }: Seen, { cause, causeSince }: Outage): boolean => {
+  const forMs = look.at.mono - causeSince;
+  const isSent = own.streams && own.replicatesFrom === address;
+  switch (cause) {
+    case 'down':
+      return true;
+    case 'silent':
+      return isSent
+        ? Math.min(forMs, look.at.mono - look.askedAt) >= patienceMs.sending
+        : forMs >= patienceMs.silent;
+    case 'hung':
+      // The holder cannot tell a server that hangs from one that is only slow to let it in.
+      return !isOwn && !isSent && forMs >= patienceMs.hung;
+    case 'closed': {
+      const { holder, withHolder, others } = patienceMs.closed;
+      const agrees = peerOf(look, top.holder.instance)?.status?.ballot?.lost === top.epoch;
+      return forMs >= (isOwn ? holder : agrees ? withHolder : others);
+    }
+  }
+};
+
+const outageOf = (before: Outage | undefined, seen: Seen, cause: OutageCause, lookedAt: number): Outage => {
+  const { look, top, isOwn, own } = seen;
+  const last = before?.epoch === top.epoch ? before : undefined;
+  // A silence began with the last sign of life, not with the pass that has waited for an answer in vain.
+  const began = cause === 'silent' ? Math.min(look.at.mono, Math.max(look.askedAt, lookedAt)) : look.at.mono;
+  // A primary stays read-only until a replica has the data.
+  const isEmpty = cause === 'closed' && !isOwn && own.blank !== false;
+  const causeSince = last?.cause === cause && !isEmpty ? last.causeSince : began;
+  return { epoch: top.epoch, since: last?.since ?? began, cause, causeSince };
+};
+
+/** An order outlives the arbiter's silence. */
+const forbiddenBy = (before: Election | undefined, { look, address }: Seen): string | undefined => {
+  if (look.arbiter?.kind !== 'known') return before?.forbidden;
+  const { enabled, servers } = look.arbiter.value;
+  if (enabled === undefined) return before?.forbidden;
+  if (!enabled) return 'recoveries are disabled';
+  return servers.find((server) => server.address.host === address)?.spared;
+};
+
+export interface Tracked {
+  readonly election: Election;
+  /** When this was seen, ms since boot. */
+  readonly mono: number;
+}
+
+/** Undefined where the agents do not elect, and until the cluster has had a primary. */
+export const trackElection = (tracked: Tracked | undefined, look: ElectionLook): Tracked | undefined => {
+  const { elects } = publishedIn(look.own);
+  const record = lastKnown(look.roles)?.value;
+  const [top, opened] = record === undefined ? [] : [highestWriter(record), lastOpened(record)];
+  if (elects === undefined || record === undefined || top === undefined || opened === undefined)
+    return undefined;
+  const [before, seen, { mono }] = [tracked?.election, seenOf(look, record, top), look.at];
+  const votes = newestVoters(record)?.members.some(({ instance }) => instance === look.self) === true;
+  const forbidden = forbiddenBy(before, seen);
+  const election = {
+    elects,
+    hearsPrimary: votes && !seen.isOwn && top.terms?.named === true,
+    hasSeenPrimary: before?.hasSeenPrimary === true || seen.report?.readOnly === false,
+    ...(forbidden === undefined ? {} : { forbidden }),
+  };
+  const cause = causeOf(seen);
+  // The time of an order does not count, so that the arbiter leads again when it ends.
+  if (cause === undefined || forbidden !== undefined || clusterPause(look.roles, look.at) !== undefined)
+    return { election, mono };
+  const outage = outageOf(before?.outage, seen, cause, tracked?.mono ?? mono);
+  const mayBoot =
+    opened.lossless === undefined && !election.hasSeenPrimary && mono - outage.since < patienceMs.unseen;
+  if (!votes || mayBoot || !isDue(seen, outage)) return { election: { ...election, outage }, mono };
+  const votedAt = (before?.outage?.epoch === top.epoch ? before.outage.votedAt : undefined) ?? mono;
+  return { election: { ...election, outage: { ...outage, votedAt } }, mono };
+};
+
+/** What this agent tells the others. */
+export const ballotOf = ({ outage }: Election): { readonly lost?: number } =>
+  outage?.votedAt === undefined ? {} : { lost: outage.epoch };
+
+/** The cluster has had a primary, and has no writable one now or is ordered to move it. */
+export const isMoving = ({
+  roles,
+  election,
+  switchover,
+  peers,
+}: Pick<Facts, 'roles' | 'election' | 'switchover' | 'peers'>): boolean => {
+  const record = lastKnown(roles)?.value;
+  const opened = record && lastOpened(record);
+  if (record === undefined || opened === undefined) return false;
+  const isOrdered = [switchover, ...peers.map(({ status }) => status?.switchover)].some(
+    (order) => order?.epoch === opened.epoch,
+  );
+  return isOrdered || election?.outage !== undefined || highestWriter(record) !== opened;
+};

@@ -1,0 +1,50 @@
+/** The types of the agents' own election of a primary (the election rule in docs/roles.md). */
+
+/** `first`: the agents elect, and there is no arbiter. `backstop`: they elect when the arbiter has not brought a primary in time. */
+export type Elects = 'first' | 'backstop';
+
+/**
+ * Why the holder of the highest epoch takes no writes. `silent`: its agent does not answer. `down`: its server does not run.
+ * `hung`: its server runs and does not answer. `closed`: its server is read-only, and no person wants that.
+ */
+export type OutageCause = 'silent' | 'down' | 'hung' | 'closed';
+
+/** The time without a writable primary, as one agent sees it. Instants are ms since boot. */
+export interface Outage {
+  /** The highest epoch. */
+  readonly epoch: number;
+  readonly since: number;
+  readonly cause: OutageCause;
+  readonly causeSince: number;
+  /** Since when this agent has voted that the holder is lost. Absent while it does not. */
+  readonly votedAt?: number;
+}
+
+/** This agent's part in the election. */
+export interface Election {
+  readonly elects: Elects;
+  /** The primary asks this agent for its lease twice a second, so a silence means something. */
+  readonly hearsPrimary: boolean;
+  /** This agent has seen a writable primary since it started. */
+  readonly hasSeenPrimary: boolean;
+  /** The operator's order that forbids a failover, as the arbiter last told it. */
+  readonly forbidden?: string;
+  readonly outage?: Outage;
+}
+
+/** What an agent that takes part in elections tells the others. */
+export interface Ballot {
+  /** The epoch whose holder it takes for lost. */
+  readonly lost?: number;
+}
+
+/** An operator's order to move the primary, in a cluster without an arbiter. It stands while its agent tells it. */
+export interface SwitchoverOrder {
+  /** Differs for each order. The primary tries once for each. */
+  readonly id: string;
+  readonly epoch: number;
+  /** The instance that is to become the primary. */
+  readonly to: string;
+  /** Clients that keep the primary from becoming read-only are disconnected. */
+  readonly force?: true;
+}

@@ -1,0 +1,106 @@
+/**
+ * Finds what would keep this server from its part in a switchover: on the primary from becoming read-only, on the successor from
+ * applying the last commits. Only while an agent asks. It names no statement's text, because anybody may ask a peer.
+ */
+import type { Row } from '../../host/sql/port.ts';
+import type { CallContext } from '../../model/call.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { Text } from '../../model/secret.ts';
+import type { BaseFacts, ServicePorts } from '../profile.ts';
+import { number, text } from './dialect/rows.ts';
+import type { Blockers, DialectName } from './observed.ts';
+
+type Found = Omit<Blockers, 'inquiry'>;
+type Ask = (
+  statements: readonly string[],
+  harmless?: readonly number[],
+) => Promise<readonly (readonly Row[])[]>;
+
+const clients = `FROM information_schema.processlist WHERE id <> CONNECTION_ID()
+  AND user NOT IN ('system user', 'event_scheduler', 'unauthenticated user')`;
+
+/** A commit that waits for a replica must never be killed: the others of its group would be answered with OK. */
+const longWrites = `SELECT id, time, UPPER(REGEXP_SUBSTR(info, '[A-Za-z]+')) AS verb ${clients}
+  AND command IN ('Query', 'Execute') AND time >= 2 AND state NOT REGEXP 'semi-sync|commit|^Waiting for .* lock'
+  AND REGEXP_SUBSTR(info, '[A-Za-z]+') NOT REGEXP '^(SELECT|SHOW|DO|WITH|SQL|COMMIT)$'`;
+
+/** SHARED_NO_READ_WRITE is LOCK TABLES … WRITE, and SHARED_READ_ONLY is … READ. SHARED on GLOBAL is the global read lock. */
+const mysqlLocks = async (ask: Ask, isPrimary: boolean): Promise<Found> => {
+  const reads = isPrimary
+    ? ''
+    : " OR lock_type = 'SHARED_READ_ONLY' OR (object_type = 'GLOBAL' AND lock_type = 'SHARED')";
+  const [rows = []] = await ask([
+    `SELECT processlist_id AS id, MIN(CONCAT(object_schema, '.', object_name)) AS name
+      FROM performance_schema.metadata_locks JOIN performance_schema.threads ON thread_id = owner_thread_id
+      WHERE lock_status = 'GRANTED' AND processlist_user <> 'system user'
+        AND (lock_type = 'SHARED_NO_READ_WRITE'${reads}) GROUP BY processlist_id`,
+  ]);
+  return {
+    found: rows.map(
+      (row) => `connection ${number(row, 'id')} has locked ${text(row, 'name') || 'all tables'}`,
+    ),
+    connections: rows.map((row) => number(row, 'id')),
+  };
+};
+
+const quoted = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
+const lockWaitTimeout = 1205;
+/** Of the tables in use, so many are tried. */
+const mostTables = 200;
+
+/**
+ * MariaDB shows the holders of locks only with a plugin. So each table in use is tried without waiting, and the holder is one of
+ * the connections that are idle or read for long.
+ */
+const mariadbLocks = async (ask: Ask, isPrimary: boolean): Promise<Found> => {
+  const [open = []] = await ask(['SHOW OPEN TABLES WHERE In_use > 0']);
+  const tables = open.slice(0, mostTables).map((row) => [text(row, 'Database'), text(row, 'Table')]);
+  const tried = [...tables, ['hostkeel', 'identity']];
+  const probeOf = (table: readonly string[]): string =>
+    `SELECT MAX(1) FROM ${table.map(quoted).join('.')} WHERE 0${isPrimary ? '' : ' FOR UPDATE'}`;
+  const [, holders = [], ...answers] = await ask(
+    [
+      'SET SESSION lock_wait_timeout = 0',
+      `SELECT id ${clients} AND (command = 'Sleep' OR (command = 'Query' AND info REGEXP '^SELECT'))`,
+      ...tried.map(probeOf),
+    ],
+    [lockWaitTimeout],
+  );
+  const locked = tried.filter((_, i) => answers[i]?.length === 0).map((table) => table.join('.'));
+  if (locked.length === 0) return { found: [], connections: [] };
+  const what = locked.includes('hostkeel.identity') ? 'all tables' : locked.slice(0, 3).join(', ');
+  return { found: [`a client has locked ${what}`], connections: holders.map((row) => number(row, 'id')) };
+};
+
+/** Undefined if nobody asks this host, or the server does not say. */
+export const observeBlockers = async (
+  { inquiry: own, peers, identity }: BaseFacts,
+  { sql }: Pick<ServicePorts, 'sql'>,
+  { dialect, socket }: { readonly dialect: DialectName; readonly socket: string },
+  ctx: CallContext,
+): Promise<Blockers | undefined> => {
+  const self = lastKnown(identity)?.value.instance;
+  const inquiry = [own, ...peers.map(({ status }) => status?.inquiry)].find(
+    (one) => one !== undefined && (one.from === self || one.to === self),
+  );
+  if (inquiry === undefined) return undefined;
+  const ask: Ask = (statements, harmless) =>
+    sql.query(
+      { socket },
+      statements.map((statement): Text => [statement]),
+      ctx,
+      harmless,
+    );
+  const isPrimary = inquiry.from === self;
+  try {
+    const [long = []] = isPrimary ? await ask([longWrites]) : [];
+    const locks = await (dialect === 'mysql' ? mysqlLocks : mariadbLocks)(ask, isPrimary);
+    const running = long.map(
+      (row) => `connection ${number(row, 'id')} has run ${text(row, 'verb')} for ${number(row, 'time')} s`,
+    );
+    const connections = [...long.map((row) => number(row, 'id')), ...locks.connections];
+    return { inquiry, found: [...running, ...locks.found], connections: [...new Set(connections)] };
+  } catch {
+    return undefined;
+  }
+};

@@ -1,0 +1,37 @@
+/** What an operator has ordered in Orchestrator about one server. The agents' own election obeys the same orders. Pure. */
+import type { SeenServer } from '../../model/arbiter.ts';
+import type { TopologyInstance } from './api.ts';
+import { leftOut } from './desired-call.ts';
+import { goPatternMatches } from './go-pattern.ts';
+import type { OrchestratorOptions } from './options.ts';
+
+/** Whether one of the patterns of that setting matches the host. */
+export const isNamedBy = ({ settings }: OrchestratorOptions, setting: string, host: string): boolean =>
+  [settings[setting]]
+    .flat()
+    .some((pattern) => typeof pattern === 'string' && goPatternMatches(pattern, host));
+
+/** The option that keeps Orchestrator from recovering a primary at this address; undefined if there is none. */
+export const unrecoveredBy = (options: OrchestratorOptions, address: string): string | undefined => {
+  if (options.recover.masters.length === 0) return 'recover.masters';
+  return isNamedBy(options, 'RecoveryIgnoreHostnameFilters', address)
+    ? 'settings.RecoveryIgnoreHostnameFilters'
+    : undefined;
+};
+
+/** A recovery puts a dead primary in downtime for a year, and the agents a dead replica before a takeover. */
+export const isAutomaticDowntime = (reason: string): boolean =>
+  ['lost-in-recovery', leftOut].includes(reason);
+
+export const ordersAbout = (
+  options: OrchestratorOptions,
+  { Key: { Hostname: host }, IsDowntimed, DowntimeReason }: TopologyInstance,
+): Pick<SeenServer, 'spared' | 'excluded'> => {
+  const isDown = IsDowntimed && !isAutomaticDowntime(DowntimeReason);
+  const option = unrecoveredBy(options, host);
+  const spared = isDown
+    ? 'the primary is in downtime'
+    : option && `the option ${option} excludes the primary`;
+  const isExcluded = isDown || isNamedBy(options, 'PromotionIgnoreHostnameFilters', host);
+  return { ...(spared === undefined ? {} : { spared }), ...(isExcluded ? { excluded: true } : {}) };
+};

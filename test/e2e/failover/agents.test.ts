@@ -1,0 +1,6 @@
+/** A cluster that has changed to `failover: agents` loses and moves its primary, with no Orchestrator. */
+import { shareLosses } from '../../support/failover/shared.ts';
+
+shareLosses({ name: 'agents', byAgents: true });
+
+await import('./scenarios/elections.ts');

@@ -1,0 +1,74 @@
+/** An agent's part in the election, in the model: as src/services/mysql/election.ts and src/facts/collect.ts. */
+import { ballotOf, trackElection } from '../../../../src/failover/election/outage.ts';
+import { highestWriter } from '../../../../src/failover/record/epochs.ts';
+import type { RoleInput } from '../../../../src/failover/role/types.ts';
+import type { JsonObject } from '../../../../src/model/json.ts';
+import type { PeerStatus } from '../../../../src/model/peer.ts';
+import { lastKnown } from '../../../../src/model/reading.ts';
+import { addressOf, serverOf } from '../../builders/mysql.ts';
+import type { Host } from './host.ts';
+import type { World } from './world.ts';
+
+/** An order that has led to nothing is withdrawn, ms. */
+const orderMs = 20_000;
+
+const reportOf = (world: World, host: Host, { roles, local }: RoleInput): JsonObject => {
+  const { server, disk } = host;
+  const { elects = null } = world.rules;
+  if (!server.up) return { elects, down: true };
+  const record = lastKnown(roles)?.value;
+  const top = record && highestWriter(record);
+  const source = world.hosts[server.master ?? -1];
+  const isSent = source?.powered === true && source.server.up && world.linked(host, source);
+  const isOpened = disk.note?.phase === 'open' && disk.note.epoch === top?.epoch;
+  return {
+    elects,
+    streams: local.streams ?? (server.replicates && isSent),
+    held: !server.open && isOpened && disk.note?.start === local.start,
+    leased: !server.open && top?.holder.instance === host.id && !host.unguarded,
+  };
+};
+
+/** What each look has found, until its agent publishes it. */
+const reports = new WeakMap<RoleInput['at'], JsonObject>();
+
+export const withElection = (world: World, host: Host, input: RoleInput): RoleInput => {
+  const { agent, server } = host;
+  if (world.rules.elects === undefined || host.forgotten) return input;
+  const report = reportOf(world, host, input);
+  reports.set(input.at, report);
+  const source = server.master === undefined ? null : addressOf(`i-${server.master + 1}`);
+  const seen = server.up ? { blank: false, readOnly: !server.open, replicatesFrom: source } : {};
+  const own = { server: serverOf(host.id), ...seen, ...report };
+  agent.election = trackElection(agent.election, {
+    ...input,
+    self: host.id,
+    own,
+    askedAt: agent.proofs.last,
+  });
+  const order = agent.order && world.now - agent.order.at < orderMs ? agent.order.order : undefined;
+  return {
+    ...input,
+    ...(agent.election === undefined ? {} : { election: agent.election.election }),
+    ...(order === undefined ? {} : { switchover: order }),
+  };
+};
+
+export const withBallot = (status: PeerStatus, { at, election, switchover }: RoleInput): PeerStatus => {
+  const { ballot: _, switchover: __, ...rest } = status;
+  return {
+    ...rest,
+    ...(election === undefined ? {} : { ballot: ballotOf(election) }),
+    ...(switchover === undefined ? {} : { switchover }),
+    services: { ...status.services, mysql: { ...status.services['mysql'], ...reports.get(at) } },
+  };
+};
+
+/** `agent switchover` on that host, in a cluster without an arbiter. */
+export const orderSwitchover = (world: World, on: Host): void => {
+  const { writer, store, now, hosts } = world;
+  const to = hosts.find(({ server, agent }) => server.master === writer?.index && server.up && agent.alive);
+  const epoch = store.record.writers.at(-1)?.epoch;
+  if (to !== undefined && epoch !== undefined && on.agent.alive)
+    on.agent.order = { at: now, order: { id: `${now}`, epoch, to: to.id } };
+};

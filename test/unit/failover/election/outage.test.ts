@@ -1,0 +1,131 @@
+/** When one agent votes that the primary is lost, from what it sees pass after pass. */
+import { describe, expect, it } from 'vitest';
+import {
+  ballotOf,
+  type ElectionLook,
+  type Tracked,
+  trackElection,
+} from '../../../../src/failover/election/outage.ts';
+import { holderTerms } from '../../../../src/failover/lease/terms.ts';
+import type { ArbiterView } from '../../../../src/model/arbiter.ts';
+import type { JsonObject } from '../../../../src/model/json.ts';
+import type { PeerAnswer } from '../../../../src/model/peer.ts';
+import { known, unknown } from '../../../../src/model/reading.ts';
+import type { RoleRecord } from '../../../../src/model/roles.ts';
+import * as by from '../../../support/builders/mysql.ts';
+import { seen } from '../../../support/builders/role.ts';
+
+const recordOf = (more: Partial<RoleRecord> = {}): RoleRecord =>
+  by.record({
+    voters: [by.votersEntry(['i-1', 'i-2', 'i-3'])],
+    writers: [by.writerEntry(1, 'i-1', { terms: holderTerms(), lossless: { acks: 1 } })],
+    opened: [by.openedEntry(1)],
+    ...more,
+  });
+
+const replica = { elects: 'first', blank: false, readOnly: true, replicatesFrom: by.addressOf('i-1') };
+
+const telling = (report: JsonObject, lost?: number): PeerAnswer => {
+  const status = by.peerStatus('i-1', lost === undefined ? {} : { ballot: { lost } });
+  const services = { mysql: { server: by.serverOf('i-1'), ...report } };
+  return { instance: 'i-1', address: by.addressOf('i-1'), status: { ...status, services } };
+};
+
+/** The second, counted from the primary's last request for its lease, in which i-2 votes; undefined if not within two minutes. */
+const votesAt = (
+  primary: PeerAnswer,
+  more: (second: number) => Partial<ElectionLook> = () => ({}),
+  first = telling({ readOnly: false }),
+): number | undefined => {
+  let tracked: Tracked | undefined;
+  for (let second = 0; second <= 120; second += 1) {
+    const at = { wall: by.now.wall + second * 1_000, mono: second * 1_000 };
+    const peers = [second === 0 ? first : primary];
+    const look = {
+      at,
+      self: 'i-2',
+      service: 'mysql',
+      own: replica,
+      peers,
+      roles: known(recordOf(), at),
+      askedAt: 0,
+    };
+    tracked = trackElection(tracked, { ...look, ...more(second) });
+    if (tracked !== undefined && ballotOf(tracked.election).lost === 1) return second;
+  }
+  return undefined;
+};
+
+const streaming = { own: { ...replica, streams: true } };
+
+describe('a replica votes against the primary', () => {
+  it.each<[string, PeerAnswer, number]>([
+    ['at once when its server is down', telling({ down: true }), 1],
+    ['at once when its instance has other data', telling({ server: 'other', readOnly: true }), 1],
+    ['four seconds after its last sign of life', by.silent('i-1'), 4],
+    ['when its server has not answered for seven seconds', telling({}), 8],
+    ['when it has stayed read-only for 15 s', telling({ readOnly: true }), 16],
+    ['sooner if it votes against itself', telling({ readOnly: true }, 1), 4],
+  ])('%s', (_, primary, second) => expect(votesAt(primary)).toBe(second));
+
+  it('whose server still sends its log only when that server is certainly read-only', () => {
+    expect(votesAt(by.silent('i-1'), () => streaming)).toBe(7);
+  });
+
+  it('of an async epoch that it has never seen writable only after a minute: that host may still be booting', () => {
+    const roles = known(recordOf({ writers: [by.writerEntry(1, 'i-1')] }), by.now);
+    expect(votesAt(by.silent('i-1'), () => ({ roles }), by.silent('i-1'))).toBe(60);
+    expect(votesAt(by.silent('i-1'), () => ({ roles }))).toBe(4);
+  });
+});
+
+describe('it never votes against a primary', () => {
+  it.each<[string, PeerAnswer, (second: number) => Partial<ElectionLook>]>([
+    ['that a person has made read-only', telling({ readOnly: true, held: true }), () => ({})],
+    ['that is too busy for its agent, and sends its log', telling({}), () => streaming],
+    ['that has no connection left, and sends its log', telling({ full: true }), () => streaming],
+    [
+      'that it cannot ask, while that one asks and sends',
+      by.silent('i-1'),
+      (s) => ({ ...streaming, askedAt: s * 1_000 }),
+    ],
+    [
+      'that waits until this replica has the data',
+      telling({ readOnly: true }, 1),
+      () => ({ own: { elects: 'first' } }),
+    ],
+  ])('%s', (_, primary, more) => expect(votesAt(primary, more)).toBeUndefined());
+
+  it('whose network pauses for two seconds again and again', () => {
+    const more = (second: number): Partial<ElectionLook> => ({
+      askedAt: (second - (second % 3)) * 1_000,
+      ...(second % 3 === 0 ? { peers: [telling({ readOnly: false })] } : {}),
+    });
+    expect(votesAt(by.silent('i-1'), more)).toBeUndefined();
+  });
+});
+
+describe("an operator's order holds the vote back", () => {
+  const view = (more: Partial<ArbiterView>) =>
+    known({ asked: by.now, leader: '', recoveries: [], servers: [], enabled: true, ...more }, by.now);
+
+  it('until the pause of the cluster ends, and the wait begins only then', () => {
+    const until = new Date(by.now.wall + 30_000).toISOString();
+    const pauses = [{ number: 1, by: 'ann', reason: 'disks', instance: 'i-3', at: until, until }];
+    expect(votesAt(by.silent('i-1'), () => ({ roles: known(recordOf({ pauses }), by.now) }))).toBe(33);
+  });
+
+  it.each<[string, Partial<ArbiterView>]>([
+    ['disabled recoveries', { enabled: false }],
+    [
+      'a downtime of the primary',
+      { servers: [seen('i-1', undefined, { spared: 'the primary is in downtime' })] },
+    ],
+  ])('%s, also when Orchestrator has stopped answering', (_, order) => {
+    const more = (second: number) => ({
+      arbiter: second < 2 ? view(order) : unknown<ArbiterView>('no leader'),
+    });
+    expect(votesAt(by.silent('i-1'), more)).toBeUndefined();
+    expect(votesAt(by.silent('i-1'), () => ({ arbiter: view({}) }))).toBe(4);
+  });
+});

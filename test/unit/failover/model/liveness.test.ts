@@ -1,0 +1,90 @@
+/**
+ * While a majority lives there is a primary within seconds, over random histories, with any behaviour of Orchestrator and without
+ * it. A failing run prints its history.
+ */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { CommitHistory } from '../../../support/failover/model/commits/events.ts';
+import { singleLosses, troubles } from '../../../support/failover/model/commits/histories.ts';
+import { recovered, withFailingArbiter } from '../../../support/failover/model/commits/liveness.ts';
+import { histories, play } from '../../../support/failover/model/events.ts';
+import { houseRules } from '../../../support/failover/model/world.ts';
+
+const seed = Number(process.env['HOSTKEEL_MODEL_SEED'] ?? 1);
+const times = Number(process.env['HOSTKEEL_MODEL_TIMES'] ?? 1);
+
+type Histories = fc.Arbitrary<CommitHistory>;
+
+const inEach = <T>(all: fc.Arbitrary<T>, runs: number, check: (history: T) => void): void =>
+  fc.assert(
+    fc.property(all, (history) => void check(history)),
+    { numRuns: runs * times, seed, endOnFailure: true },
+  );
+
+/** A pass of the model takes half a second, and a failover has a dozen in a row. On hosts they take a tenth. */
+const passesMs = 3_000;
+const bound = { commitMs: 20_000 + passesMs, followMs: 30_000 + passesMs };
+
+/** A takeover sets read_only as a person would, and may open a server without an epoch. Its waits are outside the bound. */
+const withoutTakeovers = (all: Histories): Histories =>
+  all.map((history) => ({ ...history, events: history.events.filter(({ kind }) => kind !== 'takeover') }));
+
+/** A recovery that dies after it has stopped a replica leaves it as a person would. */
+const withoutAmnesia = (all: Histories): Histories =>
+  all.filter(({ events }) => events.every(({ kind }) => kind !== 'Orchestrator forgets'));
+
+describe('the model', { timeout: 120_000 * times }, () => {
+  it.each<[string, Histories]>([
+    ['without Orchestrator', singleLosses({ count: 3, elects: 'first' })],
+    ['of five hosts without Orchestrator', singleLosses({ count: 5, elects: 'first' })],
+    ['whose Orchestrator fails', withFailingArbiter(singleLosses({ count: 3 }))],
+  ])('%s loses one host for good, and commits again within the bound', (_, all) => {
+    inEach(all, 30, (history) => {
+      const { world, commitMs, followMs } = recovered(history, false);
+      expect({ violations: world.violations, lost: world.books.lost }).toEqual({ violations: [], lost: [] });
+      expect(commitMs).toBeLessThanOrEqual(bound.commitMs);
+      expect(followMs).toBeLessThanOrEqual(bound.followMs);
+    });
+  });
+
+  it.each<[string, Histories]>([
+    ['without Orchestrator', troubles({ count: 3, elects: 'first' })],
+    ['with Orchestrator', withoutTakeovers(troubles({ count: 3 }))],
+    [
+      'whose Orchestrator fails',
+      withoutAmnesia(withFailingArbiter(withoutTakeovers(troubles({ count: 3 })))),
+    ],
+  ])('%s commits again within the bound once any faults stop, or says why a person is needed', (_, all) => {
+    let [count, alone] = [0, 0];
+    inEach(all, 60, (history) => {
+      const { world, commitMs, followMs, asksPerson } = recovered(history, true);
+      expect(world.violations).toEqual([]);
+      count += 1;
+      if (asksPerson) return;
+      alone += 1;
+      expect(commitMs).toBeLessThanOrEqual(bound.commitMs);
+      expect(followMs).toBeLessThanOrEqual(bound.followMs);
+    });
+    expect(alone / count).toBeGreaterThan(0.8);
+  });
+
+  it('loses nothing in takeovers either, however Orchestrator fails', () => {
+    inEach(withFailingArbiter(troubles({ count: 3 })), 40, (history) =>
+      expect(recovered(history, true).world.violations).toEqual([]),
+    );
+  });
+
+  it('never has two servers open without Orchestrator', () => {
+    inEach(histories(3), 80, (history) =>
+      expect(play(history, { ...houseRules, elects: 'first' }).violations).toEqual([]),
+    );
+  });
+
+  it('finds that a cluster stays without a primary if only a failing Orchestrator may replace it', () => {
+    const all = fc.sample(withFailingArbiter(singleLosses({ count: 3, elects: 'never' })), {
+      numRuns: 30,
+      seed,
+    });
+    expect(all.some((history) => recovered(history, false).commitMs === undefined)).toBe(true);
+  });
+});
