@@ -1,10 +1,15 @@
 /**
- * `npm run soak [-- --seed N] [--rounds N]`, `npm run soak -- replace [--server mariadb|mysql] [--gb N]`: what takes too long
- * for CI. Ends with 1 when something is not as it should be.
+ * `npm run soak [-- --seed N] [--rounds N]`, `npm run soak -- replace …`, `npm run soak -- faults …`: what takes too long for CI.
+ * Ends with 1 when something is not as it should be.
  */
+import { playFaults } from './faults.ts';
 import { playOrders } from './orders.ts';
 import { replaceAll } from './replace.ts';
 
-const [command, ...rest] = process.argv.slice(2);
-const stands = await (command === 'replace' ? replaceAll(rest) : playOrders(process.argv.slice(2)));
-process.exitCode = stands ? 0 : 1;
+const [command = '', ...rest] = process.argv.slice(2);
+const named = new Map([
+  ['replace', replaceAll],
+  ['faults', playFaults],
+]).get(command);
+const stands = await (named === undefined ? playOrders(process.argv.slice(2)) : named(rest));
+process.exit(stands ? 0 : 1);

@@ -1,0 +1,78 @@
+/** The faults that `npm run soak -- faults` draws from. Each begins on one host, and returns what ends it. */
+import type { Host } from '../bed/index.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { wordsOf } from '../cluster/server.ts';
+
+type End = () => Promise<unknown>;
+
+export interface Fault {
+  readonly name: string;
+  /** It lasts this long at most, ms. Absent: until writes are back, or it is clear that they wait for its end. */
+  readonly briefMs?: number;
+  readonly needsOrchestrator?: true;
+  readonly begin: (cluster: Cluster, host: Host) => Promise<End>;
+}
+
+const nothing: End = async () => undefined;
+
+/** The unit may have no process at that moment, and its host no power. */
+const signal = async (host: Host, name: string, unit: string): Promise<void> => {
+  if (host.leaderPid() !== undefined)
+    await host.exec(['systemctl', 'kill', '--kill-whom=main', '-s', name, unit]);
+};
+
+const units = {
+  server: (host: Host): string => wordsOf(host).unit,
+  agent: (): string => 'hostkeel',
+  Orchestrator: (): string => 'orchestrator',
+} as const;
+
+const ofProcess = (what: keyof typeof units): readonly Fault[] => {
+  const only = what === 'Orchestrator' ? { needsOrchestrator: true as const } : {};
+  const kill: Fault['begin'] = (_, host) => signal(host, 'KILL', units[what](host)).then(() => nothing);
+  const pause: Fault['begin'] = async (_, host) => {
+    await signal(host, 'STOP', units[what](host));
+    return () => signal(host, 'CONT', units[what](host));
+  };
+  return [
+    { name: `${what} killed`, begin: kill, ...only },
+    { name: `${what} paused`, begin: pause, ...only },
+  ];
+};
+
+const othersOf = ({ hosts }: Cluster, host: Host): readonly string[] =>
+  hosts.filter((other) => other !== host).map(({ name }) => name);
+
+const cut =
+  (from: (others: readonly string[]) => readonly string[]): Fault['begin'] =>
+  async (cluster, host) => {
+    await cluster.bed.partition([host.name], from(othersOf(cluster, host)));
+    return () => cluster.bed.heal();
+  };
+
+/** What the host sends to its peers is dropped, and what they send arrives. */
+const mute: Fault['begin'] = async ({ hosts }, host) => {
+  const route = (verb: string) =>
+    Promise.all(
+      hosts
+        .filter((other) => other !== host && host.leaderPid() !== undefined)
+        .map(({ address }) => host.exec(['ip', 'route', verb, 'blackhole', `${address}/32`])),
+    );
+  await route('add');
+  return () => route('del');
+};
+
+export const faults: readonly Fault[] = [
+  {
+    name: 'power lost',
+    begin: (_, host) => host.pullPlug().then(() => () => host.boot()),
+  },
+  ...ofProcess('server'),
+  ...ofProcess('agent'),
+  ...ofProcess('Orchestrator'),
+  { name: 'cut off from everybody', begin: cut((others) => [...others, 'bridge']) },
+  { name: 'cut off from its peers', begin: cut((others) => others) },
+  { name: 'cut off from one peer', begin: cut((others) => others.slice(0, 1)) },
+  { name: 'cut off for a moment', briefMs: 9_000, begin: cut((others) => others) },
+  { name: 'cut off one way', begin: mute },
+];
