@@ -27,6 +27,8 @@ export interface Election {
   readonly hearsPrimary: boolean;
   /** This agent has seen a writable primary since it started. */
   readonly hasSeenPrimary: boolean;
+  /** All hosts seem to have booted: no agent has seen a primary, and the arbiter has yet to answer this one. */
+  readonly isColdStart?: true;
   /** The operator's order that forbids a failover, as the arbiter last told it. */
   readonly forbidden?: string;
   readonly outage?: Outage;
@@ -36,6 +38,8 @@ export interface Election {
 export interface Ballot {
   /** The epoch whose holder it takes for lost. */
   readonly lost?: number;
+  /** It has seen no writable primary since it started. */
+  readonly noPrimarySeen?: true;
 }
 
 /** An operator's order to move the primary, in a cluster without an arbiter. It stands while its agent tells it. */

@@ -23,6 +23,8 @@ export const arbiterMs = ({ roleStore }: Pick<RoleInput, 'roleStore'>): number =
 export const turnMs = 3_000;
 /** How long the arbiter may keep a holder from opening, ms. */
 export const objectionMs = 4_000;
+/** The same after a power cut of all hosts, ms. It ends before the other agents vote. */
+const coldObjectionMs = 25_000;
 
 const causes: { readonly [cause in OutageCause]: string } = {
   silent: 'its agent does not answer',
@@ -102,7 +104,8 @@ export const overrule = (
   objection: WaitDecision,
   since: number | undefined,
 ): RoleDecision => {
-  const isOverdue = since !== undefined && input.at.mono - since >= objectionMs;
+  const allowedMs = input.election?.isColdStart ? coldObjectionMs : objectionMs;
+  const isOverdue = since !== undefined && input.at.mono - since >= allowedMs;
   if (!isOverdue || input.roles.kind === 'unknown' || !allTakePart(input, record)) return objection;
   if (chainedTo(input, record).length > 0) return objection;
   return claimOf(input, record, entry, top, {

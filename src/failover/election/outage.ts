@@ -4,7 +4,7 @@
  */
 import { newestVoters } from '../../membership/listed.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
-import type { Election, Outage, OutageCause } from '../../model/election.ts';
+import type { Ballot, Election, Outage, OutageCause } from '../../model/election.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
@@ -41,6 +41,8 @@ export const patienceMs = {
   closed: { holder: 10_000, withHolder: 3_000, others: 15_000 },
   /** After a power cut the primary may only be slower to boot, and may have commits that no replica has. */
   unseen: 60_000,
+  /** After a power cut of all hosts the arbiter may only be slow to start. */
+  coldStart: 30_000,
 } as const;
 
 interface Seen {
@@ -109,14 +111,23 @@ const outageOf = (before: Outage | undefined, seen: Seen, cause: OutageCause, lo
   return { epoch: top.epoch, since: last?.since ?? began, cause, causeSince };
 };
 
-/** An order outlives the arbiter's silence. */
+/** An order outlives the arbiter's silence, unless the agents themselves have disabled its recoveries, for a pause. */
 const forbiddenBy = (before: Election | undefined, { look, address }: Seen): string | undefined => {
-  if (look.arbiter?.kind !== 'known') return before?.forbidden;
+  if (look.arbiter === undefined) return undefined;
+  const pause = lastKnown(look.roles)?.value.pauses?.at(-1);
+  const remembered = pause === undefined || pause.lifted ? before?.forbidden : undefined;
+  if (look.arbiter.kind === 'unknown') return remembered;
   const { enabled, servers } = look.arbiter.value;
-  if (enabled === undefined) return before?.forbidden;
+  if (enabled === undefined) return remembered;
   if (!enabled) return 'recoveries are disabled';
   return servers.find((server) => server.address.host === address)?.spared;
 };
+
+/** The arbiter has not answered since this agent started, and no other agent has seen a primary either. */
+const awaitsArbiter = (before: Election | undefined, { arbiter, peers }: ElectionLook): boolean =>
+  (before === undefined || before.isColdStart === true) &&
+  arbiter?.kind === 'unknown' &&
+  peers.every(({ status }) => status?.ballot === undefined || status.ballot.noPrimarySeen === true);
 
 export interface Tracked {
   readonly election: Election;
@@ -134,10 +145,13 @@ export const trackElection = (tracked: Tracked | undefined, look: ElectionLook):
   const [before, seen, { mono }] = [tracked?.election, seenOf(look, record, top), look.at];
   const votes = newestVoters(record)?.members.some(({ instance }) => instance === look.self) === true;
   const forbidden = forbiddenBy(before, seen);
+  const hasSeenPrimary = before?.hasSeenPrimary === true || seen.report?.readOnly === false;
+  const isColdStart = !hasSeenPrimary && awaitsArbiter(before, look);
   const election = {
     elects,
     hearsPrimary: votes && !seen.isOwn && top.terms?.named === true,
-    hasSeenPrimary: before?.hasSeenPrimary === true || seen.report?.readOnly === false,
+    hasSeenPrimary,
+    ...(isColdStart ? { isColdStart } : {}),
     ...(forbidden === undefined ? {} : { forbidden }),
   };
   const cause = causeOf(seen);
@@ -145,16 +159,18 @@ export const trackElection = (tracked: Tracked | undefined, look: ElectionLook):
   if (cause === undefined || forbidden !== undefined || clusterPause(look.roles, look.at) !== undefined)
     return { election, mono };
   const outage = outageOf(before?.outage, seen, cause, tracked?.mono ?? mono);
-  const mayBoot =
-    opened.lossless === undefined && !election.hasSeenPrimary && mono - outage.since < patienceMs.unseen;
+  const bootMs = opened.lossless === undefined ? patienceMs.unseen : isColdStart ? patienceMs.coldStart : 0;
+  const mayBoot = !election.hasSeenPrimary && mono - outage.since < bootMs;
   if (!votes || mayBoot || !isDue(seen, outage)) return { election: { ...election, outage }, mono };
   const votedAt = (before?.outage?.epoch === top.epoch ? before.outage.votedAt : undefined) ?? mono;
   return { election: { ...election, outage: { ...outage, votedAt } }, mono };
 };
 
 /** What this agent tells the others. */
-export const ballotOf = ({ outage }: Election): { readonly lost?: number } =>
-  outage?.votedAt === undefined ? {} : { lost: outage.epoch };
+export const ballotOf = ({ outage, hasSeenPrimary }: Election): Ballot => ({
+  ...(outage?.votedAt === undefined ? {} : { lost: outage.epoch }),
+  ...(hasSeenPrimary ? {} : { noPrimarySeen: true }),
+});
 
 /** The cluster has had a primary, and has no writable one now or is ordered to move it. */
 export const isMoving = ({

@@ -77,6 +77,15 @@ describe('a replica votes against the primary', () => {
     expect(votesAt(by.silent('i-1'), () => ({ roles }), by.silent('i-1'))).toBe(60);
     expect(votesAt(by.silent('i-1'), () => ({ roles }))).toBe(4);
   });
+
+  it('after a power cut of all hosts only once Orchestrator has had its time to start', () => {
+    const starting = () => ({ arbiter: unknown<ArbiterView>('no leader') });
+    const down = telling({ down: true });
+    const hadPrimary = { ...down, status: { ...down.status, ballot: {} } } as PeerAnswer;
+    expect(votesAt(down, starting, down)).toBe(30);
+    expect(votesAt(hadPrimary, starting, hadPrimary)).toBe(0);
+    expect(votesAt(down, starting)).toBe(1);
+  });
 });
 
 describe('it never votes against a primary', () => {
@@ -113,6 +122,18 @@ describe("an operator's order holds the vote back", () => {
     const until = new Date(by.now.wall + 30_000).toISOString();
     const pauses = [{ number: 1, by: 'ann', reason: 'disks', instance: 'i-3', at: until, until }];
     expect(votesAt(by.silent('i-1'), () => ({ roles: known(recordOf({ pauses }), by.now) }))).toBe(33);
+  });
+
+  it('but not beyond a pause that Orchestrator has not lived to end, nor beyond its removal', () => {
+    const until = new Date(by.now.wall + 5_000).toISOString();
+    const pauses = [{ number: 1, by: 'ann', reason: 'disks', instance: 'i-3', at: until, until }];
+    const disabled = { arbiter: view({ enabled: false }) };
+    const paused = (second: number) => ({
+      roles: known(recordOf({ pauses }), by.now),
+      ...(second < 2 ? disabled : { arbiter: unknown<ArbiterView>('no leader') }),
+    });
+    expect(votesAt(by.silent('i-1'), paused)).toBe(8);
+    expect(votesAt(by.silent('i-1'), (second) => (second < 2 ? disabled : {}))).toBe(5);
   });
 
   it.each<[string, Partial<ArbiterView>]>([
