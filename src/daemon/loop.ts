@@ -10,7 +10,7 @@ import type { Selection } from '../model/selection.ts';
 import { chosenWake } from './chosen.ts';
 import type { Beside, Progress } from './cycle-deps.ts';
 import type { InboxWatch } from './inbox.ts';
-import type { Board, Snapshot } from './snapshot.ts';
+import { type Board, isConverged, type Snapshot } from './snapshot.ts';
 import type { Supervision } from './supervision.ts';
 import { urgentCycleMs } from './urgency.ts';
 import { jittered, type Wakeups } from './wakeups.ts';
@@ -164,7 +164,7 @@ export class Loop {
   }
 
   #beside(): Beside {
-    const { wakeups, log } = this.#deps;
+    const { wakeups, log, board } = this.#deps;
     return {
       woken: async (ms, signal) => {
         await wakeups.overhear(ms, signal);
@@ -173,6 +173,7 @@ export class Loop {
       passed: (outcome) => {
         const steps = outcome.stages.flatMap(({ done }) => done);
         const waits = outcome.stages.filter(({ result }) => result === 'waiting').map(({ reason }) => reason);
+        if (!isConverged(outcome)) board.unconverge();
         if (outcome.changed) log.info({ steps, waits }, 'the roles have moved on');
       },
       overtook: () => wakeups.wake('slow work has ended'),

@@ -78,6 +78,11 @@ export class Board {
     this.#tell({ at: snapshot.at, snapshot });
   }
 
+  /** The roles are moving, and the cycle that will say so may be seconds away. */
+  unconverge(): void {
+    this.#latest &&= { ...this.#latest, converged: false };
+  }
+
   /** Records a failed cycle, and passes the error to the waiting callers. */
   failed(at: Instant, error: unknown): void {
     this.#failure = messageOf(error);

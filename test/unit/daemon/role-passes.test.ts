@@ -5,6 +5,7 @@ import { applyPlan } from '../../../src/apply/run.ts';
 import { Cycle } from '../../../src/daemon/cycle.ts';
 import type { Beside } from '../../../src/daemon/cycle-deps.ts';
 import { Governor } from '../../../src/daemon/governor.ts';
+import { isConverged } from '../../../src/daemon/snapshot.ts';
 import type { Collector } from '../../../src/facts/collect.ts';
 import { stateHolder } from '../../../src/host/state/holder.ts';
 import type { Current } from '../../../src/model/current.ts';
@@ -42,6 +43,7 @@ const setUp = (hung: string, kind: StepKind = 'package.install', more: Partial<F
   const state = stateHolder({ load: async () => emptyState, save: async () => undefined }, emptyState);
   const { promise: hanging, resolve: release } = Promise.withResolvers<void>();
   const seen = {
+    converged: false,
     due: new Set([hung.startsWith('reading of') ? 'web' : hung]),
     did: [] as string[],
     read: [] as string[],
@@ -109,7 +111,9 @@ const setUp = (hung: string, kind: StepKind = 'package.install', more: Partial<F
         signal.addEventListener('abort', ring);
         if (ms === 0) ring();
       }),
-    passed: () => undefined,
+    passed: (outcome) => {
+      seen.converged = isConverged(outcome);
+    },
     failed: (error) => void seen.did.push(`failed: ${error}`),
     overtook: () => {
       seen.overtook += 1;
@@ -146,6 +150,8 @@ describe('beside slow work', () => {
     await wake('mysql/record', 'mysql/role', 'web');
     expect(seen.did).toEqual(['mysql/copies', 'mysql/record', 'mysql/role']);
     expect(seen.read.filter((name) => name === 'web')).toHaveLength(1);
+    // Otherwise /ready would fail during all slow work.
+    expect(seen.converged).toBe(true);
     release();
     expect((await ended).converged).toBe(true);
     expect(seen.did.slice(3)).toEqual(['web']);
