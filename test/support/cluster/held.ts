@@ -9,13 +9,13 @@ export interface Held {
 }
 
 /** Resolves once the lock is held; it ends with the session of its client. */
-export const holdTable = async (host: Host, table: string): Promise<Held> => {
+const hold = async (host: Host, table: string, statement: string): Promise<Held> => {
   const session = host.spawn([wordsOf(host).client, '--unbuffered', '-N', '-B']);
   const ended = once(session, 'exit');
   const { stdin, stdout } = session;
   if (stdin === null || stdout === null) throw new Error(`${host.name}: the client has no pipes`);
   const held = once(stdout, 'data');
-  stdin.write(`LOCK TABLES ${table} WRITE; SELECT 'held';\n`);
+  stdin.write(`${statement}; SELECT 'held';\n`);
   await Promise.race([
     held,
     ended.then(([code]) => {
@@ -29,3 +29,14 @@ export const holdTable = async (host: Host, table: string): Promise<Held> => {
     },
   };
 };
+
+export const holdTable = (host: Host, table: string): Promise<Held> =>
+  hold(host, table, `LOCK TABLES ${table} WRITE`);
+
+/** Locks all rows and the gaps between them. Unlike a table lock, a switchover sees no blocker in that. */
+export const holdRows = (host: Host, table: string): Promise<Held> =>
+  hold(
+    host,
+    table,
+    `BEGIN; SELECT COUNT(*) INTO @rows FROM ${table} FORCE INDEX (PRIMARY) LOCK IN SHARE MODE`,
+  );

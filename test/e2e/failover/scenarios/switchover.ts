@@ -4,7 +4,7 @@ import type { ExecResult, Host } from '../../../support/bed/index.ts';
 import { type Load, type Seen, startLoad } from '../../../support/client/load.ts';
 import { castOf, endMoved, onceAllowed, switchover } from '../../../support/client/moved.ts';
 import { idOf } from '../../../support/cluster/cluster.ts';
-import { holdTable } from '../../../support/cluster/held.ts';
+import { holdRows, holdTable } from '../../../support/cluster/held.ts';
 import { agent, sql, until } from '../../../support/cluster/look.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
 import { cluster } from '../../../support/cluster/shared.ts';
@@ -127,9 +127,9 @@ describe('agent switchover', () => {
       const load = await startLoad(cluster);
       await untilStreamed(cluster.hosts, 'before it fails');
       await untilSeenCaughtUp();
-      // Once the table is held, the target soon lags too much.
+      // Once the rows are held, the target soon lags too much.
       await untilPlanned(cast[on], ['--to', idOf(target)], 0, /move/);
-      const held = await holdTable(target, 'client.numbers');
+      const held = await holdRows(target, 'client.numbers');
       // By then the third server has rows that the target lacks.
       await load.untilAcknowledged(Date.now() + 1_000, [writer]);
       const asked = onceAllowed(() => switchover(cast[on], target, '--yes'));
