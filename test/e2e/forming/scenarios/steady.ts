@@ -52,6 +52,10 @@ describe('a second convergence', () => {
   it('without a daemon changes nothing either, on each replica', async () => {
     const writer = await writerOf(cluster.hosts);
     for (const host of cluster.hosts.filter((h) => h !== writer)) {
+      // The raft leader's agent has work when another agent goes or returns.
+      await untilConverged(cluster.hosts);
+      await untilAnswered(host, ['status'], 0, 'orders is healthy');
+      await untilAnswered(host, ['once'], 0, nothing);
       await host.run(['systemctl', 'stop', 'hostkeel']);
       const [before, said, after] = [await tracesOf(host), await agent(host, 'once'), await tracesOf(host)];
       await host.run(['systemctl', 'start', 'hostkeel']);
