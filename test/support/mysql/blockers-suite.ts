@@ -30,7 +30,9 @@ const force = async (server: SemiSyncServer, as: 'from' | 'to'): Promise<void> =
 export const blockersTests = (pair: Pair): void => {
   const prepared = async () => {
     await attach(pair);
-    await pair.primary.run('CREATE TABLE IF NOT EXISTS hostkeel.identity (one TINYINT PRIMARY KEY)');
+    await pair.primary.run(
+      'CREATE TABLE IF NOT EXISTS hostkeel.identity (cluster CHAR(9) PRIMARY KEY, incarnation CHAR(9))',
+    );
     // It is on by default, and the servers of the tests save its memory.
     if (pair.primary.dialect === 'mysql')
       await pair.primary.run(
