@@ -90,7 +90,9 @@ const fencingTests = (pair: Pair): void => {
     const { primary: successor, replica: former } = pair;
     const { dialect } = former;
     await attach(pair);
-    await former.run(...(former.closable.closing[0] ?? []), ...startWaiting(dialect, { acks: 1 }));
+    // An applier that is still catching up may hold the lock for longer than one attempt lasts.
+    await until('it is read-only', () => former.run(...(former.closable.closing[0] ?? [])).then(() => true));
+    await former.run(...startWaiting(dialect, { acks: 1 }));
     await successor.run(insert);
     await former.threads(1, awaitingAck);
     expect(await disconnect(former)).toMatchObject({ by: 'read_only' });
