@@ -114,6 +114,23 @@ describe('the loop', () => {
     expect(said).toEqual(['info web completed']);
   });
 
+  it.each([
+    ['waiting', false],
+    ['completed', true],
+  ] as const)(
+    'reports a role that is %s before its cycle ends: converged is %s',
+    async (result, converged) => {
+      const { board } = await turns([
+        () => snapshot('completed', 'as wanted'),
+        (progress) => {
+          progress?.beside?.passed(snapshot(result, 'the role').outcome);
+          throw new Error('this cycle posts nothing');
+        },
+      ]);
+      expect(board.latest?.converged).toBe(converged);
+    },
+  );
+
   it('looks again at the very instant at which a wait may be over', async () => {
     const waiting = (due: number) => () =>
       ({
