@@ -1,6 +1,7 @@
 /**
  * Folders for the data of real servers: in memory, where the machine has room. Tests kill processes and never the machine, so
- * they cannot tell whether a write reached a disk, and the syncs of one server would stall all others.
+ * they cannot tell whether a write reached a disk, and the syncs of one server would stall all others. Copies and restores
+ * leave a share of their file system free: on a large and nearly full disk they would be refused.
  */
 import { mkdtempSync, readFileSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';

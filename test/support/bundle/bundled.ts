@@ -1,9 +1,9 @@
 /** The built program as an operator calls it, with a configuration in a folder of its own. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBuild } from '../build.ts';
+import { folderInMemory } from '../in-memory.ts';
 
 export interface Answer {
   readonly code: number;
@@ -32,7 +32,7 @@ const command = ([word = '']: readonly string[], args: readonly string[]): [stri
 /** The pinned Node runs it; the launcher looks for one beside itself, which a build alone does not have. */
 export const bundled = async (): Promise<Bundled> => {
   const dist = await ensureBuild();
-  const directory = mkdtempSync(join(tmpdir(), 'hostkeel-bundle-'));
+  const directory = folderInMemory('hostkeel-bundle-');
   const config = join(directory, 'agent.yaml');
   const argv = (verb: readonly string[]): string[] => [
     '--disable-warning=ExperimentalWarning',

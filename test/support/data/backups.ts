@@ -1,7 +1,6 @@
 /** Backups of a fake tool in a real directory, which is empty before each test. */
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readdirSync, rmSync, utimesSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, rmSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeEach } from 'vitest';
 import { newId } from '../../../src/data/backup/id.ts';
@@ -10,6 +9,7 @@ import { takeBackup } from '../../../src/data/backup/take.ts';
 import { packStream } from '../../../src/data/codec/packed.ts';
 import { directoryStore } from '../../../src/data/store/directory.ts';
 import { Secret } from '../../../src/model/secret.ts';
+import { folderInMemory } from '../in-memory.ts';
 
 const { signal } = new AbortController();
 const host = { instance: 'i-1', machineId: 'm' };
@@ -60,7 +60,7 @@ const taking =
 
 /** Called at the top of a test file. */
 export const backups = () => {
-  const top = mkdtempSync(join(tmpdir(), 'hostkeel-backup-'));
+  const top = folderInMemory('hostkeel-backup-');
   afterAll(() => rmSync(top, { recursive: true, force: true }));
   beforeEach(() => rmSync(join(top, 'orders'), { recursive: true, force: true }));
   const shelf: Shelf = { store: directoryStore(top), folder: 'orders/backups' };

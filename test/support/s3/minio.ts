@@ -1,21 +1,12 @@
 /** MinIO, an S3 server that is none of AWS's, on loopback with data of its own. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, openSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cacheRoot } from '../bed/paths.ts';
 import { portOf } from '../contract/serve.ts';
+import { folderInMemory } from '../in-memory.ts';
 
 const version = '2025.01.20.14.49.07';
 
@@ -65,7 +56,7 @@ export interface Minio {
 /** A bucket is a directory of its data. */
 export const startMinio = async (bucket: string): Promise<Minio> => {
   const program = minioProgram();
-  const top = mkdtempSync(join(tmpdir(), 'hostkeel-s3-'));
+  const top = folderInMemory('hostkeel-s3-');
   const [data, log] = [join(top, 'data'), join(top, 'log')];
   mkdirSync(join(data, bucket), { recursive: true });
   const [port, other] = [await freePort(), await freePort()];
