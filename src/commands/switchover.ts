@@ -95,7 +95,7 @@ export const command: Command = {
     {
       name: 'force',
       type: 'boolean',
-      summary: 'disconnect the clients whose locks or statements would block it',
+      summary: 'disconnect the clients whose locks or statements would block it, and accept a backlog',
     },
     { name: 'timeout', type: 'string', value: 'DURATION', summary: 'for watching it; default 3m' },
   ],

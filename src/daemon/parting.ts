@@ -9,14 +9,14 @@ import { messageOf } from '../lib/message.ts';
 import { showDuration } from '../lib/quantity.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
-import type { SwitchoverControl } from './http/routes.ts';
 import type { Log } from './loop.ts';
+import type { Switchover } from './switchover.ts';
 
 export interface PartingDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly config: () => Pick<AgentConfig, 'cluster'>;
-  readonly switchover: Pick<SwitchoverControl, 'ask'>;
+  readonly switchover: Pick<Switchover, 'leave'>;
 }
 
 /** Delay after a refusal, ms. The reason for it seldom ends sooner. */
@@ -52,7 +52,7 @@ export class Parting {
 
   async #ask(because: string): Promise<void> {
     try {
-      const { begun, reasons } = await this.#deps.switchover.ask(undefined, true);
+      const { begun, reasons } = await this.#deps.switchover.leave();
       const against = reasons.map((reason) => reason.because).join('; ');
       if (begun === undefined) this.#say(`${because}, and they cannot move yet: ${against}`);
       else this.#hold(because);

@@ -2,6 +2,7 @@
  * Runs a switchover in the daemon: plans it from a new cycle, starts at most one at a time, and follows it through later
  * cycles. It is kept in memory only. If the agent dies midway, the reopening and closing rules in docs/roles.md apply.
  */
+import { backlogOf } from '../failover/switchover/blockers.ts';
 import { decideSwitchover } from '../failover/switchover/decide.ts';
 import { failureOf } from '../failover/switchover/lost.ts';
 import { answerTo } from '../failover/switchover/order.ts';
@@ -28,7 +29,7 @@ export interface SwitchoverDeps {
   readonly agent: Pick<PresentAgent, 'assembled' | 'facts' | 'status'>;
   readonly service: ServicePorts;
   /** Absent: nobody is asked what would block a switchover. */
-  readonly inquirer?: Pick<Inquirer, 'ask'>;
+  readonly inquirer?: Pick<Inquirer, 'ask' | 'during'>;
   /** Runs a new cycle and returns its result. */
   readonly cycle: () => Promise<Snapshot>;
 }
@@ -39,6 +40,13 @@ const takeoverMs = 120_000;
 const failedMs = 60_000;
 /** Maximum age of the facts while somebody watches the progress, ms. */
 const freshMs = 1_000;
+
+interface How {
+  readonly go: boolean;
+  readonly force: boolean;
+  /** The writes may stall for as long as the successor needs to catch up. */
+  readonly takesBacklog: boolean;
+}
 
 interface Begun {
   readonly plan: SwitchoverPlan;
@@ -85,10 +93,20 @@ export class Switchover implements SwitchoverControl {
     return this.#begun?.answered === undefined ? this.#begun?.plan.to.instance : undefined;
   }
 
-  async ask(target: string | undefined, go: boolean, force = false): Promise<SwitchoverReport> {
+  ask(target: string | undefined, go: boolean, force = false): Promise<SwitchoverReport> {
+    return this.#ask(target, { go, force, takesBacklog: force });
+  }
+
+  /** For a primary whose host is about to go. A longer stall is better than a failover. */
+  leave(): Promise<SwitchoverReport> {
+    return this.#ask(undefined, { go: true, force: false, takesBacklog: true });
+  }
+
+  async #ask(target: string | undefined, how: How): Promise<SwitchoverReport> {
+    const { go, force } = how;
     const { facts } = await this.#deps.cycle();
     const planned = this.#isUnderWay() ?? decideSwitchover(this.#input(facts, target));
-    const decision = planned.kind === 'plan' ? await this.#unblocked(planned, go, force) : planned;
+    const decision = planned.kind === 'plan' ? await this.#unblocked(planned, how) : planned;
     if (!go || decision.kind !== 'plan') return switchoverReport(decision);
     if (decision.byAgents) this.#order(decision, force);
     else this.#begin(decision, facts);
@@ -147,12 +165,17 @@ export class Switchover implements SwitchoverControl {
     return { facts, own, errant, ...(target === undefined ? {} : { target }) };
   }
 
-  /** The plan, unless a lock or a long statement would stall the writes. */
-  async #unblocked(plan: SwitchoverPlan, go: boolean, force: boolean): Promise<SwitchoverDecision> {
-    const reasons = (await this.#deps.inquirer?.ask(plan, go && force)) ?? [];
-    if (reasons.length === 0) return this.#isUnderWay() ?? plan;
-    const ended = reasons.map(({ because }) => `${because}; that client is disconnected`);
-    return force && !go ? { ...plan, sentences: [...ended, ...plan.sentences] } : { kind: 'refuse', reasons };
+  /** The plan, unless a lock, a long statement or a backlog would stall the writes. */
+  async #unblocked(plan: SwitchoverPlan, { go, force, takesBacklog }: How): Promise<SwitchoverDecision> {
+    const { blockers = [], behind = false } = (await this.#deps.inquirer?.ask(plan, go && force)) ?? {};
+    const backlog = behind ? [backlogOf(plan)] : [];
+    const reasons = [...(force && !go ? [] : blockers), ...(takesBacklog ? [] : backlog)];
+    if (reasons.length > 0) return { kind: 'refuse', reasons };
+    const warnings = [
+      ...blockers.map(({ because }) => `${because}; that client is disconnected`),
+      ...backlog.map(({ because }) => because),
+    ];
+    return this.#isUnderWay() ?? { ...plan, sentences: [...warnings, ...plan.sentences] };
   }
 
   /** A takeover counts as running until it has an answer. */
@@ -173,7 +196,7 @@ export class Switchover implements SwitchoverControl {
   }
 
   #begin(plan: SwitchoverPlan, facts: Facts): void {
-    const { clock, log, agent, service } = this.#deps;
+    const { clock, log, agent, service, inquirer } = this.#deps;
     const limits = { signal: AbortSignal.timeout(takeoverMs), deadlineMs: takeoverMs };
     const running = agent.assembled?.services
       .map((s) => s.takeover(facts, plan, service, limits))
@@ -188,7 +211,7 @@ export class Switchover implements SwitchoverControl {
     const begun = { plan, mono: clock.now().mono };
     this.#begun = begun;
     log.warn({ epoch }, `a switchover from ${from.instance} to ${to.instance} begins`);
-    void running.then((answer) => this.#answered(begun, answer));
+    void (inquirer?.during(plan, running) ?? running).then((answer) => this.#answered(begun, answer));
   }
 
   #answered(begun: Begun, answer: TakeoverAnswer): void {

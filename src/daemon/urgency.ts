@@ -85,10 +85,13 @@ const promotionCauses = ({ promotion }: Pick<Facts, 'promotion'>): readonly Caus
 const electionCauses = ({
   election,
   switchover,
+  inquiry,
   peers,
-}: Pick<Facts, 'election' | 'switchover' | 'peers'>): readonly Cause[] => {
+}: Pick<Facts, 'election' | 'switchover' | 'inquiry' | 'peers'>): readonly Cause[] => {
   const { outage } = election ?? {};
-  const orders = [switchover, ...peers.map(({ status }) => status?.switchover)];
+  const orders = [{ switchover, inquiry }, ...peers.map(({ status }) => status)].map(
+    (told) => told?.switchover ?? (told?.inquiry?.begun ? told.inquiry : undefined),
+  );
   return [
     ...(outage === undefined
       ? []
@@ -104,7 +107,7 @@ export const trackUrgency = (
   before: Urgency,
   facts: Pick<
     Facts,
-    'at' | 'roles' | 'arbiter' | 'promotion' | 'peers' | 'state' | 'election' | 'switchover'
+    'at' | 'roles' | 'arbiter' | 'promotion' | 'peers' | 'state' | 'election' | 'switchover' | 'inquiry'
   >,
   hookedMono?: number,
 ): Urgency => {

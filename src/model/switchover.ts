@@ -19,6 +19,9 @@ export interface Objection {
  */
 export type FindErrant = (writer: Holder, own: string, writers: string) => readonly string[] | undefined;
 
+/** How long a switchover may stall the writes before it gives up. */
+export const stallSeconds = 2;
+
 /** A request to two agents for what would block a switchover on their servers. It stands while its agent tells it. */
 export interface Inquiry {
   readonly id: string;
@@ -27,6 +30,8 @@ export interface Inquiry {
   readonly to: string;
   /** They disconnect what they find. */
   readonly ends?: true;
+  /** The arbiter's takeover runs. Only the primary looks, and it interrupts the arbiter if that waits for a lock. */
+  readonly begun?: true;
 }
 
 /** What a switchover would do. */

@@ -2,7 +2,7 @@
 import { isFields } from '../../lib/json.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
-import type { Inquiry, Objection } from '../../model/switchover.ts';
+import { type Inquiry, type Objection, type SwitchoverPlan, stallSeconds } from '../../model/switchover.ts';
 import { serviceOf } from '../role/voters.ts';
 import { statusesOf } from './look.ts';
 
@@ -10,13 +10,18 @@ export interface Answers {
   /** Both have answered. An agent of an earlier release never does. */
   readonly complete: boolean;
   readonly blockers: readonly Objection[];
+  /** The successor has a backlog, which nobody can end. */
+  readonly behind: boolean;
 }
 
 export const answersTo = ({ id, from, to }: Inquiry, facts: Facts, own: PeerStatus): Answers => {
   const statuses = statusesOf({ facts, own });
-  const foundOn = (instance: string): readonly string[] | undefined => {
+  const answerOf = (instance: string) => {
     const { blockers } = statuses.get(instance)?.services[serviceOf(own) ?? ''] ?? {};
-    const found = isFields(blockers) && blockers['id'] === id ? blockers['found'] : undefined;
+    return isFields(blockers) && blockers['id'] === id ? blockers : undefined;
+  };
+  const foundOn = (instance: string): readonly string[] | undefined => {
+    const found = answerOf(instance)?.['found'];
     return Array.isArray(found) ? found.map(String) : undefined;
   };
   const objections = (instance: string, what: string): readonly Objection[] =>
@@ -27,5 +32,12 @@ export const answersTo = ({ id, from, to }: Inquiry, facts: Facts, own: PeerStat
   return {
     complete: foundOn(from) !== undefined && foundOn(to) !== undefined,
     blockers: [...objections(from, 'become read-only'), ...objections(to, 'apply the last commits')],
+    behind: answerOf(to)?.['behind'] === true,
   };
 };
+
+/** The agents give up after that time anyway. Orchestrator waits. */
+export const backlogOf = ({ to, byAgents }: SwitchoverPlan): Objection => ({
+  because: `${to.instance} needs more than ${stallSeconds} s to apply what it has received, and writes would stall meanwhile`,
+  remedy: `ask again when it has caught up${byAgents ? '' : ', or accept the stall: agent switchover --force --yes'}`,
+});

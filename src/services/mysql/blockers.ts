@@ -6,9 +6,10 @@ import type { Row } from '../../host/sql/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Text } from '../../model/secret.ts';
+import { stallSeconds } from '../../model/switchover.ts';
 import type { BaseFacts, ServicePorts } from '../profile.ts';
 import { number, text } from './dialect/rows.ts';
-import type { Blockers, DialectName } from './observed.ts';
+import type { Blockers, DialectName, ReplicationState } from './observed.ts';
 
 type Found = Omit<Blockers, 'inquiry'>;
 type Ask = (
@@ -72,35 +73,86 @@ const mariadbLocks = async (ask: Ask, isPrimary: boolean): Promise<Found> => {
   return { found: [`a client has locked ${what}`], connections: holders.map((row) => number(row, 'id')) };
 };
 
+interface Server {
+  readonly dialect: DialectName;
+  readonly socket: string;
+  readonly replication?: Pick<ReplicationState, 'sql' | 'retrieved'> | undefined;
+}
+
+const nothing: Found = { found: [], connections: [] };
+
+const primaryBlockers = async (ask: Ask, { dialect }: Server): Promise<Found> => {
+  const [long = []] = await ask([longWrites]);
+  const locks = await (dialect === 'mysql' ? mysqlLocks : mariadbLocks)(ask, true);
+  const running = long.map(
+    (row) => `connection ${number(row, 'id')} has run ${text(row, 'verb')} for ${number(row, 'time')} s`,
+  );
+  const connections = [...long.map((row) => number(row, 'id')), ...locks.connections];
+  return { found: [...running, ...locks.found], connections: [...new Set(connections)] };
+};
+
+const transactions = 'information_schema.innodb_trx';
+
+/** The applier waits for a row, or with DDL for a table that an open transaction has read, as a consistent dump has. */
+const applierWaits = `SELECT id FROM information_schema.processlist LEFT JOIN ${transactions} ON trx_mysql_thread_id = id
+  WHERE user = 'system user' AND (trx_state = 'LOCK WAIT' OR state REGEXP '^Waiting for .*metadata lock')`;
+
+const successorBlockers = async (ask: Ask, { dialect, replication }: Server): Promise<Found> => {
+  const locks = await (dialect === 'mysql' ? mysqlLocks : mariadbLocks)(ask, false);
+  const received = replication?.sql === 'running' ? (replication.retrieved ?? '') : '';
+  if (locks.found.length > 0 || !/^[\w:,-]+$/.test(received)) return locks;
+  const wait = dialect === 'mysql' ? 'WAIT_FOR_EXECUTED_GTID_SET' : 'MASTER_GTID_WAIT';
+  const [[waited] = []] = await ask([`SELECT ${wait}('${received}', ${stallSeconds}) AS late`]);
+  if (number(waited, 'late') === 0) return nothing;
+  const [waiting = [], open = []] = await ask([
+    applierWaits,
+    `SELECT id ${clients} AND id IN (SELECT trx_mysql_thread_id FROM ${transactions})`,
+  ]);
+  if (waiting.length === 0 || open.length === 0) return { ...nothing, behind: true };
+  const connections = open.map((row) => number(row, 'id'));
+  const found = `its applier waits for a lock, and transactions are open on connection ${connections.join(', ')}`;
+  return { found: [found], connections };
+};
+
+/** The agent's own attempts, which are root's, have a time limit. */
+const closers = `SELECT id ${clients} AND user <> 'root' AND info REGEXP '^set global (super_)?read_only'`;
+const closerLooks = 10;
+
+/** Orchestrator sets read_only without a time limit, and while that waits for a lock, all writes wait behind it. */
+const stalledClosers = async (ask: Ask): Promise<Found> => {
+  for (let look = 0; ; look += 1) {
+    const rows = (await ask(look === 0 ? [closers] : ['DO SLEEP(0.1)', closers])).at(-1) ?? [];
+    if (rows.length === 0) return nothing;
+    if (look === closerLooks)
+      return {
+        found: ['Orchestrator has waited a second to set read_only'],
+        connections: rows.map((row) => number(row, 'id')),
+      };
+  }
+};
+
 /** Undefined if nobody asks this host, or the server does not say. */
 export const observeBlockers = async (
   { inquiry: own, peers, identity }: BaseFacts,
   { sql }: Pick<ServicePorts, 'sql'>,
-  { dialect, socket }: { readonly dialect: DialectName; readonly socket: string },
+  server: Server,
   ctx: CallContext,
 ): Promise<Blockers | undefined> => {
   const self = lastKnown(identity)?.value.instance;
   const inquiry = [own, ...peers.map(({ status }) => status?.inquiry)].find(
-    (one) => one !== undefined && (one.from === self || one.to === self),
+    (one) => one !== undefined && (one.from === self || (one.to === self && one.begun !== true)),
   );
   if (inquiry === undefined) return undefined;
   const ask: Ask = (statements, harmless) =>
     sql.query(
-      { socket },
+      { socket: server.socket },
       statements.map((statement): Text => [statement]),
       ctx,
       harmless,
     );
-  const isPrimary = inquiry.from === self;
-  try {
-    const [long = []] = isPrimary ? await ask([longWrites]) : [];
-    const locks = await (dialect === 'mysql' ? mysqlLocks : mariadbLocks)(ask, isPrimary);
-    const running = long.map(
-      (row) => `connection ${number(row, 'id')} has run ${text(row, 'verb')} for ${number(row, 'time')} s`,
-    );
-    const connections = [...long.map((row) => number(row, 'id')), ...locks.connections];
-    return { inquiry, found: [...running, ...locks.found], connections: [...new Set(connections)] };
-  } catch {
-    return undefined;
-  }
+  const find = inquiry.begun ? stalledClosers : inquiry.from === self ? primaryBlockers : successorBlockers;
+  return find(ask, server).then(
+    (found) => ({ inquiry, ...found }),
+    () => undefined,
+  );
 };

@@ -78,7 +78,9 @@ export const publish = (observed: Observed): JsonObject => {
     lagSeconds: replication?.lagSeconds ?? null,
     received: receivedOf(server.value),
     ...haltOf(server.value),
-    ...(blockers && { blockers: { id: blockers.inquiry.id, found: blockers.found } }),
+    ...(blockers && {
+      blockers: { id: blockers.inquiry.id, found: blockers.found, behind: blockers.behind === true },
+    }),
   };
 };
 

@@ -151,6 +151,7 @@ export const observe = async (
     dialect.name === 'mysql' && !(unit.kind === 'known' && unit.value.active === 'deactivating');
   const asksTables = dialect.name === 'mysql' && server.kind === 'known' && server.value.clones === true;
   const { kept, marker } = lastKnown(datadir)?.value ?? {};
+  const replication = server.kind === 'known' ? server.value.replication : undefined;
   const [whole, copies, leftOut, leftCopy, removing, blockers] = await Promise.all([
     server.kind === 'unknown' && because !== undefined
       ? unknown<ServerState>(because)
@@ -159,7 +160,7 @@ export const observe = async (
     asksTables ? observeLeftOut(ports.sql, options.socket, base.at, ctx) : undefined,
     asksCopy ? observeLeftCopy(ports, options.socket, base.host.bootId, ctx) : undefined,
     kept !== undefined && isRemoving(ports, input.service, ctx),
-    observeBlockers(base, ports, { dialect: dialect.name, socket: options.socket }, ctx),
+    observeBlockers(base, ports, { dialect: dialect.name, socket: options.socket, replication }, ctx),
   ]);
   return {
     dialect: dialect.name,

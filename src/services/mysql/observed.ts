@@ -203,6 +203,8 @@ export interface Blockers {
   readonly found: readonly string[];
   /** The connections that would have to end. */
   readonly connections: readonly number[];
+  /** The successor needs longer to apply what it has received than writes may stall. */
+  readonly behind?: true;
 }
 
 export interface Observed {

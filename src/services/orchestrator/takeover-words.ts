@@ -46,6 +46,11 @@ const meanings: readonly Meaning[] = [
     remedy: 'agent resume --cluster',
   },
   {
+    said: /Query execution was interrupted/,
+    because: 'a lock or a running statement kept the writer from becoming read-only',
+    remedy: 'wait until it has ended, or disconnect its client: agent switchover --force --yes',
+  },
+  {
     said: /WaitForExecBinlogCoordinatesToReach/,
     because: '{to} did not apply what the writer had written in time',
     remedy: 'look for a long transaction or a lock there, then ask again',

@@ -1,4 +1,4 @@
-/** A replica that falls behind: its applier waits for a table that somebody keeps locked. */
+/** A replica that falls behind: its applier waits for a table that somebody keeps locked, or commits slowly. */
 import { once } from 'node:events';
 import type { Host } from '../bed/index.ts';
 import { wordsOf } from './server.ts';
@@ -33,10 +33,14 @@ const hold = async (host: Host, table: string, statement: string): Promise<Held>
 export const holdTable = (host: Host, table: string): Promise<Held> =>
   hold(host, table, `LOCK TABLES ${table} WRITE`);
 
-/** Locks all rows and the gaps between them. Unlike a table lock, a switchover sees no blocker in that. */
-export const holdRows = (host: Host, table: string): Promise<Held> =>
-  hold(
-    host,
-    table,
-    `BEGIN; SELECT COUNT(*) INTO @rows FROM ${table} FORCE INDEX (PRIMARY) LOCK IN SHARE MODE`,
-  );
+/** Each commit of a MariaDB server takes five seconds, as on a bad disk. No client is to blame. */
+export const slowCommits = async (host: Host): Promise<Held> => {
+  const set = (count: number) =>
+    host.run([
+      'mariadb',
+      '-e',
+      `SET GLOBAL binlog_commit_wait_usec = 5000000, GLOBAL binlog_commit_wait_count = ${count}`,
+    ]);
+  await set(1_000);
+  return { release: async () => void (await set(0)) };
+};

@@ -7,17 +7,34 @@ import * as by from '../builders/mysql.ts';
 import { until } from './ask.ts';
 import { sqlPort } from './host.ts';
 import { attach, type Pair } from './semi-sync-pair.ts';
-import type { SemiSyncServer } from './semi-sync-server.ts';
+import { insert, type SemiSyncServer } from './semi-sync-server.ts';
 
-const ask = (server: SemiSyncServer, as: 'from' | 'to') => {
-  const inquiry = { id: '1', from: 'i-2', to: 'i-3', [as]: 'i-1', ends: true } as const;
-  const ctx = { signal: new AbortController().signal, deadlineMs: 20_000 };
-  return observeBlockers(by.facts('i-1', { inquiry }), { sql: sqlPort }, server, ctx);
+/** `begun`: the primary, during a takeover. */
+type Part = 'from' | 'to' | 'begun';
+
+const retrievedBy = async (server: SemiSyncServer): Promise<string> => {
+  const [row] = await server.run('SHOW REPLICA STATUS');
+  return String(row?.['Gtid_IO_Pos'] ?? row?.['Retrieved_Gtid_Set'] ?? '');
 };
 
-const foundOn = async (server: SemiSyncServer, as: 'from' | 'to') => (await ask(server, as))?.found;
+const ask = async (server: SemiSyncServer, as: Part) => {
+  const part =
+    as === 'begun' ? ({ from: 'i-1', begun: true } as const) : ({ [as]: 'i-1', ends: true } as const);
+  const inquiry = { id: '1', from: 'i-2', to: 'i-3', ...part };
+  const ctx = { signal: new AbortController().signal, deadlineMs: 20_000 };
+  const { dialect, socket } = server;
+  const replication = { sql: 'running', retrieved: await retrievedBy(server) } as const;
+  return observeBlockers(
+    by.facts('i-1', { inquiry }),
+    { sql: sqlPort },
+    { dialect, socket, replication },
+    ctx,
+  );
+};
 
-const force = async (server: SemiSyncServer, as: 'from' | 'to'): Promise<void> => {
+const foundOn = async (server: SemiSyncServer, as: Part) => (await ask(server, as))?.found;
+
+const force = async (server: SemiSyncServer, as: Part): Promise<void> => {
   const blockers = await ask(server, as);
   const input = { service: 'mysql', options: optionsSchema.parse({}), config: by.config() };
   const observed = { ...by.observed('i-1'), dialect: server.dialect, ...(blockers && { blockers }) };
@@ -70,5 +87,62 @@ export const blockersTests = (pair: Pair): void => {
       `KILL ${await server.value("SELECT id FROM information_schema.processlist WHERE info = 'SELECT SLEEP(60)'")}`,
     );
     await reading;
+  });
+
+  const untilApplied = (): Promise<void> =>
+    until('the replica has applied all', async () => {
+      const answer = await ask(pair.replica, 'to');
+      return answer?.found.length === 0 && answer.behind === undefined;
+    });
+
+  it.each([
+    ['a row', 'SELECT * FROM app.t LOCK IN SHARE MODE', insert],
+    ['a table that a dump has read', 'SELECT * FROM app.t', "ALTER TABLE app.t COMMENT 'changed'"],
+  ])(
+    "names the transaction that keeps the successor's applier from %s, and --force ends it",
+    async (_, read, write) => {
+      const { server } = await prepared();
+      const { replica } = pair;
+      await untilApplied();
+      const holder = await replica.connect('admin');
+      expect([await holder.run('BEGIN'), await holder.run(read)]).toEqual(['ok', 'ok']);
+      await server.run(write);
+      // MariaDB's probe of the table meets the waiting DDL.
+      const named = /waits for a lock, .* connection \d+$|has locked app\.t$/;
+      expect(await foundOn(replica, 'to')).toEqual([expect.stringMatching(named)]);
+      await force(replica, 'to');
+      expect(await holder.run('DO 0')).toBe('error');
+    },
+  );
+
+  it('finds a successor behind that commits slowly, and blames no client', async () => {
+    const { server } = await prepared();
+    const { replica } = pair;
+    await untilApplied();
+    const slow = (on: boolean): string =>
+      replica.dialect === 'mariadb'
+        ? `SET GLOBAL binlog_commit_wait_count = ${on ? 9 : 0}, GLOBAL binlog_commit_wait_usec = 1000000`
+        : `SET GLOBAL binlog_group_commit_sync_delay = ${on ? 1_000_000 : 0}`;
+    await replica.run(slow(true));
+    // Changes of one row cannot be applied in parallel.
+    await server.run(...Array.from({ length: 30 }, () => 'UPDATE app.t SET a = a - 1 ORDER BY a LIMIT 1'));
+    const answer = await ask(replica, 'to');
+    await replica.run(slow(false));
+    expect(answer).toMatchObject({ found: [], connections: [], behind: true });
+    await untilApplied();
+  });
+
+  it('interrupts a takeover whose read_only waits for a lock, and the writes behind it go on', async () => {
+    const { server, client: orchestrator } = await prepared();
+    expect(await foundOn(server, 'begun')).toEqual([]);
+    await server.run('CREATE TABLE IF NOT EXISTS app.aside (a INT PRIMARY KEY)');
+    const [holder, writer] = [await server.connect('app'), await server.connect('app')];
+    await holder.run('LOCK TABLES app.aside WRITE');
+    const closing = orchestrator.run('set global read_only = true');
+    await server.threads(1, "info LIKE 'set global%' AND state LIKE 'Waiting for%'");
+    const writing = writer.run(insert);
+    await force(server, 'begun');
+    expect([await closing, await writing, await holder.run('UNLOCK TABLES')]).toEqual(['error', 'ok', 'ok']);
+    expect(await orchestrator.run('DO 0')).toBe('ok');
   });
 };

@@ -10,7 +10,7 @@ import { FakeClock } from '../../support/fakes/clock.ts';
 const setUp = (terminationHook?: string) => {
   const clock = new FakeClock();
   const said: string[] = [];
-  const asked: (readonly [string | undefined, boolean])[] = [];
+  const asked: number[] = [];
   const answers: (() => SwitchoverReport)[] = [];
   const log = { debug: () => undefined, info: () => undefined, error: () => undefined };
   const parting = new Parting({
@@ -18,8 +18,8 @@ const setUp = (terminationHook?: string) => {
     log: { ...log, warn: (_, words) => void said.push(words) },
     config: () => ({ cluster: clusterConfig(terminationHook === undefined ? {} : { terminationHook }) }),
     switchover: {
-      ask: async (target, go) => {
-        asked.push([target, go]);
+      leave: async () => {
+        asked.push(clock.now().mono);
         return (answers.shift() ?? refused('it is 40 s behind'))();
       },
     },
@@ -48,11 +48,7 @@ it('again after a while, and says once what speaks against it', async () => {
     await look();
     clock.advance(retryMs);
   }
-  expect(asked).toEqual([
-    [undefined, true],
-    [undefined, true],
-    [undefined, true],
-  ]);
+  expect(asked).toHaveLength(3);
   const because = 'this host leaves the group (Terminating:Wait, running) and has the writes';
   expect(said).toEqual([
     `${because}, and they cannot move yet: it is 40 s behind`,

@@ -1,7 +1,9 @@
 /** A switchover in the daemon: begun once, watched by what the cycles see, and its failure told until it is undone. */
 import { describe, expect, it } from 'vitest';
+import { Inquirer } from '../../../src/daemon/inquiry.ts';
 import { Switchover } from '../../../src/daemon/switchover.ts';
 import { Wakeups } from '../../../src/daemon/wakeups.ts';
+import type { Answers } from '../../../src/failover/switchover/blockers.ts';
 import type { SwitchoverPlan, TakeoverAnswer } from '../../../src/model/switchover.ts';
 import type { ServicePorts } from '../../../src/services/profile.ts';
 import { agentConfig, boundService, snapshotOf } from '../../support/builders/daemon.ts';
@@ -9,7 +11,7 @@ import { recovery } from '../../support/builders/role.ts';
 import { place, type SwitchoverCase, switchoverInput } from '../../support/builders/switchover.ts';
 import { FakeClock } from '../../support/fakes/clock.ts';
 
-const setUp = () => {
+const setUp = (found: Partial<Answers> = {}) => {
   const clock = new FakeClock();
   const wakeups = new Wakeups(clock);
   const asked: SwitchoverPlan[] = [];
@@ -40,7 +42,12 @@ const setUp = () => {
       return switchoverInput(world.given).own;
     },
   };
+  const inquirer = new Inquirer({ clock, wakeups, agent });
   const switchover = new Switchover({
+    inquirer: {
+      ask: async () => ({ complete: true, blockers: [], behind: false, ...found }),
+      during: (plan, takeover) => inquirer.during(plan, takeover),
+    },
     clock,
     log: { debug: say, info: say, warn: say, error: say },
     wakeups,
@@ -52,12 +59,38 @@ const setUp = () => {
     answer.resolve(with_);
     await new Promise((resolve) => setImmediate(resolve));
   };
-  return { clock, world, switchover, asked, said, answered };
+  return { clock, world, switchover, asked, said, answered, inquirer };
 };
 
 const refused = { kind: 'failed', because: 'Orchestrator answered 500: a hook' } as const;
 
+describe('a switchover to a replica with a backlog', () => {
+  it('is refused, and names the way to accept the stall', async () => {
+    const { switchover, asked } = setUp({ behind: true });
+    const { reasons } = await switchover.ask(undefined, true);
+    expect(reasons).toEqual([
+      { because: expect.stringContaining('more than 2 s'), remedy: expect.stringContaining('--force') },
+    ]);
+    expect(asked).toEqual([]);
+  });
+
+  it('begins when it is forced, or the host leaves', async () => {
+    const [forced, leaving] = [setUp({ behind: true }), setUp({ behind: true })];
+    await forced.switchover.ask(undefined, true, true);
+    await leaving.switchover.leave();
+    expect([forced.asked.length, leaving.asked.length]).toEqual([1, 1]);
+  });
+});
+
 describe('a switchover', () => {
+  it('has the primary watch the takeover until it is answered', async () => {
+    const { switchover, inquirer, answered } = setUp();
+    await switchover.ask(undefined, true);
+    expect(inquirer.standing).toMatchObject({ from: 'i-1', begun: true });
+    await answered(refused);
+    expect(inquirer.standing).toBeUndefined();
+  });
+
   it('is only planned unless it is to go', async () => {
     const { switchover, asked } = setUp();
     const report = await switchover.ask('i-2', false);

@@ -1,4 +1,7 @@
-/** Stage `<service>/unblock`: disconnects the clients that would block a switchover with `--force`. Pure. */
+/**
+ * Stage `<service>/unblock`: disconnects the clients that would block a switchover with `--force`, and interrupts a takeover that
+ * stalls the writes. Pure.
+ */
 import type { DesiredStage } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import type { ProfileInput } from '../../profile.ts';
@@ -10,20 +13,17 @@ export const unblockStages = (
   { service, options }: ProfileInput<MysqlOptions>,
   { blockers, dialect }: Observed,
 ): readonly DesiredStage[] => {
-  if (blockers?.inquiry.ends !== true || blockers.connections.length === 0) return [];
+  const { ends, begun } = blockers?.inquiry ?? {};
+  if (blockers === undefined || !(ends || begun) || blockers.connections.length === 0) return [];
   const name = `${service}/unblock`;
+  const kill = begun ? 'KILL QUERY' : 'KILL CONNECTION';
   // MariaDB's list has bystanders, of which some may have left by now.
   const killOf = (id: number): string =>
     dialect === 'mariadb'
-      ? `BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR 1094 BEGIN END; KILL CONNECTION ${id}; END`
-      : `KILL CONNECTION ${id}`;
+      ? `BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR 1094 BEGIN END; ${kill} ${id}; END`
+      : `${kill} ${id}`;
   const statements = ["SET SESSION sql_mode = ''", ...blockers.connections.map(killOf)].map((one) => [one]);
-  const kills = sql(
-    name,
-    'kill',
-    options.socket,
-    statements,
-    `a switchover is forced: ${blockers.found.join('; ')}`,
-  );
+  const because = `a switchover is ${begun ? 'given up' : 'forced'}: ${blockers.found.join('; ')}`;
+  const kills = sql(name, 'kill', options.socket, statements, because);
   return [{ ...sideStage({ service, name, timeoutMs: 10_000 }, [kills]), withoutBackoff: true }];
 };

@@ -4,7 +4,7 @@ import type { ExecResult, Host } from '../../../support/bed/index.ts';
 import { type Load, type Seen, startLoad } from '../../../support/client/load.ts';
 import { castOf, endMoved, onceAllowed, switchover } from '../../../support/client/moved.ts';
 import { idOf } from '../../../support/cluster/cluster.ts';
-import { holdRows, holdTable } from '../../../support/cluster/held.ts';
+import { holdTable, slowCommits } from '../../../support/cluster/held.ts';
 import { agent, sql, until } from '../../../support/cluster/look.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
 import { cluster } from '../../../support/cluster/shared.ts';
@@ -116,6 +116,31 @@ describe('agent switchover', () => {
     180_000,
   );
 
+  it('that meets a lock which the plan did not foresee is given up, and no write fails', async () => {
+    const { writer, target, third } = await castOf(cluster);
+    const before = await topEpoch(cluster.aws);
+    const load = await startLoad(cluster);
+    await untilSeenCaughtUp();
+    const locking = 'SELECT SLEEP(200) FROM proof.proof LIMIT 1 FOR UPDATE';
+    const held = writer.exec(['mariadb', '-e', locking], { timeoutMs: 210_000 });
+    const holder = () =>
+      sql(writer, `SELECT id FROM information_schema.processlist WHERE info = '${locking}'`);
+    await until('the statement runs', async () => (await holder()) !== '', holder);
+    const failed = await onceAllowed(() => switchover(third, target, '--yes'));
+    await sql(writer, `KILL QUERY ${await holder()}`);
+    await held;
+    expect(failed).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining(
+        'a lock or a running statement kept the writer from becoming read-only',
+      ),
+    });
+    const seen = await end('given up at a lock', load);
+    expect(seen.writer).toBe(writer);
+    expect(seen.rows.filter(({ because = '' }) => /read.only/i.test(because))).toEqual([]);
+    expect(await topEpoch(cluster.aws)).toEqual(before);
+  }, 240_000);
+
   it.each(askedOn)(
     'that Orchestrator gives up is undone at once, asked on the host of the %s: the old writer goes on in its epoch',
     async (on) => {
@@ -127,12 +152,12 @@ describe('agent switchover', () => {
       const load = await startLoad(cluster);
       await untilStreamed(cluster.hosts, 'before it fails');
       await untilSeenCaughtUp();
-      // Once the rows are held, the target soon lags too much.
+      // Once it commits slowly, the target soon lags too much.
       await untilPlanned(cast[on], ['--to', idOf(target)], 0, /move/);
-      const held = await holdRows(target, 'client.numbers');
+      const held = await slowCommits(target);
       // By then the third server has rows that the target lacks.
       await load.untilAcknowledged(Date.now() + 1_000, [writer]);
-      const asked = onceAllowed(() => switchover(cast[on], target, '--yes'));
+      const asked = onceAllowed(() => switchover(cast[on], target, '--force', '--yes'));
       // Its agent leads it back as soon as the old writer is open again.
       const status = () => third.run(['mariadb', '-e', 'SHOW SLAVE STATUS\\G']);
       const turnedAway = async () => (await status()).includes('Last_IO_Error: Got fatal error 1236');
