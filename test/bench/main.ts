@@ -13,6 +13,7 @@ import { commits } from './parts/commits.ts';
 import { discovery } from './parts/discovery.ts';
 import { failover } from './parts/failover.ts';
 import { fleet } from './parts/fleet.ts';
+import { gaps } from './parts/gaps.ts';
 import { hook } from './parts/hook.ts';
 import { journaling } from './parts/journal.ts';
 import { memory } from './parts/memory.ts';
@@ -45,6 +46,7 @@ const parts: readonly Part[] = [
   pulsarStart,
   ...streaming,
   commits,
+  gaps,
   failover,
 ];
 const file = join(import.meta.dirname, '../../docs/bench.md');

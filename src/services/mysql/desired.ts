@@ -14,7 +14,7 @@ import { effectStages } from './desired/effects.ts';
 import { maskWants } from './desired/package.ts';
 import { recordStage, recordWants } from './desired/record-stage.ts';
 import { closeStage, closeWants, resignStageWants, roleWants } from './desired/role-stage.ts';
-import { isMember, serviceWants } from './desired/service-stage.ts';
+import { isMember, isServing, serviceWants } from './desired/service-stage.ts';
 import { versionWants } from './desired/version.ts';
 import type { Observed } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
@@ -75,7 +75,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
     {
       ...roles,
       name: `${service}/role`,
-      dependsOn: [service],
+      dependsOn: isServing(input, facts, observed, own.wants) ? [] : [service],
       prerequisites: missingKeys(facts, neededKeys(input)),
       wants: roleWants(input, facts, observed),
     },

@@ -10,16 +10,17 @@ import type { Collector } from '../../../src/facts/collect.ts';
 import { stateHolder } from '../../../src/host/state/holder.ts';
 import type { Current } from '../../../src/model/current.ts';
 import type { Facts } from '../../../src/model/facts.ts';
-import { known } from '../../../src/model/reading.ts';
+import { known, unknown } from '../../../src/model/reading.ts';
 import { emptyState } from '../../../src/model/state.ts';
 import type { Step, StepKind } from '../../../src/model/step.ts';
 import type { DesiredStage } from '../../../src/model/want.ts';
 import { makePlan } from '../../../src/plan/make.ts';
 import { sideStage } from '../../../src/services/common/desired-stage.ts';
 import { desired } from '../../../src/services/mysql/desired.ts';
+import type { ServerState } from '../../../src/services/mysql/observed.ts';
 import { agentConfig, boundService } from '../../support/builders/daemon.ts';
 import * as by from '../../support/builders/mysql.ts';
-import { inputOf, living } from '../../support/builders/mysql-stages.ts';
+import { inputOf, living, stagesOf, stateWith } from '../../support/builders/mysql-stages.ts';
 import { FakeClock } from '../../support/fakes/clock.ts';
 
 const stage = (name: string, more: Partial<DesiredStage> = {}): DesiredStage => ({
@@ -240,4 +241,21 @@ it('marks the stages that fence a database server, acknowledge an epoch and set 
   const open = by.observed('i-2', { server: by.server('i-2', { readOnly: false }) });
   const marked = desired(inputOf(), living('i-2'), open).filter(({ movesRoles }) => movesRoles);
   expect(marked.map(({ name }) => name)).toEqual(['mysql/close', 'mysql/record', 'mysql/role']);
+});
+
+describe('the role of a database server depends on its own stage', () => {
+  const following = { state: stateWith({ notes: { 'mysql.following': { epoch: 1 } } }) };
+  const running = by.observed('i-2');
+
+  it('no longer once it runs with a role', () => {
+    expect(stagesOf(living('i-2', following), running)[1].dependsOn).toEqual([]);
+  });
+
+  it.each([
+    ['before its first role', {}, running],
+    ['while it does not answer', following, { ...running, server: unknown<ServerState>('it is down') }],
+    ['while that stage refuses', following, { ...running, portTaken: true as const }],
+  ])('%s', (_, more, observed) => {
+    expect(stagesOf(living('i-2', more), observed)[1].dependsOn).toEqual(['mysql']);
+  });
 });

@@ -105,6 +105,18 @@ export const isMember = (observed: Observed): boolean => markerOf(observed)?.dec
 const servedBefore = ({ service }: Input, { state: { notes } }: Facts): boolean =>
   [noteKeys.opening, noteKeys.following].some((key) => notes[key(service)] !== undefined);
 
+/**
+ * Whether the server runs with a role, and its stage has nothing against the data. What is left of `wants` concerns its next
+ * start, so the role need not wait for them.
+ */
+export const isServing = (input: Input, facts: Facts, observed: Observed, wants: readonly Want[]): boolean =>
+  isMember(observed) &&
+  observed.server.kind === 'known' &&
+  observed.server.value.networking &&
+  servedBefore(input, facts) &&
+  wants.some((want) => want.kind === 'unit' && want.running) &&
+  wants.every(({ kind }) => kind !== 'refuse' && kind !== 'wait' && kind !== 'do');
+
 /** Creates the data directory. One that already holds data keeps its owner and mode. */
 const ownDirectory = (path: string, state: DatadirState): readonly Want[] =>
   state.exists && foreignEntries(state).length > 0
