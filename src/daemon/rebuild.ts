@@ -74,7 +74,7 @@ export class Rebuild implements RebuildControl {
 
   constructor(deps: RebuildDeps) {
     this.#deps = deps;
-    this.#repair = new SelfRepair(deps, () => this.ask({ discards: true, anyway: false }, true, true));
+    this.#repair = new SelfRepair(deps, (discards) => this.ask({ discards, anyway: false }, true, true));
   }
 
   /** The order for the next pass. It is checked again against the last pass's facts. */
@@ -106,6 +106,7 @@ export class Rebuild implements RebuildControl {
     const { bytes: dataBytes } = measure;
     const room = { ...(dataBytes === undefined ? {} : { dataBytes }), discards: wish.discards };
     const shown = { kept: view.kept, room };
+    if (repairs && !hasRoom(plan, room)) return { ...rebuildReport(plan, shown), unfit: true };
     if (!go || !hasRoom(plan, room)) return rebuildReport(plan, shown);
     await this.#begin(plan, room, service, repairs);
     return this.progress();

@@ -1,6 +1,6 @@
 /**
- * Has an old primary rebuilt as soon as its unacknowledged transactions are saved and nothing objects. Its old data is not
- * kept: that needs no room, and leaves nothing for a person to remove.
+ * Has an old primary rebuilt as soon as its unacknowledged transactions are saved and nothing objects. While the cluster has a
+ * primary, its old data is not kept: that needs no room, and leaves nothing for a person to remove.
  */
 import type { Clock } from '../host/clock/port.ts';
 import { messageOf } from '../lib/message.ts';
@@ -22,13 +22,13 @@ interface Deps {
 
 export class SelfRepair {
   readonly #deps: Deps;
-  readonly #ask: () => Promise<RebuildReport>;
+  readonly #ask: (discards: boolean) => Promise<RebuildReport>;
   #isAsking = false;
   #objectedSince: number | undefined;
   #unfit: { readonly reasons: readonly Objection[]; readonly mono: number } | undefined;
 
   /** `ask`: asks for the rebuild as an operator would. */
-  constructor(deps: Deps, ask: () => Promise<RebuildReport>) {
+  constructor(deps: Deps, ask: (discards: boolean) => Promise<RebuildReport>) {
     this.#deps = deps;
     this.#ask = ask;
   }
@@ -61,7 +61,7 @@ export class SelfRepair {
     try {
       // The request runs a cycle, which must not start within the one that is asking for its order.
       await Promise.resolve();
-      const { begun, unfit, reasons } = await this.#ask();
+      const { begun, unfit, reasons } = await this.#ask(repair?.keeps !== true);
       this.#unfit = unfit ? { reasons, mono: clock.now().mono } : undefined;
       if (begun !== undefined)
         log.warn({ ...repair }, 'this old primary has saved what no client was told of, and rebuilds itself');

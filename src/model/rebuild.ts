@@ -74,6 +74,8 @@ export interface Repair {
   readonly saved?: string;
   /** A person has paused this host or the cluster. */
   readonly paused?: true;
+  /** The primary is lost, and only one server may have the data. So the old data is kept. */
+  readonly keeps?: true;
 }
 
 /** The state of a rebuild, from one reading of this host. */

@@ -48,8 +48,11 @@ export const candidatesOf = (
   const { contains } = input.gtid;
   const received = replicas.flatMap((replica) => receivedIn(replica, opened.epoch)?.gtids ?? []);
   const holds = (one: Standing): string => unionOf(one.executed, receivedIn(one, opened.epoch)?.gtids);
+  // It would have to fetch, and a server that replicates no longer abstains.
+  const isRelied = ({ durability }: Standing): boolean =>
+    opened.lossless !== undefined && durability?.abstains === opened.epoch;
   const able = [...(primary === undefined ? [] : [primary]), ...replicas].filter(
-    (one) => one.voter.instance !== top.holder.instance && mayServe(input, one),
+    (one) => one.voter.instance !== top.holder.instance && mayServe(input, one) && !isRelied(one),
   );
   const complete = able.filter((one) => received.every((set) => contains(holds(one), set)));
   const flawsOf = (one: Standing): readonly number[] =>

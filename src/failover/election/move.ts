@@ -7,7 +7,7 @@ import { newestVoters } from '../../membership/listed.ts';
 import type { SwitchoverOrder } from '../../model/election.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import type { RoleRecord, Voter } from '../../model/roles.ts';
-import { type Standings, standingsIn } from '../lossless/standing.ts';
+import { abstainersOf, type Standings, standingsIn } from '../lossless/standing.ts';
 import { witnessesOf } from '../lossless/witnesses.ts';
 import { highestWriter, kinOf, lastOpened } from '../record/epochs.ts';
 import type { RoleInput } from '../role/types.ts';
@@ -51,11 +51,12 @@ export const isLost = (input: RoleInput, record: RoleRecord, epoch: number): boo
 };
 
 /** Without a proof in sight the replicas stay attached, so that the old primary has them when it returns. */
-const isProvable = (record: RoleRecord, { primary, replicas }: Standings): boolean => {
+const isProvable = ({ gtid }: RoleInput, record: RoleRecord, { primary, replicas }: Standings): boolean => {
   const opened = lastOpened(record);
   if (opened?.lossless === undefined || primary?.readOnly === true) return true;
   const reportOf = ({ instance }: Voter) => replicas.find(({ voter }) => voter.instance === instance);
-  return witnessesOf(record, opened, (voter) => reportOf(voter)?.durability?.witness).enough;
+  const abstainers = abstainersOf(gtid, replicas, opened.epoch);
+  return witnessesOf(record, opened, (voter) => reportOf(voter)?.durability?.witness, abstainers).enough;
 };
 
 export interface Move {
@@ -79,7 +80,7 @@ export const moveOf = (input: RoleInput, record: RoleRecord): Move | undefined =
       : { kind: 'switchover', because: `a switchover from ${instance} is ordered`, candidates: [to] };
   }
   const candidates = candidatesOf(input, standings, top, opened).map(({ voter }) => voter);
-  return candidates.length === 0 || !isProvable(record, standings)
+  return candidates.length === 0 || !isProvable(input, record, standings)
     ? undefined
     : { kind: 'failover', because: `a majority of the voters has lost ${instance}`, candidates };
 };

@@ -3,13 +3,20 @@
  * checked before the claim, and again before the opening: only then can the reports no longer change. Pure.
  */
 import { nameOfVoter } from '../../membership/digest.ts';
-import type { Handover, RoleRecord, WriterEntry } from '../../model/roles.ts';
+import type { Handover, RoleRecord, Voter, WriterEntry } from '../../model/roles.ts';
 import { isElecting } from '../election/move.ts';
 import { lastOpened, sameHolder } from '../record/epochs.ts';
 import { addressOf } from '../role/address.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
 import { wordOf } from '../role/voters.ts';
-import { isRelayed, receivedIn, type Standing, type Standings, standingsIn } from './standing.ts';
+import {
+  abstainersOf,
+  isRelayed,
+  receivedIn,
+  type Standing,
+  type Standings,
+  standingsIn,
+} from './standing.ts';
 import { unionOf } from './testimony.ts';
 import { witnessesOf } from './witnesses.ts';
 
@@ -55,12 +62,11 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
   const { epoch } = opened;
   const standings = standingsIn(input, record, opened);
   const { replicas } = standings;
-  const isOwn = ({ voter }: Standing): boolean => voter.instance === self.instance;
+  const knowsClaim = ({ instance }: Voter): boolean =>
+    claimed === undefined || instance === self.instance || wordOf(input, instance)?.acknowledged === claimed;
   const isFinal = (replica: Standing): boolean =>
-    receivedIn(replica, epoch)?.final === true &&
-    (claimed === undefined ||
-      isOwn(replica) ||
-      wordOf(input, replica.voter.instance)?.acknowledged === claimed);
+    receivedIn(replica, epoch)?.final === true && knowsClaim(replica.voter);
+  const abstainers = abstainersOf(gtid, replicas, epoch);
   const isOver = claimed === undefined || wordOf(input, opened.holder.instance)?.closedEpochs.includes(epoch);
   const primary = standings.primary?.readOnly === true && isOver === true ? standings.primary : undefined;
   // A transaction that a filter has skipped is applied, but not among those executed.
@@ -73,6 +79,7 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
     record,
     opened,
     (v) => final.find((r) => r.voter.instance === v.instance)?.durability?.witness,
+    abstainers.filter(knowsClaim),
   );
   const hasPrimarys = primary?.executed !== undefined && gtid.contains(has, primary.executed);
   const byReplicas = witnesses.enough && missing === '' ? 'replicas' : undefined;
@@ -84,7 +91,9 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
     primary,
     isClosing: primary === undefined && standings.primary?.readOnly === true,
     replicas,
-    receiving: replicas.filter((r) => receivedIn(r, epoch) !== undefined && !isFinal(r)),
+    receiving: replicas.filter((r) =>
+      abstainers.includes(r.voter) ? !knowsClaim(r.voter) : receivedIn(r, epoch) !== undefined && !isFinal(r),
+    ),
     missing,
     dropped: ahead.filter((replica) => !isKept(input, opened, standings, setOf(replica))),
     absent: replicas.filter((r) => doubted.some((v) => v.instance === r.voter.instance)),
@@ -92,10 +101,14 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
 };
 
 /** Why a replica does not vouch for its acknowledgements, for people. */
-export const whyNoWitness = ({ voter, durability }: Standing): string =>
-  durability === undefined
-    ? `${nameOfVoter(voter)} does not tell what it received`
-    : `${nameOfVoter(voter)} had not caught up since it restarted, was repointed or the voters changed`;
+export const whyNoWitness = ({ voter, durability, rejoins }: Standing): string => {
+  const name = nameOfVoter(voter);
+  if (rejoins && (durability === undefined || durability.abstains !== undefined))
+    return `${name} was the primary before and repairs itself; the failover goes on once it has its copy`;
+  return durability === undefined
+    ? `${name} does not tell what it received`
+    : `${name} had not caught up since it restarted, was repointed or the voters changed`;
+};
 
 const names = (standings: readonly Standing[]): readonly string[] =>
   standings.map(({ voter }) => nameOfVoter(voter));

@@ -21,6 +21,8 @@ export type DurabilityReport = {
   readonly witness?: { readonly epoch: number; readonly voters: number };
   /** What the server received in this epoch, applied or not. `final`: it receives no more from that epoch's primary. */
   readonly received?: { readonly epoch: number; readonly gtids: string; readonly final: boolean };
+  /** A former primary that has not replicated since. So it has acknowledged nothing in this epoch, the newest that was opened. */
+  readonly abstains?: number;
   /** The server held this epoch. It is read-only, and its clients were disconnected after that. */
   readonly fenced?: number;
   /** What it had executed then. What root writes on a read-only server afterwards is not the primary's commit. */
@@ -40,6 +42,7 @@ const isReport = (v: unknown): v is DurabilityReport =>
   (v['witness'] === undefined || hasTypes(v['witness'], { epoch: 'number', voters: 'number' })) &&
   (v['received'] === undefined ||
     hasTypes(v['received'], { epoch: 'number', gtids: 'string', final: 'boolean' })) &&
+  (v['abstains'] === undefined || typeof v['abstains'] === 'number') &&
   (v['fenced'] === undefined || typeof v['fenced'] === 'number') &&
   (v['fencedWith'] === undefined || typeof v['fencedWith'] === 'string');
 

@@ -1,9 +1,10 @@
 /** Reads the old primary's and the replicas' reports while the primary moves (the successor rule in docs/roles.md). Pure. */
 import { newestVoters } from '../../membership/listed.ts';
 import type { RoleRecord, Voter, WriterEntry } from '../../model/roles.ts';
-import type { RoleInput } from '../role/types.ts';
+import type { Gtids, RoleInput } from '../role/types.ts';
 import { peerOf, publishedBy } from '../role/voters.ts';
 import type { DurabilityReport } from './report.ts';
+import { unionOf } from './testimony.ts';
 
 /** What a voter's agent says of its server. All is undefined if it is silent. */
 export interface Standing {
@@ -16,6 +17,8 @@ export interface Standing {
   readonly received?: string | undefined;
   readonly replicatesFrom?: string | undefined;
   readonly durability?: DurabilityReport | undefined;
+  /** It is an old primary that repairs itself. */
+  readonly rejoins?: boolean | undefined;
 }
 
 export interface Standings {
@@ -68,6 +71,24 @@ export const standingsIn = (input: RoleInput, record: RoleRecord, opened: Writer
 
 export const receivedIn = ({ durability }: Standing, epoch: number): DurabilityReport['received'] =>
   durability?.received?.epoch === epoch ? durability.received : undefined;
+
+/**
+ * The former primaries that have acknowledged nothing in this epoch, and have nothing that a witness lacks. One with errant
+ * transactions is left out: it could not follow the successor, whose commits would then wait for its rebuild.
+ */
+export const abstainersOf = (
+  { contains }: Pick<Gtids, 'contains'>,
+  replicas: readonly Standing[],
+  epoch: number,
+): readonly Voter[] => {
+  const witnessed = replicas
+    .filter(({ durability }) => durability?.witness?.epoch === epoch)
+    .map((one) => unionOf(one.executed, receivedIn(one, epoch)?.gtids));
+  return replicas
+    .filter(({ durability }) => durability?.abstains === epoch)
+    .filter(({ executed }) => executed !== undefined && witnessed.some((set) => contains(set, executed)))
+    .map(({ voter }) => voter);
+};
 
 /** The primary is read-only, and no client is left that could write all the same. Older agents do not tell the latter. */
 export const isFenced = (primary: Standing | undefined, epoch: number): boolean =>

@@ -23,14 +23,16 @@ export const lastRemoval = ({ voters }: RoleRecord, since: WriterEntry): number 
 
 /**
  * `opened`: the old primary's epoch. `witnessOf`: what a voter reports. A former voter is not asked, so one witness must have
- * caught up with the primary since the last one left.
+ * caught up with the primary since the last one left. `abstainers`: the voters that are known to have acknowledged nothing.
  */
 export const witnessesOf = (
   record: RoleRecord,
   opened: WriterEntry,
   witnessOf: (voter: Voter) => DurabilityReport['witness'],
+  abstainers: readonly Voter[] = [],
 ): Witnesses => {
-  const replicas = (newestVoters(record)?.members ?? []).filter((v) => v.instance !== opened.holder.instance);
+  const others = [opened.holder, ...abstainers].map(({ instance }) => instance);
+  const replicas = (newestVoters(record)?.members ?? []).filter(({ instance }) => !others.includes(instance));
   const present = replicas.filter((voter) => witnessOf(voter)?.epoch === opened.epoch);
   const absent = replicas.filter((voter) => !present.includes(voter));
   const removal = lastRemoval(record, opened);

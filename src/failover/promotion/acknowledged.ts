@@ -3,7 +3,7 @@ import { nameOfVoter } from '../../membership/digest.ts';
 import type { Lacked } from '../../model/promotion.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import { evidenceOf, whyNoWitness } from '../lossless/handover.ts';
-import { receivedIn } from '../lossless/standing.ts';
+import { abstainersOf, receivedIn } from '../lossless/standing.ts';
 import { unionOf } from '../lossless/testimony.ts';
 import { witnessesOf } from '../lossless/witnesses.ts';
 import { lastOpened } from '../record/epochs.ts';
@@ -18,7 +18,16 @@ export const unprovable = (input: RoleInput, record: RoleRecord): readonly Lacke
   if (evidence === undefined || evidence.complete !== undefined) return [];
   const { opened, replicas } = evidence;
   const of = (instance: string) => replicas.find(({ voter }) => voter.instance === instance);
-  const witnesses = witnessesOf(record, opened, ({ instance }) => of(instance)?.durability?.witness);
+  // This server would have to fetch, and then abstains no longer.
+  const abstainers = abstainersOf(input.gtid, replicas, opened.epoch).filter(
+    ({ instance }) => instance !== input.self.instance,
+  );
+  const witnesses = witnessesOf(
+    record,
+    opened,
+    ({ instance }) => of(instance)?.durability?.witness,
+    abstainers,
+  );
   const unknown = witnesses.doubted
     .flatMap(({ instance }) => of(instance) ?? [])
     .map(

@@ -54,6 +54,8 @@ export const publishedIn = (fields: JsonObject | undefined) => {
     held: flag('held') === true,
     /** It is read-only, and has the lease on which it would open. */
     leased: flag('leased') === true,
+    /** It is an old primary that repairs itself. */
+    rejoins: flag('rejoins') === true,
     /** The id of the switchover that this host has given up. */
     declined: text('declined'),
   };

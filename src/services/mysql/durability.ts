@@ -67,6 +67,10 @@ export const fencedEpoch = (facts: BaseFacts, service: string): number | undefin
   return typeof epoch === 'number' ? epoch : undefined;
 };
 
+/** Whether this host has not replicated since it was the primary. */
+export const isUnattached = (facts: BaseFacts, service: string): boolean =>
+  noteOf(facts, noteKeys.unattached(service)) !== undefined;
+
 /** What the server had executed at the first reading after that. Undefined until it is noted. */
 export const fencedWith = (facts: BaseFacts, service: string): string | undefined => {
   const gtids = noteOf(facts, noteKeys.fenced(service))?.['gtids'];
@@ -104,7 +108,12 @@ const testimony = (service: string, facts: BaseFacts, { dialect, marker, server 
   const record = lastKnown(facts.roles)?.value;
   const opened = record && lastOpened(record);
   if (record === undefined || opened === undefined || opened.holder.server === marker.server) return {};
-  const { replication, executed, semiSync } = server;
+  const { replication, executed, semiSync, readOnly } = server;
+  // A primary that has lost its data has also lost its own commits.
+  const isFormer = opened.holder.instance !== lastKnown(facts.identity)?.value.instance;
+  // MySQL lists a commit that still waits only once it is released.
+  const isAtRest = readOnly && replication === undefined && semiSync?.waitingSeconds === undefined;
+  if (isFormer && isAtRest && isUnattached(facts, service)) return { abstains: opened.epoch };
   const replica = {
     follows: replication !== undefined && replication.host === addressOf(facts, opened.holder.instance),
     receives: replication !== undefined && replication.io !== 'stopped',

@@ -13,6 +13,8 @@ export const noteKeys = {
   joined: (service: string): string => `${service}.joined`,
   /** The replica holds every commit that it acknowledged. */
   witness: (service: string): string => `${service}.witness`,
+  /** The server was the primary of this epoch, and has not replicated since. It outlives the old primary's repair. */
+  unattached: (service: string): string => `${service}.unattached`,
   /** The replica has stopped receiving, because the primary moves. */
   drain: (service: string): string => `${service}.drain`,
   /** The former primary's clients were disconnected. */

@@ -7,8 +7,11 @@ import { nameOfVoter, quorumOf } from '../../membership/digest.ts';
 import { newestVoters } from '../../membership/listed.ts';
 import { pauseInForce } from '../../model/state.ts';
 import type { Objection } from '../../model/switchover.ts';
+import { markerOf } from './desired/role-input.ts';
 import { type RebuildLook, toldBy } from './rebuild-look.ts';
 import { replicaObjections } from './rebuild-replicas.ts';
+import { wasSaved } from './rejoin/repair.ts';
+import { standInOf } from './rejoin/stand-in.ts';
 
 const ifSo = (wrong: boolean, because: string, remedy: string): readonly Objection[] =>
   wrong ? [{ because, remedy }] : [];
@@ -153,6 +156,10 @@ export const rebuildObjections = (look: RebuildLook): readonly Objection[] => {
   const own = writes(look);
   // For the writer itself the other objections add nothing.
   if (own.length > 0) return [...pauses(look), ...own];
+  const { service, facts, observed } = look;
+  // The failover waits for this very rebuild.
+  if (standInOf(service, facts) && wasSaved(service, facts, markerOf(observed)?.server))
+    return [...pauses(look), ...others(look), ...givers(look)];
   return [
     ...pauses(look),
     ...moving(look),

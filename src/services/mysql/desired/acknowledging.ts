@@ -5,11 +5,11 @@ import { isGone } from '../../../failover/role/voters.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
 import { acknowledge, reconnect } from '../dialect/semi-sync.ts';
-import { inIncarnation, notesOf, wantedOf } from '../durability.ts';
+import { inIncarnation, isUnattached, notesOf, wantedOf } from '../durability.ts';
 import { noteKeys } from '../notes.ts';
 import type { Observed } from '../observed.ts';
 import { evenPaused, note, sql, waitFor } from './steps.ts';
-import type { FollowInput } from './turn.ts';
+import type { FollowInput, Turn } from './turn.ts';
 
 export const isLossless = ({ facts }: Pick<FollowInput, 'facts'>): boolean => {
   const record = lastKnown(facts.roles)?.value;
@@ -46,6 +46,14 @@ export const acknowledgeWants = (follow: FollowInput): readonly Want[] => {
     isLossless(follow) ? evenPaused(switched) : switched,
     waitFor('local', 'the receiver is seen again', [dialect.unit], because),
   ];
+};
+
+/** Ends the abstention of a former primary. It comes before replication is set up, and as soon as somebody else has done that. */
+export const attachWants = ({ stage, input, facts }: Turn): readonly Want[] => {
+  const notes = { [noteKeys.unattached(input.service)]: {} };
+  return isUnattached(facts, input.service)
+    ? [evenPaused(note(stage, 'attached', { notes }, 'it may acknowledge commits from now on'))]
+    : [];
 };
 
 /** Keeps the witness's note. These wants never wait, so they come before any that may. */

@@ -22,6 +22,7 @@ import { encodeMarker, type InitRecord, keptFolder, keptName, names } from '../m
 import type { DatadirState, Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { decideRebuild } from '../rebuild.ts';
+import { wasSaved } from '../rejoin/repair.ts';
 import { hadWriter } from './adoption.ts';
 import { foreignEntries } from './foreign.ts';
 import { removalWants } from './removal.ts';
@@ -93,8 +94,12 @@ const prepare = (
 
 /** Clears the notes about the old server, which do not apply to the new one, and notes the rebuild. */
 const notesOver = ({ service }: Input, facts: Facts, { server: of, repairs }: Go): AgentState['notes'] => {
-  const { following, astray, errant, stranded, renewal, rebuild } = noteKeys;
-  const over = [following, astray, errant, stranded, renewal].map((key) => [key(service), {}] as const);
+  const { following, astray, errant, stranded, renewal, rebuild, unattached } = noteKeys;
+  // Somebody else may have made it replicate without the agent seeing that.
+  const doubted = wasSaved(service, facts, of) ? [] : [unattached];
+  const over = [following, astray, errant, stranded, renewal, ...doubted].map(
+    (key) => [key(service), {}] as const,
+  );
   return {
     ...Object.fromEntries(over),
     [rebuild(service)]: { of, at: facts.at.wall, ...(repairs ? { repairs } : {}) },

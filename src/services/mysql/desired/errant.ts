@@ -10,10 +10,12 @@ import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
+import { isUnattached } from '../durability.ts';
 import { type Errant, errantBeside, remedyOf } from '../errant.ts';
 import { showErrant } from '../gtid/select.ts';
 import type { Observed } from '../observed.ts';
 import { findingStages } from '../rejoin/finding.ts';
+import { standInOf } from '../rejoin/stand-in.ts';
 import { repairStages, repairWant } from '../rejoin/wants.ts';
 import { noteKeys } from './role-input.ts';
 import { note, refuse, waitFor } from './steps.ts';
@@ -71,7 +73,7 @@ const serverStages = (
   if (typeof turn === 'string') return [];
   const { present } = turn;
   const decision = decideRole(present.role);
-  if (decision.kind !== 'follow') return [];
+  if (decision.kind !== 'follow') return standInOf(input.service, facts) ? repairStages(turn) : [];
   const follow = { ...turn, decision };
   const errant = errantNow(follow);
   if (errant.length === 0) return repairStages(follow);
@@ -97,13 +99,15 @@ export const errantStages: typeof serverStages = (input, facts, observed) => [
 export const errantWants = (follow: FollowInput): readonly Want[] | undefined => {
   const { dialect, facts, present, decision } = follow;
   const { blank, executed, replication } = present.server;
-  if (blank) return undefined;
+  // Replication from a primary that may be lost would end an abstention that its successor needs.
+  const abstains = decision.executed === undefined && isUnattached(facts, follow.input.service);
+  if (blank && !abstains) return undefined;
   const name = decision.writer.instance;
   const whom = [`${name} (${decision.address})`];
   const asked = (until: string, because: string): Want => waitFor('barrier', until, whom, because);
   const unknown = asked(
     `the agent of ${name} tells what it executed`,
-    'this server has transactions of its own, which the writer may lack',
+    blank ? 'it may be lost' : 'this server has transactions of its own, which the writer may lack',
   );
   // MySQL lists a commit that still waits for a replica only once it is released.
   if (present.server.semiSync?.waitingSeconds !== undefined)

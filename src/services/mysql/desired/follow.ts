@@ -7,7 +7,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { Credential } from '../../../model/secret.ts';
 import type { Want } from '../../../model/want.ts';
 import type { ReplicationState } from '../observed.ts';
-import { isLossless } from './acknowledging.ts';
+import { attachWants, isLossless } from './acknowledging.ts';
 import { applyWants } from './apply-received.ts';
 import { astrayOf } from './astray.ts';
 import { isCaughtUp, needsData } from './broken.ts';
@@ -72,6 +72,7 @@ const setUp = (
       ? [noteFollowing(follow, tagNow(credential), 'the password was handed over', recovery)]
       : [];
   return [
+    ...(replication === undefined ? attachWants(follow) : []),
     // The relay log is dropped now.
     ...forget(follow, ['witness']),
     sql(stage, 'follow', input.options.socket, statements, because),

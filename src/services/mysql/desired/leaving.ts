@@ -6,6 +6,7 @@ import type { Want } from '../../../model/want.ts';
 import { stopReceiver } from '../dialect/semi-sync.ts';
 import { fencedWith, inIncarnation, notesOf } from '../durability.ts';
 import { noteKeys } from '../notes.ts';
+import { attachWants } from './acknowledging.ts';
 import { applyWants } from './apply-received.ts';
 import { needsData } from './broken.ts';
 import { disconnectWant, fenceWant } from './fence.ts';
@@ -96,5 +97,10 @@ export const fetchWants = (turn: Turn, { from, because }: Of<'fetch'>): readonly
     ...(replication === undefined ? [] : dialect.stopReplication),
     ...dialect.follow(source, true, version),
   ];
-  return [...stopWaitingWants(turn), sql(stage, 'fetch', input.options.socket, statements, because), waiting];
+  return [
+    ...stopWaitingWants(turn),
+    ...(replication === undefined ? attachWants(turn) : []),
+    sql(stage, 'fetch', input.options.socket, statements, because),
+    waiting,
+  ];
 };

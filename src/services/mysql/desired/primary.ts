@@ -9,7 +9,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import { secretTag, type Text } from '../../../model/secret.ts';
 import { effectOf } from '../../../model/state.ts';
 import type { Want } from '../../../model/want.ts';
-import { isStalled } from '../durability.ts';
+import { inIncarnation, isStalled } from '../durability.ts';
 import { noteKeys } from '../notes.ts';
 import { probeStatements } from '../probe.ts';
 import { dueAccounts, identityStatements, localLogin, originStatements } from './accounts.ts';
@@ -28,7 +28,10 @@ const commitMs = 5_000;
 
 const noteOpening = (turn: Turn, epoch: number, phase: 'opening' | 'open'): Want => {
   const { stage, input, facts, present } = turn;
-  const notes = { [noteKeys.opening(input.service)]: { epoch, start: present.start, phase } };
+  const notes = {
+    [noteKeys.opening(input.service)]: { epoch, start: present.start, phase },
+    ...(phase === 'open' ? { [noteKeys.unattached(input.service)]: inIncarnation(facts, { epoch }) } : {}),
+  };
   const because =
     phase === 'opening' ? 'an opening is noted before it happens' : `it is open for epoch ${epoch}`;
   const noted = note(stage, `opening-${phase}`, { notes }, because);

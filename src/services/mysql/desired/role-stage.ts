@@ -6,7 +6,7 @@ import type { Want } from '../../../model/want.ts';
 import type { ProfileInput } from '../../profile.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { acknowledgeWants, untilWitness, witnessWants } from './acknowledging.ts';
+import { acknowledgeWants, attachWants, untilWitness, witnessWants } from './acknowledging.ts';
 import { adoptionWants } from './adoption.ts';
 import { applyWants } from './apply-received.ts';
 import { awaitsData } from './beginning.ts';
@@ -116,6 +116,7 @@ export const roleWants = (
   const problem = identityProblem(turn);
   if (problem.length > 0) return problem;
   return [
+    ...(turn.present.server.replication === undefined ? [] : attachWants(turn)),
     ...driftWants(turn),
     ...restarting(turn),
     ...serverIdWants(turn),

@@ -9,6 +9,7 @@ import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
 import { maxLagSeconds } from '../../../model/verdict.ts';
 import type { DialectName, Observed, WriterLogs } from '../observed.ts';
+import { standInOf } from '../rejoin/stand-in.ts';
 
 export interface SeedPeer {
   readonly instance: string;
@@ -43,6 +44,8 @@ export interface SeedInput {
   readonly dialect: DialectName;
   /** The number of failed copies. The next copy is requested from another server, if there is one. */
   readonly failures: number;
+  /** The instance that gives the copy, because the writer is lost. */
+  readonly standIn?: string | undefined;
 }
 
 const wait = (until: string, whom: readonly string[], because: string): Seed => ({
@@ -98,6 +101,14 @@ const triesBeforeLogs = 3;
 export const decideSeed = (input: SeedInput): Seed => {
   const { writer, source } = input;
   if (source === undefined) return { kind: 'blank' };
+  const standIn = input.peers.find(({ instance }) => instance === input.standIn);
+  if (source.kind === 'unknown' && standIn !== undefined) {
+    const { instance, address, told } = standIn;
+    const because = `${writer} is lost`;
+    return told?.['givesCopies'] === true
+      ? { kind: 'copy', from: { instance, address }, because }
+      : wait('another server gives a copy', [instance], `${because}, and ${whyNobody(input)}`);
+  }
   if (source.kind === 'unknown') {
     return wait(
       'the writer says whether its binary logs hold everything',
@@ -131,5 +142,6 @@ export const seedFrom = (
       return told === undefined ? { instance, address } : { instance, address, told };
     }),
     failures,
+    standIn: standInOf(service, facts)?.instance,
   });
 };

@@ -20,6 +20,7 @@ import { type RebuildLook, toldBy } from '../rebuild-look.ts';
 import { otherReplicas } from '../rebuild-replicas.ts';
 import { goingOf } from '../rebuild-seen.ts';
 import { type Returned, returnedOf } from './returned.ts';
+import { standInOf } from './stand-in.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
@@ -31,6 +32,10 @@ export const savedFile = ({ input, facts, present }: Turn): string | undefined =
   const isCurrent = server === present.marker.server && executed === present.server.executed;
   return isCurrent && typeof file === 'string' ? file : undefined;
 };
+
+/** This server's errant transactions were saved, so it was seen to have replicated from nobody. */
+export const wasSaved = (service: string, { state }: Facts, server: string | undefined): boolean =>
+  server !== undefined && state.notes[savedKey(service)]?.['server'] === server;
 
 export const saveEffect = ({ present }: Turn, { next, later }: Returned): EffectRef => ({
   incarnation: present.role.incarnation,
@@ -53,7 +58,14 @@ const repairOf = (turn: Turn): Repair | undefined => {
   const errant = returned.errant.map(({ name }) => name);
   const { state, roles, at } = turn.facts;
   const paused = (pauseInForce(state.pause, at) ?? clusterPause(roles, at)) ? { paused: true as const } : {};
-  return { epoch: returned.held.epoch, errant, ...(saved === undefined ? {} : { saved }), ...paused };
+  const keeps = standInOf(turn.input.service, turn.facts) ? { keeps: true as const } : {};
+  return {
+    epoch: returned.held.epoch,
+    errant,
+    ...(saved === undefined ? {} : { saved }),
+    ...paused,
+    ...keeps,
+  };
 };
 
 export const repairSeen = (input: Input, facts: Facts, observed: Observed): Pick<RebuildView, 'repair'> => {
@@ -67,8 +79,7 @@ const stillHolds = (input: Input, { facts, observed, record, self }: RebuildLook
   if (observed.server.kind === 'known') return repairSeen(input, facts, observed).repair?.saved !== undefined;
   const server = markerOf(observed)?.server ?? '';
   const succession = successionOf(record, { instance: self.instance, server });
-  const isSaved = facts.state.notes[savedKey(input.service)]?.['server'] === server;
-  return isSaved && succession !== undefined && isProved(record, succession);
+  return wasSaved(input.service, facts, server) && succession !== undefined && isProved(record, succession);
 };
 
 /** The repair keeps no old data, so what the primary began with must be on a second server first. */

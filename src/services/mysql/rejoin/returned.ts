@@ -6,9 +6,10 @@ import { lastKnown } from '../../../model/reading.ts';
 import { noteKeys } from '../desired/role-input.ts';
 import type { Turn } from '../desired/turn.ts';
 import { type Errant, errantApart } from '../errant.ts';
+import { standInOf } from './stand-in.ts';
 
 export interface Returned extends Succession {
-  /** What the current primary had executed once it was open. Undefined while its agent does not tell. */
+  /** What the current primary had executed once it was open, or else its stand-in. Undefined while no agent tells. */
   readonly primarys: string | undefined;
   /** Undefined without `primarys`. */
   readonly errant: readonly Errant[] | undefined;
@@ -35,7 +36,10 @@ export const returnedOf = (turn: Turn): Returned | undefined => {
   const followed = facts.state.notes[noteKeys.following(input.service)]?.['epoch'];
   if (server.replication !== undefined || Number(followed) > held.epoch) return undefined;
   if (!server.readOnly || server.semiSync?.waitingSeconds !== undefined) return undefined;
-  const primarys = executedOpen(peerOf(role, top.holder.instance), input.service, top);
+  const standIns = standInOf(input.service, facts)?.executed;
+  const primarys =
+    executedOpen(peerOf(role, top.holder.instance), input.service, top) ??
+    (standIns !== undefined && role.gtid.contains(standIns, top.baseGtid) ? standIns : undefined);
   // Root gets an OK from a read-only MariaDB without any replica.
   const { fenced, fencedWith = server.executed } = role.durability?.report ?? {};
   const isUntouched = fenced !== held.epoch || role.gtid.contains(fencedWith, server.executed);

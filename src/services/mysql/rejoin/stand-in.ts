@@ -1,0 +1,33 @@
+/**
+ * Finds the replica from which an old primary repairs itself when its successor is lost too (the rejoin rule in docs/roles.md).
+ * Until then no other server could acknowledge that replica's commits. Pure.
+ */
+import { highestWriter, openedOf } from '../../../failover/record/epochs.ts';
+import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
+import { newestVoters } from '../../../membership/listed.ts';
+import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import { isUnattached } from '../durability.ts';
+
+export interface StandIn {
+  readonly instance: string;
+  readonly executed: string;
+}
+
+/** A witness that has voted against the primary, as this host has. A primary that is only read-only still gives its own word. */
+export const standInOf = (service: string, facts: Facts): StandIn | undefined => {
+  const record = lastKnown(facts.roles)?.value;
+  const top = record && highestWriter(record);
+  const { outage } = facts.election ?? {};
+  if (record === undefined || top === undefined || openedOf(record, top.epoch) === undefined)
+    return undefined;
+  const isLost = outage?.epoch === top.epoch && outage.votedAt !== undefined && outage.cause !== 'closed';
+  const isHolder = top.holder.instance === lastKnown(facts.identity)?.value.instance;
+  if (!isLost || isHolder || !isUnattached(facts, service)) return undefined;
+  return (newestVoters(record)?.members ?? []).flatMap(({ instance }) => {
+    const peer = peerOf(facts, instance);
+    const { durability, executed } = publishedBy(peer, service);
+    const agrees = peer?.status?.ballot?.lost === top.epoch && durability?.witness?.epoch === top.epoch;
+    return agrees && executed !== undefined ? [{ instance, executed }] : [];
+  })[0];
+};
