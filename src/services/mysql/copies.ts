@@ -66,6 +66,13 @@ export const otherWriter = (
   return { instance: writer, endpoint: { host, port, credential } };
 };
 
+/** Another host holds the highest epoch, and its agent does not answer. */
+export const isPrimarySilent = ({ roles, peers }: BaseFacts): boolean => {
+  const record = lastKnown(roles)?.value;
+  const holder = record && highestWriter(record)?.holder.instance;
+  return peers.some(({ instance, status }) => instance === holder && status === undefined);
+};
+
 /** A replica replays binary logs one transaction at a time: this much takes minutes, where a copy takes seconds. */
 const shortLogsBytes = 1024 ** 3;
 

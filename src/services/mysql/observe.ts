@@ -9,10 +9,11 @@ import { askServer } from './ask-server.ts';
 import { observeBlockers } from './blockers.ts';
 import { observeLeftOut } from './clones.ts';
 import { observeContents } from './contents/observe.ts';
-import { copyTool, observeCopy, observeSource } from './copies.ts';
+import { copyTool, isPrimarySilent, observeCopy, observeSource } from './copies.ts';
 import { removingUnit } from './desired/removal.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { chooseDialect, dialects } from './dialect/index.ts';
+import { isUnattached } from './durability.ts';
 import { observeLacking } from './lacking.ts';
 import { observeLeftCopy } from './left-copy.ts';
 import { isFetched } from './marker.ts';
@@ -101,6 +102,9 @@ const copiesSeen = async (
         ? { reach: await attempt(base.at, () => observeReach(ports, base, dialect, options.port, ctx)) }
         : {}),
     };
+  // Each pass of a repair from the remaining replica would wait for the lost primary.
+  if (isUnattached(base, service) && isPrimarySilent(base))
+    return { ...tool, source: unknown('its agent does not answer') };
   const source = await attempt(base.at, () => observeSource(ports, base, dialect, options.port, ctx));
   if (source.kind === 'unknown') return { ...tool, source: unknown(source.because) };
   return source.value === undefined ? tool : { ...tool, source: known(source.value, base.at) };

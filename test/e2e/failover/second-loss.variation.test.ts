@@ -41,6 +41,6 @@ describe.each([
     await load.untilAcknowledged(Date.now(), [third], 180_000);
     expect(await before.run(['ls', '/var/lib/hostkeel/unacknowledged'])).toMatch(/\.sql$/m);
     await bed.heal();
-    expect((await losses.end('a second loss', loss)).writer).toBe(third);
+    expect((await losses.end('a second loss', { ...loss, before: second, epoch })).writer).toBe(third);
   }, 900_000);
 });
