@@ -60,12 +60,16 @@ export class RolePasses {
     this.#passes = passes;
   }
 
-  /** Whether the primary has begun to move a moment ago. Not while this host's server is down: the cycle may have to start it. */
+  /**
+   * Whether the primary has begun to move a moment ago. Not while this host's server is down or is to be rebuilt: that is the
+   * cycle's work, and the move may wait for it.
+   */
   comeFirst(beside: Beside | undefined): boolean {
     const [facts, now] = [this.#passes.newest, this.#deps.clock.now().mono];
     this.#movingSince = facts && isMoving(facts) ? (this.#movingSince ?? now) : undefined;
     const isYoung = this.#movingSince !== undefined && now - this.#movingSince < firstMs;
-    return beside !== undefined && isYoung && Object.keys(facts?.openness ?? {}).length > 0;
+    const isUp = Object.keys(facts?.openness ?? {}).length > 0 && facts?.rebuild === undefined;
+    return beside !== undefined && isYoung && isUp;
   }
 
   /** Runs only the roles for as long as they come first. */

@@ -237,6 +237,19 @@ it('while the cluster has no primary, the roles come before all other work, but 
   expect(seen.did).toEqual(['mysql/role', 'web']);
 });
 
+it('the roles do not come first on a host that repairs itself', async () => {
+  const outage = { epoch: 1, since: 0, cause: 'silent', causeSince: 0 } as const;
+  const { seen, wake, release, ended } = setUp('web', 'sql.run', {
+    election: { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, outage },
+    openness: { mysql: { open: false, since: 0 } },
+    rebuild: { kind: 'look', repairs: true },
+  });
+  await wake('mysql/copies');
+  release();
+  await ended;
+  expect(seen.did).toEqual(['web', 'mysql/copies']);
+});
+
 it('marks the stages that fence a database server, acknowledge an epoch and set its role', () => {
   const open = by.observed('i-2', { server: by.server('i-2', { readOnly: false }) });
   const marked = desired(inputOf(), living('i-2'), open).filter(({ movesRoles }) => movesRoles);
