@@ -125,6 +125,15 @@ export const decidePromotion = (input: RoleInput, wish: PromotionWish): Promotio
   return judge({ input, record, entry: voters.entry, top }, wish);
 };
 
+/** Draining notes that the agent stopped the receiver, so that it starts it again if the order is dropped. */
+const stopReceiving = ({ input, record }: PromotionLook, because: string): RoleDecision | undefined => {
+  const { local, durability } = input;
+  const epoch = lastOpened(record)?.epoch;
+  return epoch === undefined || durability === undefined || local.open || local.receives !== true
+    ? undefined
+    : { kind: 'drain', step: 'stop', epoch, because };
+};
+
 /**
  * Acts on an operator's pending order if there is still no objection in this pass. Otherwise returns undefined, and the code
  * that keeps the order drops it.
@@ -139,6 +148,7 @@ export const decideOrdered = (look: PromotionLook): RoleDecision | undefined => 
   const gone = plan.givesUp.map(({ gtids, whose }) => `${gtids}, which ${whose}`);
   const reason = ['promote', ...(gone.length === 0 ? [] : [`gives up ${gone.join('; ')}`])].join(', ');
   return (
+    stopReceiving(look, because) ??
     unapplied(input, because) ??
     (input.arbiter?.kind === 'known' ? askAnew(input, input.arbiter.value) : undefined) ??
     claimOf(input, record, entry, top, { recoveryUid: null, reason, because, givesUp: gone.length > 0 })

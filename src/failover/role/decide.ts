@@ -37,16 +37,30 @@ const withoutVote = (
     : decideFollower(input, top);
 };
 
+/**
+ * The arbiter has put this replica below a server that had less, and that one has turned it away. It has nothing to drain, but the
+ * note of a drain makes its agent set replication up again once the next primary is open.
+ */
+const turnedAway = (
+  { local, durability }: RoleInput,
+  epoch: number,
+  because: string,
+): RoleDecision | undefined =>
+  local.source !== undefined && local.receives === false && durability?.report.received === undefined
+    ? { kind: 'drain', step: 'note', epoch, because }
+    : undefined;
+
 /** A replica's part while the primary moves. Undefined while it stays. */
 const whileMoving = (input: RoleInput, record: RoleRecord, entry: VotersEntry): RoleDecision | undefined => {
-  const drain = drainOf(input, record);
-  if (drain === undefined) return undefined;
+  const [drain, opened] = [drainOf(input, record), lastOpened(record)];
+  if (drain === undefined || opened === undefined) return undefined;
   const { because, next } = drain;
-  const opened = lastOpened(record)?.holder.instance ?? '';
-  const isLeft = input.local.source === addressOf(input, opened);
+  const isLeft = input.local.source === addressOf(input, opened.holder.instance);
   return (
     next ??
-    (isLeft ? (unapplied(input, because) ?? beforeTakeover(input, record, entry)) : undefined) ??
+    (isLeft
+      ? (unapplied(input, because) ?? beforeTakeover(input, record, entry))
+      : turnedAway(input, opened.epoch, because)) ??
     wait('the next primary is open', ['its agent'], because)
   );
 };
