@@ -14,13 +14,18 @@ import { allTakePart, isLost, type Move, moveOf } from './move.ts';
 import { chainedTo } from './takeovers.ts';
 
 /**
- * How long the arbiter has to bring a successor, from the beginning of the outage; ms. Where the store renews leases too, the whole
- * fence wait comes after the claim.
+ * How long the arbiter has to bring a successor, from the beginning of the outage; ms. The whole fence wait comes after the claim
+ * where the store renews leases too, and where the agent of a hung server does. A silent arbiter may be replacing a leader that was
+ * lost with the primary's host. A hung server takes no leader with it.
  */
-export const arbiterMs = ({ roleStore }: Pick<RoleInput, 'roleStore'>): number =>
-  roleStore === 'ssm' ? 11_000 : 9_000;
+const arbiterMs = ({ roleStore, arbiter }: RoleInput, cause: OutageCause): number => {
+  if (cause === 'hung' && arbiter?.kind === 'unknown') return 0;
+  return roleStore === 'ssm' && cause !== 'hung' ? 11_000 : 9_000;
+};
 /** How long each candidate leaves to the one before it, ms. */
 export const turnMs = 3_000;
+/** The same where a later candidate would then wait as after a takeover, because a replica is below the first, ms. */
+const chainedTurnMs = 10_000;
 /** How long the arbiter may keep a holder from opening, ms. */
 export const objectionMs = 4_000;
 /** The same after a power cut of all hosts, ms. It ends before the other agents vote. */
@@ -37,14 +42,17 @@ const holderName = (input: RoleInput, { holder: { instance } }: WriterEntry): st
   nameAt(input, addressOf(input, instance) ?? instance);
 
 /** The wait of a candidate for the arbiter and for better candidates; undefined when its turn has come. */
-const untilTurn = (input: RoleInput, { kind, candidates, because }: Move): WaitDecision | undefined => {
+const untilTurn = (input: RoleInput, record: RoleRecord, move: Move): WaitDecision | undefined => {
+  const { kind, candidates, because } = move;
   const rank = candidates.findIndex(({ instance }) => instance === input.self.instance);
   const { elects, outage } = input.election ?? {};
   if (kind === 'switchover' && rank === 0) return undefined;
   const others = wait('the next epoch is claimed', candidates.slice(0, 1).map(nameOfVoter), because);
   if (rank < 0 || outage?.votedAt === undefined) return others;
-  const from = Math.max(outage.votedAt, elects === 'backstop' ? outage.since + arbiterMs(input) : 0);
-  const due = from + rank * turnMs;
+  const leadMs = elects === 'backstop' ? arbiterMs(input, outage.cause) : 0;
+  const from = Math.max(outage.votedAt, outage.since + leadMs);
+  const isChained = elects === 'backstop' && chainedTo(input, record).includes(candidates[0]?.address ?? '');
+  const due = from + rank * (isChained ? chainedTurnMs : turnMs);
   if (input.at.mono >= due) return undefined;
   const forArbiter = wait('a recovery names a successor, or the agents elect one', ['the arbiter'], because);
   return { ...(input.at.mono < from ? forArbiter : others), due };
@@ -85,7 +93,7 @@ export const decideElection = (
   const because = `${move.because}, and this server is the successor`;
   const lostAt = isOrdered ? {} : { lostAt: input.at.wall - (input.at.mono - outage.since) };
   return (
-    untilTurn(input, move) ??
+    untilTurn(input, record, move) ??
     unproved(input, record, because) ??
     lacking(input, top, because) ??
     claimOf(input, record, entry, top, { recoveryUid: null, reason, because, elected: kind, ...lostAt })

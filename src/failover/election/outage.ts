@@ -129,6 +129,13 @@ const awaitsArbiter = (before: Election | undefined, { arbiter, peers }: Electio
   arbiter?.kind === 'unknown' &&
   peers.every(({ status }) => status?.ballot === undefined || status.ballot.noPrimarySeen === true);
 
+/** A replica has drained for this epoch, so its failover had begun before the agents started, and no order forbade it. */
+const isUnderWay = ({ own, peers, service }: ElectionLook, { epoch }: WriterEntry): boolean =>
+  [own, ...peers.map(({ status }) => status?.services[service])].some((report) => {
+    const received = publishedIn(report).durability?.received;
+    return received?.epoch === epoch && received.final;
+  });
+
 export interface Tracked {
   readonly election: Election;
   /** When this was seen, ms since boot. */
@@ -146,7 +153,7 @@ export const trackElection = (tracked: Tracked | undefined, look: ElectionLook):
   const votes = newestVoters(record)?.members.some(({ instance }) => instance === look.self) === true;
   const forbidden = forbiddenBy(before, seen);
   const hasSeenPrimary = before?.hasSeenPrimary === true || seen.report?.readOnly === false;
-  const isColdStart = !hasSeenPrimary && awaitsArbiter(before, look);
+  const isColdStart = !hasSeenPrimary && awaitsArbiter(before, look) && !isUnderWay(look, opened);
   const election = {
     elects,
     hearsPrimary: votes && !seen.isOwn && top.terms?.named === true,

@@ -1,9 +1,11 @@
-/** When a holder that only the arbiter keeps read-only claims the next epoch itself. */
+/** When a candidate claims beside the arbiter, and when a holder that only the arbiter keeps read-only does. */
 import { expect, it } from 'vitest';
-import { overrule } from '../../../../src/failover/election/decide.ts';
+import { decideElection, overrule } from '../../../../src/failover/election/decide.ts';
 import { wait } from '../../../../src/failover/role/types.ts';
+import { unknown } from '../../../../src/model/reading.ts';
+import { losslessCase, told, witness } from '../../../support/builders/lossless.ts';
 import * as by from '../../../support/builders/mysql.ts';
-import { roleInput } from '../../../support/builders/role.ts';
+import { arbiter, roleInput } from '../../../support/builders/role.ts';
 
 const [entry, top] = [by.votersEntry(['i-1', 'i-2', 'i-3']), by.writerEntry(1, 'i-1')];
 const record = by.record({ voters: [entry], writers: [top], opened: [by.openedEntry(1)] });
@@ -17,5 +19,22 @@ it.each([
   const input = roleInput({ record, input: { election, peers: [] } });
   const after = (waitedMs: number) => overrule(input, record, entry, top, objection, by.now.mono - waitedMs);
   expect(after(ms - 1)).toBe(objection);
+  expect(after(ms)).toMatchObject({ kind: 'create', entry: { key: 'writer/2' } });
+});
+
+it.each([
+  ['11 s for a lost host', 'silent', arbiter(), 11_000],
+  ['as long while it may be replacing its leader', 'silent', unknown('no leader'), 11_000],
+  ['9 s for a hung server, whose agent still renews the lease', 'hung', arbiter(), 9_000],
+  ['no time after the vote if it is silent while the server hangs', 'hung', unknown('no leader'), 7_000],
+] as const)('the first candidate leaves the arbiter %s', (_, cause, view, ms) => {
+  const after = (outageMs: number) => {
+    const since = by.now.mono - outageMs;
+    const outage = { epoch: 1, since, cause, causeSince: since, votedAt: since + 7_000 };
+    const election = { elects: 'backstop', hearsPrimary: true, hasSeenPrimary: true, outage } as const;
+    const peers = [told('i-3', 'a', witness('a'), {}, { ballot: { lost: 1 } })];
+    return decideElection(...losslessCase({ peers, input: { election, arbiter: view } }), entry, top);
+  };
+  expect(after(ms - 1)).toMatchObject({ kind: 'wait', for: ['the arbiter'] });
   expect(after(ms)).toMatchObject({ kind: 'create', entry: { key: 'writer/2' } });
 });
