@@ -69,7 +69,9 @@ export const carryOut = (world: World, host: Host, decision: RoleDecision, asked
       open(world, host, decision, asked);
       break;
     case 'serve':
-      if (!decision.noted) disk.note = { epoch: decision.epoch, start: `s${server.start}`, phase: 'open' };
+      // The guard notes its closing again after a pass that had seen the server open.
+      if (!decision.noted && (server.open || disk.note?.phase !== 'closed'))
+        disk.note = { epoch: decision.epoch, start: `s${server.start}`, phase: 'open' };
       break;
     case 'follow':
       follow(world, host, decision);

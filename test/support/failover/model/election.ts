@@ -39,7 +39,8 @@ export const withElection = (world: World, host: Host, input: RoleInput): RoleIn
   reports.set(input.at, report);
   const source = server.master === undefined ? null : addressOf(`i-${server.master + 1}`);
   const seen = server.up ? { blank: false, readOnly: !server.open, replicatesFrom: source } : {};
-  const own = { server: serverOf(host.id), ...seen, ...report };
+  const durability = server.up && input.durability ? { durability: input.durability.report } : {};
+  const own = { server: serverOf(host.id), ...seen, ...durability, ...report };
   agent.election = trackElection(agent.election, {
     ...input,
     self: host.id,

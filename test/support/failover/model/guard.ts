@@ -54,8 +54,8 @@ const close = (world: World, host: Host): void => {
   world.closed(host);
   host.lease = undefined;
   const { note } = host.disk;
-  if (host.agent.alive && note?.start === `s${host.server.start}`)
-    host.disk.note = { ...note, phase: 'closed' };
+  // What hostkeel-close.service did, the next agent notes.
+  if (note?.start === `s${host.server.start}`) host.disk.note = { ...note, phase: 'closed' };
 };
 
 export const guard = (world: World, host: Host): void => {

@@ -24,6 +24,8 @@ import { changeVoters, type VotersRules, votersRules } from './voters.ts';
 export const stepMs = 200;
 /** How far SSM may be behind: AWS promises no bound. */
 const staleMs = 10_000;
+/** The longest that a server takes to start once nothing is slow. */
+const longestStartMs = 5_000;
 
 /** What the house of rules is; a test breaks one of them. */
 export interface Rules {
@@ -71,7 +73,7 @@ export class World {
   readonly store: Store;
   readonly arbiter: Arbiter;
   now = 0;
-  /** No pass is slow any more. */
+  /** No pass and no start is slow any more. */
   isCalm = false;
   /** Pairs that do not reach each other, "low-high". */
   readonly cut = new Set<string>();
@@ -195,7 +197,8 @@ export class World {
     for (const host of this.hosts) {
       this.work(host);
       if (!host.powered) continue;
-      if (!host.server.up && this.chance.happens(0.1)) this.start(host);
+      const isLate = this.isCalm && this.now % longestStartMs === 0;
+      if (!host.server.up && (this.chance.happens(0.1) || isLate)) this.start(host);
       if (!host.agent.alive && !host.unguarded && this.now >= host.agent.startsAt) startAgent(host, this.now);
       guard(this, host);
       if (host.agent.alive) this.turn(host);

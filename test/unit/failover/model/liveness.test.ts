@@ -21,17 +21,11 @@ const inEach = <T>(all: fc.Arbitrary<T>, runs: number, check: (history: T) => vo
     { numRuns: runs * times, seed, endOnFailure: true },
   );
 
-/** A pass of the model takes half a second, and a failover has a dozen in a row. On hosts they take a tenth. */
-const passesMs = 3_000;
-const bound = { commitMs: 20_000 + passesMs, followMs: 30_000 + passesMs };
+const bound = { commitMs: 20_000, followMs: 30_000 };
 
 /** A takeover sets read_only as a person would, and may open a server without an epoch. Its waits are outside the bound. */
 const withoutTakeovers = (all: Histories): Histories =>
   all.map((history) => ({ ...history, events: history.events.filter(({ kind }) => kind !== 'takeover') }));
-
-/** A recovery that dies after it has stopped a replica leaves it as a person would. */
-const withoutAmnesia = (all: Histories): Histories =>
-  all.filter(({ events }) => events.every(({ kind }) => kind !== 'Orchestrator forgets'));
 
 describe('the model', { timeout: 120_000 * times }, () => {
   it.each<[string, Histories]>([
@@ -50,22 +44,19 @@ describe('the model', { timeout: 120_000 * times }, () => {
   it.each<[string, Histories]>([
     ['without Orchestrator', troubles({ count: 3, elects: 'first' })],
     ['with Orchestrator', withoutTakeovers(troubles({ count: 3 }))],
-    [
-      'whose Orchestrator fails',
-      withoutAmnesia(withFailingArbiter(withoutTakeovers(troubles({ count: 3 })))),
-    ],
+    ['whose Orchestrator fails', withFailingArbiter(withoutTakeovers(troubles({ count: 3 })))],
   ])('%s commits again within the bound once any faults stop, or says why a person is needed', (_, all) => {
-    let [count, alone] = [0, 0];
+    let [count, inTime] = [0, 0];
     inEach(all, 60, (history) => {
-      const { world, commitMs, followMs, asksPerson } = recovered(history, true);
+      const { world, commitMs, followMs, longWaitMs, asksPerson } = recovered(history, true);
       expect(world.violations).toEqual([]);
       count += 1;
       if (asksPerson) return;
-      alone += 1;
-      expect(commitMs).toBeLessThanOrEqual(bound.commitMs);
-      expect(followMs).toBeLessThanOrEqual(bound.followMs);
+      expect(commitMs).toBeLessThanOrEqual(bound.commitMs + longWaitMs);
+      expect(followMs).toBeLessThanOrEqual(bound.followMs + longWaitMs);
+      if (commitMs !== undefined && commitMs <= bound.commitMs) inTime += 1;
     });
-    expect(alone / count).toBeGreaterThan(0.8);
+    expect(inTime / count).toBeGreaterThan(0.8);
   });
 
   it('loses nothing in takeovers either, however Orchestrator fails', () => {

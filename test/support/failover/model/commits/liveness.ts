@@ -1,5 +1,10 @@
 /** Measures how soon the model has a primary and following replicas again, once its faults have stopped. */
 import fc from 'fast-check';
+import { patienceMs } from '../../../../../src/failover/election/outage.ts';
+import { lastOpened } from '../../../../../src/failover/record/epochs.ts';
+import { settledAfterMs } from '../../../../../src/failover/role/clear.ts';
+import { type RoleDecision, takeoverGraceMs } from '../../../../../src/failover/role/types.ts';
+import { monoOf } from '../host.ts';
 import { stepMs } from '../world.ts';
 import type { Member } from './database.ts';
 import {
@@ -34,6 +39,8 @@ export const withFailingArbiter = (histories: fc.Arbitrary<CommitHistory>): fc.A
 /** Nothing is slow any more: no pass, no start, no replica, no reading of the store. These times are outside the bound. */
 export const calm = (world: CommitWorld): void => {
   world.isCalm = true;
+  // A client tries all the time, so that its pauses do not count as an outage.
+  world.load = 1;
   world.store.catchUp();
   for (const member of world.members) {
     const { agent, db } = member;
@@ -66,11 +73,35 @@ const isRefused =
   ({ id }: Member): boolean =>
     refusals(world).includes(`${id} is errant`);
 
+/** Orchestrator has stopped it and no longer says so. Its agent takes that for a person's doing, and reports it. */
+const isStoppedUntold =
+  ({ arbiter }: CommitWorld) =>
+  ({ server, db }: Member): boolean =>
+    (arbiter.empty || arbiter.failing === 'is silent') &&
+    arbiter.hasStopped.has(db) &&
+    !server.replicates &&
+    db.notes.drain?.resumes !== true;
+
+/** The length of a wait that protects data and is outside the bound, if this agent is in one; ms. */
+const longWaitOf = (world: CommitWorld, member: Member, decision: RoleDecision): number => {
+  const { until = '', due = 0 } = decision.kind === 'wait' ? decision : {};
+  const isFence = until === 'no older writer can be open any more';
+  if (isFence && due - monoOf(member, world.now) > 15_000) return takeoverGraceMs + 3_000;
+  const isChained = world.members.some(({ server }) => (server.master ?? member.index) !== member.index);
+  if (until.startsWith('the arbiter answers, or') && isChained) return settledAfterMs;
+  const { outage, hasSeenPrimary, isColdStart } = member.agent.election?.election ?? {};
+  if (outage === undefined || hasSeenPrimary) return 0;
+  if (lastOpened(world.store.record)?.lossless === undefined) return patienceMs.unseen;
+  return isColdStart ? patienceMs.coldStart : 0;
+};
+
 export interface Recovered {
   readonly world: CommitWorld;
   /** ms from the end of the faults; undefined if it did not happen in two minutes. */
   readonly commitMs: number | undefined;
   readonly followMs: number | undefined;
+  /** The longest wait outside the bound: for a server that a takeover may have opened, or for hosts that may be booting; ms. */
+  readonly longWaitMs: number;
   /** An agent says why a person is needed. */
   readonly asksPerson: boolean;
 }
@@ -83,7 +114,15 @@ export const recovered = (
   mends: boolean,
   prepare?: (world: CommitWorld) => void,
 ): Recovered => {
-  const world = play(history, undefined, prepare);
+  let longWaitMs = 0;
+  const world = play(history, undefined, (fresh) => {
+    prepare?.(fresh);
+    const trace = fresh.onDecision;
+    fresh.onDecision = (member, decision) => {
+      trace?.(member, decision);
+      longWaitMs = Math.max(longWaitMs, longWaitOf(fresh, member, decision));
+    };
+  });
   if (mends) heal(world);
   calm(world);
   const since = world.now;
@@ -94,6 +133,7 @@ export const recovered = (
   const isLeft =
     commitMs === undefined
       ? needsPerson(world)
-      : followMs === undefined && leftOut(world).some(isRefused(world));
-  return { world, commitMs, followMs, asksPerson: isLeft };
+      : followMs === undefined &&
+        leftOut(world).some((one) => isRefused(world)(one) || isStoppedUntold(world)(one));
+  return { world, commitMs, followMs, longWaitMs, asksPerson: isLeft };
 };

@@ -35,6 +35,8 @@ const inTakeover = (word: Hold): Hold => (word === 'hold' ? 'firm' : word === 't
 export class Orchestrator extends Arbiter {
   readonly #world: CommitWorld;
   failing: Failing | undefined;
+  /** The servers whose replication a recovery has stopped at some time. */
+  readonly hasStopped = new Set<Member['db']>();
   #runs: Run[] = [];
   readonly #begun = new Map<string, { readonly at: number; readonly on: Member; readonly boot: number }>();
 
@@ -102,6 +104,7 @@ export class Orchestrator extends Arbiter {
     if (!(yield* this.#hook(on, recovery))) return;
     const replicas = this.#replicasOf(on, recovery.failed);
     replicas.forEach(stopReceiver);
+    for (const { db } of replicas) this.hasStopped.add(db);
     const isApplied = (): boolean => replicas.every(({ server }) => server.received.length === 0);
     if (on.db.dialect === 'mysql') yield* this.#until(isApplied, 10_000);
     const reached = (): readonly Member[] => replicas.filter((m) => this.#world.reaches(on, m));
