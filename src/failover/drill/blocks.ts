@@ -8,6 +8,7 @@ import type { Objection } from '../../model/switchover.ts';
 import { moving } from '../switchover/decide.ts';
 import { publishedOf, type SwitchoverLook, seenAt } from '../switchover/look.ts';
 import type { DrillInput } from './case.ts';
+import type { DrillLook } from './look.ts';
 
 /** Orchestrator's raft needs its own majority. A node is counted out only if its agent reports it outside the quorum. */
 const withoutRaft = ({ statuses, list }: SwitchoverLook, heard: readonly Voter[]): readonly Block[] => {
@@ -49,15 +50,36 @@ export const nobodyToPromote = ({ list, writer, byAgents }: SwitchoverLook): Blo
   instances: list.members.map(({ instance }) => instance).filter((id) => id !== writer.instance),
 });
 
+const unknownPrimary = ({ writer }: SwitchoverLook): Objection => ({
+  because: `Orchestrator does not know ${nameOfVoter(writer)}`,
+  remedy: 'agent check orchestrator',
+});
+
+/** Why Orchestrator could not recover the primary, though nobody has forbidden that. */
+export const withoutArbiter = (look: SwitchoverLook): Block | undefined => {
+  const { list, statuses, writer } = look;
+  const heard = list.members.filter(({ instance }) => instance !== writer.instance && statuses.has(instance));
+  const isKnown = seenAt(look, writer.address) !== undefined;
+  return withoutRaft(look, heard)[0] ?? (isKnown ? undefined : unknownPrimary(look));
+};
+
+/** The agents honour an order also while Orchestrator is silent. A pause is told apart. */
+const forbidden = ({ facts, view }: DrillLook): readonly Objection[] =>
+  facts.election?.forbidden === undefined || view.enabled === false
+    ? []
+    : [
+        {
+          because: `the agents elect nobody: ${facts.election.forbidden}`,
+          remedy: 'end that order in Orchestrator; if it is down, start it first',
+        },
+      ];
+
 /** Why Orchestrator would not recover a dead primary. */
-const unrecovered = (
-  { unrecovered: settings }: DrillSettings,
-  look: SwitchoverLook,
-): readonly Objection[] => {
+const unrecovered = ({ unrecovered: settings }: DrillSettings, look: DrillLook): readonly Objection[] => {
   const [name, seen] = [nameOfVoter(look.writer), seenAt(look, look.writer.address)];
+  if (look.backstop !== undefined) return forbidden(look);
   if (look.byAgents) return [];
-  if (seen === undefined)
-    return [{ because: `Orchestrator does not know ${name}`, remedy: 'agent check orchestrator' }];
+  if (seen === undefined) return [unknownPrimary(look)];
   if (seen.downtimed)
     return [
       {
@@ -79,7 +101,7 @@ const unrecovered = (
 /** The problems that block a failover whichever successor is chosen. */
 export const blocksOf = (
   input: Pick<DrillInput, 'facts' | 'settings'>,
-  look: SwitchoverLook,
+  look: DrillLook,
   lost: Voter | undefined,
 ): readonly Block[] => {
   const { view, statuses, list, facts } = look;
@@ -121,7 +143,7 @@ export const blocksOf = (
         ]),
     ...(look.byAgents ? withoutBallots(look, heard) : withoutRaft(look, heard)),
     ...(lost?.instance === look.writer.instance ? unrecovered(input.settings, look) : []),
-    ...(record === undefined ? [] : moving(record, look)),
+    ...(record === undefined ? [] : moving(record, look.backstop?.arbiter ?? look)),
   ];
 };
 

@@ -10,6 +10,7 @@ import { highestWriter } from '../record/epochs.ts';
 import type { OpeningNote } from '../role/types.ts';
 import { type SwitchoverInput, type SwitchoverLook, seenAt } from '../switchover/look.ts';
 import { type DrillFailure, type HeardHooks, hearHooks } from './hooks.ts';
+import type { DrillLook } from './look.ts';
 import { type DrillRun, runDrill } from './run.ts';
 import { type DrillWorld, withServer } from './world.ts';
 
@@ -29,7 +30,7 @@ const placeOf = (look: SwitchoverLook, voter: Voter): Place => ({
   port: seenAt(look, voter.address)?.address.port ?? 3306,
 });
 
-export const worldOf = (look: SwitchoverLook, settings: DrillSettings): DrillWorld | undefined => {
+export const worldOf = (look: DrillLook, settings: DrillSettings): DrillWorld | undefined => {
   const { facts, service, list, view, statuses, top, writer } = look;
   const record = lastKnown(facts.roles)?.value;
   if (record === undefined) return undefined;
@@ -44,6 +45,7 @@ export const worldOf = (look: SwitchoverLook, settings: DrillSettings): DrillWor
     record,
     view,
     ...(look.byAgents ? { byAgents: {} } : {}),
+    ...(look.backstop === undefined ? {} : { isBackstop: true }),
     statuses: new Map([...statuses].filter(([instance]) => voters.has(instance))),
     notes: new Map([[writer.instance, note]]),
     claimed: new Map(),

@@ -8,8 +8,10 @@ import { known } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import { decideSwitchover, lookOf } from '../switchover/decide.ts';
 import type { SwitchoverLook } from '../switchover/look.ts';
+import { electedLate, lookAtLoss } from './backstop.ts';
 import { aboutLeader, blocksOf, nobodyToPromote } from './blocks.ts';
 import { type DrillInput, rehearse, rehearseElection, withoutReplica, worldOf } from './case.ts';
+import type { DrillLook } from './look.ts';
 import { withoutAcknowledgers, withoutWitnesses } from './lossless.ts';
 import { successorsOf } from './successors.ts';
 import type { DrillWorld } from './world.ts';
@@ -37,18 +39,14 @@ const takeoverDrill = (input: DrillInput, look: SwitchoverLook, world: DrillWorl
   };
 };
 
-const lossDrill = (
-  input: DrillInput,
-  look: SwitchoverLook,
-  world: DrillWorld,
-  lost: Voter,
-): DrillDecision => {
+const lossDrill = (input: DrillInput, look: DrillLook, world: DrillWorld, lost: Voter): DrillDecision => {
   const common = { ...drillOf(look), what: 'loss', of: lost } as const;
+  const late = look.backstop === undefined ? [] : [electedLate(look.backstop)];
   if (lost.instance !== look.writer.instance) {
     const [only, blocks] = [withoutReplica(input, look, world, lost), blocksOf(input, look, lost)];
     // The primary stays, so no claim is needed.
     const cases = [only];
-    const concerns = [...aboutLeader(look, lost), ...(only.ends ? blocks : [])];
+    const concerns = [...late, ...aboutLeader(look, lost), ...(only.ends ? blocks : [])];
     return {
       ...common,
       cases,
@@ -71,7 +69,7 @@ const lossDrill = (
       ? possible.slice(0, 1).map(() => rehearseElection(input, look, world))
       : possible.map((to) => rehearse(input, look, world, to)),
     blocks,
-    concerns: [...(possible.length === 0 ? [] : excluded), ...concerns, ...aboutLeader(look, lost)],
+    concerns: [...late, ...(possible.length === 0 ? [] : excluded), ...concerns, ...aboutLeader(look, lost)],
   };
 };
 
@@ -84,7 +82,7 @@ export const remembering = (facts: DrillInput['facts']): DrillInput['facts'] => 
 };
 
 export const decideDrill = (input: DrillInput): DrillDecision => {
-  const look = lookOf({ ...input, facts: remembering(input.facts) });
+  const look = (input.graceful ? lookOf : lookAtLoss)({ ...input, facts: remembering(input.facts) });
   if ('kind' in look) return look;
   const { list, writer } = look;
   const world = worldOf(look, input.settings);

@@ -2,21 +2,28 @@
  * Which hosts could succeed the primary now, and what would block a failover. It checks a drill's conditions but skips the
  * simulation, which is too slow to run on every status request to an agent that must renew a lease. Pure.
  */
+import type { Block } from '../../model/drill.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
-import { lookOf } from '../switchover/decide.ts';
+import { lookAtLoss } from './backstop.ts';
 import { blocksOf, nobodyToPromote } from './blocks.ts';
 import type { DrillInput } from './case.ts';
 import { remembering } from './decide.ts';
+import type { Backstop } from './look.ts';
 import { type Unproved, withoutWitnesses } from './lossless.ts';
 import { successorsOf } from './successors.ts';
 
 export type Outlook =
-  | ({ readonly kind: 'seen'; readonly successors: readonly Voter[] } & Unproved)
+  | ({
+      readonly kind: 'seen';
+      readonly successors: readonly Voter[];
+      readonly backstop?: Backstop;
+    } & Unproved)
   | { readonly kind: 'unknown'; readonly reasons: readonly Objection[] };
 
-export const outlookOf = (input: Omit<DrillInput, 'graceful' | 'veto'>): Outlook => {
-  const look = lookOf({ ...input, facts: remembering(input.facts) });
+/** `down`: what else is known to keep Orchestrator from a recovery. */
+export const outlookOf = (input: Omit<DrillInput, 'graceful' | 'veto'>, down?: Block): Outlook => {
+  const look = lookAtLoss({ ...input, facts: remembering(input.facts) }, down);
   if ('kind' in look) return { kind: 'unknown', reasons: look.kind === 'refuse' ? look.reasons : [look] };
   const { possible } = successorsOf(look, input.settings);
   const unproved = withoutWitnesses(look);
@@ -24,6 +31,7 @@ export const outlookOf = (input: Omit<DrillInput, 'graceful' | 'veto'>): Outlook
   return {
     kind: 'seen',
     successors: possible,
+    ...(look.backstop === undefined ? {} : { backstop: look.backstop }),
     ...unproved,
     blocks: [...blocksOf(input, look, look.writer), ...nobody, ...unproved.blocks],
   };

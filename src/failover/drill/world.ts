@@ -6,7 +6,7 @@ import type { SwitchoverOrder } from '../../model/election.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
-import { known, lastKnown } from '../../model/reading.ts';
+import { known, lastKnown, unknown } from '../../model/reading.ts';
 import type { RoleRecord, VotersEntry } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
 import { type Claimed, trackClaimed } from '../lease/claimed.ts';
@@ -26,6 +26,8 @@ export interface DrillWorld {
   readonly view: ArbiterView;
   /** The cluster has no arbiter. `lost`: the epoch whose holder all agents have lost. `order`: a switchover. */
   readonly byAgents?: { readonly lost?: number; readonly order?: SwitchoverOrder };
+  /** With `byAgents`: the cluster has an arbiter, which is silent. */
+  readonly isBackstop?: true;
   /** The statuses of the hosts that take part, by instance id. */
   readonly statuses: ReadonlyMap<string, PeerStatus>;
   readonly notes: ReadonlyMap<string, OpeningNote>;
@@ -78,12 +80,17 @@ const peersOf = ({ list, statuses }: DrillWorld, id: string): readonly PeerAnswe
     return [status === undefined ? { instance, address, because: 'it takes no part' } : answerOf(status)];
   });
 
-const electionOf = ({ byAgents, facts }: DrillWorld, { paused }: PeerStatus): Partial<RoleInput> => {
+const electionOf = (
+  { byAgents, isBackstop, facts }: DrillWorld,
+  { paused }: PeerStatus,
+): Partial<RoleInput> => {
   const { lost, order } = byAgents ?? {};
   const since = facts.at.mono;
   const outage = lost && { epoch: lost, since, cause: 'silent' as const, causeSince: since, votedAt: since };
+  const elects = isBackstop ? 'backstop' : 'first';
   return {
-    election: { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, ...(outage ? { outage } : {}) },
+    election: { elects, hearsPrimary: true, hasSeenPrimary: true, ...(outage ? { outage } : {}) },
+    ...(isBackstop ? { arbiter: unknown('it does not answer') } : {}),
     ...(order === undefined ? {} : { switchover: order }),
     paused: paused === true,
   };

@@ -1,4 +1,5 @@
 /** Whether the loss of a writable primary would be survived now, and how that is said. Pure. */
+import { electedLate } from '../../failover/drill/backstop.ts';
 import { outlookOf } from '../../failover/drill/outlook.ts';
 import { quorumOf } from '../../membership/digest.ts';
 import type { Block } from '../../model/drill.ts';
@@ -7,11 +8,17 @@ import { type Cause, type Finding, on } from './causes.ts';
 import type { Host, OverviewInput } from './input.ts';
 import { failsCheck, type Server } from './servers.ts';
 
-/** `intended`: the configuration wants no more. */
+/** `intended`: the configuration wants no more. `late`: why the agents would have to elect in Orchestrator's place. */
 export type Survival =
-  | { readonly survives: true }
+  | { readonly survives: true; readonly late?: Late }
   | { readonly survives: false; readonly intended: string }
   | { readonly survives: false | undefined; readonly reason: Block };
+
+interface Late {
+  readonly reason: Block;
+  /** Orchestrator is silent, and nothing says why. */
+  readonly isUnknown: boolean;
+}
 
 const unexplained: Block = { because: 'no reason is known', remedy: 'agent drill' };
 
@@ -27,6 +34,17 @@ const lacksOrchestrator = ({ profiles }: OverviewInput, host: Host): boolean =>
 
 const idsOf = (servers: readonly Server[]): readonly string[] => servers.map(({ host }) => host.member.id);
 
+const withoutRaft = (
+  input: OverviewInput,
+  replicas: readonly Server[],
+  voters: number,
+): Block | undefined => {
+  const left = replicas.filter(({ host }) => !lacksOrchestrator(input, host)).length;
+  if (left >= quorumOf(voters)) return undefined;
+  const because = `${left} of ${voters} Orchestrators would be left, and a quorum is ${quorumOf(voters)}`;
+  return { because, remedy: 'agent drill', part: 'raft', instances: idsOf(replicas) };
+};
+
 const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
   const no = (because: string, part: Block['part'] & {}, blamed = replicas): Survival => ({
     survives: false,
@@ -37,12 +55,12 @@ const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: num
   if (able.length < quorumOf(voters))
     return no(`${able.length} of ${voters} agents would be left that can vote, and ${quorum}`, 'agents');
   if (!replicas.some(({ serves }) => serves)) return no('no replica has what the primary writes', 'servers');
-  const outlook = outlookOf({ ...input.failover, facts: input.facts, own: input.own });
+  const down = withoutRaft(input, replicas, voters);
+  const outlook = outlookOf({ ...input.failover, facts: input.facts, own: input.own }, down);
   const [block] = outlook.kind === 'seen' ? outlook.blocks : [];
   if (block !== undefined) return { survives: false, reason: block };
-  const left = replicas.filter(({ host }) => !lacksOrchestrator(input, host)).length;
-  if (left < quorumOf(voters))
-    return no(`${left} of ${voters} Orchestrators would be left, and ${quorum}`, 'raft');
+  const backstop = outlook.kind === 'seen' ? outlook.backstop : undefined;
+  if (down !== undefined && backstop === undefined) return { survives: false, reason: down };
   if (outlook.kind === 'unknown') return { survives: undefined, reason: outlook.reasons[0] ?? unexplained };
   const named = replicas.filter(({ host }) =>
     outlook.successors.some(({ instance }) => instance === host.member.id),
@@ -53,12 +71,14 @@ const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: num
   );
   if (trap !== undefined)
     return no(
-      `${input.failover.settings.byAgents ? 'the agents' : 'Orchestrator'} may promote ${trap.host.name}, which would stay read-only`,
+      `${input.failover.settings.byAgents || backstop ? 'the agents' : 'Orchestrator'} may promote ${trap.host.name}, which would stay read-only`,
       'agents',
       [trap],
     );
   if (!named.some(({ sound }) => sound)) return no('no replica that may be promoted is sound', 'servers');
-  return outlook.doubt === undefined ? { survives: true } : { survives: undefined, reason: outlook.doubt };
+  if (outlook.doubt !== undefined) return { survives: undefined, reason: outlook.doubt };
+  if (backstop === undefined) return { survives: true };
+  return { survives: true, late: { reason: electedLate(backstop), isUnknown: !backstop.arbiter && !down } };
 };
 
 /** `replicas`: those that vote. */
@@ -71,8 +91,10 @@ export const survivalOf = (input: OverviewInput, replicas: readonly Server[], vo
 
 /** `losses`: what a failover would give up. */
 export const survivalText = (survival: Survival, losses: readonly string[]): string => {
-  if (survival.survives === true)
-    return `would be survived${losses.length === 0 ? '' : `, but ${losses.join(', and ')}`}`;
+  if (survival.survives === true) {
+    const how = survival.late === undefined ? '' : ' without Orchestrator';
+    return `would be survived${how}${losses.length === 0 ? '' : `, but ${losses.join(', and ')}`}`;
+  }
   if ('intended' in survival) return `would not be survived: ${survival.intended}`;
   return `${survival.survives === false ? 'would NOT be survived' : 'may or may not be survived'}: ${survival.reason.because}`;
 };
@@ -90,6 +112,11 @@ const causesOf = ({ part, instances = [] }: Block): readonly Cause[] => {
 };
 
 export const survivalProblems = (survival: Survival, service: string): readonly Finding[] => {
+  if (survival.survives === true && survival.late !== undefined) {
+    const { reason, isUnknown } = survival.late;
+    const { because, remedy } = reason;
+    return [{ severity: isUnknown ? 'unknown' : 'degraded', because, remedy, after: causesOf(reason) }];
+  }
   if (!('reason' in survival)) return [];
   const { because, remedy, witnesses, instances = [] } = survival.reason;
   const after = causesOf(survival.reason);

@@ -60,6 +60,7 @@ export const statusIn = (id: string, forced: Forced = {}, inForce: Durability = 
     ...(isPrimary ? writing : following),
     executed: 'a',
     received: 'applied',
+    elects: 'backstop',
     ...reportIn(isPrimary, inForce, forced.durability),
     ...forced.server,
   };

@@ -20,12 +20,13 @@ const looked = async (isDown: () => Promise<boolean>) => {
   return { clock, look };
 };
 
-it('tells that no failover would work, though the last cycles saw a quorum', async () => {
+it('tells that Orchestrator would recover nothing, though the last cycles saw a quorum', async () => {
   const { look, clock } = await looked(async () => true);
   const about = { checks: look.amend(well).checks };
   const overview = overviewIn({ hosts: { 'i-2': { about }, 'i-3': { about } } });
-  expect(overview).toMatchObject({ outcome: 'degraded', survives: false });
-  expect(overview.sentence).toContain('0 of 3 Orchestrators would be left');
+  expect(overview).toMatchObject({ outcome: 'degraded', survives: true });
+  expect(overview.sentence).toContain('would be survived without Orchestrator');
+  expect(JSON.stringify(overview.problems)).toContain('0 of 3 Orchestrators would be left');
   expect(besideHealth('converged: nothing to do', overview)).toBe(
     'as configured, but the cluster is degraded (see agent status): nothing to do',
   );

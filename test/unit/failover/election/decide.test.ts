@@ -24,9 +24,14 @@ it.each([
 
 it.each([
   ['11 s for a lost host', 'silent', arbiter(), 11_000],
-  ['as long while it may be replacing its leader', 'silent', unknown('no leader'), 11_000],
+  ['as long while it may be replacing its leader', 'silent', unknown<never>('no leader'), 11_000],
   ['9 s for a hung server, whose agent still renews the lease', 'hung', arbiter(), 9_000],
-  ['no time after the vote if it is silent while the server hangs', 'hung', unknown('no leader'), 7_000],
+  [
+    'no time after the vote if it is silent while the server hangs',
+    'hung',
+    unknown<never>('no leader'),
+    7_000,
+  ],
 ] as const)('the first candidate leaves the arbiter %s', (_, cause, view, ms) => {
   const after = (outageMs: number) => {
     const since = by.now.mono - outageMs;

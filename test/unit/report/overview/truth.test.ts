@@ -25,7 +25,7 @@ const ailments = {
   paused: { host: forced.paused, votes: true, fit: false },
   errant: { host: forced.errant, votes: true, fit: false },
   full: { host: forced.full, votes: false, fit: false },
-  withoutRaft: { host: forced.withoutRaft, votes: false, fit: true },
+  withoutRaft: { host: forced.withoutRaft, votes: true, fit: true },
   hung: { host: { status: { ageMs: 240_000 } }, votes: false, fit: false },
   silent: { host: 'silent', votes: false, fit: false },
 } as const;

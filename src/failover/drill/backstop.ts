@@ -1,0 +1,46 @@
+/** The view of a cluster whose Orchestrator could not replace the primary, so that the agents would elect. Pure. */
+import type { Block } from '../../model/drill.ts';
+import { known } from '../../model/reading.ts';
+import { publishedIn, serviceOf } from '../role/voters.ts';
+import { lookOf } from '../switchover/decide.ts';
+import { type SwitchoverInput, type SwitchoverLook, statusesOf, viewOfAgents } from '../switchover/look.ts';
+import { withoutArbiter } from './blocks.ts';
+import type { Backstop, DrillLook } from './look.ts';
+
+type Looked = DrillLook | Exclude<ReturnType<typeof lookOf>, SwitchoverLook>;
+
+/** Every voter's agent that answers must take part (the election rule in docs/roles.md). */
+const backsUp = (input: SwitchoverInput, service: string): boolean =>
+  publishedIn(input.own.services[service]).elects === 'backstop' &&
+  [...statusesOf(input).values()].every(({ services }) => {
+    const { server, elects } = publishedIn(services[service]);
+    return server === undefined || elects !== undefined;
+  });
+
+const byAgents = (input: SwitchoverInput, service: string, backstop: Backstop): Looked => {
+  const { facts } = input;
+  const arbiter = known(viewOfAgents(facts, statusesOf(input), service), facts.at);
+  const look = lookOf({ ...input, facts: { ...facts, arbiter } });
+  return 'kind' in look ? look : { ...look, byAgents: true, backstop };
+};
+
+/** For the loss of the primary. `down`: what else is known to keep Orchestrator from a recovery. */
+export const lookAtLoss = (input: SwitchoverInput, down?: Block): Looked => {
+  const [look, service, { arbiter }] = [lookOf(input), serviceOf(input.own), input.facts];
+  if (service === undefined || !backsUp(input, service)) return look;
+  if (arbiter?.kind === 'unknown') {
+    const silent = {
+      because: `Orchestrator: ${arbiter.because}`,
+      remedy: 'agent check on this host says what is wrong',
+    };
+    return byAgents(input, service, { reason: down ?? silent });
+  }
+  if ('kind' in look) return look;
+  const reason = withoutArbiter(look) ?? down;
+  return reason === undefined ? look : byAgents(input, service, { reason, arbiter: look });
+};
+
+export const electedLate = ({ reason }: Backstop): Block => ({
+  ...reason,
+  because: `a failover would be slower, by the agents' election: ${reason.because}`,
+});
