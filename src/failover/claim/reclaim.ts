@@ -9,7 +9,7 @@ import { isHere, nameAt } from '../role/address.ts';
 import { askAnew } from '../role/clear.ts';
 import { currentRecovery, isRunning, successorOf } from '../role/evidence.ts';
 import type { RoleDecision, RoleInput } from '../role/types.ts';
-import { peerOf, provedByVoters, publishedBy } from '../role/voters.ts';
+import { isTerminatedAt, peerOf, provedByVoters, publishedBy } from '../role/voters.ts';
 import { claimOf } from './claimant.ts';
 
 const publishedAt = (input: RoleInput, entry: VotersEntry, { host }: ServerAddress) => {
@@ -37,8 +37,10 @@ export const decideReclaim = (
   if (recovery === undefined || (recovery.kind === 'takeover' && !recovery.acknowledged)) return undefined;
   const successor = successorOf(recovery);
   if (successor === undefined || isHere(input, successor)) return undefined;
+  // Until the recovery is settled, the replicas stay below a successor that will never report.
+  const isLost = !recovery.acknowledged && isTerminatedAt(input, successor.host);
   const opensAtOnce =
-    publishedAt(input, entry, successor).readOnly === true &&
+    (isLost || publishedAt(input, entry, successor).readOnly === true) &&
     !view.recoveries.some(isRunning) &&
     askAnew(input, view) === undefined &&
     provedByVoters(input, entry, top.epoch) !== undefined;

@@ -40,6 +40,21 @@ it.each<[string, Partial<Setting>, readonly Step[]]>([
     ],
   ],
   [
+    'the primary lives, and the successor that Orchestrator has named is terminated',
+    { seed: 1958423242, dialect: 'mysql', picks: 'executed', roleStore: 'ssm' },
+    [
+      ['links are back', 2, 200],
+      ['host is cut off', 0, 935],
+      ['applier is locked', 2, 1_448],
+      ['false death', 'primary', 2],
+      ['host is terminated', 2, 1_150],
+      ['links are back', 1, 648],
+      ['receiver is starved', 1, 5_890],
+      ['a person promotes and gives up', 2, 606],
+      ['replication is restarted', 1, 3_370],
+    ],
+  ],
+  [
     'both agents restart during a failover, and Orchestrator is silent',
     { seed: 1865178232 },
     [
