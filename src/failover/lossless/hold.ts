@@ -11,9 +11,9 @@ import { unionOf } from './testimony.ts';
 /**
  * What the hook does. `go`: returns. `brief`: waits for another word, at most 10 s in all. `firm`: like `brief`, but a takeover
  * waits 20 s and is then aborted. `hold`: waits without a limit, but in a takeover like `firm`. `takeover`: like `brief` in a takeover, else
- * like `go`. `abort`: ends the recovery.
+ * like `go`. `behind`: like `firm` in a takeover, else like `go`. `abort`: ends the recovery.
  */
-export type Hold = 'go' | 'brief' | 'firm' | 'hold' | 'takeover' | 'abort';
+export type Hold = 'go' | 'brief' | 'firm' | 'hold' | 'takeover' | 'behind' | 'abort';
 
 export interface HoldInput {
   readonly opened: WriterEntry;
@@ -42,12 +42,29 @@ const isHandedOver = ({ opened, standings, gtid }: HoldInput): boolean => {
   return waits && gtid.contains(appliedBy(successor, epoch), primary?.executed ?? '');
 };
 
+/**
+ * A takeover opens its successor without a proof, and that may be any replica of the old primary. Orchestrator's own comparison
+ * is out of date if the primary has restarted and taken writes since.
+ */
+const isBehind = ({ opened, address, standings, gtid }: HoldInput): boolean => {
+  const { primary, replicas } = standings;
+  const received = replicas.map((replica) => receivedIn(replica, opened.epoch)?.gtids);
+  const needed = primary?.executed ?? unionOf(...received);
+  return (
+    opened.lossless !== undefined &&
+    replicas.some(
+      (one) => one.replicatesFrom === address && !gtid.contains(appliedBy(one, opened.epoch), needed),
+    )
+  );
+};
+
 const holdOf = (input: HoldInput): Hold => {
   const { opened, standings, gtid } = input;
   const { primary, replicas } = standings;
   // The old primary may have been opened again since Orchestrator compared the successor with it.
   const unfinished = opened.lossless === undefined ? 'brief' : 'firm';
-  if (primary?.readOnly === true) return isHandedOver(input) ? 'go' : unfinished;
+  const [go, brief] = isBehind(input) ? (['behind', 'firm'] as const) : (['go', 'brief'] as const);
+  if (primary?.readOnly === true) return isHandedOver(input) ? go : unfinished;
   if (!isRelayed(opened, standings)) return 'go';
   // Its report may be a moment old. If it does live, it takes its replicas back afterwards.
   if (primary?.readOnly === false) return unfinished;
@@ -60,7 +77,7 @@ const holdOf = (input: HoldInput): Hold => {
       ));
   if (!isSafe) return 'hold';
   const isSilent = replicas.some(({ server }) => server === undefined);
-  return isSilent && opened.lossless !== undefined ? 'brief' : 'go';
+  return isSilent && opened.lossless !== undefined ? brief : go;
 };
 
 /**

@@ -34,11 +34,11 @@ describe('a recovery of a silent primary', () => {
 
   it('is held until one replica has applied all that any received', () => {
     expect(word({ peers: [told('i-3', 'a', witness('a,b'))] })).toBe('hold');
-    expect(word({ peers: [told('i-3', 'a,b', witness('a,b'))] })).toBe('go');
+    expect(word({ peers: [told('i-3', 'a,b', witness('a,b'))] })).toBe('behind');
   });
 
   it('does not wait for a transaction that a filter has skipped', () => {
-    expect(word({ peers: [told('i-3', 'a', witness('a,b'), { received: 'applied' })] })).toBe('go');
+    expect(word({ peers: [told('i-3', 'a', witness('a,b'), { received: 'applied' })] })).toBe('behind');
   });
 
   it('waits only briefly for a replica whose agent is silent', () => {
@@ -66,6 +66,13 @@ describe('a takeover', () => {
     ["the successor's commits would not wait", witness('a'), told('i-1', 'a', fenced)],
   ])('is aborted rather than finished while %s', (_, successor, primary) => {
     expect(word({ own: successor, peers: [primary, below] })).toBe('firm');
+  });
+
+  it('is aborted if the replicas are side by side again, and one lacks a transaction', () => {
+    const beside = told('i-3', 'a,b', witness('a,b'), { replicatesFrom: address });
+    const peers = [told('i-1', 'a,b', fenced), beside];
+    expect(word({ own, peers })).toBe('behind');
+    expect(word({ own: witness('a,b'), local: { executed: 'a,b' }, peers })).toBe('go');
   });
 
   it('in an async epoch waits only briefly for the clients to go, and not for an agent of an older release', () => {

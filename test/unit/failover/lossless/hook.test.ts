@@ -42,6 +42,7 @@ describe('the hook before a failover', () => {
   it.each([
     ['failover', 'go', 0, 1],
     ['failover', 'takeover', 0, 1],
+    ['failover', 'behind', 0, 1],
     ['failover', 'brief', 0, 10],
     ['failover', 'firm', 0, 10],
     ['failover', 'hold', stillHeld, 24],
@@ -50,6 +51,7 @@ describe('the hook before a failover', () => {
     ['takeover', 'takeover', 0, 10],
     ['takeover', 'brief', 0, 10],
     ['takeover', 'firm', 4, 20],
+    ['takeover', 'behind', 4, 20],
     ['takeover', 'hold', 4, 20],
     ['takeover', 'abort', 4, 1],
   ] as const)('in a %s answers the word %s with exit code %i after %i s', (kind, word, status, seconds) => {

@@ -30,7 +30,8 @@ export type Failing = 'is silent' | 'does nothing' | 'never ends a recovery' | '
 /** The default of `block_seconds`. */
 const blockMs = 300_000;
 
-const inTakeover = (word: Hold): Hold => (word === 'hold' ? 'firm' : word === 'takeover' ? 'brief' : word);
+const inTakeover = (word: Hold): Hold =>
+  word === 'hold' || word === 'behind' ? 'firm' : word === 'takeover' ? 'brief' : word;
 
 export class Orchestrator extends Arbiter {
   readonly #world: CommitWorld;
@@ -71,7 +72,7 @@ export class Orchestrator extends Arbiter {
       const [, found = unnamed] = on.db.hold.find(([subject]) => subjects.includes(subject)) ?? [];
       const word = kind === 'takeover' ? inTakeover(found) : found;
       if (word === 'abort') return false;
-      if (word === 'go' || word === 'takeover') break;
+      if (word === 'go' || word === 'takeover' || word === 'behind') break;
       const aborts = word === 'firm' && kind === 'takeover';
       if (word !== 'hold' && this.#world.now >= until + (aborts ? 10_000 : 0)) return !aborts;
       yield;
