@@ -5,6 +5,7 @@
  */
 import { successorOf, unsettled } from '../../../failover/role/evidence.ts';
 import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
+import type { SeenRecovery } from '../../../model/arbiter.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { notesOf } from '../durability.ts';
 import type { ReplicationState } from '../observed.ts';
@@ -12,8 +13,8 @@ import { takeover } from './astray.ts';
 import { noteKeys } from './role-input.ts';
 import type { FollowInput } from './turn.ts';
 
-/** The UID of the recorded writer's newest recovery, if it found no successor and no takeover is under way. */
-export const fruitlessRecovery = (follow: FollowInput): string | undefined => {
+/** The recorded writer's newest recovery, if it found no successor and no takeover is under way. */
+const fruitlessOf = (follow: FollowInput): SeenRecovery | undefined => {
   const { facts, present, decision } = follow;
   const { arbiter } = present.role;
   const record = lastKnown(facts.roles)?.value;
@@ -22,7 +23,15 @@ export const fruitlessRecovery = (follow: FollowInput): string | undefined => {
   const newest = unsettled(record, arbiter.value).find(
     ({ kind, failed }) => kind !== 'other' && failed.host === decision.address,
   );
-  return newest === undefined || successorOf(newest) !== undefined ? undefined : newest.uid;
+  return newest === undefined || successorOf(newest) !== undefined ? undefined : newest;
+};
+
+export const fruitlessRecovery = (follow: FollowInput): string | undefined => fruitlessOf(follow)?.uid;
+
+/** Orchestrator stops the receivers first, and the appliers once they are done. Its leader may be lost in between. */
+const isHalfStopped = (follow: FollowInput, { sql }: ReplicationState): boolean => {
+  const recovery = fruitlessOf(follow);
+  return sql === 'running' && recovery !== undefined && recovery.endedAt === undefined;
 };
 
 /** Both threads were stopped while the receiver could not reach the writer. An earlier manual stop leaves no such error. */
@@ -51,6 +60,7 @@ export const isStranded = (follow: FollowInput): boolean => {
   const { replication } = present.server;
   // An empty note means that the condition has ended.
   const noted = facts.state.notes[noteKeys.stranded(input.service)]?.['recovery'] !== undefined;
-  const isLeft = replication?.io === 'stopped' && (noted || wasCutOff(replication));
+  const isLeft =
+    replication?.io === 'stopped' && (noted || wasCutOff(replication) || isHalfStopped(follow, replication));
   return (isLeft && isWriterOpen(follow)) || isLeftForNothing(follow);
 };

@@ -79,6 +79,16 @@ it.each<[string, Partial<Setting>, readonly Step[]]>([
     ],
   ],
   [
+    "raft's leader is lost after its recovery has stopped the receivers",
+    { seed: 632350636, dialect: 'mysql', picks: 'executed', roleStore: 'ssm' },
+    [
+      ['host reboots', 'primary', 3_748],
+      ['host loses power', 0, 607],
+      ['host is detached', 1, 138],
+      ['mysqld dies', 0, 174],
+    ],
+  ],
+  [
     "the primary's agent is dead for longer than its lease",
     { seed: 1903410809, elects: 'first', picks: 'executed' },
     [

@@ -100,6 +100,14 @@ describe('a replica that a recovery without a successor stopped', () => {
     );
   });
 
+  it('does so if only its receiver was stopped, by a recovery that never ended', () => {
+    const replication = { sql: 'running', error: '' } as const;
+    const recoveries = [recovery('r1', 'i-1', undefined, { acknowledged: true })];
+    expect(told(list({ replication, recoveries }))).toContain('mysql/role/sql.run/follow');
+    expect(told(list({ replication }))).toEqual(stays);
+    expect(told(list({ replication: { error: '' }, recoveries }))).toEqual(stays);
+  });
+
   it('stays stopped where the configuration says so, and tells why', () => {
     const kept = list({ options: { restart_replicas: false } });
     expect(told(kept)).toEqual(stays);

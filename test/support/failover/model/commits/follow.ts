@@ -127,7 +127,13 @@ const settled = (follow: Following): void => {
   const isStopped = input.local.receives !== true;
   const isOpen = publishedBy(peerOf(input, writer.instance), input.service).readOnly === false;
   const [newest] = isMoving(follow) ? [] : (recoveriesOf(follow) ?? []);
-  if (isOpen && wasCutOff(follow) && newest !== undefined && successorOf(newest) === undefined)
+  const isHalfStopped = isStopped && db.applies && newest?.endedAt === undefined;
+  if (
+    isOpen &&
+    (wasCutOff(follow) || isHalfStopped) &&
+    newest !== undefined &&
+    successorOf(newest) === undefined
+  )
     notes.drain = { ...notes.drain, epoch, resumes: true };
   if (input.local.streams === true && db.applies)
     Object.assign(notes, { following: epoch, drain: undefined, astraySince: undefined });
