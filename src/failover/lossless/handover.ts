@@ -105,8 +105,7 @@ export const whyNoWitness = ({ voter, durability, rejoins }: Standing): string =
   const name = nameOfVoter(voter);
   if (rejoins && (durability === undefined || durability.abstains !== undefined))
     return `${name} was the primary before and repairs itself; the failover goes on once it has its copy`;
-  if (durability?.abstains !== undefined)
-    return `${name} was the primary before, and cannot follow until it is rebuilt`;
+  if (durability?.abstains !== undefined) return `${name} was the primary before, and has not followed since`;
   return durability === undefined
     ? `${name} does not tell what it received`
     : `${name} had not caught up since it restarted, was repointed or the voters changed`;

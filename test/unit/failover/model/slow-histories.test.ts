@@ -1,5 +1,5 @@
 /** Fixed histories in which a rule of docs/roles.md is all that brings a primary and following replicas within the bound. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { CommitEvent } from '../../../support/failover/model/commits/events.ts';
 import { recovered } from '../../../support/failover/model/commits/liveness.ts';
 import type { Setting } from '../../../support/failover/model/commits/world.ts';
@@ -118,4 +118,28 @@ it('loses nothing in a takeover during which the primary restarts, takes writes 
   const { world, commitMs } = recovered({ ...usual, seed: 6, roleStore: 'ssm', events }, true);
   expect(world.violations).toEqual([]);
   expect(commitMs).toBeDefined();
+});
+
+describe.each(['first', 'backstop'] as const)('a second loss, where the agents elect as %s,', (elects) => {
+  const lostAgain = (afterMs: number, seed: number) => {
+    const steps: readonly Step[] = [
+      ['host is cut off', 'primary', 60_000],
+      ['links are back', 0, afterMs],
+      ['host is cut off', 'primary', 0],
+    ];
+    const events = steps.map(([kind, who, after]) => ({ kind, who, other: 0, after }));
+    return recovered({ ...usual, elects, seed, events }, false);
+  };
+
+  it('is survived if the old primary has not followed yet', () => {
+    const { world, commitMs, longWaitMs } = lostAgain(0, 1);
+    expect(world.violations).toEqual([]);
+    expect(commitMs).toBeLessThanOrEqual(20_000 + longWaitMs);
+  });
+
+  it('loses nothing at any moment of its return', () => {
+    const all = Array.from({ length: 6 }, (_, i) => lostAgain(i * 500, i));
+    expect(all.flatMap(({ world }) => world.violations)).toEqual([]);
+    expect(all.filter(({ commitMs, asksPerson }) => commitMs === undefined && !asksPerson).length).toBe(0);
+  });
 });

@@ -6,7 +6,7 @@ import { addressOf } from '../../../builders/mysql.ts';
 import { carryOut } from '../act.ts';
 import { closedFor } from '../look.ts';
 import { disconnect, type Member, repoint, startApplier, stopReceiver } from './database.ts';
-import { followPrimary, wasCutOff } from './follow.ts';
+import { followPrimary, repairFromWitness, wasCutOff } from './follow.ts';
 import { holdFileOf, type Pass, statusIn } from './look.ts';
 import { release } from './traffic.ts';
 import type { CommitWorld } from './world.ts';
@@ -74,6 +74,7 @@ const byDecision = (world: CommitWorld, member: Member, pass: Pass, decision: Ro
       applyReceived(member);
       break;
     case 'fetch':
+      db.notes.unattached = false;
       fetch(world, member, pass, decision);
       break;
     case 'require-acks':
@@ -85,6 +86,7 @@ const byDecision = (world: CommitWorld, member: Member, pass: Pass, decision: Ro
       asBefore();
       break;
     case 'serve':
+      if (!decision.noted) db.notes.unattached = true;
       waitAsPrimary(world, member, pass);
       if (member.server.open && db.epoch !== decision.epoch) world.opened(member, decision.epoch);
       asBefore();
@@ -107,6 +109,8 @@ export const act = (world: CommitWorld, member: Member, pass: Pass): void => {
   if (pass.up && server.up && input.local.start === `s${server.start}`) {
     const { fenced, fencedWith } = input.durability?.report ?? {};
     if (fenced !== undefined && fencedWith !== undefined) db.notes.fenced = { fenced, fencedWith };
+    if (input.local.source !== undefined) db.notes.unattached = false;
+    repairFromWitness(member, pass);
     const decision = world.rules.decide(input);
     world.onDecision?.(member, decision);
     byDecision(world, member, pass, decision);

@@ -19,6 +19,8 @@ export interface DiskNotes {
   drain?: DrainNote | undefined;
   fenced?: { readonly fenced: number; readonly fencedWith?: string } | undefined;
   following?: number;
+  /** It was the primary, and has not replicated since. */
+  unattached?: boolean;
   /** True ms. */
   astraySince?: number | undefined;
 }

@@ -77,6 +77,23 @@ export const repairsItself = (
   return input.local.source === undefined && errant.every((row) => isMadeBy(member, row));
 };
 
+/** An old primary whose successor is lost too gets its copy from a witness (src/services/mysql/rejoin/stand-in.ts). */
+export const repairFromWitness = (member: Member, pass: Pass): void => {
+  const { input, record, db } = pass;
+  const top = record && highestWriter(record);
+  const { outage } = input.election ?? {};
+  const isLost = outage?.epoch === top?.epoch && outage?.votedAt !== undefined && outage.cause !== 'closed';
+  if (top === undefined || !isLost || db.notes.unattached !== true) return;
+  for (const { instance, status } of input.peers) {
+    const { durability, executed } = publishedBy(peerOf(input, instance), input.service);
+    const agrees = status?.ballot?.lost === top.epoch && durability?.witness?.epoch === top.epoch;
+    if (!agrees || executed === undefined || !input.gtid.contains(executed, top.baseGtid)) continue;
+    const errant = input.gtid.lacks(executed, input.local.executed) ?? [];
+    if (repairsItself(member, pass, errant))
+      member.server.executed = new Set([...member.server.executed].filter((row) => !errant.includes(row)));
+  }
+};
+
 const setUp = (follow: Following): void => {
   const { world, member, decision } = follow;
   const errant = errantOf(follow);
@@ -86,7 +103,12 @@ const setUp = (follow: Following): void => {
     if (!repairsItself(member, follow, errant)) return;
     member.server.executed = new Set([...member.server.executed].filter((row) => !errant.includes(row)));
   }
-  Object.assign(member.db.notes, { witness: undefined, drain: undefined, astraySince: undefined });
+  Object.assign(member.db.notes, {
+    witness: undefined,
+    drain: undefined,
+    astraySince: undefined,
+    unattached: false,
+  });
   repoint(member, primary.index);
 };
 

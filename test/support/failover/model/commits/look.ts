@@ -44,6 +44,8 @@ const testimony = (world: CommitWorld, member: Member, record: RoleRecord | unde
   const { server, db } = member;
   const opened = record && lastOpened(record);
   if (opened === undefined || opened.holder.instance === member.id) return {};
+  if (db.notes.unattached && !server.open && server.master === undefined && db.waiting.length === 0)
+    return { abstains: opened.epoch };
   const replica = {
     follows: sourceAddress(member) === addressOf(opened.holder.instance),
     receives: server.replicates,

@@ -84,6 +84,7 @@ export class CommitWorld extends World {
     const isLossless = this.option === 'lossless';
     if (index === 0) {
       db.epoch = 1;
+      db.notes.unattached = true;
       if (this.option !== 'async') db.waits = { acks: 1, forever: isLossless };
       return;
     }
