@@ -3,6 +3,8 @@
  */
 
 import { type Command, emit, optionFlag, optionText } from '../cli/command.ts';
+import { cutBounds } from '../failover/drill/cut.ts';
+import { parseDuration, showDuration } from '../lib/quantity.ts';
 import type { Exit } from '../model/errors.ts';
 import { OperatorError } from '../model/errors.ts';
 import { type DrillReport, drillText } from '../report/drill.ts';
@@ -19,8 +21,19 @@ const exits: { readonly [outcome in DrillReport['outcome']]: Exit } = {
   refused: 'refused',
 };
 
+const cutMsOf = (text: string | undefined): number | undefined => {
+  if (text === undefined) return undefined;
+  const [ms, { leastMs, mostMs }] = [parseDuration(text) ?? 0, cutBounds];
+  if (ms >= leastMs && ms <= mostMs) return ms;
+  throw new OperatorError(
+    'usage',
+    `--cut "${text}": expected a duration from ${showDuration(leastMs)} to ${showDuration(mostMs)}`,
+    'say --cut 30s, which is long enough for a failover',
+  );
+};
+
 export const command: Command = {
-  usage: ['[--lose HOST]', '--graceful [--to HOST]', '--live [--yes]'],
+  usage: ['[--lose HOST]', '--graceful [--to HOST]', '--live [--cut DURATION] [--yes]'],
   about:
     "Plays a failover through with the decisions themselves, from what the hosts' agents tell now, and shows for each\n" +
     'host what it would do, the fence wait, the actions that would run and what blocks it. Nothing is changed anywhere.\n' +
@@ -43,19 +56,26 @@ export const command: Command = {
       type: 'boolean',
       summary: 'a real switchover and kill; only shows the plan without --yes',
     },
+    {
+      name: 'cut',
+      type: 'string',
+      value: 'DURATION',
+      summary: 'with --live: also cut the primary off from its peers for so long, such as 30s',
+    },
     { name: 'yes', type: 'boolean', summary: 'with --live: do it' },
   ],
   run: naming(async (ctx) => {
     const [lose, to] = [optionText(ctx.options, 'lose'), optionText(ctx.options, 'to')];
     const graceful = optionFlag(ctx.options, 'graceful');
-    const live = optionFlag(ctx.options, 'live');
-    if (live ? graceful || lose !== undefined || to !== undefined : optionFlag(ctx.options, 'yes'))
+    const [live, cut] = [optionFlag(ctx.options, 'live'), optionText(ctx.options, 'cut')];
+    const asksLive = cut !== undefined || optionFlag(ctx.options, 'yes');
+    if (live ? graceful || lose !== undefined || to !== undefined : asksLive)
       throw new OperatorError(
         'usage',
-        '--live takes only --yes, and --yes is only for --live',
+        '--live takes only --cut and --yes, and those are only for --live',
         'say agent drill --live --yes',
       );
-    if (live) return (await import('./drill-live.ts')).liveDrill(ctx);
+    if (live) return (await import('./drill-live.ts')).liveDrill(ctx, cutMsOf(cut));
     if (graceful ? lose !== undefined : to !== undefined)
       throw new OperatorError(
         'usage',

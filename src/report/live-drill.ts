@@ -3,7 +3,7 @@ import type { Objection } from '../model/switchover.ts';
 import { objectionText } from './switchover.ts';
 
 export interface LiveStep {
-  readonly what: 'switchover' | 'switchback' | 'kill';
+  readonly what: 'switchover' | 'switchback' | 'kill' | 'cut';
   /** The longest time between two acknowledged rows, ms. */
   readonly gapMs: number;
   /** The address of the primary afterwards. */
@@ -35,6 +35,7 @@ const titles: { readonly [what in LiveStep['what']]: string } = {
   switchover: 'switchover',
   switchback: 'switchover back',
   kill: 'server killed',
+  cut: 'primary cut off',
 };
 
 export const liveStepText = ({ what, gapMs, primary }: LiveStep): string =>

@@ -1,5 +1,6 @@
 /** `agent drill` over the daemon's socket: each outcome has its exit code, and is told in words and as JSON. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { againstLoss } from '../../../src/commands/drill-steps.ts';
 import { controlRoutes } from '../../../src/daemon/http/routes.ts';
 import type { Drill, DrillDecision } from '../../../src/model/drill.ts';
 import { drillReport } from '../../../src/report/drill.ts';
@@ -96,4 +97,23 @@ it.each<[string, DrillDecision, number, string]>([
 it('refuses words that do not belong together', async () => {
   await daemon(ended);
   expect((await host.agent(['drill', '--to', 'i-2'])).code).toBe(64);
+});
+
+it.each([
+  [['--cut', '30s'], 'only for --live'],
+  [['--live', '--cut', '30'], '--cut "30": expected a duration from 1s to 5m'],
+  [['--live', '--cut', '6m', '--yes'], '--cut "6m": expected a duration from 1s to 5m'],
+])('refuses the cut of %j before it asks anybody', async (args, words) => {
+  expect(await host.agent(['drill', ...args])).toMatchObject({
+    code: 64,
+    stderr: expect.stringContaining(words),
+  });
+});
+
+it('a live drill kills and cuts only where the loss would be survived, and lose nothing', () => {
+  expect(againstLoss(drillReport(ended))).toEqual([]);
+  expect(againstLoss(drillReport({ ...ended, blocks: [objection] }))).toEqual([objection]);
+  expect(againstLoss(drillReport({ ...ended, lossless: false }))).toMatchObject([
+    { remedy: 'set durability: lossless' },
+  ]);
 });
