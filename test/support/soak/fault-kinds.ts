@@ -1,7 +1,9 @@
 /** The faults that `npm run soak -- faults` draws from. Each begins on one host, and returns what ends it. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { wordsOf } from '../cluster/server.ts';
+import { fillDisk, freeDisk } from './disk.ts';
 
 type End = () => Promise<unknown>;
 
@@ -62,6 +64,26 @@ const mute: Fault['begin'] = async ({ hosts }, host) => {
   return () => route('del');
 };
 
+const full: Fault['begin'] = async (_, host) => {
+  await fillDisk(host);
+  return async () => freeDisk(host);
+};
+
+/** Another program takes whatever the agent frees. */
+const keptFull: Fault['begin'] = async (_, host) => {
+  let isOver = false;
+  await fillDisk(host);
+  const filling = (async () => {
+    for (; !isOver; await sleep(100)) await fillDisk(host);
+  })();
+  // The end reports it.
+  filling.catch(() => undefined);
+  return async () => {
+    isOver = true;
+    await filling.finally(() => freeDisk(host));
+  };
+};
+
 export const faults: readonly Fault[] = [
   {
     name: 'power lost',
@@ -75,4 +97,6 @@ export const faults: readonly Fault[] = [
   { name: 'cut off from one peer', begin: cut((others) => others.slice(0, 1)) },
   { name: 'cut off for a moment', briefMs: 9_000, begin: cut((others) => others) },
   { name: 'cut off one way', begin: mute },
+  { name: 'disk full', begin: full },
+  { name: 'disk kept full', begin: keptFull },
 ];

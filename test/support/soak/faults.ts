@@ -1,41 +1,32 @@
 /**
- * `faults [--seed N] [--count N] [--server mariadb|mysql] [--failover orchestrator|agents]`: one cluster under load goes through
- * random faults, a third of them with a second one during the repair. Its clients judge each, and no person helps.
+ * `faults [--count N] [--only TEXT]`: one cluster under load goes through random faults, a third of them with a second one during
+ * the repair. Its clients judge each, and no person helps. With `--only`, the first fault of each round has TEXT in its name.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { machineLine } from '../../bench/machine.ts';
 import type { Host } from '../bed/index.ts';
 import { faultsOf, type Load, startLoad } from '../client/load.ts';
-import { agentYaml, type Cluster, formedCluster, withoutOrchestrator } from '../cluster/cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { sentenceOf, until, untilConverged, writersOf } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
-import { streamsFrom, untilTopologyIs, writerOf } from '../cluster/standing.ts';
+import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
 import { type Chance, chanceOf } from '../failover/model/chance.ts';
+import { giveDisk } from './disk.ts';
 import { type Fault, faults } from './fault-kinds.ts';
+import { clusterOf, optionsOf, sharedUsage, untilStanding } from './options.ts';
 
-const usage =
-  'usage: npm run soak -- faults [--seed N] [--count N] [--server mariadb|mysql] [--failover orchestrator|agents]';
-
-const optionsOf = (args: readonly string[]) => {
-  const text = (preset: string) => ({ type: 'string', default: preset }) as const;
-  const { values } = parseArgs({
-    args: [...args],
-    options: { seed: text('1'), count: text('100'), server: text('mariadb'), failover: text('orchestrator') },
-  });
-  const [seed, count, { server, failover }] = [Number(values.seed), Number(values.count), values];
-  if (server !== 'mariadb' && server !== 'mysql') throw new Error(`--server ${server} is unknown; ${usage}`);
-  if (failover !== 'orchestrator' && failover !== 'agents')
-    throw new Error(`--failover ${failover} is unknown; ${usage}`);
-  if (!Number.isSafeInteger(seed) || !(count >= 1))
-    throw new Error(`--seed and --count are whole numbers; ${usage}`);
-  return { seed, count, server, byAgents: failover === 'agents' } as const;
-};
+const usage = `usage: npm run soak -- faults [--count N] [--only TEXT] ${sharedUsage}`;
 
 /** A fault that has lasted this long without a commit ends: the cluster may be unable to do without that host, ms. */
 const longestMs = 30_000;
 /** From the end of all faults until the cluster is whole, ms. An old primary gets a new copy. */
 const repairMs = 150_000;
+
+/** What the first fault of a round is drawn from, and the second. */
+interface Kinds {
+  readonly first: readonly Fault[];
+  readonly second: readonly Fault[];
+}
 
 interface Strike {
   readonly fault: Fault;
@@ -44,16 +35,15 @@ interface Strike {
 }
 
 /** The first fault is mostly the primary's. The second hits another host. */
-const draw = (
-  chance: Chance,
-  kinds: readonly Fault[],
-  hosts: readonly Host[],
-  primary: Host,
-): readonly Strike[] => {
+const draw = (chance: Chance, kinds: Kinds, hosts: readonly Host[], primary: Host): readonly Strike[] => {
   const pick = <T>(among: readonly T[]): T => among[Math.floor(chance.number(among.length))] as T;
-  const first = { fault: pick(kinds), host: chance.happens(0.7) ? primary : pick(hosts), afterMs: 0 };
+  const first = { fault: pick(kinds.first), host: chance.happens(0.7) ? primary : pick(hosts), afterMs: 0 };
   const others = hosts.filter((host) => host !== first.host);
-  const second = { fault: pick(kinds), host: pick(others), afterMs: Math.round(chance.number(12_000)) };
+  const second = {
+    fault: pick(kinds.second),
+    host: pick(others),
+    afterMs: Math.round(chance.number(12_000)),
+  };
   return chance.happens(1 / 3) ? [first, second] : [first];
 };
 
@@ -96,13 +86,12 @@ interface Round {
 const playRound = async (
   cluster: Cluster,
   chance: Chance,
-  byAgents: boolean,
+  { kinds, byAgents }: { readonly kinds: Kinds; readonly byAgents: boolean },
   number: number,
 ): Promise<Round> => {
   const { hosts, aws } = cluster;
   // The idle client is to be gone when another server writes. A host that is cut off cannot tell it.
   const load = await startLoad(cluster, { idle: false });
-  const kinds = faults.filter(({ needsOrchestrator }) => !(byAgents && needsOrchestrator));
   const strikes = draw(chance, kinds, hosts, load.writer);
   const what = strikes
     .map(({ fault, host, afterMs }) => {
@@ -150,15 +139,20 @@ const tableOf = (rounds: readonly Round[]): string =>
 
 /** Ends at the first round that fails. Its seed and number play it again, though not with the same timing. */
 export const playFaults = async (args: readonly string[]): Promise<boolean> => {
-  const { seed, count, server, byAgents } = optionsOf(args);
+  const options = optionsOf(args, { count: '100', only: '' }, usage);
+  const [{ seed, byAgents, only }, count] = [options, Number(options.count)];
+  if (!(count >= 1)) throw new Error(`--count ${options.count}: not a number from 1 on; ${usage}`);
+  const all = faults.filter(({ needsOrchestrator }) => !(byAgents && needsOrchestrator));
+  const kinds = { first: all.filter(({ name }) => name.includes(only)), second: all };
+  if (kinds.first.length === 0)
+    throw new Error(`--only ${only} is in none of: ${all.map(({ name }) => name).join(', ')}`);
   console.log(`${machineLine()}\nseed ${seed}`);
-  const yaml = byAgents ? withoutOrchestrator(agentYaml) : agentYaml;
-  const cluster = await formedCluster({ name: `soak-faults-${process.pid}`, yaml, server });
+  const cluster = await clusterOf('faults', options, { prepare: giveDisk });
   const [chance, rounds] = [chanceOf(seed), [] as Round[]];
   try {
-    await untilConverged(cluster.hosts);
-    if (!byAgents) await untilTopologyIs(cluster, await writerOf(cluster.hosts));
-    while (rounds.length < count) rounds.push(await playRound(cluster, chance, byAgents, rounds.length + 1));
+    await untilStanding(cluster, options);
+    while (rounds.length < count)
+      rounds.push(await playRound(cluster, chance, { kinds, byAgents }, rounds.length + 1));
     return true;
   } catch (error) {
     console.log(`FAILED: ${error instanceof Error ? error.message : error}`);

@@ -1,0 +1,54 @@
+/** The options that the soaks on one cluster share, and the cluster that they name. */
+import { parseArgs } from 'node:util';
+import {
+  agentYaml,
+  type Cluster,
+  type ClusterOptions,
+  formedCluster,
+  withoutOrchestrator,
+} from '../cluster/cluster.ts';
+import type { ServerName } from '../cluster/images.ts';
+import { untilConverged } from '../cluster/look.ts';
+import { untilTopologyIs, writerOf } from '../cluster/standing.ts';
+
+export const sharedUsage = '[--seed N] [--server mariadb|mysql] [--failover orchestrator|agents]';
+
+export interface Shared {
+  readonly seed: number;
+  readonly server: ServerName;
+  readonly byAgents: boolean;
+}
+
+/** `own`: the further options of this soak, with their defaults. */
+export const optionsOf = <Name extends string>(
+  args: readonly string[],
+  own: Readonly<Record<Name, string>>,
+  usage: string,
+): Shared & Readonly<Record<Name, string>> => {
+  const presets = Object.entries<string>({ seed: '1', server: 'mariadb', failover: 'orchestrator', ...own });
+  const options = Object.fromEntries(
+    presets.map(([name, text]) => [name, { type: 'string', default: text } as const]),
+  );
+  const { values } = parseArgs({ args: [...args], options });
+  const { seed, server, failover } = values;
+  if (server !== 'mariadb' && server !== 'mysql') throw new Error(`--server ${server} is unknown; ${usage}`);
+  if (failover !== 'orchestrator' && failover !== 'agents')
+    throw new Error(`--failover ${failover} is unknown; ${usage}`);
+  if (!Number.isSafeInteger(Number(seed))) throw new Error(`--seed ${seed} is no whole number; ${usage}`);
+  return { ...(values as Record<Name, string>), seed: Number(seed), server, byAgents: failover === 'agents' };
+};
+
+/** It is booting: wait with `untilStanding`. */
+export const clusterOf = (
+  what: string,
+  { server, byAgents }: Shared,
+  more: Pick<ClusterOptions, 'prepare'> = {},
+): Promise<Cluster> => {
+  const yaml = byAgents ? withoutOrchestrator(agentYaml) : agentYaml;
+  return formedCluster({ name: `soak-${what}-${process.pid}`, yaml, server, ...more });
+};
+
+export const untilStanding = async (cluster: Cluster, { byAgents }: Shared): Promise<void> => {
+  await untilConverged(cluster.hosts);
+  if (!byAgents) await untilTopologyIs(cluster, await writerOf(cluster.hosts));
+};
