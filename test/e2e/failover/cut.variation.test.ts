@@ -37,13 +37,16 @@ const untilCut = (host: Host): Promise<void> =>
   );
 
 it('is refused without nft or where no failover would follow, and the plan shows the cut and changes nothing', async () => {
-  const primary = await writerOf((await losses.whole()).hosts);
+  const { hosts } = await losses.whole();
+  const primary = await writerOf(hosts);
+  const replica = hosts.find((host) => host !== primary) ?? primary;
   const args = ['drill', '--live', '--cut', '30s'];
   await untilAnswered(primary, [...args, '--yes'], 4, 'remedy: install the package nftables');
   await installNft(primary);
-  await primary.run(['agent', 'pause', '--cluster', '--for', '5m', '--reason', 'no failover']);
+  await replica.run(['agent', 'pause', '--cluster', '--for', '5m', '--reason', 'no failover']);
+  await untilAnswered(primary, ['drill', '--live'], 2, 'no server is killed');
   console.log(await untilAnswered(primary, [...args, '--yes'], 4, 'no live drill now'));
-  await primary.run(['agent', 'resume', '--cluster']);
+  await replica.run(['agent', 'resume', '--cluster']);
   console.log(await untilAnswered(primary, args, 2, `${primary.name} is cut off from 10.77.0.`));
   expect(await tablesOn(primary)).toBe('');
 }, 300_000);
