@@ -29,7 +29,8 @@ const pausesOf = (rows: readonly Row[]): readonly Pause[] => {
 };
 
 /** Longest time between two acknowledged rows, ms. */
-export const outageOf = (rows: readonly Row[]): number => Math.max(0, ...pausesOf(rows).map((p) => p.ms));
+export const outageOf = (rows: readonly Row[]): number =>
+  pausesOf(rows).reduce((most, { ms }) => Math.max(most, ms), 0);
 
 /** The longest pause in which the writes stayed where they were; there is none before the third row or so. */
 export const stallIn = (rows: readonly Row[]): Pause | undefined =>
