@@ -11,7 +11,11 @@ export interface LeaseFile {
   /** The end of a lease that exists but cannot be decoded, in ms since boot. 0 if the end is unreadable too. */
   left(): number | undefined;
   write(record: LeaseRecord): void;
+  /** Removes the renewal too. */
   remove(): void;
+  /** The newest proof of hostkeel-renew.service. It counts only for a lease with the same `guarded`. */
+  renewal(): LeaseRecord | undefined;
+  leaveRenewal(record: LeaseRecord): void;
   /** What the closing unit did. It is kept until the agent has noted it on disk, in case the agent dies first. */
   closed(): ClosedRecord | undefined;
   leaveClosed(record: ClosedRecord): void;

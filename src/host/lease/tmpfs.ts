@@ -4,6 +4,7 @@
  */
 import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { LeaseRecord } from '../../model/lease.ts';
 import { decodeClosed, decodeLease, encodeClosed, encodeLease, endLeft } from './codec.ts';
 import type { LeaseFile } from './port.ts';
 
@@ -24,13 +25,16 @@ const replace = (path: string, text: string): void => {
   renameSync(`${path}.new`, path);
 };
 
+const leaseAt = (path: string): LeaseRecord | undefined => {
+  const text = textOf(path);
+  return text === undefined ? undefined : decodeLease(text);
+};
+
 export const tmpfsLease = (runtime: string): LeaseFile => {
   const [lease, closed] = [join(runtime, 'lease'), join(runtime, 'closed')];
+  const renewal = join(runtime, 'renewal');
   return {
-    read() {
-      const text = textOf(lease);
-      return text === undefined ? undefined : decodeLease(text);
-    },
+    read: () => leaseAt(lease),
     left() {
       const text = textOf(lease);
       return text === undefined || decodeLease(text) !== undefined ? undefined : endLeft(text);
@@ -39,7 +43,11 @@ export const tmpfsLease = (runtime: string): LeaseFile => {
       mkdirSync(runtime, { recursive: true, mode: 0o755 });
       replace(lease, encodeLease(record));
     },
-    remove: () => rmSync(lease, { force: true }),
+    remove() {
+      for (const path of [lease, renewal]) rmSync(path, { force: true });
+    },
+    renewal: () => leaseAt(renewal),
+    leaveRenewal: (record) => replace(renewal, encodeLease(record)),
     closed() {
       const text = textOf(closed);
       return text === undefined ? undefined : decodeClosed(text);

@@ -28,6 +28,7 @@ export const guardedServer = (more: Partial<Guarded> = {}): Guarded => {
 
 export class FakeLeaseFile implements LeaseFile {
   record: LeaseRecord | undefined;
+  #renewal: LeaseRecord | undefined;
   #closed: ClosedRecord | undefined;
   /** The end in a file of another version. */
   end: number | undefined;
@@ -52,6 +53,15 @@ export class FakeLeaseFile implements LeaseFile {
 
   remove(): void {
     this.record = undefined;
+    this.#renewal = undefined;
+  }
+
+  renewal(): LeaseRecord | undefined {
+    return this.#renewal;
+  }
+
+  leaveRenewal(record: LeaseRecord): void {
+    this.#renewal = record;
   }
 
   closed(): ClosedRecord | undefined {
