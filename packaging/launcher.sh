@@ -90,16 +90,22 @@ hold_recovery() {
   done
 }
 
-# The lease as the agent left it: end (ms since boot), unit and start of the server. Empty without one.
+# The lease as the agent left it: end (ms since boot), unit and start of the server, and all about it. Empty without one.
 read_lease() {
   local key value
-  end='' unit='' start=''
+  end='' unit='' start='' guarded=''
   [[ -e $1 ]] || return 1
   while IFS='=' read -r key value; do
-    case $key in end | unit | start) printf -v "$key" %s "$value" ;; esac
+    case $key in end | unit | start | guarded) printf -v "$key" %s "$value" ;; esac
   done <"$1"
   # What cannot be understood is over.
   [[ $end =~ ^[0-9]{1,15}$ ]] || end=0
+}
+
+# Moves `over` to the end that hostkeel-renew.service has proved for the same lease, if that is later.
+take_renewal() {
+  local leased=$guarded end unit start guarded
+  read_lease "$1" && [[ -n $guarded && $guarded == "$leased" ]] && ((end > over)) && over=$end
 }
 
 # ms since boot, suspended time included, as the lease counts.
@@ -132,18 +138,20 @@ begin_close() {
 }
 
 # Waits for the end that the lease has now. An agent that renews it meanwhile closes its server itself; when that one
-# dies this is started anew, so nobody needs to be asked whether it lives.
+# dies this is started anew, so nobody needs to be asked whether it lives. hostkeel-renew.service closes nothing: its proofs
+# only make the wait longer.
 close_after_lease() {
-  local run=${1:-/run/hostkeel} end unit start now never first answer gate='' code line
+  local run=${1:-/run/hostkeel} end unit start guarded now never first over answer gate='' code line
   unset NODE_OPTIONS NODE_PATH NODE_EXTRA_CA_CERTS
   read_lease "$run/lease" || return 0
-  first=$end
+  first=$end over=$end
   exec {never}<> <(:)
   for (( ; ; )); do
+    take_renewal "$run/renewal"
     boot_ms
-    ((now < end)) || break
+    ((now < over)) || break
     # Before the end: a busy machine takes long to start it.
-    [[ -n $gate || ! -x $node ]] || ((end - now > 1500)) || begin_close
+    [[ -n $gate || ! -x $node ]] || ((over - now > 1500)) || begin_close
     read -r -t 0.1 -u "$never"
     read_lease "$run/lease" || return 0
     [[ $end == "$first" ]] || return 0
@@ -161,7 +169,7 @@ close_after_lease() {
 
 # ExecStop= of the server's unit, for which systemd sets MAINPID while the server runs. Only a primary has a lease.
 close_before_stop() {
-  local run=${1:-/run/hostkeel} end unit start answer code line
+  local run=${1:-/run/hostkeel} end unit start guarded answer code line
   unset NODE_OPTIONS NODE_PATH NODE_EXTRA_CA_CERTS
   read_lease "$run/lease" && [[ $MAINPID =~ ^[1-9][0-9]*$ && $start == "$INVOCATION_ID" ]] || return 0
   if [[ -x $node ]]; then
@@ -173,6 +181,16 @@ close_before_stop() {
   grep -qs '"semiSync":true' "$run/lease" || return 0
   echo "agent close-before-stop: $unit is killed: commits may wait for a replica, and it could not be closed otherwise"
   kill -KILL "$MAINPID"
+}
+
+# Drop-ins of hostkeel.service may name a proxy, an endpoint or credentials. Exported, so that they stand in no argument.
+take_environment() {
+  local pid pair
+  pid=$(systemctl show --property=MainPID --value hostkeel.service)
+  [[ -O /proc/$pid/environ ]] || return 0
+  while IFS= read -r -d '' pair; do
+    case $pair in NOTIFY_SOCKET=* | INVOCATION_ID=* | JOURNAL_STREAM=*) ;; *) export "$pair" ;; esac
+  done <"/proc/$pid/environ"
 }
 
 main() {
@@ -209,6 +227,8 @@ main() {
     echo "agent: its Node is missing: neither $dir/node nor one in node_modules. Remedy: reinstall the package, or run npm ci in the checkout." >&2
     exit 69
   fi
+
+  [[ $1 != renew-lease ]] || take_environment 2>/dev/null
 
   # Units that the agent starts for copies of a server's data.
   if [[ $1 == give-copy || $1 == take-copy ]]; then

@@ -1,7 +1,8 @@
 /** argv → command → exit code. */
 import { dispatch } from './cli/dispatch.ts';
 import { processWorld } from './cli/process.ts';
-import { table } from './commands/table.ts';
+import { table, unlisted } from './commands/table.ts';
 
 const { world, leave } = processWorld(process);
-leave(await dispatch(process.argv.slice(2), table, world));
+const argv = process.argv.slice(2);
+leave(await dispatch(argv, argv[0] === unlisted.name ? [unlisted] : table, world));

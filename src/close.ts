@@ -43,11 +43,12 @@ const close = async (): Promise<Answer> => {
       : [1, 'the lease cannot be understood'];
   const { guarded, end } = lease;
   const { service, epoch, start, note } = guarded;
+  // Only an agent's renewal counts here: after that of hostkeel-renew.service, nobody else would close the server.
   if (since.mono < end) return [0, `${service} stays open: its lease for epoch ${epoch} was renewed`];
   const processes = systemProcesses();
   const ports = { clock, sql, kill: serverKiller(systemdUnits(processes, clock), processes) };
   const { by, because, ms, wasOpen } = await climb(guarded, ports, closeMs);
-  const why = unrenewed(since.mono - end);
+  const why = unrenewed(Math.max(0, since.mono - Math.max(end, file.renewal()?.end ?? 0)));
   if (by === 'nothing') return [1, `${service} could not be closed: ${because}; ${why}`];
   // What somebody else had closed is not the agent's to open again.
   if (by === 'read_only' && wasOpen)

@@ -4,11 +4,13 @@ import type { Command, CommandContext } from '../cli/command.ts';
 import type { Assembly } from '../compose/assembly.ts';
 import { guardOf } from '../compose/guard.ts';
 import { openAgent, peerKeyOf } from '../compose/open.ts';
+import { restartOf } from '../compose/renewal.ts';
 import { digestOf, diskSource, readSources } from '../config/source.ts';
 import { closerLook } from '../daemon/closers.ts';
 import type { RoleWriting } from '../daemon/cluster-pause.ts';
 import { restAfterEarlyEnd } from '../daemon/early-end.ts';
 import type { Log } from '../daemon/loop.ts';
+import { afterRenewal } from '../daemon/renewal.ts';
 import { runDaemon } from '../daemon/run.ts';
 import { keepVeto } from '../daemon/veto.ts';
 import { systemClock } from '../host/clock/system.ts';
@@ -85,7 +87,7 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
           return () => process.off('SIGHUP', reload);
         },
       },
-      ctx.signal,
+      afterRenewal(ctx.signal, restartOf(opened, log, ctx.paths.runtime)),
     );
   } finally {
     lock.release();

@@ -105,3 +105,10 @@ export const table: readonly CommandEntry[] = [
     load: () => import('./help.ts'),
   },
 ];
+
+/** Only a unit of the package calls it, so neither the help nor the completion names it. */
+export const unlisted: CommandEntry = {
+  name: 'renew-lease',
+  summary: 'called by hostkeel-renew.service',
+  load: () => import('./renew-lease.ts'),
+};

@@ -2,7 +2,7 @@
  * Keeps the lease of this host's open server (the closing and lease rules in docs/roles.md). Every P it seeks a proof that
  * no higher epoch exists. It closes the server when the lease expires or a higher epoch is known.
  * Invariants: a lease ends L after an instant before its proof was requested. It is written to the runtime directory before
- * the server opens. A new agent inherits the end that it finds; starting never extends it.
+ * the server opens. A new agent inherits the end that it finds; only a proof extends it.
  */
 import type { Proof } from '../failover/lease/decide.ts';
 import { type LeaseTerms, leaseEnd } from '../failover/lease/terms.ts';
@@ -143,7 +143,7 @@ export class Guard {
     this.#takeClosed();
     if (this.#closer.running !== undefined) return;
     this.#follow();
-    const lease = this.#lease.now;
+    const lease = this.#lease.renewed();
     const because = lease && this.#over(lease);
     if (lease !== undefined && because !== undefined) this.#close(this.#target ?? lease.guarded, because);
   }

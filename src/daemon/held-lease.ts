@@ -1,4 +1,5 @@
 /** Stores the lease of this host's server: in memory for this agent, and in the runtime directory for after its exit. */
+import { isDeepStrictEqual } from 'node:util';
 import type { LeaseFile } from '../host/lease/port.ts';
 import { messageOf } from '../lib/message.ts';
 import type { Guarded } from '../model/lease.ts';
@@ -21,6 +22,8 @@ export class HeldLease {
   #limit = Number.POSITIVE_INFINITY;
   /** The lease is in the file, where the closing unit finds it if this agent dies. */
   #stands = false;
+  /** This agent has not written the lease yet. */
+  #isInherited = false;
   readonly #file: LeaseFile;
   readonly #pid: number;
 
@@ -46,8 +49,20 @@ export class HeldLease {
     }
     const { guarded, end } = record;
     this.#stands = true;
+    this.#isInherited = true;
     this.#lease = { guarded, end, because: 'the agent before this one proved it' };
     return guarded;
+  }
+
+  /**
+   * The lease, after an inherited one has taken the end that hostkeel-renew.service has proved since. That is not written: the
+   * closing unit reads it too, and goes on waiting until this agent has a proof of its own.
+   */
+  renewed(): Lease | undefined {
+    const [lease, renewal] = [this.#lease, this.#isInherited ? this.#file.renewal() : undefined];
+    if (lease && renewal && renewal.end > lease.end && isDeepStrictEqual(renewal.guarded, lease.guarded))
+      this.#lease = { ...lease, end: renewal.end, because: 'it was proved while the agent restarted' };
+    return this.#lease;
   }
 
   /**
@@ -67,6 +82,7 @@ export class HeldLease {
       if (!this.#stands && !isFoundOpen) return because;
     }
     this.#lease = lease;
+    this.#isInherited = false;
     this.#limit = Number.POSITIVE_INFINITY;
     this.#told(true);
     return undefined;
@@ -82,6 +98,7 @@ export class HeldLease {
 
   drop(): void {
     this.#lease = undefined;
+    this.#isInherited = false;
     this.#stands = false;
     this.#file.remove();
     this.#told(false);

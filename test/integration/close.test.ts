@@ -85,6 +85,33 @@ describe('the closing unit', () => {
     expect(close.kills()).toEqual([]);
   });
 
+  it('waits for the end of a renewal during a restart, and closes the server then', async () => {
+    server = await openServer(close);
+    close.lease(-5_000);
+    close.renewal(1_000);
+    const began = performance.now();
+    const { code, stdout } = await close.close();
+    expect([code, close.kills()]).toEqual([0, []]);
+    expect(stdout).toMatch(/mysql was closed in \d+ ms by read_only/);
+    expect(performance.now() - began).toBeGreaterThan(950);
+  });
+
+  it('closes the server although a renewal comes at the last moment: nobody else would', async () => {
+    server = await openServer(close);
+    close.lease(-100);
+    const run = `${close.directory}/run`;
+    close.replaceNode(`sed 's/^end=/end=9/' ${run}/lease >${run}/renewal; exec ${process.execPath} "$@"`);
+    expect((await close.close()).stdout).toMatch(/mysql was closed|is killed/);
+  });
+
+  it.each([{ epoch: 2 }, { start: 'start-0' }])('does not wait for a renewal of %j', async (other) => {
+    close.replaceNode('exit 1');
+    close.lease(0);
+    close.renewal(3_600_000, other);
+    await close.close();
+    expect(close.kills()).toEqual(killed);
+  });
+
   it('does nothing when the agent found the server closed and took the lease away', async () => {
     close.lease(500);
     const ended = close.close();

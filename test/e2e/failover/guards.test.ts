@@ -4,6 +4,7 @@ import { shareLosses } from '../../support/failover/shared.ts';
 shareLosses({ name: 'guards' });
 
 await import('./scenarios/living.ts');
+await import('./scenarios/restart.ts');
 await import('./scenarios/surroundings.ts');
 await import('./scenarios/unspoken.ts');
 await import('./scenarios/waiting.ts');

@@ -60,6 +60,12 @@ export const installedClose = async () => {
         end: bootTimeMs() + ms,
         pid: 1,
       }),
+    /** As hostkeel-renew.service proves it, for the lease or for another one. */
+    renewal: (ms: number, more: Partial<Guarded> = {}): void => {
+      const lease = file.read();
+      if (lease === undefined) throw new Error('there is no lease to renew');
+      file.leaveRenewal({ ...lease, guarded: { ...lease.guarded, ...more }, end: bootTimeMs() + ms });
+    },
     replaceNode: (script: string): void => {
       rmSync(join(directory, 'node'));
       writeFileSync(join(directory, 'node'), `#!/bin/bash\n${script}\n`, { mode: 0o755 });

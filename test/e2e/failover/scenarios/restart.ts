@@ -1,0 +1,61 @@
+/** The writer's agent is restarted, and the next one is slow to start. */
+import { describe, expect, it } from 'vitest';
+import { sql, until } from '../../../support/cluster/look.ts';
+import { delayStart, expectNoGap, shownOf } from '../../../support/failover/restart.ts';
+import { cutOff, losses } from '../../../support/failover/shared.ts';
+import { variation } from '../../../support/runner/variation.ts';
+
+const restart = ['systemctl', 'restart', '--no-block', 'hostkeel'];
+
+describe('a writer whose agent restarts', () => {
+  it('takes every write, although the next agent starts later than a lease lasts', async () => {
+    const loss = await losses.begin();
+    const { before, load } = loss;
+    const undo = await delayStart(before, 'hostkeel', 4);
+    await expectNoGap(load, () => before.run(restart));
+    await undo();
+    expect((await losses.end('a slow restart of the agent', loss)).epoch).toBe(loss.epoch);
+  }, 300_000);
+
+  // By default: integration/close and unit/daemon/renewal.
+  variation(
+    'is closed before another opens, when it is cut off between the two agents',
+    async () => {
+      const loss = await losses.begin({ local: 1 });
+      const { before, others, load, cluster } = loss;
+      const undo = await delayStart(before, 'hostkeel', 600);
+      await before.run(restart);
+      const state = () => shownOf(before, 'hostkeel', 'SubState');
+      await until('no agent runs', async () => (await state()) === 'start-pre', state);
+      await load.untilAcknowledged(Date.now() + 4_000, [before]);
+      await cutOff(loss);
+      await load.untilAcknowledged(Date.now(), others);
+      await cluster.bed.heal();
+      await undo();
+      await before.run(['sh', '-ec', 'systemctl stop hostkeel; systemctl start --no-block hostkeel']);
+      await losses.end('cut off between two agents', loss);
+    },
+    300_000,
+  );
+
+  // By default: unit/daemon/supervision, and the stopped agent of living.ts.
+  variation(
+    'is closed when that agent hangs while it waits for the renewer',
+    async () => {
+      const loss = await losses.begin();
+      const { before } = loss;
+      const undo = [await delayStart(before, 'hostkeel-renew', 15), await delayStart(before, 'hostkeel', 8)];
+      const pid = await shownOf(before, 'hostkeel', 'MainPID');
+      await before.run(restart);
+      const state = () => shownOf(before, 'hostkeel-renew', 'SubState');
+      await until('the renewer starts', async () => (await state()) === 'start-pre', state);
+      await before.run(['kill', '-STOP', pid]);
+      const readOnly = () => sql(before, 'SELECT @@read_only').catch(() => 'killed');
+      await until(`${before.name} is closed`, async () => (await readOnly()) !== '0', readOnly);
+      expect(await before.journal('hostkeel.service')).toMatch(/Watchdog timeout/);
+      for (const one of undo) await one();
+      await losses.end('an agent that hangs in its restart', loss);
+    },
+    300_000,
+  );
+});
