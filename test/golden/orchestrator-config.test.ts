@@ -21,6 +21,12 @@ describe('the files of Orchestrator', () => {
     await expect(textOf(path)).toMatchFileSnapshot(golden);
   });
 
+  it('need no restart after an upgrade from release 0.2.0', () => {
+    const unit = stage(facts(), nothingSeen, input({})).wants.find(({ kind }) => kind === 'unit');
+    // With another fingerprint, an upgrade of the agent restarts every Orchestrator. CHANGELOG.md must say so then.
+    expect(unit).toMatchObject({ cold: 'dc5ed31fc622201f' });
+  });
+
   it('differ with fast fencing in who opens the successor, and in nothing else', () => {
     const strict = textOf('/etc/orchestrator.conf.json').split('\n');
     const fast = textOf('/etc/orchestrator.conf.json', { fencing: 'fast' }).split('\n');
