@@ -24,6 +24,7 @@ import { markerOf } from './desired/role-input.ts';
 import { unblockStages } from './desired/unblock.ts';
 import { desired } from './desired.ts';
 import { render } from './desired-specimen.ts';
+import type { Dialect } from './dialect/dialect.ts';
 import { dialects } from './dialect/index.ts';
 import { drill } from './drill.ts';
 import { gtidsOf, reportOf } from './durability.ts';
@@ -33,7 +34,7 @@ import { guarded } from './guarded.ts';
 import { haltOf } from './halt.ts';
 import { misreadAdvice } from './misread.ts';
 import { observe } from './observe.ts';
-import { type Observed, receivedOf } from './observed.ts';
+import { type Observed, receivedOf, type ServerState } from './observed.ts';
 import { type MysqlOptions, optionsSchema, problemsOf, tagsOf } from './options.ts';
 import { promotion } from './promotion.ts';
 import { rebuild } from './rebuild.ts';
@@ -84,15 +85,22 @@ export const publish = (observed: Observed): JsonObject => {
   };
 };
 
+/** What the applier has left to do, once nothing more arrives. */
+const backlogOf = (dialect: Dialect, { executed, replication }: ServerState): JsonObject => {
+  if (replication?.io !== 'stopped' || replication.sql !== 'running' || replication.received !== 'pending')
+    return {};
+  const { retrieved = '' } = replication;
+  const gtids = gtidsOf(dialect).lacks(executed, retrieved)?.join(', ') ?? '';
+  const transactionsLeft = dialect.behind(executed, retrieved) ?? 0;
+  return transactionsLeft === 0 ? {} : { backlog: { gtids, transactionsLeft } };
+};
+
 const tellDurability = (input: ProfileInput<MysqlOptions>, observed: Observed, facts: Facts): JsonObject => {
   const [marker, { server }] = [markerOf(observed), observed];
   if (marker === undefined || server.kind === 'unknown') return {};
   const dialect = dialects[observed.dialect];
   const durability = reportOf(input, facts, { dialect, marker, server: server.value });
-  const { received } = durability;
-  const isApplying = received?.final === true && server.value.replication?.sql === 'running';
-  const left = (isApplying && gtidsOf(dialect).lacks(server.value.executed, received.gtids)) || [];
-  return { durability, ...(left.length === 0 ? {} : { backlog: { gtids: left.join(', ') } }) };
+  return { durability, ...backlogOf(dialect, server.value) };
 };
 
 export const mysqlProfile: Profile<MysqlOptions, Observed> = {
