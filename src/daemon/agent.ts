@@ -6,6 +6,7 @@ import type { Plan } from '../model/plan.ts';
 import type { Selection } from '../model/selection.ts';
 import type { AgentState } from '../model/state.ts';
 import type { BoundService } from '../services/bind.ts';
+import { Backlogs } from './backlogs.ts';
 import type { Cycle } from './cycle.ts';
 import type { Progress } from './cycle-deps.ts';
 import type { Governor } from './governor.ts';
@@ -67,7 +68,9 @@ export interface PresentAgent {
  */
 const newsOf = (status: PeerStatus | undefined): string =>
   JSON.stringify({ status }, (key, value: unknown) =>
-    ['stableForMs', 'executed', 'gtids', 'lagSeconds', 'dataBytes', 'at'].includes(key) ? undefined : value,
+    ['stableForMs', 'executed', 'gtids', 'lagSeconds', 'backlog', 'dataBytes', 'at'].includes(key)
+      ? undefined
+      : value,
   );
 
 export class Agent<L extends Loaded, A extends Assembled> implements PresentAgent {
@@ -77,6 +80,7 @@ export class Agent<L extends Loaded, A extends Assembled> implements PresentAgen
   #facts: Facts | undefined;
   #status: PeerStatus | undefined;
   #news = '';
+  readonly #backlogs = new Backlogs();
   /** Serializes plans and cycles: a plan made during a cycle would show only half of the cycle's work. */
   #turn: Promise<unknown> = Promise.resolve();
   /** Aborts a requested plan when a cycle starts, so that no cycle waits for it. */
@@ -192,7 +196,8 @@ export class Agent<L extends Loaded, A extends Assembled> implements PresentAgen
     { config, services, governor }: Pick<Assembled, 'config' | 'services' | 'governor'>,
   ): boolean {
     this.#facts = facts;
-    this.#status = ownStatus(this.#durable(facts), config, services, governor.status);
+    const status = ownStatus(this.#durable(facts), config, services, governor.status);
+    this.#status = status && this.#backlogs.measured(status, facts.at.mono);
     const news = newsOf(this.#status);
     const changed = news !== this.#news;
     this.#news = news;

@@ -3,6 +3,7 @@ import { staleAfterMs } from '../../failover/role/voters.ts';
 import type { OverviewMember, Problem } from '../../model/overview.ts';
 import type { About, AilingCheck, PeerStatus } from '../../model/peer.ts';
 import { type Finding, type Matter, on } from './causes.ts';
+import { lacksCopyTool } from './copy-tool.ts';
 import { type Host, type OwnDetails, onHost, problemOf } from './input.ts';
 
 /** A problem, and the few words for the host's row. */
@@ -97,21 +98,23 @@ export const ofAgent = (
 };
 
 const ofStages = (host: Host, { stages }: About, own: OwnDetails | undefined): readonly Ailment[] =>
-  stages.map(({ name, result, waitsFor }) => {
-    const detail = own?.stages.find((stage) => stage.name === name);
-    const remedy = detail?.remedy ?? onHost(own === undefined ? 'agent status' : 'agent explain', host);
-    // A service's stages are called `service` and `service/part`.
-    const [service = name, part = ''] = name.split('/');
-    if (result === 'failed') {
-      const failed = ailment(host, 'fail', `${name} failed`, detail?.reason, remedy);
-      const errant: readonly Matter[] = ['role', 'errant'].includes(part) ? [`errant ${service}`] : [];
-      return linked(host, failed, [`stage ${name}`], [...errant, 'disk']);
-    }
-    const note = waitsFor ? `waits for ${waitsFor}` : `${name} waits`;
-    const because = `${name} ${detail?.reason ?? (waitsFor ? note : 'waits')}`;
-    const waiting = { ...problemOf(host, 'degraded', because, remedy), note, waits: true } as const;
-    return linked(host, waiting, [], detail?.remedy ? [] : [`down ${service}`, `role ${service}`]);
-  });
+  stages
+    .filter((stage) => !lacksCopyTool(host, stage))
+    .map(({ name, result, waitsFor }) => {
+      const detail = own?.stages.find((stage) => stage.name === name);
+      const remedy = detail?.remedy ?? onHost(own === undefined ? 'agent status' : 'agent explain', host);
+      // A service's stages are called `service` and `service/part`.
+      const [service = name, part = ''] = name.split('/');
+      if (result === 'failed') {
+        const failed = ailment(host, 'fail', `${name} failed`, detail?.reason, remedy);
+        const errant: readonly Matter[] = ['role', 'errant'].includes(part) ? [`errant ${service}`] : [];
+        return linked(host, failed, [`stage ${name}`], [...errant, 'disk']);
+      }
+      const note = waitsFor ? `waits for ${waitsFor}` : `${name} waits`;
+      const because = `${name} ${detail?.reason ?? (waitsFor ? note : 'waits')}`;
+      const waiting = { ...problemOf(host, 'degraded', because, remedy), note, waits: true } as const;
+      return linked(host, waiting, [], detail?.remedy ? [] : [`down ${service}`, `role ${service}`]);
+    });
 
 export const nameOfCheck = ({ service, check }: Pick<AilingCheck, 'service' | 'check'>): string =>
   `${service}/${check}`;

@@ -4,7 +4,9 @@ import { statusesOf } from '../../failover/switchover/look.ts';
 import { quorumOf } from '../../membership/digest.ts';
 import { newestVoters } from '../../membership/listed.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { catchingUpText } from './backlog.ts';
 import { on } from './causes.ts';
+import { copyToolRemarks } from './copy-tool.ts';
 import { type JudgedDurability, judgeDurability } from './durability.ts';
 import type { Host, Judged, OverviewInput } from './input.ts';
 import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
@@ -180,11 +182,13 @@ export const judgeReplicated = (input: OverviewInput, hosts: readonly Host[], se
   const whole = awaiting ?? moving(input, hosts, primary) ?? steady();
   // While the writes move, servers stop and change their source as they should.
   const ailing = whole.moving ? [] : awaiting ? replicas : servers;
+  const catchingUp = holder && whole.serves !== true ? catchingUpText(hosts, holder, service) : '';
   return {
     ...whole,
+    sentence: `${whole.sentence}${catchingUp}`,
     ...(top && { epoch: top.epoch }),
     ...(durability && { durability: durability.told }),
-    ...(seen && { remarks: remarksOf(seen) }),
+    remarks: [...(seen ? remarksOf(seen) : []), ...copyToolRemarks(hosts, input.details)],
     rows: new Map(servers.map(({ host, row }) => [host.member.id, row])),
     problems: [...ailing.flatMap(({ problems }) => problems), ...whole.problems],
     covers: coveredChecks.map((check) => `${service}/${check}`),

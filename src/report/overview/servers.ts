@@ -93,7 +93,11 @@ export const replicaOf = (
     const source = hosts.find(
       ({ member }) => replicatesFrom !== undefined && member.address === replicatesFrom,
     );
-    const state = { state: trouble.state, ...(trouble.state === 'stopped' && note) };
+    const state = {
+      state: trouble.state,
+      ...(trouble.note && { note: trouble.note }),
+      ...(trouble.state === 'stopped' && note),
+    };
     const row = { parts, ...state, streams: false, ...(source && { follows: source.member.id }) };
     return { ...server, row, problems: [...astray, findingOf(host, trouble)] };
   }

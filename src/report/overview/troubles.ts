@@ -1,9 +1,9 @@
 /** What can be wrong with a database server, what would explain it, and the command that mends it. Pure. */
 import { lacksData } from '../../failover/drill/acknowledgers.ts';
 import { publishedBy } from '../../failover/role/voters.ts';
-import { isFields } from '../../lib/json.ts';
 import type { Problem } from '../../model/overview.ts';
 import { detailOf } from './ailments.ts';
+import { type Backlog, backlogOf } from './backlog.ts';
 import { type Cause, type Finding, type Matter, on } from './causes.ts';
 import { type Host, type OverviewInput, onHost, problemOf } from './input.ts';
 
@@ -18,6 +18,8 @@ export const isDown = (host: Host, service: string): boolean =>
 
 interface Trouble extends Pick<Problem, 'severity' | 'because' | 'remedy'> {
   readonly state: string;
+  /** For the host's row. */
+  readonly note?: string;
   readonly is?: readonly Matter[];
   readonly after?: readonly Cause[];
 }
@@ -48,19 +50,14 @@ export const full = (host: Host): Trouble => ({
 });
 
 /** Its receiver was stopped for a failover, and its applier has work left. */
-const applying = (host: Host, service: string): Trouble | undefined => {
-  const { backlog } = host.services[service] ?? {};
-  if (!isFields(backlog)) return undefined;
-  const { lagSeconds } = toldBy(host, service);
-  const late = lagSeconds === undefined ? '' : `, ${lagSeconds} s behind`;
-  return {
-    state: 'catching up',
-    severity: 'degraded',
-    because: `it applies what it received from the lost primary: ${String(backlog['gtids'])}${late}`,
-    remedy: 'agent status --watch # it needs no person, unless a lock holds its applier up',
-    is: [`role ${service}`],
-  };
-};
+const applying = ({ gtids, left }: Backlog, service: string): Trouble => ({
+  state: 'catching up',
+  note: left,
+  severity: 'degraded',
+  because: `it applies what it received from the former primary (${gtids}): ${left}`,
+  remedy: 'agent status --watch # it needs no person, unless a lock holds its applier up',
+  is: [`role ${service}`],
+});
 
 export const down = (host: Host, service: string): Trouble => ({
   state: 'down',
@@ -129,6 +126,13 @@ const restartOf = (host: Host, service: string, { failover }: OverviewInput): st
   return `${onHost('agent explain', host)} # if a person stopped it, run START REPLICA in SQL there`;
 };
 
+/** A failover stops the replicas. On MariaDB, starting one then deletes what it has received and not applied. */
+const isInFailover = (host: Host, primary: Host, service: string): boolean => {
+  const source = toldBy(host, service).replicatesFrom ?? primary.member.address;
+  const writes = primary.status?.serving?.primary ?? toldBy(primary, service).readOnly === false;
+  return !writes || source !== primary.member.address;
+};
+
 export const whyNotStreaming = (
   host: Host,
   primary: Host,
@@ -137,8 +141,8 @@ export const whyNotStreaming = (
 ): Trouble => {
   if (host.status?.serving?.full === true) return full(host);
   if (isDown(host, service)) return down(host, service);
-  const behind = applying(host, service);
-  if (behind !== undefined) return behind;
+  const backlog = backlogOf(host, primary, service);
+  if (backlog !== undefined) return applying(backlog, service);
   if (toldBy(host, service).readOnly === false)
     return misplaced(host, service, 'writable', 'it is writable, and the record names another primary');
   const stopped = misplaced(host, service, 'stopped', 'it does not replicate from the primary');
@@ -147,5 +151,9 @@ export const whyNotStreaming = (
     ...on([primary.member.id], 'silent', 'absent'),
     ...(stopped.after ?? []),
   ];
-  return { ...stopped, remedy: restartOf(host, service, input), after };
+  return {
+    ...stopped,
+    ...(!isInFailover(host, primary, service) && { remedy: restartOf(host, service, input) }),
+    after,
+  };
 };

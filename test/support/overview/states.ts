@@ -225,6 +225,25 @@ const copying: StageResult = {
   pending: [],
 };
 
+const applying = (pace: JsonObject): Forced => ({
+  ...stopped,
+  server: { ...stopped.server, backlog: { gtids: '0-1-4746 to 0-1-5945', transactionsLeft: 1_200, ...pace } },
+});
+const readOnly: Forced = { status: { serving: idle }, server: { readOnly: true } };
+
+const noPackage: StageResult = {
+  ...refusing,
+  name: 'mysql/copies',
+  required: false,
+  reason: 'no repository of this host has the package mariadb-backup',
+  remedy: 'add the repository that has it, or bake the package into the image',
+  exit: 'unavailable',
+};
+const withoutTool: Forced = {
+  server: { dialect: 'mariadb' },
+  about: { stages: [{ name: 'mysql/copies', result: 'failed' }] },
+};
+
 export const states = {
   healthy: {},
   'replication-stopped-on-one': { hosts: { 'i-2': stopped } },
@@ -266,6 +285,14 @@ export const states = {
   },
   'errant-old-primary': { hosts: { 'i-2': oldPrimary } },
   'errant-old-primary-itself': { self: 'i-2', hosts: { 'i-2': oldPrimary }, details: { stages: [refusing] } },
+  'catching-up': {
+    self: 'i-3',
+    hosts: { 'i-1': 'silent', 'i-2': applying({ secondsLeft: 48 }), 'i-3': stopped },
+  },
+  'catching-up-held': { hosts: { 'i-1': readOnly, 'i-2': applying({ stillSeconds: 12 }), 'i-3': stopped } },
+  'receiver-stopped-with-backlog': { hosts: { 'i-2': applying({}) } },
+  'no-copy-tool': { hosts: { 'i-1': withoutTool, 'i-3': withoutTool }, details: { stages: [noPackage] } },
+  'no-copy-tool-elsewhere': { hosts: { 'i-3': withoutTool } },
   rejoining: { hosts: { 'i-2': rejoining } },
   'witness-soon': { hosts: { 'i-2': restarted } },
   'witness-behind': { hosts: { 'i-2': { ...restarted, ...behind } } },
