@@ -29,7 +29,8 @@ unguarded() {
 
 # A writer is closed where the new agent ends at once, or keeps no lease: the running one stays then.
 why=
-if [ "$(systemctl show -P MainPID hostkeel.service)" != 0 ]; then
+running=$(systemctl show -P MainPID hostkeel.service)
+if [ "$running" != 0 ]; then
   if ! agent config validate >/dev/null; then
     why='this one refuses the configuration (see above)'
   elif may_write; then
@@ -40,8 +41,8 @@ fi
 if [ -n "$why" ]; then
   echo "hostkeel: the agent of the old version goes on, because $why. Mend it, then: systemctl --no-block restart hostkeel" >&2
 else
-  # Agents up to 0.2.0 do not start it themselves. Without it the restart only has less time.
-  systemctl start hostkeel-renew.service || true
+  # Agents up to 0.2.0 do not start it themselves. Without it the restart only has less time. Early in a boot it would wait for us.
+  [ "$running" = 0 ] || systemctl start hostkeel-renew.service || true
   # Not awaited: it is started only when this host has converged, for which it installs packages after us.
   systemctl --no-block restart hostkeel.service
 fi

@@ -24,8 +24,8 @@ const complaints = (judge: (text: string) => readonly string[]): readonly string
 const beforeCommand = /(^|[:;,] |[(`]|&& |^\s+|\b(run|then|or|and|see|by|with|try|sudo) )$/;
 /** A label may leave out the article: "agent is silent". */
 const prose = /^(is|was|has|does|did|of|on|not|cannot|and|\w+ed)$/;
-/** The launcher has them, and only units call them. */
-const internal = ['close-after-lease', 'close-before-stop', 'give-copy', 'take-copy'];
+/** Only units call them. */
+const internal = ['close-after-lease', 'close-before-stop', 'give-copy', 'take-copy', 'renew-lease'];
 
 const wrongCommands = (text: string): readonly string[] =>
   [...text.matchAll(/(?<![\w-])agent ([a-z][a-z-]*)(?=((?: [\w…"/|[\]-]+)*))/g)].flatMap((match) => {
