@@ -6,7 +6,8 @@ import { counted } from '../style.ts';
 import type { Host } from './input.ts';
 
 export interface Backlog {
-  readonly gtids: string;
+  /** Which transactions, and for how long. */
+  readonly what: string;
   /** `1200 transactions left, about 40s`. */
   readonly left: string;
 }
@@ -32,7 +33,8 @@ export const backlogOf = ({ status }: Host, primary: Host, service: string): Bac
   if (stays && durabilityIn(told)?.received?.final !== true) return undefined;
   const count = backlog['transactionsLeft'];
   const amount = typeof count === 'number' ? counted(count, 'transaction') : 'transactions';
-  return { gtids: String(backlog['gtids']), left: `${amount} left, ${paceText(backlog)}` };
+  const pace = paceText(backlog);
+  return { what: `${String(backlog['gtids'])}, ${pace}`, left: `${amount} left, ${pace}` };
 };
 
 /** For the cluster's sentence, while nobody takes writes. */

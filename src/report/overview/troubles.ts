@@ -50,11 +50,11 @@ export const full = (host: Host): Trouble => ({
 });
 
 /** Its receiver was stopped for a failover, and its applier has work left. */
-const applying = ({ gtids, left }: Backlog, service: string): Trouble => ({
+const applying = ({ what, left }: Backlog, service: string): Trouble => ({
   state: 'catching up',
   note: left,
   severity: 'degraded',
-  because: `it applies what it received from the former primary (${gtids}): ${left}`,
+  because: `it applies what it received from the former primary: ${what}`,
   remedy: 'agent status --watch # it needs no person, unless a lock holds its applier up',
   is: [`role ${service}`],
 });

@@ -71,25 +71,19 @@ it('a busy primary takes every write through an upgrade and a restart, and no Or
   expect(faultsOf(await load.stop(cluster.hosts))).toEqual([]);
 }, 300_000);
 
-/** Takes the package off the host, into a repository that apt does not know yet. */
-const setAside = `
-mkdir -p /srv/later/tree/{DEBIAN,usr/bin} && cd /srv/later
-cp -L /usr/bin/mariadb-backup tree/usr/bin
-dpkg-query -W -f 'Package: \${Package}\\nVersion: \${Version}\\nArchitecture: all\\nMaintainer: a test\\nDescription: copies\\n' mariadb-backup >tree/DEBIAN/control
-dpkg-deb -Znone --build tree backup.deb
-printf 'Filename: ./backup.deb\\nSize: %s\\nSHA256: %.64s\\n' "$(stat -c %s backup.deb)" "$(sha256sum backup.deb)" | cat tree/DEBIAN/control - >Packages
-dpkg --purge mariadb-backup
-systemctl reload hostkeel`;
+const sources = '/etc/apt/sources.list.d/bed.list';
 
 it('a host whose repositories lack mariadb-backup is healthy, with a remark whose remedy works', async () => {
   const writer = await writerOf(cluster.hosts);
   const [host = writer] = cluster.hosts.filter((one) => one !== writer);
-  await sh(host, setAside);
+  await sh(
+    host,
+    `mv ${sources} /root; apt-get update; dpkg --purge mariadb-backup; systemctl reload hostkeel`,
+  );
   const remark = `mariadb-backup could not be installed on ${host.name}`;
-  console.log(await untilAnswered(host, ['status'], 0, remark));
+  expect(await untilAnswered(host, ['status'], 0, remark)).toContain('no repository of this host has');
   await untilAnswered(writer, ['status'], 0, remark);
-  await host.writeFile('/etc/apt/sources.list.d/later.list', 'deb [trusted=yes] file:/srv/later ./\n');
-  await host.run(['agent', 'resume']);
+  await sh(host, `mv /root/bed.list ${sources}; agent resume`);
   const said = async () => (await agent(host, 'status')).stdout;
   await until(
     'the remark is gone',
@@ -124,10 +118,7 @@ it('status says what the successor has left to apply and for how long, and start
     1_000,
   );
   const estimated = seen.find((said) => /is catching up: \d+ transactions left, about \d+s\./.test(said));
-  console.log(estimated, seen.map((said) => /is catching up: [^.]*/.exec(said)?.[0]).join('\n'));
-  expect(estimated, seen.join('\n')).toMatch(
-    /applies what it received from the former primary \(\d+-\d+-\d+/,
-  );
+  expect(estimated, seen.join('\n')).toMatch(/applies what it received from the former primary: \d+-\d+-\d+/);
   expect(seen.filter((said) => said.includes('START REPLICA'))).toEqual([]);
   expect(await sql(await writerOf(others), 'SELECT COUNT(*) FROM slow.t')).toBe('120');
 }, 300_000);

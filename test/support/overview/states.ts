@@ -227,7 +227,10 @@ const copying: StageResult = {
 
 const applying = (pace: JsonObject): Forced => ({
   ...stopped,
-  server: { ...stopped.server, backlog: { gtids: '0-1-4746 to 0-1-5945', transactionsLeft: 1_200, ...pace } },
+  server: {
+    ...stopped.server,
+    backlog: { gtids: '0-1-4746 to 0-1-5945 (1200 transactions)', transactionsLeft: 1_200, ...pace },
+  },
 });
 const readOnly: Forced = { status: { serving: idle }, server: { readOnly: true } };
 
