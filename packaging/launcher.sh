@@ -102,7 +102,7 @@ read_lease() {
   [[ $end =~ ^[0-9]{1,15}$ ]] || end=0
 }
 
-# Moves `over` to the end that hostkeel-renew.service has proved for the same lease, if that is later.
+# Moves `over` to the end that hostkeel.renew.service has proved for the same lease, if that is later.
 take_renewal() {
   local leased=$guarded end unit start guarded
   read_lease "$1" && [[ -n $guarded && $guarded == "$leased" ]] && ((end > over)) && over=$end
@@ -138,7 +138,7 @@ begin_close() {
 }
 
 # Waits for the end that the lease has now. An agent that renews it meanwhile closes its server itself; when that one
-# dies this is started anew, so nobody needs to be asked whether it lives. hostkeel-renew.service closes nothing: its proofs
+# dies this is started anew, so nobody needs to be asked whether it lives. hostkeel.renew.service closes nothing: its proofs
 # only make the wait longer.
 close_after_lease() {
   local run=${1:-/run/hostkeel} end unit start guarded now never first over answer gate='' code line

@@ -43,7 +43,7 @@ const close = async (): Promise<Answer> => {
       : [1, 'the lease cannot be understood'];
   const { guarded, end } = lease;
   const { service, epoch, start, note } = guarded;
-  // Only an agent's renewal counts here: after that of hostkeel-renew.service, nobody else would close the server.
+  // Only an agent's renewal counts here: after that of hostkeel.renew.service, nobody else would close the server.
   if (since.mono < end) return [0, `${service} stays open: its lease for epoch ${epoch} was renewed`];
   const processes = systemProcesses();
   const ports = { clock, sql, kill: serverKiller(systemdUnits(processes, clock), processes) };

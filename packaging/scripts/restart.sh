@@ -42,7 +42,7 @@ if [ -n "$why" ]; then
   echo "hostkeel: the agent of the old version goes on, because $why. Mend it, then: systemctl --no-block restart hostkeel" >&2
 else
   # Agents up to 0.2.0 do not start it themselves. Without it the restart only has less time. Early in a boot it would wait for us.
-  [ "$running" = 0 ] || systemctl start hostkeel-renew.service || true
+  [ "$running" = 0 ] || systemctl start hostkeel.renew.service || true
   # Not awaited: it is started only when this host has converged, for which it installs packages after us.
   systemctl --no-block restart hostkeel.service
 fi

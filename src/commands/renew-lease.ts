@@ -1,4 +1,4 @@
-/** `agent renew-lease`: what hostkeel-renew.service runs while the agent restarts. It is no command for people. */
+/** `agent renew-lease`: what hostkeel.renew.service runs while the agent restarts. It is no command for people. */
 import type { Command, CommandContext } from '../cli/command.ts';
 import { openAgent } from '../compose/open.ts';
 import { proverOf } from '../compose/renewal.ts';
@@ -20,7 +20,7 @@ const renew = async (ctx: CommandContext, ready: () => void): Promise<string> =>
 
 export const command: Command = {
   usage: [''],
-  about: 'Renews the lease of the open server until the next agent does. hostkeel-renew.service runs it.',
+  about: 'Renews the lease of the open server until the next agent does. hostkeel.renew.service runs it.',
   options: [],
   run: async (ctx) => {
     const ready = (): void => notifier(ctx.env['NOTIFY_SOCKET'])(['READY=1']);

@@ -109,6 +109,6 @@ export const table: readonly CommandEntry[] = [
 /** Only a unit of the package calls it, so neither the help nor the completion names it. */
 export const unlisted: CommandEntry = {
   name: 'renew-lease',
-  summary: 'called by hostkeel-renew.service',
+  summary: 'called by hostkeel.renew.service',
   load: () => import('./renew-lease.ts'),
 };

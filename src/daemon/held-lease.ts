@@ -55,7 +55,7 @@ export class HeldLease {
   }
 
   /**
-   * The lease, after an inherited one has taken the end that hostkeel-renew.service has proved since. That is not written: the
+   * The lease, after an inherited one has taken the end that hostkeel.renew.service has proved since. That is not written: the
    * closing unit reads it too, and goes on waiting until this agent has a proof of its own.
    */
   renewed(): Lease | undefined {

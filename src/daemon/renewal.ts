@@ -10,7 +10,8 @@ import type { LeaseFile } from '../host/lease/port.ts';
 import type { Guarded, LeaseRecord } from '../model/lease.ts';
 import type { AgentState } from '../model/state.ts';
 
-export const renewingUnit = 'hostkeel-renew.service';
+/** Not `hostkeel-renew`: that is the unit of a described service named `renew`. */
+export const renewingUnit = 'hostkeel.renew.service';
 /** How long the next agent has for its first proof, ms. Until then load balancers get no answer, and no successor is elected. */
 export const renewalMs = 20_000;
 /** A restart waits for no more failed proofs than these. */

@@ -13,7 +13,7 @@ export interface LeaseFile {
   write(record: LeaseRecord): void;
   /** Removes the renewal too. */
   remove(): void;
-  /** The newest proof of hostkeel-renew.service. It counts only for a lease with the same `guarded`. */
+  /** The newest proof of hostkeel.renew.service. It counts only for a lease with the same `guarded`. */
   renewal(): LeaseRecord | undefined;
   leaveRenewal(record: LeaseRecord): void;
   /** What the closing unit did. It is kept until the agent has noted it on disk, in case the agent dies first. */

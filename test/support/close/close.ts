@@ -60,7 +60,7 @@ export const installedClose = async () => {
         end: bootTimeMs() + ms,
         pid: 1,
       }),
-    /** As hostkeel-renew.service proves it, for the lease or for another one. */
+    /** As hostkeel.renew.service proves it, for the lease or for another one. */
     renewal: (ms: number, more: Partial<Guarded> = {}): void => {
       const lease = file.read();
       if (lease === undefined) throw new Error('there is no lease to renew');

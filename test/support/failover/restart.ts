@@ -27,7 +27,7 @@ export const expectNoGap = async (load: Load, restart: () => Promise<unknown>): 
     async () => !(await lease()).includes(`\npid=${before}\n`),
     lease,
   );
-  const renewer = () => shownOf(writer, 'hostkeel-renew', 'ActiveState');
+  const renewer = () => shownOf(writer, 'hostkeel.renew', 'ActiveState');
   await until('the renewer has ended', async () => (await renewer()) === 'inactive', renewer);
   await load.untilAcknowledged(Date.now(), [writer]);
   expect(load.rows().filter((row) => row.sent > from && !isAcknowledged(row))).toEqual([]);

@@ -22,7 +22,7 @@ systemctl() {
     'show -P ExecStart hostkeel-close.service') echo "$START" ;;
     'show -P ExecStopPost hostkeel.service') echo "$STOP_POST" ;;
     'cat hostkeel.service') cat systemd/hostkeel.service; echo "$DROP_IN" ;;
-    'start hostkeel-renew.service') echo 'the lease is renewed'; return "$RENEWER" ;;
+    'start hostkeel.renew.service') echo 'the lease is renewed'; return "$RENEWER" ;;
     '--no-block restart hostkeel.service') echo 'the new agent starts' ;;
     *) exit 9 ;;
   esac

@@ -17,7 +17,7 @@ const exposureOf = (unit: string): number => {
 it.each([
   ['systemd/hostkeel.service', 2.3],
   ['systemd/hostkeel-close.service', 4.9],
-  ['systemd/hostkeel-renew.service', 4.1],
+  ['systemd/hostkeel.renew.service', 4.1],
   ['test/golden/mysql/mysql-unit.golden.service', 3.5],
 ])('%s leaves an exposure of at most %d', (unit, most) => {
   const exposure = exposureOf(unit);
@@ -25,7 +25,7 @@ it.each([
   expect(exposure).toBeLessThanOrEqual(most);
 });
 
-it.each(['hostkeel.service', 'hostkeel-close.service', 'hostkeel-renew.service'])(
+it.each(['hostkeel.service', 'hostkeel-close.service', 'hostkeel.renew.service'])(
   'the sandbox of %s has a reason above each setting',
   (unit) => {
     const [, sandbox = ''] = readFileSync(`systemd/${unit}`, 'utf8').split('\n# The sandbox');

@@ -44,10 +44,10 @@ describe('a writer whose agent restarts', () => {
     async () => {
       const loss = await losses.begin();
       const { before } = loss;
-      const undo = [await delayStart(before, 'hostkeel-renew', 15), await delayStart(before, 'hostkeel', 8)];
+      const undo = [await delayStart(before, 'hostkeel.renew', 15), await delayStart(before, 'hostkeel', 8)];
       const pid = await shownOf(before, 'hostkeel', 'MainPID');
       await before.run(restart);
-      const state = () => shownOf(before, 'hostkeel-renew', 'SubState');
+      const state = () => shownOf(before, 'hostkeel.renew', 'SubState');
       await until('the renewer starts', async () => (await state()) === 'start-pre', state);
       await before.run(['kill', '-STOP', pid]);
       const readOnly = () => sql(before, 'SELECT @@read_only').catch(() => 'killed');
