@@ -65,19 +65,24 @@ describe('a writer that is cut off', () => {
     300_000,
   );
 
-  it('from its peers, and not from the store and its clients, closes, too, and acknowledges nothing meanwhile', async () => {
-    const loss = await losses.begin();
-    const { cluster, before, others, load } = loss;
-    const at = Date.now();
-    await cluster.bed.partition(
-      [before.name],
-      others.map((h) => h.name),
-    );
-    const cut = Date.now();
-    await load.untilAcknowledged(at, others);
-    await cluster.bed.heal();
-    const { writer, rows } = await losses.end('cut off from its peers', loss);
-    expect(others).toContain(writer);
-    expect(rows.filter((r) => r.host === before.address && isAcknowledged(r) && r.sent > cut)).toEqual([]);
-  }, 300_000);
+  // By default: the cut from everybody above, and unit/failover/model/commits, where any link breaks.
+  variation(
+    'from its peers, and not from the store and its clients, closes, too, and acknowledges nothing meanwhile',
+    async () => {
+      const loss = await losses.begin();
+      const { cluster, before, others, load } = loss;
+      const at = Date.now();
+      await cluster.bed.partition(
+        [before.name],
+        others.map((h) => h.name),
+      );
+      const cut = Date.now();
+      await load.untilAcknowledged(at, others);
+      await cluster.bed.heal();
+      const { writer, rows } = await losses.end('cut off from its peers', loss);
+      expect(others).toContain(writer);
+      expect(rows.filter((r) => r.host === before.address && isAcknowledged(r) && r.sent > cut)).toEqual([]);
+    },
+    300_000,
+  );
 });

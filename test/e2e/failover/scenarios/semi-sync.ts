@@ -8,6 +8,7 @@ import { signalServer } from '../../../support/cluster/server.ts';
 import { cluster } from '../../../support/cluster/shared.ts';
 import { streamsFrom, writerOf } from '../../../support/cluster/standing.ts';
 import { changeDurability } from '../../../support/failover/durability.ts';
+import { variation } from '../../../support/runner/variation.ts';
 
 const numberOf = (host: Host, status: string): Promise<string> =>
   sql(
@@ -44,8 +45,10 @@ const end = async (what: string, load: Load): Promise<Host> => {
   return writer;
 };
 
-describe('a primary that becomes lossless under load', () => {
-  it('gives the clients on its host no OK when it is cut off, and follows by itself afterwards', async () => {
+// By default: partition.ts and durability.ts on MariaDB, and integration/mysql/waiting on MySQL.
+variation(
+  'a primary that becomes lossless under load gives the clients on its host no OK when it is cut off, and follows by itself afterwards',
+  async () => {
     const load = await startLoad(cluster, { local: 3 });
     const { writer: lost } = load;
     const rest = cluster.hosts.filter((h) => h !== lost);
@@ -60,8 +63,9 @@ describe('a primary that becomes lossless under load', () => {
     await changeDurability(cluster, 'semi-sync');
     expect(rest).toContain(await writerOf(cluster.hosts));
     await endMoved(cluster, 'MySQL cut off', load);
-  }, 600_000);
-});
+  },
+  600_000,
+);
 
 /**
  * The lost one may have written a row that it acknowledged to nobody: then it is refused, as any that differs. So nothing
