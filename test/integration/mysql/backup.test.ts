@@ -216,7 +216,7 @@ it('makes one when it is due, and leaves word of each look for the daemon', asyn
 it('proves one when it is due, ends for a person, and hears of what he proved', {
   timeout: 400_000,
 }, async () => {
-  configure(`{ target: /backups, verify: 7d, scratch: ${scratch()} }`);
+  configure(`{ target: /backups, verify: 7d, scratch: ${agent.link}/scratch }`);
   const top = join(agent.directory, 'root');
   onTestFinished(() => rmSync(join(top, 'backups/orders'), { recursive: true, force: true }));
   const notes = () => JSON.parse(readFileSync(join(top, 'var/lib/hostkeel/backup-proofs.json'), 'utf8'));

@@ -88,11 +88,7 @@ describe('a restore', () => {
     const files = readdirSync(logs, { recursive: true, encoding: 'utf8' });
     for (const file of files.filter((name) => name.endsWith('data.00001')))
       writeFileSync(join(logs, file), 'damage', { flag: 'r+' });
-    configureBackups(
-      agent,
-      server,
-      `{ target: /backups, logs: 1m, verify: 7d, scratch: ${agent.directory} }`,
-    );
+    configureBackups(agent, server, `{ target: /backups, logs: 1m, verify: 7d, scratch: ${agent.link} }`);
     mkdirSync(join(agent.directory, 'root/var/lib/hostkeel'), { recursive: true });
     const { code, stderr } = await agent.run(['backup', 'verify', '--due']);
     expect({ code, stderr }).toEqual({

@@ -1,7 +1,8 @@
 /** The built program as an operator calls it, with a configuration in a folder of its own. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
 import { ensureBuild } from '../build.ts';
 import { folderInMemory } from '../in-memory.ts';
 
@@ -14,6 +15,8 @@ export interface Answer {
 export interface Bundled {
   /** Below it is the root that the agent is told. */
   readonly directory: string;
+  /** A link to `directory` for the configuration, which refuses paths below /dev. */
+  readonly link: string;
   write(name: string, content: string): string;
   /** The whole command, Node included. */
   argv(verb: readonly string[]): readonly string[];
@@ -33,6 +36,8 @@ const command = ([word = '']: readonly string[], args: readonly string[]): [stri
 export const bundled = async (): Promise<Bundled> => {
   const dist = await ensureBuild();
   const directory = folderInMemory('hostkeel-bundle-');
+  const link = join(tmpdir(), `${basename(directory)}.link`);
+  symlinkSync(directory, link);
   const config = join(directory, 'agent.yaml');
   const argv = (verb: readonly string[]): string[] => [
     '--disable-warning=ExperimentalWarning',
@@ -47,6 +52,7 @@ export const bundled = async (): Promise<Bundled> => {
   mkdirSync(join(directory, 'root/run/hostkeel'), { recursive: true });
   return {
     directory,
+    link,
     argv: (verb) => [process.execPath, ...argv(verb)],
     write: (name, content) => {
       writeFileSync(join(directory, name), content, { mode: 0o600 });
@@ -61,6 +67,8 @@ export const bundled = async (): Promise<Bundled> => {
       }),
     spawn: (verb, env = {}) =>
       spawn(...command(verb, argv(verb)), { env: environment(env), stdio: ['ignore', 'ignore', 'pipe'] }),
-    remove: () => rmSync(directory, { recursive: true, force: true }),
+    remove: () => {
+      for (const path of [link, directory]) rmSync(path, { recursive: true, force: true });
+    },
   };
 };
