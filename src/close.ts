@@ -5,12 +5,14 @@
  *
  * With a process id as its second argument it closes that server at once, because its unit is being stopped.
  */
+
 import { once } from 'node:events';
 import { serverKiller } from './compose/kill.ts';
 import { closeBeforeStop } from './failover/effects/before-stop.ts';
 import { climb } from './failover/effects/ladder.ts';
 import { unrenewed } from './failover/lease/terms.ts';
 import { systemClock } from './host/clock/system.ts';
+import { sqlFence } from './host/fence/sql.ts';
 import { tmpfsLease } from './host/lease/tmpfs.ts';
 import { systemProcesses } from './host/processes/system.ts';
 import { mysql2Sql } from './host/sql/mysql2.ts';
@@ -25,6 +27,7 @@ type Answer = readonly [code: 0 | 1, line: string];
 const file = tmpfsLease(process.argv[2] ?? runtimeDirectory);
 const clock = systemClock();
 const sql = mysql2Sql(clock);
+const fence = sqlFence(sql);
 
 /** The first statement loads the client: on a busy machine that would take the ladder's time, and a healthy server would be killed. */
 const warmUp = async (): Promise<void> => {
@@ -46,7 +49,7 @@ const close = async (): Promise<Answer> => {
   // Only an agent's renewal counts here: after that of hostkeel.renew.service, nobody else would close the server.
   if (since.mono < end) return [0, `${service} stays open: its lease for epoch ${epoch} was renewed`];
   const processes = systemProcesses();
-  const ports = { clock, sql, kill: serverKiller(systemdUnits(processes, clock), processes) };
+  const ports = { clock, fence, kill: serverKiller(systemdUnits(processes, clock), processes) };
   const { by, because, ms, wasOpen } = await climb(guarded, ports, closeMs);
   const why = unrenewed(Math.max(0, since.mono - Math.max(end, file.renewal()?.end ?? 0)));
   if (by === 'nothing') return [1, `${service} could not be closed: ${because}; ${why}`];
@@ -70,7 +73,7 @@ const beforeStop = async (pid: number): Promise<Answer> => {
   const guarded = file.read()?.guarded;
   if (guarded === undefined) return [1, 'the lease is gone, or cannot be understood'];
   const kill = async (): Promise<void> => void process.kill(pid, 'SIGKILL');
-  const climbed = await closeBeforeStop(guarded, { clock, sql, kill });
+  const climbed = await closeBeforeStop(guarded, { clock, fence, kill });
   if (climbed === undefined) return [0, ''];
   const { by, because, ms } = climbed;
   if (by === 'nothing') return [1, `${guarded.service} could not be closed: ${because}`];

@@ -10,6 +10,7 @@ beforeAll(async () => {
 const isPure = (f: string): boolean =>
   /^src\/(model|plan|report|membership)\//.test(f) ||
   /^src\/services\/[^/]+\/(desired[^/]*\.ts|desired\/|verdict)/.test(f) ||
+  f.startsWith('src/services/common/replication/') ||
   /^src\/failover\/(?!(inbox|effects)\/)/.test(f);
 
 const phaseNames = ['facts', 'plan', 'apply', 'observe', 'report'];
@@ -159,6 +160,17 @@ describe('architecture', () => {
         /^src\/services\/(?!(index|lazy|bind|profile)\.ts)/.test(i.to) && !i.from.startsWith('src/services/'),
     );
     expect(show(knowing)).toEqual([]);
+  });
+
+  it('the protocol sends no statement and knows no service: a driver fences and replicates, so that another database can', () => {
+    const isProtocol = (f: string): boolean => /^src\/(failover|services\/common\/replication)\//.test(f);
+    const knowing = graph.filter(
+      (i) => isProtocol(i.from) && /^src\/(host\/sql\/|services\/(?!common\/|profile\.ts))/.test(i.to),
+    );
+    const stating = sources()
+      .filter(isProtocol)
+      .filter((f) => /\b(SELECT|SHOW|KILL CONNECTION|SET GLOBAL|INSERT)\b|'sql\.run'/.test(codeOf(f)));
+    expect([...show(knowing), ...stating]).toEqual([]);
   });
 
   it('what services have in common knows none of them, so that a new one can use all of it', () => {

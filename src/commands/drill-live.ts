@@ -5,17 +5,11 @@ import { dirname, join } from 'node:path';
 import { type CommandContext, emit, optionFlag } from '../cli/command.ts';
 import { createAdapters } from '../compose/adapters.ts';
 import type { Cut } from '../failover/drill/cut.ts';
-import {
-  type Acknowledged,
-  ledgerMinutes,
-  ledgerSql,
-  ledgerUser,
-  missingRows,
-} from '../failover/drill/ledger.ts';
-import { Ledger } from '../failover/effects/ledger.ts';
+import { type Acknowledged, missingRows } from '../failover/drill/ledger.ts';
 import { messageOf } from '../lib/message.ts';
 import { showDuration } from '../lib/quantity.ts';
 import type { DrillServer } from '../model/drill.ts';
+import { ledgerMinutes, ledgerSql, ledgerUser } from '../model/drill-ledger.ts';
 import { type Exit, OperatorError } from '../model/errors.ts';
 import type { OverviewMember, OverviewReport } from '../model/overview.ts';
 import { Secret } from '../model/secret.ts';
@@ -24,6 +18,7 @@ import type { DrillReport } from '../report/drill.ts';
 import { type LiveDrillReport, liveDrillText } from '../report/live-drill.ts';
 import type { SwitchoverReport } from '../report/switchover.ts';
 import { againstCut } from './drill-cut.ts';
+import { Ledger } from './drill-ledger.ts';
 import { againstLoss, ask, Steps } from './drill-steps.ts';
 
 interface Plan {

@@ -2,7 +2,6 @@
 import type { CommandContext } from '../cli/command.ts';
 import { type Cut, cutUnit } from '../failover/drill/cut.ts';
 import { type Acknowledged, longestGap } from '../failover/drill/ledger.ts';
-import type { Ledger, LedgerDeps } from '../failover/effects/ledger.ts';
 import type { Processes } from '../host/processes/port.ts';
 import { showDuration } from '../lib/quantity.ts';
 import type { DrillServer } from '../model/drill.ts';
@@ -14,6 +13,7 @@ import { type LiveStep, liveStepText } from '../report/live-drill.ts';
 import type { SwitchoverReport } from '../report/switchover.ts';
 import { needDaemon } from './daemon-client.ts';
 import { stayWith, whileCut } from './drill-cut.ts';
+import type { Ledger, LedgerDeps } from './drill-ledger.ts';
 
 /** How long a step waits for the cluster to allow it, and then for commits; ms. */
 const patienceMs = 120_000;

@@ -1,4 +1,5 @@
 /** Connects the phases of a cycle to their adapters: inspect, plan, apply, remember. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { makeExecutors } from '../apply/executors/index.ts';
 import { applyPlan } from '../apply/run.ts';
@@ -6,6 +7,7 @@ import type { ApplyDeps, Boundary, StepEvent } from '../apply/stage.ts';
 import type { Engine } from '../daemon/cycle-deps.ts';
 import type { CollectPorts } from '../facts/collect.ts';
 import { inspect } from '../facts/inspect.ts';
+import { sqlFence } from '../host/fence/sql.ts';
 import type { StateHolder } from '../host/state/holder.ts';
 import { Slots } from '../lib/slots.ts';
 import { holdersToRemember, votersToRemember } from '../membership/remembered.ts';
@@ -119,6 +121,7 @@ export const createEngine = (options: EngineOptions): Engine => {
     users,
     processes,
     sql,
+    fence: sqlFence(adapters.sql),
     kill: serverKiller(units, processes),
     http,
     download,

@@ -1,4 +1,5 @@
 /** Builds the guard of this host's server: how it learns what a pass saw, gets proofs, and closes the server. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { Guard, type GuardDeps, type Present } from '../daemon/guard.ts';
 import type { Log } from '../daemon/loop.ts';
@@ -7,6 +8,7 @@ import { askForProof, type ProofDeps } from '../daemon/proof.ts';
 import { Prober } from '../daemon/write-probe.ts';
 import { climb } from '../failover/effects/ladder.ts';
 import { defaultTerms } from '../failover/lease/terms.ts';
+import { sqlFence } from '../host/fence/sql.ts';
 import { tmpfsLease } from '../host/lease/tmpfs.ts';
 import type { Facts } from '../model/facts.ts';
 import type { ClosedRecord, GuardedView } from '../model/lease.ts';
@@ -71,7 +73,7 @@ export const guardOf = (
 ): ((hooks: Pick<GuardDeps, 'wake' | 'keeps'>) => Guard) => {
   const { adapters, state, agent, proofs } = opened;
   const { clock, sql, units, processes } = adapters;
-  const ladder = { clock, sql, kill: serverKiller(units, processes) };
+  const ladder = { clock, fence: sqlFence(sql), kill: serverKiller(units, processes) };
   const terms = defaultTerms;
   const file = tmpfsLease(runtime);
   return (hooks) => {

@@ -90,8 +90,9 @@ const open = ({ paths, env, signal, doing, onBug }: ImageOptions, spec: ImageSpe
   const ports = { ...adapters, packages };
   const state = stateHolder({ load: async () => emptyState, save: async () => {} }, emptyState);
   const cloud = { tag: notHere, release: notHere, prolong: notHere };
+  const fence = { close: notHere, awaitsReplicas: notHere };
   const executors = {
-    ...makeExecutors({ ...ports, cloud, store: notHere, kill: notHere, times: timings }),
+    ...makeExecutors({ ...ports, cloud, store: notHere, fence, kill: notHere, times: timings }),
     ...(paths.root === '/' ? {} : noArchives(paths.root)),
   };
   const ctx = { signal, deadlineMs: lookMs };

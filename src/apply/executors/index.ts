@@ -26,6 +26,7 @@ export interface ApplyPorts {
   readonly users: Users;
   readonly processes: Processes;
   readonly sql: Sql;
+  readonly fence: LadderPorts['fence'];
   readonly kill: LadderPorts['kill'];
   readonly http: Http;
   readonly download: Downloads;

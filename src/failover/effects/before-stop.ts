@@ -8,16 +8,10 @@ import { type Climbed, climb, type LadderPorts } from './ladder.ts';
 /** For the question, and then for closing, ms. No lease ends meanwhile, and a kill costs a crash recovery. */
 const [askMs, closeMs] = [2_000, 10_000];
 
-const question = `SHOW GLOBAL VARIABLES WHERE value = 'ON'
-  AND variable_name IN ('rpl_semi_sync_master_enabled', 'rpl_semi_sync_source_enabled')`;
-
 /** Undefined if there was no need. */
 export const closeBeforeStop = async (guarded: Guarded, ports: LadderPorts): Promise<Climbed | undefined> => {
   const limits = { signal: new AbortController().signal, deadlineMs: askMs };
-  const waits = await ports.sql.query({ socket: guarded.socket }, [[question]], limits).then(
-    ([rows = []]) => rows.length > 0,
-    // Waiting commits may have used up the server's connections.
-    () => guarded.semiSync === true,
-  );
+  // Waiting commits may have used up the server's connections.
+  const waits = await ports.fence.awaitsReplicas(guarded, limits).catch(() => guarded.semiSync === true);
   return waits ? climb(guarded, ports, closeMs) : undefined;
 };

@@ -1,7 +1,8 @@
 /** Reads the state of this host's server over its local socket. */
-import { ledgerSql } from '../../failover/drill/ledger.ts';
+
 import type { Row } from '../../host/sql/port.ts';
 import type { CallContext } from '../../model/call.ts';
+import { ledgerSql } from '../../model/drill-ledger.ts';
 import type { Text } from '../../model/secret.ts';
 import type { ServicePorts } from '../profile.ts';
 import type { Dialect } from './dialect/dialect.ts';

@@ -7,13 +7,14 @@ import type { Facts } from '../../model/facts.ts';
 import type { DesiredStage } from '../../model/want.ts';
 import { missingKeys, peerKeyUse } from '../common/desired-secret.ts';
 import { ownStage } from '../common/desired-stage.ts';
+import { recordStage, recordWants } from '../common/replication/record-stage.ts';
+import { closeStage, resignStage, roleStage } from '../common/replication/role-stages.ts';
 import type { ProfileInput } from '../profile.ts';
 import { copyPackageWant } from './copies.ts';
 import { neededPurposes } from './desired/accounts.ts';
 import { effectStages } from './desired/effects.ts';
 import { maskWants } from './desired/package.ts';
-import { recordStage, recordWants } from './desired/record-stage.ts';
-import { closeStage, closeWants, resignStageWants, roleWants } from './desired/role-stage.ts';
+import { closeWants, evidenceOf, resignStageWants, roleWants } from './desired/role-stage.ts';
 import { isMember, isServing, serviceWants } from './desired/service-stage.ts';
 import { versionWants } from './desired/version.ts';
 import type { Observed } from './observed.ts';
@@ -55,8 +56,8 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
     ...(isMoving(facts) ? { withoutBackoff: true as const } : {}),
   };
   const closing = closeWants(input, facts, observed);
-  const resign = `${service}/resign`;
-  const resigning = resignStageWants(resign, input, facts, observed);
+  const resign = resignStage(service);
+  const resigning = resignStageWants(input, facts, observed);
   return [
     ...(resigning.length === 0
       ? []
@@ -69,12 +70,12 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
       name: recordStage(service),
       dependsOn: [],
       prerequisites: [],
-      wants: recordWants(input, facts, observed),
+      wants: recordWants(input, facts, evidenceOf(service, facts, observed)),
     },
     own,
     {
       ...roles,
-      name: `${service}/role`,
+      name: roleStage(service),
       dependsOn: isServing(input, facts, observed, own.wants) ? [] : [service],
       prerequisites: missingKeys(facts, neededKeys(input)),
       wants: roleWants(input, facts, observed),

@@ -5,6 +5,7 @@ import { applyPlan } from '../../../src/apply/run.ts';
 import type { ApplyDeps, StepEvent } from '../../../src/apply/stage.ts';
 import { serverKiller } from '../../../src/compose/kill.ts';
 import { inspect } from '../../../src/facts/inspect.ts';
+import { sqlFence } from '../../../src/host/fence/sql.ts';
 import type { Downloads } from '../../../src/host/http/port.ts';
 import { type StateHolder, stateHolder } from '../../../src/host/state/holder.ts';
 import type { Outcome, Plan } from '../../../src/model/plan.ts';
@@ -69,6 +70,7 @@ export class EngineHost {
   }
 
   readonly executors = makeExecutors({
+    fence: sqlFence(this.sql),
     kill: serverKiller(this.units, this.processes),
     clock: this.clock,
     files: this.files,

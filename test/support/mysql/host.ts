@@ -2,6 +2,7 @@
  * One host of a lab: the profile's own wants, carried out on a real server without systemd. What the engine does with
  * them is the engine's to test; here every statement and every command is the profile's, and meets a real server.
  */
+
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { withEffect } from '../../../src/apply/effects.ts';
@@ -9,6 +10,7 @@ import { ownStatus } from '../../../src/daemon/own-status.ts';
 import { climb, type LadderPorts } from '../../../src/failover/effects/ladder.ts';
 import { decodeRecord } from '../../../src/failover/record/entries.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
+import { sqlFence } from '../../../src/host/fence/sql.ts';
 import { runChild } from '../../../src/host/processes/child.ts';
 import { reveal } from '../../../src/host/reveal.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
@@ -67,7 +69,11 @@ export class LabHost {
   readonly deaths: string[] = [];
   /** What its daemon would order and know. */
   daemon: Pick<Facts, 'rebuild' | 'lease'> = {};
-  readonly ladder: LadderPorts = { clock, sql: sqlPort, kill: () => this.process.stop('SIGKILL') };
+  readonly ladder: LadderPorts = {
+    clock,
+    fence: sqlFence(sqlPort),
+    kill: () => this.process.stop('SIGKILL'),
+  };
   #cold = '';
   #claimed: Facts['claimed'];
   readonly #world: World;

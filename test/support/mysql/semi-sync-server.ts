@@ -1,9 +1,11 @@
 /** A real server with both sides of semi-synchronous replication, and clients that note how each commit ended. */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import mysql2 from 'mysql2/promise';
 import type { LadderPorts } from '../../../src/failover/effects/ladder.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
+import { sqlFence } from '../../../src/host/fence/sql.ts';
 import type { Row } from '../../../src/host/sql/port.ts';
 import type { Closable } from '../../../src/model/lease.ts';
 import type { Text } from '../../../src/model/secret.ts';
@@ -40,7 +42,7 @@ export class SemiSyncServer {
   readonly process: ServerProcess;
   readonly ladder: LadderPorts = {
     clock: systemClock(),
-    sql: sqlPort,
+    fence: sqlFence(sqlPort),
     // Like systemctl kill, it does not wait for the end.
     kill: async () => {
       this.#dying = this.process.stop('SIGKILL');

@@ -1,4 +1,5 @@
 /** Fencing and probing a real primary whose commits wait for replicas, as its clients see it. The same for every dialect. */
+
 import { describe, expect, it } from 'vitest';
 import { Prober } from '../../../src/daemon/write-probe.ts';
 import { climb } from '../../../src/failover/effects/ladder.ts';
@@ -9,6 +10,7 @@ import { writeProbe } from '../../../src/services/mysql/probe.ts';
 import { guardedServer } from '../fakes/guard.ts';
 import { until } from './ask.ts';
 import { blockersTests } from './blockers-suite.ts';
+import { sqlPort } from './host.ts';
 import { lostAckTests } from './lost-ack-suite.ts';
 import type { Programs } from './programs.ts';
 import { attach, type Pair, usePair } from './semi-sync-pair.ts';
@@ -106,7 +108,11 @@ const probingTests = (pair: Pair): void => {
     await waitingCommits(primary, 'app', 2);
     const [stop, said] = [new AbortController(), [] as string[]];
     const say = (_: object, message: string): void => void said.push(message);
-    const prober = new Prober({ ...primary.ladder, log: { debug: say, info: say, warn: say, error: say } });
+    const prober = new Prober({
+      clock: primary.ladder.clock,
+      sql: sqlPort,
+      log: { debug: say, info: say, warn: say, error: say },
+    });
     const { waiting = '' } = writeProbe(optionsSchema.parse({ write_probe: {} })) ?? {};
     const probe = { statements: [insert], waiting, intervalMs: 50, timeoutMs: 1_000, failures: 1 };
     const server = { ...guardedServer({ probe }), socket: primary.socket };

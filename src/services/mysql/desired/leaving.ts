@@ -1,8 +1,8 @@
 /** The wants of the old primary and its replicas while the primary moves (the successor rule in docs/roles.md). Pure. */
 import { highestWriter } from '../../../failover/record/epochs.ts';
-import type { RoleDecision } from '../../../failover/role/types.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
+import type { Decided } from '../../common/replication/driver.ts';
 import { stopReceiver } from '../dialect/semi-sync.ts';
 import { fencedWith, inIncarnation, notesOf } from '../durability.ts';
 import { noteKeys } from '../notes.ts';
@@ -15,13 +15,11 @@ import { wasCutOff } from './stranded.ts';
 import type { Turn } from './turn.ts';
 import { stopWaitingWants } from './waiting.ts';
 
-type Of<K extends RoleDecision['kind']> = Extract<RoleDecision, { readonly kind: K }>;
-
 /**
  * The notes come first. They make this the only try, and the read-only server the agent's own doing, so that it opens again at
  * once if the switchover comes to nothing. The first step of closing gives up after a second, and disconnects nobody.
  */
-export const resignWants = (turn: Turn, { order, because }: Of<'resign'>): readonly Want[] => {
+export const resignWants = (turn: Turn, { order, because }: Decided<'resign'>): readonly Want[] => {
   const { stage, input, dialect, present } = turn;
   const notes = {
     [noteKeys.resigning(input.service)]: { id: order.id },
@@ -36,7 +34,7 @@ export const resignWants = (turn: Turn, { order, because }: Of<'resign'>): reado
   ];
 };
 
-export const disconnectWants = (turn: Turn, { epoch, because }: Of<'disconnect'>): readonly Want[] => {
+export const disconnectWants = (turn: Turn, { epoch, because }: Decided<'disconnect'>): readonly Want[] => {
   const notes = { [noteKeys.fenced(turn.input.service)]: inIncarnation(turn.facts, { epoch }) };
   const record = lastKnown(turn.facts.roles)?.value;
   const top = record && highestWriter(record);
@@ -56,7 +54,7 @@ export const fencedWants = ({ stage, input, facts, present }: Turn): readonly Wa
 };
 
 /** The note comes before the stop, so that a receiver that the agent stopped is never taken for one that a person did. */
-export const drainWants = (turn: Turn, { step, epoch, because }: Of<'drain'>): readonly Want[] => {
+export const drainWants = (turn: Turn, { step, epoch, because }: Decided<'drain'>): readonly Want[] => {
   const { stage, input, facts, dialect, present } = turn;
   const { drain } = notesOf(facts, input.service);
   const before = drain?.epoch === epoch ? drain : undefined;
@@ -78,7 +76,7 @@ export const drainWants = (turn: Turn, { step, epoch, because }: Of<'drain'>): r
 };
 
 /** The server's own relay log is applied by now. */
-export const fetchWants = (turn: Turn, { from, because }: Of<'fetch'>): readonly Want[] => {
+export const fetchWants = (turn: Turn, { from, because }: Decided<'fetch'>): readonly Want[] => {
   const { stage, input, facts, dialect, present } = turn;
   const { replication, version } = present.server;
   const credential = lastKnown(facts.secrets)?.value.credentials['replication'];

@@ -1,21 +1,22 @@
 /** The wants of the primary: it opens, and then keeps its accounts and its durability as they should be. Pure. */
-import { ledgerSql } from '../../../failover/drill/ledger.ts';
+
 import { originOf } from '../../../failover/lossless/origin.ts';
 import { beganWithData } from '../../../failover/record/epochs.ts';
 import type { RoleDecision } from '../../../failover/role/types.ts';
 import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
 import { nameOfVoter } from '../../../membership/digest.ts';
+import { ledgerSql } from '../../../model/drill-ledger.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { secretTag, type Text } from '../../../model/secret.ts';
 import { effectOf } from '../../../model/state.ts';
 import type { Want } from '../../../model/want.ts';
+import { leaseWait } from '../../common/replication/lease-wait.ts';
 import { inIncarnation, isStalled } from '../durability.ts';
 import { noteKeys } from '../notes.ts';
 import { probeStatements } from '../probe.ts';
 import { dueAccounts, identityStatements, localLogin, originStatements } from './accounts.ts';
 import { isLossless } from './acknowledging.ts';
 import { fenceWant } from './fence.ts';
-import { leaseWait } from './lease-wait.ts';
 import { lostAckWants } from './lost-ack.ts';
 import { effected, notAfter, note, sql, waitFor } from './steps.ts';
 import type { Turn } from './turn.ts';
@@ -116,7 +117,7 @@ export const openWants = (turn: Turn, decision: OpenDecision): readonly Want[] =
   const { epoch, because } = decision;
   const { stage, input, dialect, present } = turn;
   const noted = isNoted(turn, epoch) ? [] : [noteOpening(turn, epoch, 'opening')];
-  const waiting = leaseWait(turn, epoch);
+  const waiting = leaseWait(turn.facts, present.start, epoch);
   // Without a guard, nothing would act on the note.
   if (waiting !== undefined) return turn.facts.lease === undefined ? [waiting] : [...noted, waiting];
   const { socket } = input.options;

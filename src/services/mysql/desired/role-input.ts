@@ -1,10 +1,12 @@
 /** Builds the input of the role decision from the facts and the observation of the server. */
+
 import type { OpeningNote, OwnDurability, RoleInput } from '../../../failover/role/types.ts';
 import { decideVoters } from '../../../membership/voters.ts';
 import type { Facts, Openness } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { pauseInForce } from '../../../model/state.ts';
+import { acknowledgedIn } from '../../common/replication/record-stage.ts';
 import type { ProfileInput } from '../../profile.ts';
 import { dialects } from '../dialect/index.ts';
 import { gtidsOf, originOfData, reportOf, type Seen } from '../durability.ts';
@@ -19,12 +21,6 @@ type Input = ProfileInput<MysqlOptions>;
 /** This host's incarnation: from the cloud's member list, otherwise from its data's marker. */
 export const incarnationOf = (facts: Facts, observed: Observed): string | undefined =>
   lastKnown(facts.members)?.value.incarnation ?? markerOf(observed)?.incarnation;
-
-/** This agent's acknowledgement in this incarnation. One from another incarnation is ignored. */
-export const acknowledgedIn = (
-  { state: { acknowledged } }: Facts,
-  incarnation: string,
-): Pick<RoleInput, 'acknowledged'> => (acknowledged?.incarnation === incarnation ? { acknowledged } : {});
 
 /** Everything that must be known before the server's role can be decided. */
 export interface Present {

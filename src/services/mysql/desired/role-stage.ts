@@ -1,9 +1,16 @@
-/** Stage `<service>/role`: decides this server's role from the record, and returns the wants that put it into effect. */
+/** The replication driver of MySQL and MariaDB, and what the stages of a role need besides the protocol's decision. */
 import { decideRole } from '../../../failover/role/decide.ts';
-import type { RoleDecision } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Want } from '../../../model/want.ts';
+import type { ReplicationDriver, ServerEvidence } from '../../common/replication/driver.ts';
+import {
+  closeStage,
+  closeStageWants,
+  resignStage,
+  roleStageWants,
+} from '../../common/replication/role-stages.ts';
 import type { ProfileInput } from '../../profile.ts';
+import { fencedEpoch } from '../durability.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { acknowledgeWants, attachWants, untilWitness, witnessWants } from './acknowledging.ts';
@@ -16,10 +23,10 @@ import { followWants } from './follow.ts';
 import { disconnectWants, drainWants, fencedWants, fetchWants, resignWants } from './leaving.ts';
 import { lockedOutWants } from './locked-out.ts';
 import { openWants, serveWants } from './primary.ts';
-import { recordStage } from './record-stage.ts';
+import { incarnationOf, markerOf } from './role-input.ts';
 import { serverIdWants } from './server-id.ts';
-import { create, refuse, waitFor } from './steps.ts';
-import { type FollowInput, readBack, rewriteMarker, type Turn, turnOf } from './turn.ts';
+import { refuse, waitFor } from './steps.ts';
+import { type FollowInput, rewriteMarker, type Turn, turnOf } from './turn.ts';
 import { startWaitingWants, stopWaitingWants } from './waiting.ts';
 
 /** The witness's note comes before any wait for the applier: a replica that only receives acknowledges all the same. */
@@ -31,49 +38,35 @@ const replicaWants = (follow: FollowInput, observed: Observed): readonly Want[] 
   ...untilWitness(follow, observed),
 ];
 
-const byDecision = (turn: Turn, decision: RoleDecision, observed: Observed): readonly Want[] => {
-  const { stage, input, present } = turn;
-  switch (decision.kind) {
-    case 'close':
-      return [waitFor('local', 'the server is seen closed', ['the server'], decision.because)];
-    case 'disconnect':
-      return [waitFor('local', 'its clients are disconnected', ['the server'], decision.because)];
-    case 'resign':
-      return [waitFor('local', 'the server is seen read-only', ['the server'], decision.because)];
-    case 'drain':
-      return [waitFor('local', 'what it has received is noted', ['the server'], decision.because)];
-    case 'fetch':
-      return fetchWants(turn, decision);
-    case 'require-acks':
-      return [
-        ...startWaitingWants(turn, decision),
-        waitFor('local', 'its commits wait for replicas', ['the server'], decision.because),
-      ];
-    case 'create':
-      // Two candidates may claim at once. The loser reads who has won.
-      return [
-        create(stage, decision.entry, decision.because, decision.entry.key.startsWith('writer/')),
-        readBack(decision.entry.key),
-      ];
-    case 'acknowledge': {
-      const until = `the acknowledgement of ${decision.epoch} is on disk`;
-      return [waitFor('local', until, [recordStage(input.service)], decision.because)];
-    }
-    case 'admit':
-      return rewriteMarker(turn, { ...present.marker, decided: true }, decision.because);
-    case 'apply':
-      return applyWants(turn, decision.because);
-    case 'open':
-      return openWants(turn, decision);
-    case 'serve':
-      return serveWants(turn, decision.epoch, decision.noted);
-    case 'follow':
-      return replicaWants({ ...turn, decision }, observed);
-    case 'wait':
-      return [{ ...decision, scope: 'barrier' }];
-    case 'refuse':
-      return [decision];
-  }
+const driverOf = (turn: Turn, observed: Observed): ReplicationDriver => ({
+  close: ({ because }) => [fenceWant(turn, because)],
+  disconnect: (decision) => disconnectWants(turn, decision),
+  resign: (decision) => resignWants(turn, decision),
+  drain: (decision) => drainWants(turn, decision),
+  fetch: (decision) => fetchWants(turn, decision),
+  'require-acks': (decision) => startWaitingWants(turn, decision),
+  admit: ({ because }) => rewriteMarker(turn, { ...turn.present.marker, decided: true }, because),
+  apply: ({ because }) => applyWants(turn, because),
+  open: (decision) => openWants(turn, decision),
+  serve: ({ epoch, noted }) => serveWants(turn, epoch, noted),
+  follow: (decision) => replicaWants({ ...turn, decision }, observed),
+});
+
+/** States without a process, or with a starting one: every start is closed. A stopping server may still be open. */
+const closedStates: readonly string[] = ['inactive', 'failed', 'activating'];
+
+export const evidenceOf = (service: string, facts: Facts, observed: Observed): ServerEvidence => {
+  const { server, unit } = observed;
+  return {
+    incarnation: incarnationOf(facts, observed),
+    server: markerOf(observed)?.server,
+    answers: server.kind === 'known',
+    isSeenClosed:
+      server.kind === 'known'
+        ? server.value.readOnly
+        : unit.kind === 'known' && closedStates.includes(unit.value.active),
+    fenced: fencedEpoch(facts, service),
+  };
 };
 
 /** Once the marker is decided the server still runs with its old settings. Nothing is decided until it has restarted. */
@@ -121,15 +114,9 @@ export const roleWants = (
     ...restarting(turn),
     ...serverIdWants(turn),
     ...adoptionWants(turn),
-    ...byDecision(turn, decideRole(turn.present.role), observed),
+    ...roleStageWants(input.service, decideRole(turn.present.role), driverOf(turn, observed)),
   ];
 };
-
-/**
- * This stage exists only while the server must close, lose its clients or leave its primary. It has no dependencies: a service
- * or package that failed, waits or is paused must delay none of that (the closing and successor rules in docs/roles.md).
- */
-export const closeStage = (service: string): string => `${service}/close`;
 
 export const closeWants = (
   input: ProfileInput<MysqlOptions>,
@@ -142,15 +129,11 @@ export const closeWants = (
   if (typeof present === 'string') return lockedOut;
   const turn = { ...present, stage };
   const decision = decideRole(turn.present.role);
-  if (decision.kind === 'close') return [fenceWant(turn, decision.because)];
-  if (decision.kind === 'disconnect') return disconnectWants(turn, decision);
-  if (decision.kind === 'drain') return drainWants(turn, decision);
-  return decision.kind === 'open' ? [] : [...fencedWants(turn), ...lockedOut];
+  if (decision.kind === 'open') return [];
+  return closeStageWants(decision, driverOf(turn, observed)) ?? [...fencedWants(turn), ...lockedOut];
 };
 
-/** Stage `<service>/resign` exists only in the pass that tries a switchover. Its failure must delay no other stage. */
 export const resignStageWants = (
-  stage: string,
   input: ProfileInput<MysqlOptions>,
   facts: Facts,
   observed: Observed,
@@ -159,5 +142,6 @@ export const resignStageWants = (
   const turn = isOrdered ? turnOf(input, facts, observed) : 'no switchover';
   if (typeof turn === 'string') return [];
   const decision = decideRole(turn.present.role);
-  return decision.kind === 'resign' ? resignWants({ ...turn, stage }, decision) : [];
+  const stage = resignStage(input.service);
+  return decision.kind === 'resign' ? driverOf({ ...turn, stage }, observed).resign(decision) : [];
 };

@@ -3,8 +3,9 @@ import { encode } from '../../../failover/record/entries.ts';
 import { countedMembers } from '../../../membership/digest.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
+import { readBack } from '../../common/replication/steps.ts';
 import { create, waitFor } from './steps.ts';
-import { readBack, rewriteMarker, type Turn } from './turn.ts';
+import { rewriteMarker, type Turn } from './turn.ts';
 
 /** Ids only go up. Hosts that join together each try a different one, so that they do not collide. */
 export const serverIdWants = (turn: Turn): readonly Want[] => {

@@ -1,9 +1,8 @@
 /** Builders for wants that are one step each, with ids that stay the same from plan to plan. */
-import type { RecordEntry } from '../../../failover/record/entries.ts';
 import type { Text } from '../../../model/secret.ts';
-import type { AgentState, EffectRef } from '../../../model/state.ts';
 import type { DoWant } from '../../../model/want.ts';
 
+export { create, effected, note } from '../../common/replication/steps.ts';
 export { evenFull, evenPaused, refuse, waitFor } from '../../common/wants.ts';
 
 export const sql = (
@@ -59,40 +58,4 @@ export const write = (
     lasting: true,
     because,
   },
-});
-
-export const create = (
-  stage: string,
-  { key, value }: RecordEntry,
-  because: string,
-  contested = false,
-): DoWant => ({
-  kind: 'do',
-  step: {
-    id: `${stage}/store.create/${key}`,
-    kind: 'store.create',
-    key,
-    value,
-    because,
-    ...(contested ? { contested } : {}),
-  },
-});
-
-export const note = (
-  stage: string,
-  subject: string,
-  content: {
-    readonly patch?: Partial<Pick<AgentState, 'acknowledged' | 'recordRead' | 'closed'>>;
-    readonly notes?: AgentState['notes'];
-  },
-  because: string,
-): DoWant => ({
-  kind: 'do',
-  step: { id: `${stage}/state.note/${subject}`, kind: 'state.note', patch: {}, ...content, because },
-});
-
-/** Has the step's result noted for the failover timeline (the follow-up rule in docs/roles.md). */
-export const effected = (want: DoWant, effect: EffectRef): DoWant => ({
-  ...want,
-  step: { ...want.step, effect },
 });

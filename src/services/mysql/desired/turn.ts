@@ -1,7 +1,9 @@
-/** The context of one role decision, and two wants that any outcome of it may need. */
+/** The context of one role decision, and a want that any outcome of it may need. */
+
 import type { RoleDecision } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Want } from '../../../model/want.ts';
+import { roleStage } from '../../common/replication/role-stages.ts';
 import type { ProfileInput } from '../../profile.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { dialects } from '../dialect/index.ts';
@@ -19,14 +21,6 @@ export interface Turn {
   readonly present: Present;
 }
 
-export const readBack = (what: string): Want =>
-  waitFor(
-    'local',
-    `${what} is read back`,
-    ['the role store'],
-    'what counts is what it holds, not what was sent',
-  );
-
 export const rewriteMarker = ({ stage, input }: Turn, marker: Marker, because: string): readonly Want[] => [
   write(stage, `${input.options.datadir}/${names.marker}`, 'root', encodeMarker(marker), because),
   waitFor('local', 'the marker is read back', ['the data directory'], because),
@@ -40,7 +34,7 @@ export const turnOf = (
 ): Turn | string => {
   const present = presentOf(input, facts, observed);
   if (typeof present === 'string') return present;
-  return { stage: `${input.service}/role`, input, facts, dialect: dialects[observed.dialect], present };
+  return { stage: roleStage(input.service), input, facts, dialect: dialects[observed.dialect], present };
 };
 
 type Follow = Extract<RoleDecision, { kind: 'follow' }>;

@@ -1,7 +1,9 @@
 /** Each rung may fail or hang: at the bound the server is killed, and whoever climbs is back. */
+
 import { describe, expect, it } from 'vitest';
 import { climb, type LadderPorts } from '../../../../src/failover/effects/ladder.ts';
 import { systemClock } from '../../../../src/host/clock/system.ts';
+import { sqlFence } from '../../../../src/host/fence/sql.ts';
 import { describeText } from '../../../../src/model/secret.ts';
 import { guardedServer } from '../../../support/fakes/guard.ts';
 
@@ -29,7 +31,7 @@ const ladder = (
   };
   const ports: LadderPorts = {
     clock: systemClock(),
-    sql: {
+    fence: sqlFence({
       query: async (endpoint, statements, ctx) => {
         const text = statements.map(describeText).join('; ');
         expect(endpoint).toEqual({ socket: '/run/mysqld/mysqld.sock' });
@@ -39,7 +41,7 @@ const ladder = (
         await act(answers[text]?.[before] ?? 'done');
         return text.startsWith(look) ? [[{ closed }]] : [];
       },
-    },
+    }),
     kill: async ({ unit }) => {
       killed.push(unit);
       await act(kill);

@@ -8,16 +8,15 @@ import type { LeaseView } from '../../../model/lease.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { startAgent } from '../../../model/remedies.ts';
 import type { WaitWant } from '../../../model/want.ts';
-import { waitFor } from './steps.ts';
-import type { Turn } from './turn.ts';
+import { waitFor } from '../wants.ts';
 
 /** How much of the lease must be left for the opening itself, in ms. */
 const leastMs = 1_000;
 
-const isHeld = (lease: LeaseView, { facts, present }: Turn, epoch: number): boolean =>
+const isHeld = (lease: LeaseView, facts: Facts, start: string, epoch: number): boolean =>
   lease.kind === 'held' &&
   lease.epoch === epoch &&
-  lease.start === present.start &&
+  lease.start === start &&
   lease.end - facts.at.mono >= leastMs;
 
 /** With a single voter no other server can become the writer, so no lease is needed. */
@@ -35,11 +34,11 @@ const withoutDaemon = (epoch: number): WaitWant =>
     `only the daemon keeps the lease on which a writer opens: ${startAgent}`,
   );
 
-/** Undefined when the server may open now. */
-export const leaseWait = (turn: Turn, epoch: number): WaitWant | undefined => {
-  const { lease } = turn.facts;
-  if (lease === undefined) return isAlone(turn.facts) ? undefined : withoutDaemon(epoch);
-  if (isHeld(lease, turn, epoch)) return undefined;
+/** Undefined when this start of the server may open now. */
+export const leaseWait = (facts: Facts, start: string, epoch: number): WaitWant | undefined => {
+  const { lease } = facts;
+  if (lease === undefined) return isAlone(facts) ? undefined : withoutDaemon(epoch);
+  if (isHeld(lease, facts, start, epoch)) return undefined;
   const because = lease.kind === 'held' ? `it is held for epoch ${lease.epoch}, or ends now` : lease.because;
   return waitFor('barrier', `a lease for epoch ${epoch} is held`, ['the other voters'], because);
 };

@@ -4,17 +4,23 @@
  * (the claim and lease rules in docs/roles.md). Pure.
  */
 import { decideAcknowledgement } from '../../../failover/role/acknowledge.ts';
+import type { RoleInput } from '../../../failover/role/types.ts';
 import { decideVoters } from '../../../membership/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Want } from '../../../model/want.ts';
 import type { ProfileInput } from '../../profile.ts';
-import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import { evenPaused } from '../wants.ts';
 import { closedWants } from './closed.ts';
-import { acknowledgedIn, incarnationOf } from './role-input.ts';
-import { effected, evenPaused, note } from './steps.ts';
+import type { ServerEvidence } from './driver.ts';
+import { effected, note } from './steps.ts';
 
-type Input = ProfileInput<MysqlOptions>;
+type Input = Pick<ProfileInput<unknown>, 'service' | 'config'>;
+
+/** This agent's acknowledgement in this incarnation. One from another incarnation is ignored. */
+export const acknowledgedIn = (
+  { state: { acknowledged } }: Facts,
+  incarnation: string,
+): Pick<RoleInput, 'acknowledged'> => (acknowledged?.incarnation === incarnation ? { acknowledged } : {});
 
 export const recordStage = (service: string): string => `${service}/record`;
 
@@ -48,12 +54,12 @@ const acknowledgeWants = (
   return [isAgain ? noted : effected(noted, { incarnation, epoch, name: 'acknowledged' })];
 };
 
-export const recordWants = (input: Input, facts: Facts, observed: Observed): readonly Want[] => {
+export const recordWants = (input: Input, facts: Facts, evidence: ServerEvidence): readonly Want[] => {
   const stage = recordStage(input.service);
-  const incarnation = incarnationOf(facts, observed);
+  const { incarnation } = evidence;
   const said =
     incarnation === undefined
       ? []
       : [...readWants(stage, facts, incarnation), ...acknowledgeWants(stage, input, facts, incarnation)];
-  return [...said, ...closedWants(stage, facts, observed, input.service)];
+  return [...said, ...closedWants(stage, facts, evidence)];
 };

@@ -1,8 +1,10 @@
 /** Writes numbered rows to whichever server takes them, as an application would, and notes which were acknowledged. */
-import type { Clock } from '../../host/clock/port.ts';
-import type { Sql } from '../../host/sql/port.ts';
-import type { Credential, Text } from '../../model/secret.ts';
-import { type Acknowledged, ledgerSql } from '../drill/ledger.ts';
+
+import type { Acknowledged } from '../failover/drill/ledger.ts';
+import type { Clock } from '../host/clock/port.ts';
+import type { Sql } from '../host/sql/port.ts';
+import { ledgerSql } from '../model/drill-ledger.ts';
+import type { Credential, Text } from '../model/secret.ts';
 
 export interface LedgerDeps {
   readonly clock: Clock;

@@ -7,46 +7,28 @@ import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { WriterEntry } from '../../../model/roles.ts';
 import type { Want } from '../../../model/want.ts';
-import { fencedEpoch } from '../durability.ts';
-import type { Observed } from '../observed.ts';
-import { markerOf } from './role-input.ts';
-import { evenPaused, note } from './steps.ts';
-
-/** States without a process, or with a starting one: every start is closed. A stopping server may still be open. */
-const closedStates: readonly string[] = ['inactive', 'failed', 'activating'];
-
-const isSeenClosed = ({ server, unit }: Observed): boolean =>
-  server.kind === 'known'
-    ? server.value.readOnly
-    : unit.kind === 'known' && closedStates.includes(unit.value.active);
+import { evenPaused } from '../wants.ts';
+import type { ServerEvidence } from './driver.ts';
+import { note } from './steps.ts';
 
 /** The data with which the epoch was claimed is no longer here. */
-const isReplaced = ({ holder }: WriterEntry, observed: Observed): boolean => {
-  const here = markerOf(observed)?.server;
-  return here !== undefined && here !== holder.server;
-};
+const isReplaced = ({ holder }: WriterEntry, { server }: ServerEvidence): boolean =>
+  server !== undefined && server !== holder.server;
 
 /** Another server has claimed, and this one's clients from its last epoch as the primary are still to be disconnected. */
-const hasClients = (facts: Facts, observed: Observed, service: string, epoch: number): boolean => {
+const hasClients = (facts: Facts, { server, answers, fenced }: ServerEvidence, epoch: number): boolean => {
   const record = lastKnown(facts.roles)?.value;
-  const isOwn = (entry: WriterEntry | undefined): boolean =>
-    entry?.holder.server === markerOf(observed)?.server;
-  if (record === undefined || observed.server.kind === 'unknown' || isOwn(highestWriter(record)))
-    return false;
+  const isOwn = (entry: WriterEntry | undefined): boolean => entry?.holder.server === server;
+  if (record === undefined || !answers || isOwn(highestWriter(record))) return false;
   const last = record.writers.findLast((entry) => isOwn(entry) && openedOf(record, entry.epoch));
-  return last?.epoch === epoch && fencedEpoch(facts, service) !== epoch;
+  return last?.epoch === epoch && fenced !== epoch;
 };
 
 /**
  * Only for epochs below one that this agent acknowledged before this pass read the server. The server was then seen closed
  * after the acknowledgement, and the agent never opens an epoch below an acknowledged one.
  */
-export const closedWants = (
-  stage: string,
-  facts: Facts,
-  observed: Observed,
-  service: string,
-): readonly Want[] => {
+export const closedWants = (stage: string, facts: Facts, evidence: ServerEvidence): readonly Want[] => {
   const { acknowledged, closed } = facts.state;
   const incarnation = lastKnown(facts.members)?.value.incarnation;
   const instance = lastKnown(facts.identity)?.value.instance;
@@ -54,9 +36,9 @@ export const closedWants = (
   const before = closed?.incarnation === incarnation ? closed.epochs : [];
   const over = (lastKnown(facts.roles)?.value.writers ?? [])
     .filter(({ epoch, holder }) => epoch < acknowledged.epoch && holder.instance === instance)
-    .filter((entry) => isSeenClosed(observed) || isReplaced(entry, observed))
+    .filter((entry) => evidence.isSeenClosed || isReplaced(entry, evidence))
     .map(({ epoch }) => epoch)
-    .filter((epoch) => !before.includes(epoch) && !hasClients(facts, observed, service, epoch));
+    .filter((epoch) => !before.includes(epoch) && !hasClients(facts, evidence, epoch));
   const [first] = over;
   if (first === undefined) return [];
   const patch = { closed: { incarnation, epochs: [...before, ...over].toSorted((a, b) => a - b) } };

@@ -1,0 +1,29 @@
+/**
+ * What a replicated database provides, so that the protocol of docs/roles.md can be carried out on it. The protocol decides,
+ * and the driver says by which steps. Types only.
+ */
+import type { RoleDecision } from '../../../failover/role/types.ts';
+import type { Want } from '../../../model/want.ts';
+
+export type Decided<K extends RoleDecision['kind']> = Extract<RoleDecision, { readonly kind: K }>;
+
+/** The decisions that change the server. */
+type OfServer = Exclude<RoleDecision['kind'], 'create' | 'acknowledge' | 'wait' | 'refuse'>;
+
+/** For one reading of one server, and one stage. */
+export type ReplicationDriver = {
+  readonly [K in OfServer]: (decision: Decided<K>) => readonly Want[];
+};
+
+/** What is known of a server that may be down. */
+export interface ServerEvidence {
+  /** From the cloud's member list, otherwise from the data. */
+  readonly incarnation: string | undefined;
+  /** The identity of the data that is here. */
+  readonly server: string | undefined;
+  readonly answers: boolean;
+  /** It says that it is read-only, or it has no process that could take a write. */
+  readonly isSeenClosed: boolean;
+  /** The epoch whose clients have been disconnected. */
+  readonly fenced: number | undefined;
+}

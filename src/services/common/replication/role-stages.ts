@@ -1,0 +1,80 @@
+/** Turns a decision about a server's role into the wants of the stages `role` and `close`, over the database's driver. Pure. */
+import type { RoleDecision } from '../../../failover/role/types.ts';
+import type { Want } from '../../../model/want.ts';
+import { waitFor } from '../wants.ts';
+import type { ReplicationDriver } from './driver.ts';
+import { recordStage } from './record-stage.ts';
+import { create, readBack } from './steps.ts';
+
+export const roleStage = (service: string): string => `${service}/role`;
+
+/**
+ * This stage exists only while the server must close, lose its clients or leave its primary. It has no dependencies: a service
+ * or package that failed, waits or is paused must delay none of that (the closing and successor rules in docs/roles.md).
+ */
+export const closeStage = (service: string): string => `${service}/close`;
+
+/** This stage exists only in the pass that tries a switchover. Its failure must delay no other stage. */
+export const resignStage = (service: string): string => `${service}/resign`;
+
+/** The stage `role` only waits for what the stages `record`, `close` and `resign` do. */
+export const roleStageWants = (
+  service: string,
+  decision: RoleDecision,
+  driver: ReplicationDriver,
+): readonly Want[] => {
+  const seen = (until: string, because: string): Want => waitFor('local', until, ['the server'], because);
+  switch (decision.kind) {
+    case 'close':
+      return [seen('the server is seen closed', decision.because)];
+    case 'disconnect':
+      return [seen('its clients are disconnected', decision.because)];
+    case 'resign':
+      return [seen('the server is seen read-only', decision.because)];
+    case 'drain':
+      return [seen('what it has received is noted', decision.because)];
+    case 'fetch':
+      return driver.fetch(decision);
+    case 'require-acks':
+      return [...driver['require-acks'](decision), seen('its commits wait for replicas', decision.because)];
+    case 'create':
+      // Two candidates may claim at once. The loser reads who has won.
+      return [
+        create(
+          roleStage(service),
+          decision.entry,
+          decision.because,
+          decision.entry.key.startsWith('writer/'),
+        ),
+        readBack(decision.entry.key),
+      ];
+    case 'acknowledge': {
+      const until = `the acknowledgement of ${decision.epoch} is on disk`;
+      return [waitFor('local', until, [recordStage(service)], decision.because)];
+    }
+    case 'admit':
+      return driver.admit(decision);
+    case 'apply':
+      return driver.apply(decision);
+    case 'open':
+      return driver.open(decision);
+    case 'serve':
+      return driver.serve(decision);
+    case 'follow':
+      return driver.follow(decision);
+    case 'wait':
+      return [{ ...decision, scope: 'barrier' }];
+    case 'refuse':
+      return [decision];
+  }
+};
+
+/** Undefined if the decision is none of this stage's. */
+export const closeStageWants = (
+  decision: RoleDecision,
+  driver: ReplicationDriver,
+): readonly Want[] | undefined => {
+  if (decision.kind === 'close') return driver.close(decision);
+  if (decision.kind === 'disconnect') return driver.disconnect(decision);
+  return decision.kind === 'drain' ? driver.drain(decision) : undefined;
+};

@@ -1,0 +1,49 @@
+/** Builders for the steps of the protocol that touch no server: entries of the record, and the agent's notes. Pure. */
+import type { RecordEntry } from '../../../failover/record/entries.ts';
+import type { AgentState, EffectRef } from '../../../model/state.ts';
+import type { DoWant, Want } from '../../../model/want.ts';
+import { waitFor } from '../wants.ts';
+
+export const create = (
+  stage: string,
+  { key, value }: RecordEntry,
+  because: string,
+  contested = false,
+): DoWant => ({
+  kind: 'do',
+  step: {
+    id: `${stage}/store.create/${key}`,
+    kind: 'store.create',
+    key,
+    value,
+    because,
+    ...(contested ? { contested } : {}),
+  },
+});
+
+export const note = (
+  stage: string,
+  subject: string,
+  content: {
+    readonly patch?: Partial<Pick<AgentState, 'acknowledged' | 'recordRead' | 'closed'>>;
+    readonly notes?: AgentState['notes'];
+  },
+  because: string,
+): DoWant => ({
+  kind: 'do',
+  step: { id: `${stage}/state.note/${subject}`, kind: 'state.note', patch: {}, ...content, because },
+});
+
+/** Has the step's result noted for the failover timeline (the follow-up rule in docs/roles.md). */
+export const effected = (want: DoWant, effect: EffectRef): DoWant => ({
+  ...want,
+  step: { ...want.step, effect },
+});
+
+export const readBack = (what: string): Want =>
+  waitFor(
+    'local',
+    `${what} is read back`,
+    ['the role store'],
+    'what counts is what it holds, not what was sent',
+  );
