@@ -31,6 +31,8 @@ export interface OpenWatchDeps {
 export class OpenWatch {
   readonly #deps: OpenWatchDeps;
   #seen: SeenServer | undefined;
+  /** The last poll got no answer. */
+  #wasSilent = false;
 
   constructor(deps: OpenWatchDeps) {
     this.#deps = deps;
@@ -67,6 +69,9 @@ export class OpenWatch {
     const isSame = now !== undefined && last?.service === now.service && last.open === now.open;
     this.#seen = now && { ...now, mono, since: isSame ? last.since : mono };
     if (now === undefined && last?.open === true) wake('its open server does not answer');
+    // A replica that has restarted neither acknowledges nor vouches for a successor until a pass has seen it.
+    if (now !== undefined && this.#wasSilent) wake('its server answers again');
+    this.#wasSilent = now === undefined;
     const seen = this.seen;
     const before = seen && told(seen.service);
     if (seen !== undefined && before !== undefined && before.open !== seen.open)

@@ -55,6 +55,15 @@ describe('a look at the server', () => {
     expect(await look()).toMatchObject({ since: clock.now().mono });
   });
 
+  it('wakes the loop once when a replica has restarted between two passes', async () => {
+    const { look, world, woken } = setUp();
+    for (const open of [false, undefined, undefined, false, false]) {
+      world.open = open;
+      await look();
+    }
+    expect(woken).toEqual(['its server answers again']);
+  });
+
   it('sees a closing by somebody else as well', async () => {
     const { look, world, woken } = setUp();
     world.told = { open: true, mono: 0 };
