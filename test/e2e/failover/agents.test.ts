@@ -4,3 +4,4 @@ import { shareLosses } from '../../support/failover/shared.ts';
 shareLosses({ name: 'agents', byAgents: true });
 
 await import('./scenarios/elections.ts');
+await import('./scenarios/random.ts');

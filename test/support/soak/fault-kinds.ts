@@ -12,6 +12,8 @@ export interface Fault {
   /** It lasts this long at most, ms. Absent: until writes are back, or it is clear that they wait for its end. */
   readonly briefMs?: number;
   readonly needsOrchestrator?: true;
+  /** The cluster was laid with `giveDisk`. */
+  readonly needsDisk?: true;
   readonly begin: (cluster: Cluster, host: Host) => Promise<End>;
 }
 
@@ -97,6 +99,6 @@ export const faults: readonly Fault[] = [
   { name: 'cut off from one peer', begin: cut((others) => others.slice(0, 1)) },
   { name: 'cut off for a moment', briefMs: 9_000, begin: cut((others) => others) },
   { name: 'cut off one way', begin: mute },
-  { name: 'disk full', begin: full },
-  { name: 'disk kept full', begin: keptFull },
+  { name: 'disk full', begin: full, needsDisk: true },
+  { name: 'disk kept full', begin: keptFull, needsDisk: true },
 ];

@@ -7,9 +7,9 @@ import { machineLine } from '../../bench/machine.ts';
 import type { Host } from '../bed/index.ts';
 import { faultsOf, type Load, startLoad } from '../client/load.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sentenceOf, until, untilConverged, writersOf } from '../cluster/look.ts';
+import { sentenceOf, until, untilAnswered, untilConverged, writersOf } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
-import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
+import { streamsFrom, untilTopologyIs, writerOf } from '../cluster/standing.ts';
 import { type Chance, chanceOf } from '../failover/model/chance.ts';
 import { giveDisk } from './disk.ts';
 import { type Fault, faults } from './fault-kinds.ts';
@@ -73,6 +73,7 @@ const untilWhole = async (hosts: readonly Host[]): Promise<void> => {
   const said = async (): Promise<string> => (await Promise.all(hosts.map(sentenceOf))).join('\n');
   await until('all replicas stream from one primary', isWhole, said, repairMs);
   await untilConverged(hosts, repairMs);
+  await untilAnswered(await writerOf(hosts), ['status'], 0, 'would be survived.');
 };
 
 interface Round {
@@ -83,7 +84,7 @@ interface Round {
 }
 
 /** Rejects if a row is lost, two servers have written at once, or the cluster does not become whole by itself. */
-const playRound = async (
+export const playRound = async (
   cluster: Cluster,
   chance: Chance,
   { kinds, byAgents }: { readonly kinds: Kinds; readonly byAgents: boolean },

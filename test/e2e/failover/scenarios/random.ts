@@ -1,0 +1,18 @@
+/** A handful of the faults of `npm run soak -- faults`, on a cluster without Orchestrator. */
+import { describe, expect, it } from 'vitest';
+import { chanceOf } from '../../../support/failover/model/chance.ts';
+import { losses } from '../../../support/failover/shared.ts';
+import { faults } from '../../../support/soak/fault-kinds.ts';
+import { playRound } from '../../../support/soak/faults.ts';
+
+describe('random faults', () => {
+  it('lose no row, never leave two writers, and need no person', async () => {
+    const cluster = await losses.whole();
+    const some = faults.filter(({ needsOrchestrator, needsDisk }) => !needsOrchestrator && !needsDisk);
+    const [chance, how] = [chanceOf(32), { kinds: { first: some, second: some }, byAgents: true }];
+    const rounds = [];
+    for (const number of [1, 2, 3, 4]) rounds.push(await playRound(cluster, chance, how, number));
+    // Otherwise the seed has come to draw only harmless ones.
+    expect(rounds.filter(({ moved }) => moved)).not.toEqual([]);
+  }, 600_000);
+});
