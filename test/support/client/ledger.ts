@@ -104,8 +104,11 @@ export const numbersOn = async (host: Host): Promise<ReadonlySet<number>> => {
 
 const stockOf = async (host: Host): Promise<Stock> => ({ host: host.address, rows: await numbersOn(host) });
 
-/** ms that replicas have to catch up; what differs then is in the books. */
-const catchUpMs = 30_000;
+/**
+ * ms that replicas have to catch up; what differs then is in the books. A server that found its disk full tries again after a
+ * minute, and a rebuilt one may replay all the logs.
+ */
+const catchUpMs = 150_000;
 
 export const closeBooks = async (notes: Notes, writer: Host, replicas: readonly Host[]): Promise<Books> => {
   for (const end = Date.now() + catchUpMs; ; await sleep(250)) {
