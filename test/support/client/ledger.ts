@@ -104,13 +104,13 @@ export const numbersOn = async (host: Host): Promise<ReadonlySet<number>> => {
 
 const stockOf = async (host: Host): Promise<Stock> => ({ host: host.address, rows: await numbersOn(host) });
 
-/**
- * ms that replicas have to catch up; what differs then is in the books. A server that found its disk full tries again after a
- * minute, and a rebuilt one may replay all the logs.
- */
-const catchUpMs = 150_000;
-
-export const closeBooks = async (notes: Notes, writer: Host, replicas: readonly Host[]): Promise<Books> => {
+/** `catchUpMs`: how long replicas have to catch up; what differs then is in the books. */
+export const closeBooks = async (
+  notes: Notes,
+  writer: Host,
+  replicas: readonly Host[],
+  catchUpMs = 30_000,
+): Promise<Books> => {
   for (const end = Date.now() + catchUpMs; ; await sleep(250)) {
     const [primary, others] = [await stockOf(writer), await Promise.all(replicas.map(stockOf))];
     if (unequalOf(primary, others).length === 0 || Date.now() > end) return booksOf(notes, primary, others);

@@ -32,7 +32,7 @@ export interface Load {
    * Ends it. Rejects unless exactly one server is open then. `survivors`: who must have that one's rows; by default all
    * that replicate from it.
    */
-  stop(survivors?: readonly Host[]): Promise<Seen>;
+  stop(survivors?: readonly Host[], catchUpMs?: number): Promise<Seen>;
 }
 
 export interface LoadOptions extends LedgerOptions {
@@ -65,13 +65,13 @@ export const startLoad = async (cluster: Cluster, options: LoadOptions = {}): Pr
     writer: ledger.writer,
     rows: ledger.rows,
     untilAcknowledged,
-    stop: async (survivors) => {
+    stop: async (survivors, catchUpMs) => {
       const notes = await ledger.stop();
       const verdict = await watch.stop();
       const running = cluster.hosts.filter((h) => h.leaderPid() !== undefined);
       const writer = await writerOf(running);
       const replicas = survivors?.filter((h) => h !== writer) ?? (await followersOf(writer, running));
-      const books = await closeBooks(notes, writer, replicas);
+      const books = await closeBooks(notes, writer, replicas, catchUpMs);
       const { rows } = notes;
       return { writer, rows, books, losses: books.missing, outageMs: outageOf(rows), verdict };
     },

@@ -104,7 +104,8 @@ export const playRound = async (
   await Promise.all(strikes.map((one) => strike(cluster, load, one, chance.number(1))));
   await load.untilAcknowledged(Date.now(), hosts, repairMs);
   await untilWhole(hosts);
-  const seen = await load.stop(hosts);
+  // A server that found its disk full tries again after a minute, and a rebuilt one may replay all the logs.
+  const seen = await load.stop(hosts, repairMs);
   const broken = faultsOf(seen);
   if (broken.length > 0) throw new Error(broken.join('; '));
   if (!byAgents) await untilTopologyIs(cluster, seen.writer);
