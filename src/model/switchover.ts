@@ -70,7 +70,7 @@ export interface ArbiterProcess {
 }
 
 /** The observable steps of a switchover, in their normal order. `undone`: the old primary reopened after a failure. */
-export const switchoverSteps = ['answered', 'claimed', 'opened', 'closed', 'follows', 'undone'] as const;
+export const switchoverSteps = ['answered', 'claimed', 'closed', 'opened', 'follows', 'undone'] as const;
 export type SwitchoverStep = (typeof switchoverSteps)[number];
 
 export interface SwitchoverProgress {

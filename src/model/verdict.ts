@@ -30,6 +30,8 @@ export interface Serving {
   readonly replica: boolean;
   /** Replication lag, s; absent when it is not a replica or could not be seen. */
   readonly lagSeconds?: number;
+  /** Only where replication is set up and does not run whole: whether its receiver is connected. */
+  readonly receives?: boolean;
   /** A read-only server has lost its source or is moving to another one, as in a failover. */
   readonly interrupted?: true;
   /** With `interrupted`: its last known lag plus the time since, s. */

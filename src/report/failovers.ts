@@ -112,9 +112,7 @@ const head = (f: Failover, epochs: readonly EpochReport[]): string => {
     .filter((part) => part !== '')
     .join(' → ');
   const epoch = f.epoch === undefined ? '' : `epoch ${f.epoch}`;
-  return [f.uid || '(no UID)', f.type || 'unknown', f.cluster, moved, epoch]
-    .filter((part) => part !== '')
-    .join('  ');
+  return [f.uid, f.type || 'unknown', f.cluster, moved, epoch].filter((part) => part !== '').join('  ');
 };
 
 const verdictWords = ({ kind, transactions }: LossVerdict): string =>

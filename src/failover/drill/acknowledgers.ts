@@ -80,7 +80,9 @@ const acknowledgerOf = (reports: Reports, voter: Voter): Acknowledger => {
   }
   const primary = votersOf(reports).find(({ instance }) => instance === reports.top.holder.instance);
   const acts = status.paused !== true && report.capable;
-  if (report.acknowledges && told.replicatesFrom === primary?.address) {
+  // The report may be a cycle old, and the look at the server is of this moment.
+  const receives = status.serving?.receives !== false;
+  if (report.acknowledges && receives && told.replicatesFrom === primary?.address) {
     const lag = status.serving?.lagSeconds ?? told.lagSeconds ?? Number.POSITIVE_INFINITY;
     const because = 'it has not caught up since it restarted or began to follow';
     return say(true, because, acts && lag <= successorLagSeconds);

@@ -6,7 +6,7 @@ import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { successorLagSeconds } from '../role/voters.ts';
 import { publishedOf, type SwitchoverLook, seenAt } from '../switchover/look.ts';
-import { withErrant } from '../switchover/target.ts';
+import { unwellText, withErrant } from '../switchover/target.ts';
 
 export interface Successors {
   /** The likeliest first: by least lag, then by lowest instance id. */
@@ -50,14 +50,8 @@ const concernsOf = (look: SwitchoverLook, voter: Voter): readonly Objection[] =>
     const lag = lagSeconds === undefined ? 'an unknown time' : `${lagSeconds} s`;
     return [objection(voter, `it is ${lag} behind, and applies all that first`, 'look at its replication')];
   }
-  if (look.statuses.get(voter.instance)?.governor?.well !== false) return [];
-  return [
-    objection(
-      voter,
-      'its agent is not well: something failed, is waited for or was just changed there',
-      'agent status there',
-    ),
-  ];
+  const status = look.statuses.get(voter.instance);
+  return status?.governor?.well === false ? [objection(voter, unwellText(status), 'agent status there')] : [];
 };
 
 export const successorsOf = (look: SwitchoverLook, settings: DrillSettings): Successors => {

@@ -68,6 +68,15 @@ const unread = (record: RoleRecord, below: number): readonly string[] => {
 };
 
 /**
+ * The address of the primary that this epoch directly succeeds. A takeover gives it no grace period: in every record that it
+ * can have read, it either holds the highest epoch, and needs a lease, or sees this unopened claim (`mustClose`).
+ */
+const predecessorOf = (input: RoleInput, record: RoleRecord | undefined, top: WriterEntry) => {
+  const opened = record && lastOpened(record);
+  return opened?.epoch === top.epoch - 1 ? addressOf(input, opened.holder.instance) : undefined;
+};
+
+/**
  * Hosts that may be writable without an epoch. A takeover opens its successor before that host claims (the closing rule). So
  * this applies to any host named by a recovery that ended before this claim. No lease limits it, only the takeover's grace
  * period. It is proved closed once its agent has acknowledged this epoch and reports the server read-only.
@@ -95,7 +104,7 @@ const openWithoutEpoch = (input: RoleInput, top: WriterEntry, claimed: number): 
   const mayRun = isUntold || (isElected && concerned.some(({ endedAt }) => endedAt === undefined));
   const chained = mayRun ? chainedTo(input, record) : [];
   return [...new Set([...named, ...chained, ...(isUntold ? unleased(record) : [])])]
-    .filter((address) => address !== input.self.address)
+    .filter((address) => address !== input.self.address && address !== predecessorOf(input, record, top))
     .filter((address) => {
       const instance = voters.find((voter) => voter.address === address)?.instance;
       if (instance === undefined) return !isTerminatedAt(input, address);

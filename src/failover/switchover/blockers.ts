@@ -14,6 +14,8 @@ export interface Answers {
   readonly behind: boolean;
 }
 
+const forced = (to: string): string => `agent switchover --to ${to} --force --yes`;
+
 export const answersTo = ({ id, from, to }: Inquiry, facts: Facts, own: PeerStatus): Answers => {
   const statuses = statusesOf({ facts, own });
   const answerOf = (instance: string) => {
@@ -27,7 +29,7 @@ export const answersTo = ({ id, from, to }: Inquiry, facts: Facts, own: PeerStat
   const objections = (instance: string, what: string): readonly Objection[] =>
     (foundOn(instance) ?? []).map((found) => ({
       because: `${instance} could not ${what}: ${found}`,
-      remedy: 'wait until that has ended, or disconnect it: agent switchover --force --yes',
+      remedy: `wait until that has ended, or disconnect it: ${forced(to)}`,
     }));
   return {
     complete: foundOn(from) !== undefined && foundOn(to) !== undefined,
@@ -39,5 +41,5 @@ export const answersTo = ({ id, from, to }: Inquiry, facts: Facts, own: PeerStat
 /** The agents give up after that time anyway. Orchestrator waits. */
 export const backlogOf = ({ to, byAgents }: SwitchoverPlan): Objection => ({
   because: `${to.instance} needs more than ${stallSeconds} s to apply what it has received, and writes would stall meanwhile`,
-  remedy: `ask again when it has caught up${byAgents ? '' : ', or accept the stall: agent switchover --force --yes'}`,
+  remedy: `ask again when it has caught up${byAgents ? '' : `, or accept the stall: ${forced(to.instance)}`}`,
 });

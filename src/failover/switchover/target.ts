@@ -1,5 +1,6 @@
 /** Which voter may take over the writes in a switchover (docs/failover.md). Pure. */
 import { nameOfVoter } from '../../membership/digest.ts';
+import type { PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
@@ -33,9 +34,19 @@ const byAgent = (look: SwitchoverLook, voter: Voter): string | undefined => {
   if (look.byAgents && status.ballot === undefined) return 'its agent does not have failover: agents';
   if (status.record !== 'read' || status.acknowledged !== top.epoch)
     return `its agent has not acknowledged epoch ${top.epoch}`;
-  if (status.governor?.well !== true)
-    return 'its agent is not well: something failed, is waited for or was just changed there';
   return undefined;
+};
+
+/** Why an agent does not report itself well. */
+export const unwellText = ({ about }: PeerStatus): string => {
+  const stage = about?.stages.find(({ result }) => result === 'failed') ?? about?.stages[0];
+  if (stage === undefined) return 'its agent has just changed something, and has not checked the result yet';
+  return `its stage ${stage.name} ${stage.result === 'failed' ? 'has failed' : 'is waiting'}`;
+};
+
+const byHealth = ({ statuses }: SwitchoverLook, voter: Voter): string | undefined => {
+  const status = statuses.get(voter.instance);
+  return status === undefined || status.governor?.well === true ? undefined : unwellText(status);
 };
 
 const byServer = (look: SwitchoverLook, voter: Voter): string | undefined => {
@@ -58,6 +69,7 @@ const byServer = (look: SwitchoverLook, voter: Voter): string | undefined => {
 const against = (look: SwitchoverLook, voter: Voter): string | undefined =>
   byAgent(look, voter) ??
   byServer(look, voter) ??
+  byHealth(look, voter) ??
   newerThan(look, voter) ??
   (errantAt(look, voter) === undefined
     ? 'what it executed cannot be compared with what the writer did'

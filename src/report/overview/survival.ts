@@ -46,15 +46,18 @@ const withoutRaft = (
 };
 
 const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
-  const no = (because: string, part: Block['part'] & {}, blamed = replicas): Survival => ({
-    survives: false,
+  const no = (because: string, part: Block['part'] & {}, blamed = replicas) => ({
+    survives: false as const,
     reason: { because, remedy: 'agent drill', part, instances: idsOf(blamed) },
   });
   const quorum = `a quorum is ${quorumOf(voters)}`;
   const able = replicas.filter(({ host }) => canVote(host));
   if (able.length < quorumOf(voters))
     return no(`${able.length} of ${voters} agents would be left that can vote, and ${quorum}`, 'agents');
-  if (!replicas.some(({ serves }) => serves)) return no('no replica has what the primary writes', 'servers');
+  if (!replicas.some(({ serves }) => serves))
+    return replicas.some(({ host }) => host.status?.serving?.receives === true)
+      ? { ...no('no replica applies what it receives, and a successor must', 'servers'), survives: undefined }
+      : no('no replica has what the primary writes', 'servers');
   const down = withoutRaft(input, replicas, voters);
   const outlook = outlookOf({ ...input.failover, facts: input.facts, own: input.own }, down);
   const [block] = outlook.kind === 'seen' ? outlook.blocks : [];

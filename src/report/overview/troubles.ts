@@ -1,5 +1,6 @@
 /** What can be wrong with a database server, what would explain it, and the command that mends it. Pure. */
 import { lacksData } from '../../failover/drill/acknowledgers.ts';
+import { durabilityIn } from '../../failover/lossless/report.ts';
 import { publishedBy } from '../../failover/role/voters.ts';
 import type { Problem } from '../../model/overview.ts';
 import { detailOf } from './ailments.ts';
@@ -54,8 +55,8 @@ const applying = ({ what, left }: Backlog, service: string): Trouble => ({
   state: 'catching up',
   note: left,
   severity: 'degraded',
-  because: `it applies what it received from the former primary: ${what}`,
-  remedy: 'agent status --watch # it needs no person, unless a lock holds its applier up',
+  because: `it applies what it had received before the failover: ${what}`,
+  remedy: 'agent status --watch # it needs no person',
   is: [`role ${service}`],
 });
 
@@ -130,7 +131,8 @@ const restartOf = (host: Host, service: string, { failover }: OverviewInput): st
 const isInFailover = (host: Host, primary: Host, service: string): boolean => {
   const source = toldBy(host, service).replicatesFrom ?? primary.member.address;
   const writes = primary.status?.serving?.primary ?? toldBy(primary, service).readOnly === false;
-  return !writes || source !== primary.member.address;
+  const isDrained = durabilityIn(host.status?.services[service])?.received?.final === true;
+  return !writes || isDrained || source !== primary.member.address;
 };
 
 export const whyNotStreaming = (

@@ -1,7 +1,8 @@
 /**
- * Finds what would keep this server from its part in a switchover: on the primary from becoming read-only, on the successor from
- * applying the last commits. Only while an agent asks. It names no statement's text, because anybody may ask a peer.
+ * Finds the clients that keep this server from its part when the primary moves: a primary from becoming read-only, a replica from
+ * applying the last commits. It names no statement's text, because anybody may ask a peer.
  */
+import { highestWriter } from '../../failover/record/epochs.ts';
 import type { Row } from '../../host/sql/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -9,7 +10,7 @@ import type { Text } from '../../model/secret.ts';
 import { stallSeconds } from '../../model/switchover.ts';
 import type { BaseFacts, ServicePorts } from '../profile.ts';
 import { number, text } from './dialect/rows.ts';
-import type { Blockers, DialectName, ReplicationState } from './observed.ts';
+import type { Blockers, Blocking, DialectName, ReplicationState } from './observed.ts';
 
 type Found = Omit<Blockers, 'inquiry'>;
 type Ask = (
@@ -76,7 +77,7 @@ const mariadbLocks = async (ask: Ask, isPrimary: boolean): Promise<Found> => {
 interface Server {
   readonly dialect: DialectName;
   readonly socket: string;
-  readonly replication?: Pick<ReplicationState, 'sql' | 'retrieved'> | undefined;
+  readonly replication?: Pick<ReplicationState, 'host' | 'io' | 'sql' | 'received' | 'retrieved'> | undefined;
 }
 
 const nothing: Found = { found: [], connections: [] };
@@ -95,7 +96,15 @@ const transactions = 'information_schema.innodb_trx';
 
 /** The applier waits for a row, or with DDL for a table that an open transaction has read, as a consistent dump has. */
 const applierWaits = `SELECT id FROM information_schema.processlist LEFT JOIN ${transactions} ON trx_mysql_thread_id = id
-  WHERE user = 'system user' AND (trx_state = 'LOCK WAIT' OR state REGEXP '^Waiting for .*metadata lock')`;
+  WHERE user = 'system user' AND (trx_state = 'LOCK WAIT' OR state REGEXP '^Waiting for .* lock')`;
+
+const openTransactions = `SELECT id ${clients} AND id IN (SELECT trx_mysql_thread_id FROM ${transactions})`;
+
+const holdersOfRows = (open: readonly Row[]): Blocking => {
+  const connections = open.map((row) => number(row, 'id'));
+  const found = `its applier waits for a lock, and transactions are open on connection ${connections.join(', ')}`;
+  return { found: [found], connections };
+};
 
 const successorBlockers = async (ask: Ask, { dialect, replication }: Server): Promise<Found> => {
   const locks = await (dialect === 'mysql' ? mysqlLocks : mariadbLocks)(ask, false);
@@ -104,14 +113,26 @@ const successorBlockers = async (ask: Ask, { dialect, replication }: Server): Pr
   const wait = dialect === 'mysql' ? 'WAIT_FOR_EXECUTED_GTID_SET' : 'MASTER_GTID_WAIT';
   const [[waited] = []] = await ask([`SELECT ${wait}('${received}', ${stallSeconds}) AS late`]);
   if (number(waited, 'late') === 0) return nothing;
-  const [waiting = [], open = []] = await ask([
+  const [waiting = [], open = []] = await ask([applierWaits, openTransactions]);
+  return waiting.length === 0 || open.length === 0 ? { ...nothing, behind: true } : holdersOfRows(open);
+};
+
+/** A client may hold the applier up for this long, s. Parallel workers wait for each other too, but get on meanwhile. */
+const graceSeconds = 0.5;
+
+const applierBlockers = async (ask: Ask, { dialect }: Server): Promise<Blocking> => {
+  const position = `SELECT @@global.${dialect === 'mysql' ? 'gtid_executed' : 'gtid_slave_pos'} AS applied`;
+  const [waited = [], [before] = []] = await ask([applierWaits, position]);
+  if (waited.length === 0) return nothing;
+  const [, waiting = [], [after] = [], open = []] = await ask([
+    `DO SLEEP(${graceSeconds})`,
     applierWaits,
-    `SELECT id ${clients} AND id IN (SELECT trx_mysql_thread_id FROM ${transactions})`,
+    position,
+    openTransactions,
   ]);
-  if (waiting.length === 0 || open.length === 0) return { ...nothing, behind: true };
-  const connections = open.map((row) => number(row, 'id'));
-  const found = `its applier waits for a lock, and transactions are open on connection ${connections.join(', ')}`;
-  return { found: [found], connections };
+  if (waiting.length === 0 || text(before, 'applied') !== text(after, 'applied')) return nothing;
+  const locks = await (dialect === 'mysql' ? mysqlLocks : mariadbLocks)(ask, false);
+  return locks.found.length > 0 ? locks : holdersOfRows(open);
 };
 
 /** The agent's own attempts, which are root's, have a time limit. */
@@ -131,10 +152,37 @@ const stalledClosers = async (ask: Ask): Promise<Found> => {
   }
 };
 
-/** Undefined if nobody asks this host, or the server does not say. */
+const askerOf =
+  ({ sql }: Pick<ServicePorts, 'sql'>, { socket }: Server, ctx: CallContext): Ask =>
+  (statements, harmless) =>
+    sql.query(
+      { socket },
+      statements.map((statement): Text => [statement]),
+      ctx,
+      harmless,
+    );
+
+/** Undefined while the server receives from the recorded primary: a reader's lock then costs only lag. */
+export const observeApplierBlockers = async (
+  { roles, peers }: BaseFacts,
+  ports: Pick<ServicePorts, 'sql'>,
+  server: Server,
+  ctx: CallContext,
+): Promise<Blocking | undefined> => {
+  const { replication } = server;
+  if (replication?.sql !== 'running' || replication.received === 'applied') return undefined;
+  const record = lastKnown(roles)?.value;
+  const source = peers.find(({ address }) => address === replication.host)?.instance;
+  const isFromPrimary = source === (record && highestWriter(record)?.holder.instance);
+  if (replication.io !== 'stopped' && isFromPrimary) return undefined;
+  const blocking = await applierBlockers(askerOf(ports, server, ctx), server).catch(() => nothing);
+  return blocking.connections.length === 0 ? undefined : blocking;
+};
+
+/** What would block a switchover. Undefined if nobody asks this host, or the server does not say. */
 export const observeBlockers = async (
   { inquiry: own, peers, identity }: BaseFacts,
-  { sql }: Pick<ServicePorts, 'sql'>,
+  ports: Pick<ServicePorts, 'sql'>,
   server: Server,
   ctx: CallContext,
 ): Promise<Blockers | undefined> => {
@@ -143,15 +191,8 @@ export const observeBlockers = async (
     (one) => one !== undefined && (one.from === self || (one.to === self && one.begun !== true)),
   );
   if (inquiry === undefined) return undefined;
-  const ask: Ask = (statements, harmless) =>
-    sql.query(
-      { socket: server.socket },
-      statements.map((statement): Text => [statement]),
-      ctx,
-      harmless,
-    );
   const find = inquiry.begun ? stalledClosers : inquiry.from === self ? primaryBlockers : successorBlockers;
-  return find(ask, server).then(
+  return find(askerOf(ports, server, ctx), server).then(
     (found) => ({ inquiry, ...found }),
     () => undefined,
   );

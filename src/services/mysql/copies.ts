@@ -73,8 +73,8 @@ export const isPrimarySilent = ({ roles, peers }: BaseFacts): boolean => {
   return peers.some(({ instance, status }) => instance === holder && status === undefined);
 };
 
-/** A replica replays binary logs one transaction at a time: this much takes minutes, where a copy takes seconds. */
-const shortLogsBytes = 1024 ** 3;
+/** A replica replays and flushes one transaction at a time: this much of small ones takes a minute, where a copy takes seconds. */
+const shortLogsBytes = 16 * 1024 ** 2;
 
 /** The total size in an answer to SHOW BINARY LOGS. */
 export const bytesOfLogs = (files: readonly Row[]): number =>

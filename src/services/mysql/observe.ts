@@ -6,7 +6,7 @@ import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts'
 import { attempt, unitOf, within } from '../common/look.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../profile.ts';
 import { askServer } from './ask-server.ts';
-import { observeBlockers } from './blockers.ts';
+import { observeApplierBlockers, observeBlockers } from './blockers.ts';
 import { observeLeftOut } from './clones.ts';
 import { observeContents } from './contents/observe.ts';
 import { copyTool, isPrimarySilent, observeCopy, observeSource } from './copies.ts';
@@ -156,7 +156,8 @@ export const observe = async (
   const asksTables = dialect.name === 'mysql' && server.kind === 'known' && server.value.clones === true;
   const { kept, marker } = lastKnown(datadir)?.value ?? {};
   const replication = server.kind === 'known' ? server.value.replication : undefined;
-  const [whole, copies, leftOut, leftCopy, removing, blockers] = await Promise.all([
+  const asked = { dialect: dialect.name, socket: options.socket, replication };
+  const [whole, copies, leftOut, leftCopy, removing, blockers, applierBlockers] = await Promise.all([
     server.kind === 'unknown' && because !== undefined
       ? unknown<ServerState>(because)
       : withSettings(input, base, ports, { dialect, unit, datadir, server }, ctx),
@@ -164,7 +165,8 @@ export const observe = async (
     asksTables ? observeLeftOut(ports.sql, options.socket, base.at, ctx) : undefined,
     asksCopy ? observeLeftCopy(ports, options.socket, base.host.bootId, ctx) : undefined,
     kept !== undefined && isRemoving(ports, input.service, ctx),
-    observeBlockers(base, ports, { dialect: dialect.name, socket: options.socket, replication }, ctx),
+    observeBlockers(base, ports, asked, ctx),
+    observeApplierBlockers(base, ports, asked, ctx),
   ]);
   return {
     dialect: dialect.name,
@@ -188,6 +190,7 @@ export const observe = async (
     ...(whole.kind === 'known'
       ? {
           ...(blockers && { blockers }),
+          ...(applierBlockers && { applierBlockers }),
           lacking: await observeLacking(input, base, ports),
           ...(marker?.kind === 'ok'
             ? await observeWitness(

@@ -196,13 +196,17 @@ export interface LeftCopy {
   readonly filledBy?: number;
 }
 
-/** What would block a switchover on this server. */
-export interface Blockers {
-  readonly inquiry: Inquiry;
+/** Clients whose locks or statements hold the server up. */
+export interface Blocking {
   /** For people. */
   readonly found: readonly string[];
   /** The connections that would have to end. */
   readonly connections: readonly number[];
+}
+
+/** What would block a switchover on this server. */
+export interface Blockers extends Blocking {
+  readonly inquiry: Inquiry;
   /** The successor needs longer to apply what it has received than writes may stall. */
   readonly behind?: true;
 }
@@ -257,6 +261,8 @@ export interface Observed {
   readonly primaryHas?: Reading<string>;
   /** Only while an agent asks before a switchover. */
   readonly blockers?: Blockers;
+  /** The clients for which the applier waits. Only while the server does not receive from the primary. */
+  readonly applierBlockers?: Blocking;
   /** The content of the file that holds Orchestrator back. */
   readonly hold?: string;
   /** Events, tables and accounts in the server; absent while it does not answer. */

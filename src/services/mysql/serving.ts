@@ -16,7 +16,10 @@ const judgeNow = (server: ServerState, role: RecordedRole): Serving => {
   if (!server.readOnly) return nothing(`epoch ${role.epoch} is another's, and it is open`);
   const { replication } = server;
   if (replication?.io !== 'running' || replication.sql !== 'running')
-    return nothing('replication does not run');
+    return {
+      ...nothing('replication does not run'),
+      ...(replication && { receives: replication.io === 'running' }),
+    };
   if (role.address !== undefined && replication.host !== role.address) {
     return nothing(`it replicates from ${replication.host}, the writer is ${role.address}`);
   }

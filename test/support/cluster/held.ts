@@ -33,6 +33,13 @@ const hold = async (host: Host, table: string, statement: string): Promise<Held>
 export const holdTable = (host: Host, table: string): Promise<Held> =>
   hold(host, table, `LOCK TABLES ${table} WRITE`);
 
+export const holdForReading = (host: Host, table: string): Promise<Held> =>
+  hold(host, table, `LOCK TABLES ${table} READ`);
+
+/** As `mysqldump --lock-all-tables` does. */
+export const holdAllTables = (host: Host): Promise<Held> =>
+  hold(host, 'the read lock', 'FLUSH TABLES WITH READ LOCK');
+
 /** Each commit of a MariaDB server takes five seconds, as on a bad disk. No client is to blame. */
 export const slowCommits = async (host: Host): Promise<Held> => {
   const set = (count: number) =>

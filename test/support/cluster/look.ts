@@ -106,6 +106,7 @@ export const untilAnswered = async (
   args: readonly string[],
   code: number,
   what: string,
+  timeoutMs = 90_000,
 ): Promise<string> => {
   let said = '';
   const isSo = async (): Promise<boolean> => {
@@ -117,7 +118,7 @@ export const untilAnswered = async (
     `agent ${args.join(' ')} on ${host.name} exits ${code} and says "${what}"`,
     isSo,
     async () => said,
-    90_000,
+    timeoutMs,
     1_000,
   );
   return said;

@@ -1,9 +1,11 @@
 /** What a real server shows of the clients that would block a switchover, and how `--force` ends them. */
 import { expect, it } from 'vitest';
-import { observeBlockers } from '../../../src/services/mysql/blockers.ts';
+import { known } from '../../../src/model/reading.ts';
+import { observeApplierBlockers, observeBlockers } from '../../../src/services/mysql/blockers.ts';
 import { unblockStages } from '../../../src/services/mysql/desired/unblock.ts';
 import { optionsSchema } from '../../../src/services/mysql/options.ts';
 import * as by from '../builders/mysql.ts';
+import { replicating } from '../builders/mysql-stages.ts';
 import { until } from './ask.ts';
 import { sqlPort } from './host.ts';
 import { attach, type Pair } from './semi-sync-pair.ts';
@@ -23,7 +25,7 @@ const ask = async (server: SemiSyncServer, as: Part) => {
   const inquiry = { id: '1', from: 'i-2', to: 'i-3', ...part };
   const ctx = { signal: new AbortController().signal, deadlineMs: 20_000 };
   const { dialect, socket } = server;
-  const replication = { sql: 'running', retrieved: await retrievedBy(server) } as const;
+  const replication = replicating({ retrieved: await retrievedBy(server) });
   return observeBlockers(
     by.facts('i-1', { inquiry }),
     { sql: sqlPort },
@@ -114,6 +116,32 @@ export const blockersTests = (pair: Pair): void => {
       expect(await holder.run('DO 0')).toBe('error');
     },
   );
+
+  it.each([
+    ['a table lock', ['LOCK TABLES app.t READ']],
+    ['the global read lock', ['FLUSH TABLES WITH READ LOCK']],
+    ['a row lock', ['BEGIN', 'SELECT * FROM app.t LOCK IN SHARE MODE']],
+  ])('finds the client that holds a draining replica up by %s', async (_, statements) => {
+    const { server } = await prepared();
+    const { replica } = pair;
+    await untilApplied();
+    const blocking = (io: 'stopped' | 'running') =>
+      observeApplierBlockers(
+        by.facts('i-2', { roles: known(by.record({ writers: [by.writerEntry(1, 'i-1')] }), by.now) }),
+        { sql: sqlPort },
+        { ...replica, replication: replicating({ io, received: 'pending' }) },
+        { signal: new AbortController().signal, deadlineMs: 20_000 },
+      );
+    const holder = await replica.connect('admin');
+    for (const statement of statements) expect(await holder.run(statement)).toBe('ok');
+    expect(await blocking('stopped')).toBeUndefined();
+    await server.run(insert);
+    await until('the applier waits', async () => (await blocking('stopped')) !== undefined);
+    expect(await blocking('running')).toBeUndefined();
+    for (const id of (await blocking('stopped'))?.connections ?? []) await replica.run(`KILL ${id}`);
+    expect(await holder.run('DO 0')).toBe('error');
+    await untilApplied();
+  });
 
   it('finds a successor behind that commits slowly, and blames no client', async () => {
     const { server } = await prepared();

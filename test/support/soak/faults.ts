@@ -73,7 +73,7 @@ const untilWhole = async (hosts: readonly Host[]): Promise<void> => {
   const said = async (): Promise<string> => (await Promise.all(hosts.map(sentenceOf))).join('\n');
   await until('all replicas stream from one primary', isWhole, said, repairMs);
   await untilConverged(hosts, repairMs);
-  await untilAnswered(await writerOf(hosts), ['status'], 0, 'would be survived.');
+  await untilAnswered(await writerOf(hosts), ['status'], 0, 'would be survived.', repairMs);
 };
 
 interface Round {

@@ -49,10 +49,10 @@ describe('hooks', () => {
         event(2_000, 'unknown', {}, broken),
       ]),
     ).toEqual([
-      '(no UID)  unknown  a:3306 → b:3306',
+      'unknown  a:3306 → b:3306',
       '  1970-01-01T00:00:01.000Z    +0.0s  hook take-master: failure of a:3306 → b:3306',
       '',
-      '(no UID)  unknown',
+      'unknown',
       '  1970-01-01T00:00:02.000Z    +0.0s  hook unknown: invalid: the file is not JSON',
     ]);
   });

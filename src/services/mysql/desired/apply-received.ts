@@ -5,6 +5,7 @@ import type { RefuseWant, Want } from '../../../model/want.ts';
 import type { ReplicationState } from '../observed.ts';
 import { refuse, sql, waitFor } from './steps.ts';
 import type { Turn } from './turn.ts';
+import { freeApplierWants } from './unblock.ts';
 
 /** The applier stopped on an error and would stop there again. Its position is intact, so it can be started by hand. */
 const isStuck = ({ io, sql: applier, applierError, relay }: ReplicationState): boolean =>
@@ -51,6 +52,7 @@ export const applyWants = (turn: Turn, because: string): readonly Want[] => {
   const step = sql(stage, 'apply', input.options.socket, statements, because);
   return [
     ...(statements.length === 0 ? [] : [step]),
+    ...freeApplierWants(turn),
     waitFor('local', `all that came from ${host} is applied`, [dialect.unit], because),
   ];
 };

@@ -13,6 +13,7 @@ import { disconnectWant, fenceWant } from './fence.ts';
 import { evenPaused, note, refuse, sql, waitFor } from './steps.ts';
 import { wasCutOff } from './stranded.ts';
 import type { Turn } from './turn.ts';
+import { freeApplierWants } from './unblock.ts';
 import { stopWaitingWants } from './waiting.ts';
 
 /**
@@ -85,7 +86,7 @@ export const fetchWants = (turn: Turn, { from, because }: Decided<'fetch'>): rea
   const told = isThere && replication.error !== '' ? `${because}: ${replication.error}` : because;
   const waiting = waitFor('local', `it has caught up from ${from.instance}`, [from.instance], told);
   if (isThere && replication.io !== 'stopped')
-    return replication.sql === 'stopped' ? applyWants(turn, because) : [waiting];
+    return replication.sql === 'stopped' ? applyWants(turn, because) : [...freeApplierWants(turn), waiting];
   if (isThere && needsData(replication) !== undefined)
     return [
       refuse(told, `promote the server that has them: run agent promote --writer-gone on ${from.instance}`),

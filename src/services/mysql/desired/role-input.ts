@@ -28,6 +28,7 @@ export interface Present {
   readonly server: ServerState;
   readonly start: string;
   readonly role: RoleInput;
+  readonly applierBlockers?: Observed['applierBlockers'];
 }
 
 export { noteKeys };
@@ -142,5 +143,5 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
     fencing: input.options.fencing,
     durability: durabilityOf(input, facts, { dialect, marker, server }, incarnation),
   };
-  return { marker, server, start, role };
+  return { marker, server, start, role, applierBlockers: observed.applierBlockers };
 };

@@ -32,5 +32,5 @@ export const slowToReturn = (follow: FollowInput): string | undefined => {
   const isBegun = begun && present.server.replication?.io === 'stopped';
   if (!isBegun && (!isSlow(follow) || errantNow(follow).length > 0)) return undefined;
   if (!isWriterOpen(follow) || takeover(follow, present.role.arbiter) !== undefined) return undefined;
-  return `it would not be back at once whenever ${decision.address} is`;
+  return `its receiver is set to wait a minute before it reconnects to ${decision.address}, or to give up`;
 };

@@ -1,7 +1,7 @@
 /** The agents notice the loss of the primary, choose its successor and carry out switchovers by themselves. */
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../support/bed/index.ts';
-import { holdTable } from '../../../support/cluster/held.ts';
+import { holdAllTables, holdForReading, holdTable } from '../../../support/cluster/held.ts';
 import { agent, sql, until, untilAnswered } from '../../../support/cluster/look.ts';
 import { topEpoch } from '../../../support/cluster/record.ts';
 import { write } from '../../../support/cluster/standing.ts';
@@ -78,6 +78,19 @@ describe('without Orchestrator', () => {
       );
     await until('the ledger is gone', async () => (await left()) === '', left);
   }, 400_000);
+
+  it('readers that have locked tables on both replicas do not keep a failover from ending', async () => {
+    const loss = await losses.begin();
+    const { before, load, others } = loss;
+    const [one, two] = twoOf(loss);
+    const held = [await holdForReading(one, 'client.numbers'), await holdAllTables(two)];
+    await load.untilAcknowledged(Date.now() + 300, [before]);
+    await before.pullPlug();
+    await load.untilAcknowledged(0, others, 30_000);
+    await Promise.all(held.map((lock) => lock.release()));
+    await before.boot();
+    await losses.end('locks on the replicas', loss, ['fence wait']);
+  }, 300_000);
 
   it('a host without power is succeeded by the replica that has more', async () => {
     const loss = await losses.begin();

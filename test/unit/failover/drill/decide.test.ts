@@ -183,7 +183,7 @@ describe('the loss of the writer', () => {
     const governor = { well: false, wants: [] };
     const concerns = (executed: string) =>
       because(drill({ told: { 'i-2': { status: { governor }, server: { executed } } } }).concerns);
-    expect(concerns('a')).toMatch(/^i-2 \(10\.0\.0\.2\): its agent is not well/);
+    expect(concerns('a')).toMatch(/^i-2 \(10\.0\.0\.2\): its agent has just changed something/);
     expect(concerns('a,b')).toBe('i-2 (10.0.0.2): it has errant transactions, which the writer lacks: b');
     expect(because(drill({ told: { 'i-2': { server: { lagSeconds: null } } } }).concerns)).toBe(
       'i-2 (10.0.0.2): it is an unknown time behind, and applies all that first',

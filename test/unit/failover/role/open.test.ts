@@ -290,6 +290,12 @@ describe('the fence wait', () => {
     expect(following(recovery('r0', 'i-1', undefined, { endedAt: 'then' }))).toBe('create');
   });
 
+  it('is only the lease for the primary before, although a late recovery had named it', () => {
+    const named = arbiter([recovery('r1', 'i-1', 'i-2'), recovery('r0', 'i-3', 'i-1')]);
+    expect(opened({ input: { arbiter: named } })).toMatchObject({ epoch: 2, previousClosed: 'lease' });
+    expect(decide({ input: { arbiter: named, claimed: { epoch: 2, mono: over + 1 } } }).kind).toBe('wait');
+  });
+
   it('covers whom a recovery named as long as its own agent says that it is open', () => {
     const named = arbiter([recovery('r1', 'i-1', 'i-2'), recovery('r0', 'i-1', 'i-3', { kind: 'takeover' })]);
     const open = by.peer('i-3', acked, { readOnly: false });

@@ -59,7 +59,10 @@ describe('a target', () => {
     ['its agent is paused', { told: { 'i-2': { status: { paused: true } } } }],
     ['its agent has not acknowledged epoch 1', { told: { 'i-2': { status: { record: 'new' } } } }],
     ['its agent has not acknowledged epoch 1', { told: { 'i-2': { status: { acknowledged: 0 } } } }],
-    ['its agent is not well', { told: { 'i-2': { status: { governor: { well: false, wants: [] } } } } }],
+    [
+      'its agent has just changed something',
+      { told: { 'i-2': { status: { governor: { well: false, wants: [] } } } } },
+    ],
     ['Orchestrator does not see it alive', { seen: { 'i-2': { alive: false } } }],
     ['Orchestrator does not see it alive, or has it in downtime', { seen: { 'i-2': { downtimed: true } } }],
     ['its promotion rule is must_not', { seen: { 'i-2': { barred: true } } }],

@@ -38,8 +38,8 @@ describe('the progress of a switchover', () => {
     });
     expect(progress({ ...both, told: { 'i-1': closed, 'i-2': open } }).steps).toEqual([
       'claimed',
-      'opened',
       'closed',
+      'opened',
     ]);
     const back = { server: { readOnly: true, replicatesFrom: by.addressOf('i-2') } };
     expect(progress({ ...both, told: { 'i-1': back, 'i-2': open } }).steps).toContain('follows');

@@ -54,6 +54,21 @@ describe('the loss of a lossless primary', () => {
     expect(overviewIn({ hosts: { 'i-3': broken } }).survives).toBe(true);
   });
 
+  const halted = (receives: boolean): forced.State => {
+    const host = { status: { serving: { primary: false, replica: false, receives } } };
+    return { hosts: { 'i-2': host, 'i-3': host } };
+  };
+
+  it('is in doubt while all appliers are stopped, and the replicas receive', () => {
+    const { survives, sentence } = overviewIn(halted(true));
+    expect(survives).toBeUndefined();
+    expect(sentence).toContain('no replica applies what it receives');
+  });
+
+  it('comes after the wait of the commits, as soon as all receivers are stopped', () => {
+    expect(overviewIn(halted(false)).sentence).toBe('Commits wait on orders-1: no replica acknowledges.');
+  });
+
   it('needs a witness that has caught up since a voter left', () => {
     const lists = [by.votersEntry([...by.ids, 'i-4']), { ...by.votersEntry(), number: 2 }];
     const facts = { roles: known({ ...recordIn(), voters: lists }, by.now) };

@@ -134,8 +134,8 @@ describe('the writer’s binary logs', () => {
       sizes.map((size) => ({ File_size: size })),
     );
 
-  it('are long beyond a GiB in all', async () => {
-    expect([await ask(complete(2 ** 30)), await ask(complete(2 ** 30, 1))]).toEqual(['whole', 'long']);
+  it('are long beyond 16 MiB in all', async () => {
+    expect([await ask(complete(2 ** 24)), await ask(complete(2 ** 24, 1))]).toEqual(['whole', 'long']);
   });
 
   it('never hold all of adopted data, also under a later writer', async () => {

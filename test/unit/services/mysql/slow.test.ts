@@ -45,6 +45,13 @@ describe('a replica that would not be back at once', () => {
     expect(told(last)).toContain('mysql/role/state.note/over');
   });
 
+  it('disconnects a client whose lock holds the applier up meanwhile', () => {
+    const applierBlockers = { found: ['a client has locked app.t'], connections: [7] };
+    const held = { ...replica({ ...slow, io: 'stopped' }), applierBlockers };
+    const listed = wants(held, { state: begun, arbiter: arbiter([]), ...writer(false) });
+    expect(statementsOf(listed, '/disconnect-blockers').at(-1)).toContain('KILL CONNECTION 7');
+  });
+
   it('goes on where the agent ended between the new interval and the start', () => {
     const left = { io: 'stopped', sql: 'stopped', received: 'applied' } as const;
     expect(told(list(left, { state: begun }))).toContain('mysql/role/sql.run/follow');
