@@ -1,4 +1,5 @@
 /** What a real server shows of the clients that would block a switchover, and how `--force` ends them. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { known } from '../../../src/model/reading.ts';
 import { observeApplierBlockers, observeBlockers } from '../../../src/services/mysql/blockers.ts';
@@ -54,9 +55,10 @@ export const blockersTests = (pair: Pair): void => {
     );
     // It is on by default, and the servers of the tests save its memory.
     if (pair.primary.dialect === 'mysql')
-      await pair.primary.run(
-        "UPDATE performance_schema.setup_instruments SET enabled = 'YES' WHERE name LIKE '%/mdl'",
-      );
+      for (const server of [pair.primary, pair.replica])
+        await server.run(
+          "UPDATE performance_schema.setup_instruments SET enabled = 'YES' WHERE name LIKE '%/mdl'",
+        );
     return { server: pair.primary, client: await pair.primary.connect('admin') };
   };
 
@@ -136,7 +138,11 @@ export const blockersTests = (pair: Pair): void => {
     for (const statement of statements) expect(await holder.run(statement)).toBe('ok');
     expect(await blocking('stopped')).toBeUndefined();
     await server.run(insert);
-    await until('the applier waits', async () => (await blocking('stopped')) !== undefined);
+    // InnoDB renews its list of transactions only when nobody has read it for 100 ms.
+    await until(
+      'the applier waits',
+      async () => (await sleep(110).then(() => blocking('stopped'))) !== undefined,
+    );
     expect(await blocking('running')).toBeUndefined();
     for (const id of (await blocking('stopped'))?.connections ?? []) await replica.run(`KILL ${id}`);
     expect(await holder.run('DO 0')).toBe('error');
