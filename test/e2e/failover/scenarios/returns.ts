@@ -73,7 +73,7 @@ describe('agent switchover', () => {
       code: 0,
       stdout: expect.stringContaining(`${target.name} is the writer`),
     });
-    const steps = ['has claimed the next epoch', 'it takes the writes', 'is closed', 'follows'];
+    const steps = ['has claimed the next epoch', 'is closed', 'it takes the writes', 'follows'];
     const found = steps.map((step) => moved.stderr.lastIndexOf(step));
     expect(found.toSorted((a, b) => a - b)).toEqual(found);
     expect(found.every((at) => at > moved.stderr.indexOf(' s  '))).toBe(true);
