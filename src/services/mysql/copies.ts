@@ -8,11 +8,12 @@ import { parseSize } from '../../lib/quantity.ts';
 import type { CallContext } from '../../model/call.ts';
 import { type CopyProgress, progressFile } from '../../model/copy.ts';
 import { lastKnown } from '../../model/reading.ts';
+import type { Text } from '../../model/secret.ts';
 import type { PackageWant } from '../../model/want.ts';
 import type { BaseFacts, ServicePorts } from '../profile.ts';
 import { noCloneBecause } from './clones.ts';
 import type { Dialect } from './dialect/dialect.ts';
-import { number } from './dialect/rows.ts';
+import { number, text } from './dialect/rows.ts';
 import { names } from './marker.ts';
 import type { CopyState, DialectName, Observed, WriterLogs } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
@@ -74,7 +75,17 @@ export const isPrimarySilent = ({ roles, peers }: BaseFacts): boolean => {
 };
 
 /** A replica replays and flushes one transaction at a time: this much of small ones takes a minute, where a copy takes seconds. */
-const shortLogsBytes = 16 * 1024 ** 2;
+const shortLogs = { bytes: 16 * 1024 ** 2, transactions: 10_000 };
+
+const executed: { readonly [name in DialectName]: string } = {
+  mariadb: 'gtid_binlog_state',
+  mysql: 'gtid_executed',
+};
+
+/** Asks for the server's GTIDs (`executed`) and for how long it keeps its binary logs (`expiry`). */
+export const hasQuestion = (name: DialectName): Text => [
+  `SELECT @@global.${executed[name]} AS executed, @@global.binlog_expire_logs_seconds AS expiry`,
+];
 
 /** The total size in an answer to SHOW BINARY LOGS. */
 export const bytesOfLogs = (files: readonly Row[]): number =>
@@ -95,12 +106,14 @@ export const observeSource = async (
   const writer = otherWriter(base, port);
   if (writer === undefined) return undefined;
   // The list comes first: on a full disk MariaDB answers neither, and purges no log whose events a query waits for.
-  const answers = await sql.query(writer.endpoint, [['SHOW BINARY LOGS'], dialect.logsQuestion], ctx);
-  const logs = dialect.readLogs(answers.at(-1) ?? []);
+  const questions = [['SHOW BINARY LOGS'], dialect.logsQuestion, hasQuestion(dialect.name)] as const;
+  const [files = [], oldest = [], [has = {}] = []] = await sql.query(writer.endpoint, questions, ctx);
+  const logs = dialect.readLogs(oldest);
   if (logs === undefined)
     throw new Error(`the binary log of ${writer.instance} does not say what came before it`);
   if (logs === 'cut' || beganWithData(lastKnown(base.roles)?.value)) return 'cut';
-  return bytesOfLogs(answers[0] ?? []) > shortLogsBytes ? 'long' : 'whole';
+  const transactions = dialect.behind('', text(has, 'executed')) ?? 0;
+  return bytesOfLogs(files) > shortLogs.bytes || transactions > shortLogs.transactions ? 'long' : 'whole';
 };
 
 const phases = ['connecting', 'receiving', 'preparing', 'done', 'failed', 'none'];

@@ -4,21 +4,11 @@
  */
 import type { Row } from '../../host/sql/port.ts';
 import type { CallContext } from '../../model/call.ts';
-import type { Text } from '../../model/secret.ts';
 import type { BaseFacts, ServicePorts } from '../profile.ts';
-import { bytesOfLogs, otherWriter } from './copies.ts';
+import { bytesOfLogs, hasQuestion, otherWriter } from './copies.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { number, text } from './dialect/rows.ts';
 import type { DialectName, LogReach } from './observed.ts';
-
-const executed: { readonly [name in DialectName]: string } = {
-  mariadb: 'gtid_binlog_state',
-  mysql: 'gtid_executed',
-};
-
-const hasQuestion = (name: DialectName): Text => [
-  `SELECT @@global.${executed[name]} AS executed, @@global.binlog_expire_logs_seconds AS expiry`,
-];
 
 /** The GTIDs that precede the oldest binary log; undefined when the answer does not say. */
 const goneOf = (name: DialectName, rows: readonly Row[]): string | undefined => {

@@ -9,7 +9,7 @@ import { faultsOf, type Load, startLoad } from '../client/load.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { sentenceOf, until, untilAnswered, untilConverged, writersOf } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
-import { streamsFrom, untilTopologyIs, writerOf } from '../cluster/standing.ts';
+import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
 import { type Chance, chanceOf } from '../failover/model/chance.ts';
 import { giveDisk } from './disk.ts';
 import { type Fault, faults } from './fault-kinds.ts';
@@ -61,7 +61,7 @@ const strike = async (
 };
 
 /** A report of convergence may be older than the fault, so the servers are asked too. */
-const untilWhole = async (hosts: readonly Host[]): Promise<void> => {
+const untilStreaming = async (hosts: readonly Host[]): Promise<void> => {
   const sources = (): Promise<readonly (string | undefined)[]> =>
     Promise.all(hosts.map((host) => streamsFrom(host).catch(() => undefined)));
   const isWhole = async (): Promise<boolean> => {
@@ -72,8 +72,6 @@ const untilWhole = async (hosts: readonly Host[]): Promise<void> => {
   };
   const said = async (): Promise<string> => (await Promise.all(hosts.map(sentenceOf))).join('\n');
   await until('all replicas stream from one primary', isWhole, said, repairMs);
-  await untilConverged(hosts, repairMs);
-  await untilAnswered(await writerOf(hosts), ['status'], 0, 'would be survived.', repairMs);
 };
 
 interface Round {
@@ -103,11 +101,14 @@ export const playRound = async (
   process.stdout.write(`${number}. ${new Date().toISOString().slice(11, 19)} ${what}: `);
   await Promise.all(strikes.map((one) => strike(cluster, load, one, chance.number(1))));
   await load.untilAcknowledged(Date.now(), hosts, repairMs);
-  await untilWhole(hosts);
+  await untilStreaming(hosts);
   // A server that found its disk full tries again after a minute, and a rebuilt one may replay all the logs.
+  // The clients stop first: on a busy machine they write faster than a replica applies its backlog.
   const seen = await load.stop(hosts, repairMs);
   const broken = faultsOf(seen);
   if (broken.length > 0) throw new Error(broken.join('; '));
+  await untilConverged(hosts, repairMs);
+  await untilAnswered(seen.writer, ['status'], 0, 'would be survived.', repairMs);
   if (!byAgents) await untilTopologyIs(cluster, seen.writer);
   const moved = seen.writer !== load.writer;
   const { reason } = await topEpoch(aws);

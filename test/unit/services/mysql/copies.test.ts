@@ -102,6 +102,7 @@ describe('the writer’s binary logs', () => {
   const wrote = (instance: string, more: Partial<RoleRecord> = {}) =>
     known(record({ writers: [writerEntry(1, instance)], opened: [openedEntry(1)], ...more }), now);
   const roles = wrote('i-2');
+  const having = (executed: string) => new AnsweringSql().on('AS executed', [{ executed }]);
   const ask = (sql: AnsweringSql, more: Partial<Facts> = {}, dialect = mariadb) =>
     observeSource({ sql }, by.facts('i-1', { roles, ...more }), dialect, 3306, ctx);
 
@@ -109,10 +110,10 @@ describe('the writer’s binary logs', () => {
     ['[]', 'whole'],
     ['[0-1-7]', 'cut'],
   ])('that begin after %s are %s, by the word of its server', async (list, logs) => {
-    const sql = new AnsweringSql().on('SHOW BINLOG EVENTS', events(list)).on('SHOW BINARY LOGS', []);
+    const sql = having('').on('SHOW BINLOG EVENTS', events(list)).on('SHOW BINARY LOGS', []);
     expect(await ask(sql)).toBe(logs);
     // On a full disk the first one waits, and the second, which would keep the oldest log, is never sent.
-    expect(sql.calls[0]?.statements).toEqual(['SHOW BINARY LOGS', 'SHOW BINLOG EVENTS LIMIT 4']);
+    expect(sql.calls[0]?.statements.slice(0, 2)).toEqual(['SHOW BINARY LOGS', 'SHOW BINLOG EVENTS LIMIT 4']);
     expect(sql.calls[0]?.endpoint).toMatchObject({
       host: '10.0.0.2',
       port: 3306,
@@ -124,18 +125,31 @@ describe('the writer’s binary logs', () => {
     ['', 'whole'],
     ['3e11fa47-71ca-11e1-9e33-c80aa9429562:1-7', 'cut'],
   ])('of MySQL that lack "%s" are %s', async (purged, logs) => {
-    const sql = new AnsweringSql().on('SHOW BINARY LOGS', []).on('@@global.gtid_purged', [{ purged }]);
+    const sql = having('').on('SHOW BINARY LOGS', []).on('@@global.gtid_purged', [{ purged }]);
     expect(await ask(sql, {}, mysql)).toBe(logs);
   });
 
   const complete = (...sizes: readonly number[]) =>
-    new AnsweringSql().on('SHOW BINLOG EVENTS', events('[]')).on(
-      'SHOW BINARY LOGS',
-      sizes.map((size) => ({ File_size: size })),
-    );
+    having('')
+      .on('SHOW BINLOG EVENTS', events('[]'))
+      .on(
+        'SHOW BINARY LOGS',
+        sizes.map((size) => ({ File_size: size })),
+      );
 
   it('are long beyond 16 MiB in all', async () => {
     expect([await ask(complete(2 ** 24)), await ask(complete(2 ** 24, 1))]).toEqual(['whole', 'long']);
+  });
+
+  it.each([
+    ['0-1-4000,0-2-10000', 'whole', mariadb],
+    ['0-1-4000,0-2-10001', 'long', mariadb],
+    ['3e11fa47-71ca-11e1-9e33-c80aa9429562:1-10001', 'long', mysql],
+  ])('are long beyond 10,000 transactions: %s is %s', async (executed, logs, dialect) => {
+    const sql = complete()
+      .on('AS executed', [{ executed }])
+      .on('@@global.gtid_purged', [{ purged: '' }]);
+    expect(await ask(sql, {}, dialect)).toBe(logs);
   });
 
   it('never hold all of adopted data, also under a later writer', async () => {
@@ -144,7 +158,7 @@ describe('the writer’s binary logs', () => {
   });
 
   it('of MySQL are not known by an answer without the variable', async () => {
-    const sql = new AnsweringSql().on('SHOW BINARY LOGS', []).on('@@global.gtid_purged', []);
+    const sql = having('').on('SHOW BINARY LOGS', []).on('@@global.gtid_purged', []);
     await expect(ask(sql, {}, mysql)).rejects.toThrow('the binary log of i-2 does not say');
   });
 
