@@ -32,6 +32,8 @@ export interface Serving {
   readonly lagSeconds?: number;
   /** Only where replication is set up and does not run whole: whether its receiver is connected. */
   readonly receives?: boolean;
+  /** Replication stands still: `broken` on an error that only new data mends, else `stopped`. */
+  readonly halted?: 'stopped' | 'broken';
   /** A read-only server has lost its source or is moving to another one, as in a failover. */
   readonly interrupted?: true;
   /** With `interrupted`: its last known lag plus the time since, s. */

@@ -119,7 +119,8 @@ export const errant = (host: Host, service: string, { details }: OverviewInput):
 
 /** The agent leaves alone what a person has stopped. Agents of earlier releases do not tell why replication stands still. */
 const restartOf = (host: Host, service: string, { failover }: OverviewInput): string => {
-  const { halted } = host.services[service] ?? {};
+  // The look at the server is of this moment, and the report may be a cycle old.
+  const halted = host.status?.serving?.halted ?? host.services[service]?.halted;
   const { client } = failover.settings;
   if (halted === 'broken')
     return `${onHost('agent rebuild --yes', host)} # agent explain shows the error, if you would rather mend that`;

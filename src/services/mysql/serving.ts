@@ -1,6 +1,7 @@
 /** The answer to a load balancer's probe, from the server's current state and the role record. Pure. */
 import type { OpeningNote } from '../../failover/role/types.ts';
 import type { Serving } from '../../model/verdict.ts';
+import { haltOf } from './halt.ts';
 import type { ServerState } from './observed.ts';
 import type { RecordedRole } from './verdicts.ts';
 
@@ -19,6 +20,7 @@ const judgeNow = (server: ServerState, role: RecordedRole): Serving => {
     return {
       ...nothing('replication does not run'),
       ...(replication && { receives: replication.io === 'running' }),
+      ...haltOf(server),
     };
   if (role.address !== undefined && replication.host !== role.address) {
     return nothing(`it replicates from ${replication.host}, the writer is ${role.address}`);

@@ -55,7 +55,9 @@ describe('the loss of a lossless primary', () => {
   });
 
   const halted = (receives: boolean): forced.State => {
-    const host = { status: { serving: { primary: false, replica: false, receives } } };
+    const host = {
+      status: { serving: { primary: false, replica: false, receives, halted: 'stopped' as const } },
+    };
     return { hosts: { 'i-2': host, 'i-3': host } };
   };
 
@@ -67,6 +69,11 @@ describe('the loss of a lossless primary', () => {
 
   it('comes after the wait of the commits, as soon as all receivers are stopped', () => {
     expect(overviewIn(halted(false)).sentence).toBe('Commits wait on orders-1: no replica acknowledges.');
+  });
+
+  it('has its remedy as soon as the receivers are stopped, before the agents report it', () => {
+    const remedies = overviewIn(halted(false)).problems.map(({ remedy }) => remedy);
+    expect(new Set(remedies.filter((remedy) => remedy?.endsWith("'START REPLICA'"))).size).toBe(2);
   });
 
   it('needs a witness that has caught up since a voter left', () => {
