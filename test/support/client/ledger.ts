@@ -112,7 +112,12 @@ export const closeBooks = async (
   catchUpMs = 30_000,
 ): Promise<Books> => {
   for (const end = Date.now() + catchUpMs; ; await sleep(250)) {
-    const [primary, others] = [await stockOf(writer), await Promise.all(replicas.map(stockOf))];
+    const primary = await stockOf(writer);
+    // A rebuilt replica that replays the logs has no ledger at first.
+    const others = await Promise.all(replicas.map(stockOf)).catch((error: unknown) => {
+      if (Date.now() > end) throw error;
+    });
+    if (others === undefined) continue;
     if (unequalOf(primary, others).length === 0 || Date.now() > end) return booksOf(notes, primary, others);
   }
 };
