@@ -1,4 +1,4 @@
-/** `agent backup now | logs | list | verify [ID]`: makes, lists and verifies backups of the cluster's data. */
+/** `agent backup now | logs | list | verify [ID] | open FOLDER`: makes, lists, verifies and opens backups of the cluster's data. */
 import { type Command, type CommandContext, emit, optionFlag, optionText } from '../cli/command.ts';
 import { isDirectory } from '../cli/paths.ts';
 import { UsageError } from '../cli/usage-error.ts';
@@ -9,6 +9,7 @@ import { logsText } from '../report/backup-logs.ts';
 import { styled } from '../report/style.ts';
 
 // Streams and zod load only here: help and completion must not wait for them.
+const jobs = () => import('../compose/scheduled-job.ts');
 const engine = () => import('../compose/backup.ts');
 const restoring = () => import('../compose/restore.ts');
 
@@ -37,8 +38,7 @@ const progress = ({ live, stderr }: CommandContext) => {
 
 /** Prints nothing if there was nothing to do, which is nearly always the case. */
 const whenDue = async (ctx: CommandContext): Promise<Exit> => {
-  const { backUpWhenDue } = await import('../compose/backup-due.ts');
-  const report = await backUpWhenDue(ctx);
+  const report = await (await jobs()).runJob((await import('../compose/backup-due.ts')).backupJob, ctx);
   if (report !== undefined) emit(ctx, report, () => takenText(report, styled(ctx.colour)));
   return 'ok';
 };
@@ -61,10 +61,9 @@ const now = async (ctx: CommandContext): Promise<Exit> => {
 
 const logs = async (ctx: CommandContext): Promise<Exit> => {
   if (await didPostgresql(ctx)) return 'ok';
-  const run = optionFlag(ctx.options, 'due')
-    ? (await import('../compose/logs-due.ts')).storeLogsWhenDue
-    : (await import('../compose/backup-logs.ts')).storeLogs;
-  const report = await run(ctx);
+  const report = optionFlag(ctx.options, 'due')
+    ? await (await jobs()).runJob((await import('../compose/logs-due.ts')).logsJob, ctx)
+    : await (await import('../compose/backup-logs.ts')).storeLogs(ctx);
   if (report !== undefined) emit(ctx, report, () => logsText(report, styled(ctx.colour)));
   return report?.hole === undefined ? 'ok' : 'failed';
 };
@@ -90,8 +89,8 @@ const verify = async (ctx: CommandContext): Promise<Exit> => {
     );
   if (await didPostgresql(ctx)) return 'ok';
   if (isDue) {
-    const { proveWhenDue } = await import('../compose/proof-due.ts');
-    const proved = await proveWhenDue({ ...ctx, doing });
+    const { proofJob } = await import('../compose/proof-due.ts');
+    const proved = await (await jobs()).runJob(proofJob, { ...ctx, doing });
     if (proved !== undefined) emit(ctx, proved, () => provedText(proved, styled(ctx.colour)));
     return 'ok';
   }
@@ -103,11 +102,26 @@ const verify = async (ctx: CommandContext): Promise<Exit> => {
   return 'ok';
 };
 
+const open = async (ctx: CommandContext): Promise<Exit> => {
+  const folder = ctx.args[1];
+  if (folder === undefined) throw new UsageError('backup open needs the folder of a backup');
+  if (process.stdout.isTTY) throw new UsageError('the data is binary: add > FILE, or | mbstream -x');
+  const { openFolder } = await import('../compose/backup-open.ts');
+  const { pipeline } = await import('node:stream/promises');
+  const data = await openFolder(folder, optionText(ctx.options, 'key-file'), ctx.signal);
+  await pipeline(data, process.stdout, { end: false }).catch((error: NodeJS.ErrnoException) => {
+    // Its reader has seen enough, as head has.
+    if (error.code !== 'EPIPE') throw error;
+  });
+  return 'ok';
+};
+
 const actions: { readonly [action: string]: (ctx: CommandContext) => Promise<Exit> } = {
   now,
   logs,
   list,
   verify,
+  open,
 };
 
 export const command: Command = {
@@ -119,6 +133,7 @@ export const command: Command = {
     'list',
     'verify [ID] [--logs] [--scratch DIR]',
     'verify --due',
+    'open FOLDER [--key-file FILE]',
   ],
   about:
     'Backups go where services.mysql.options.backup.target says, compressed, and encrypted when the secret has a key "backup-encryption".\n' +
@@ -132,6 +147,7 @@ export const command: Command = {
     logs: 'store the binary logs of the server of this host that are new',
     list: 'what there is, up to when one can go back, and what of it cannot be restored',
     verify: 'restore one into a scratch directory and check it',
+    open: 'write the plain stream of one, from a local folder, to standard output',
   },
   maxArgs: 2,
   options: [
@@ -148,6 +164,12 @@ export const command: Command = {
         "with now, logs and verify: only when backup.every, .logs or .verify says so and it is this host's turn; timers do this",
     },
     { name: 'incremental', type: 'boolean', summary: 'with now, for PostgreSQL: only what changed' },
+    {
+      name: 'key-file',
+      type: 'string',
+      value: 'FILE',
+      summary: 'with open: holds the value of "backup-encryption"',
+    },
     { name: 'service', type: 'string', value: 'NAME', summary: 'which one, if several have backups' },
     { name: 'logs', type: 'boolean', summary: 'with verify: replay the stored binary logs behind it, too' },
     {
@@ -159,7 +181,7 @@ export const command: Command = {
   ],
   run: async (ctx) => {
     const action = actions[ctx.args[0] ?? ''];
-    if (action === undefined) throw new UsageError('backup needs one of: now, logs, list, verify');
+    if (action === undefined) throw new UsageError('backup needs one of: now, logs, list, verify, open');
     return action(ctx);
   },
 };

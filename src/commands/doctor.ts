@@ -32,7 +32,13 @@ const backupProbe = (ctx: Parameters<Command['run']>[0]): Probe => ({
   needs: ['identity', 'credentials'],
   ask: async (signal) => {
     const { tryTarget } = await import('../compose/backup.ts');
-    return { outcome: 'ok', found: await tryTarget({ ...ctx, signal }) };
+    const { found, obstacles } = await tryTarget({ ...ctx, signal });
+    if (obstacles.length === 0) return { outcome: 'ok', found };
+    return {
+      outcome: 'warn',
+      found: [found, ...obstacles.map(({ because }) => because)].join('; '),
+      remedy: obstacles.map(({ remedy }) => remedy).join('; '),
+    };
   },
 });
 

@@ -42,7 +42,12 @@ export const table: readonly CommandEntry[] = [
   { name: 'rebuild', summary: 'a replica begins anew', load: () => import('./rebuild.ts') },
   { name: 'drill', summary: 'rehearse a failover, simulated or live', load: () => import('./drill.ts') },
   { name: 'backup', summary: 'store all data elsewhere, and prove it', load: () => import('./backup.ts') },
-  { name: 'restore', summary: 'a backup as a data directory of its own', load: () => import('./restore.ts') },
+  {
+    name: 'restore',
+    summary: 'a backup beside the data, or a table of it',
+    load: () => import('./restore.ts'),
+  },
+  { name: 'rewind', summary: 'take the whole cluster back to a moment', load: () => import('./rewind.ts') },
   { name: 'pause', summary: 'look and report, change nothing', load: () => import('./pause.ts') },
   { name: 'resume', summary: 'end a pause, or a backoff', load: () => import('./resume.ts') },
   {

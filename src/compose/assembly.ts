@@ -13,6 +13,8 @@ import type { StateHolder } from '../host/state/holder.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import type { Identity } from '../model/membership.ts';
+import { afterRewind } from '../model/rewind.ts';
+import type { Rewind } from '../model/roles.ts';
 import { instancesIn, tagsIn } from '../model/state.ts';
 import { runChecks } from '../observe/checks.ts';
 import { createCloud } from '../providers/cloud/index.ts';
@@ -42,6 +44,8 @@ export interface AssembleOptions {
   readonly loaded: LoadedConfig;
   readonly state: StateHolder;
   readonly recordCopy: CopyPlace;
+  /** The rewind that this host had entered when this process began. Readings of two incarnations never meet in one process. */
+  readonly rewind?: Rewind | undefined;
   readonly engine: (ports: CollectPorts, config: AgentConfig) => Engine;
   /** Called with each pass's facts. Returns whether the status shown to peers has changed. */
   readonly see: (facts: Facts, assembly: Assembly) => boolean;
@@ -89,11 +93,15 @@ const portsOf = (config: AgentConfig, identity: Identity, options: AssembleOptio
   const { clock, aws, machine, http } = adapters;
   // Includes services that run on other hosts, because `agent check` queries them from any host.
   const all = bindServices(config, profiles, Object.keys(config.services));
+  const cloud = cloudOf(config, options);
   const keys = all.flatMap(({ secretKeys = [] }) => secretKeys);
   return {
     clock,
     machine,
-    cloud: cloudOf(config, options),
+    cloud: {
+      ...cloud,
+      members: async (...asked) => afterRewind(await cloud.members(...asked), options.rewind),
+    },
     secrets: createSecrets(config, { clock, aws, http, region: identity.region, keys }),
     store: storesOf(config, options, identity.region),
     decode: decodeRecord,

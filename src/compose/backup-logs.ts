@@ -11,13 +11,22 @@ import type { Life, Manifest } from '../data/backup/manifest.ts';
 import { refusePlain, refuseShut } from '../data/backup/sealing.ts';
 import { lastWhole, lookAt, wholeOf } from '../data/backup/shelf.ts';
 import { hostZstd } from '../data/codec/zstd.ts';
+import { readServerSettings } from '../data/server-settings.ts';
 import { acquireLock, type Lock } from '../host/lock/agent.ts';
+import { messageOf } from '../lib/message.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Secret } from '../model/secret.ts';
 import type { LogsReport } from '../report/backup-logs.ts';
-import { type BackupOptions, logKindOf, niceness, openTarget, type Target } from './backup-target.ts';
+import {
+  type BackupOptions,
+  logKindOf,
+  niceness,
+  openTarget,
+  type Target,
+  unlessTaken,
+} from './backup-target.ts';
 import { endHere } from './logs-end.ts';
-import { type Hole, holeBefore, holeBetween, isJoined } from './logs-hole.ts';
+import { gapInArchive, type Hole, holeBefore, holeBetween, holeOf, isJoined } from './logs-hole.ts';
 import { refuseApart } from './part-to-store.ts';
 
 /**
@@ -71,11 +80,35 @@ interface News extends LogsReport {
   readonly isLeft?: true;
 }
 
-/** The caller holds the lock. Undefined while there is no backup. `leaves`: whether others should store logs after a gap. */
+interface How {
+  /** Whether others should store the logs after a gap. */
+  readonly leaves?: (hole: Hole) => boolean;
+  /** Look for a gap in the archive, and fill it if this server still has those logs. */
+  readonly repairs?: boolean;
+}
+
+/** Where to go on: at the archive's end, or before a gap in it that this server can fill. `lost`: a gap that it cannot. */
+const resumeAt = async (
+  target: Target,
+  kind: LogKind,
+  seen: Binlogs,
+  end: LogsEnd,
+  signal: AbortSignal,
+): Promise<{ readonly end: LogsEnd; readonly lost?: Hole }> => {
+  const gap = await gapInArchive(target, await target.life(), signal);
+  const [oldest] = seen.logs;
+  if (gap === undefined || oldest === undefined) return { end };
+  const position = gap.reached && sharedWith(seen.state, gap.reached);
+  const isKept =
+    isSamePoint(position, gap.reached) && holeBetween(position, await beforeLog(oldest, kind)) === undefined;
+  return position !== undefined && isKept ? { end: { ...end, position } } : { end, lost: holeOf(gap) };
+};
+
+/** The caller holds the lock. Undefined while there is no backup. */
 export const storeNews = async (
   target: Target,
   signal: AbortSignal,
-  leaves: (hole: Hole) => boolean = () => false,
+  { leaves = () => false, repairs = false }: How = {},
 ): Promise<News | undefined> => {
   const { settings, sql, ctx, host, cluster } = target;
   const life = await target.life();
@@ -83,11 +116,13 @@ export const storeNews = async (
   const { socket } = settings.server;
   const kind = await logKindOf(target);
   const seen = await kind.look(sql, socket, ctx);
-  const end = await endHere(target, life, seen, signal);
+  const known = await endHere(target, life, seen, signal);
+  const { end, lost } =
+    repairs && known ? await resumeAt(target, kind, seen, known, signal) : { end: known, lost: undefined };
   const about = { schema: 'hostkeel/backup-logs/1', target: shelf.store.where, cluster } as const;
   const upTo = seen.position === undefined ? {} : { position: showPoint(seen.position) };
   if (end !== undefined && hasAllOf(end, seen.position))
-    return { ...about, ...upTo, logs: 0, storedBytes: 0 };
+    return { ...about, ...upTo, logs: 0, storedBytes: 0, ...(lost && { hole: lost }) };
   const shared = end && sharedWith(seen.state, end.position);
   const backup = shared === undefined ? await backupBefore(target, life, end, signal) : undefined;
   if (shared === undefined && backup === undefined) return undefined;
@@ -102,7 +137,20 @@ export const storeNews = async (
   if (gone !== undefined && leaves(gone))
     return { ...about, ...upTo, logs: 0, storedBytes: 0, hole: gone, isLeft: true };
   const since = end?.since;
-  const common = { since, kind, shelf, life, host, secret, zstd, closed, now: () => new Date(), signal };
+  const server = await readServerSettings(sql, socket, ctx);
+  const common = {
+    server,
+    since,
+    kind,
+    shelf,
+    life,
+    host,
+    secret,
+    zstd,
+    closed,
+    now: () => new Date(),
+    signal,
+  };
   const next = {
     state: seen.state,
     isEncrypted: secret !== undefined,
@@ -116,7 +164,8 @@ export const storeNews = async (
     storedBytes += stored.volumes.reduce((sum, { bytes }) => sum + bytes, 0);
   }
   const isCertain = end === undefined || logs === 0 || isJoined(end.position, start, before);
-  const hole = gone ?? (isCertain || !last ? undefined : await holeBefore(target, life, last, signal));
+  const hole =
+    gone ?? lost ?? (isCertain || !last ? undefined : await holeBefore(target, life, last, signal));
   return { ...about, ...(last && { position: showPoint(last) }), logs, storedBytes, ...(hole && { hole }) };
 };
 
@@ -129,7 +178,7 @@ export const storeLogs = async (options: BackupOptions): Promise<LogsReport> => 
   const lock = lockLogs(options);
   try {
     await refuseApart(target);
-    const report = await storeNews(target, options.signal);
+    const report = await storeNews(target, options.signal, { repairs: true });
     if (report !== undefined) return report;
   } finally {
     lock.release();
@@ -139,4 +188,21 @@ export const storeLogs = async (options: BackupOptions): Promise<LogsReport> => 
     `${target.shelf.store.where} has no backup of this incarnation of the cluster yet, which binary logs go on from`,
     'make one first: agent backup now',
   );
+};
+
+/** Before a restore beside the live server, so that it reaches the last seconds. What is archived may do without them. */
+export const archiveFirst = async (
+  target: Target,
+  options: BackupOptions & { readonly doing: (words: string) => void },
+): Promise<void> => {
+  const lock = unlessTaken(() => lockLogs(options));
+  try {
+    await refuseApart(target);
+    if (lock !== undefined) await storeNews(target, options.signal, { repairs: true });
+  } catch (error) {
+    options.signal.throwIfAborted();
+    options.doing(`the newest binary logs of this host are not archived: ${messageOf(error)}`);
+  } finally {
+    lock?.release();
+  }
 };

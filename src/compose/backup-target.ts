@@ -1,5 +1,6 @@
 /** Opens the backup target that this host's configuration names, with what backup commands need to know about the host. */
-import { access } from 'node:fs/promises';
+import { access, writeFile } from 'node:fs/promises';
+import { setPriority } from 'node:os';
 import { serverKinds } from '../data/backup/kinds.ts';
 import type { LogKind } from '../data/backup/logs/kind.ts';
 import { type DialectName, type Life, type Manifest, storedBytes } from '../data/backup/manifest.ts';
@@ -11,7 +12,7 @@ import { openStore } from '../data/store/index.ts';
 import { mountPointOf } from '../data/store/mounts.ts';
 import { freeBytes } from '../data/store/room.ts';
 import type { Lock } from '../host/lock/agent.ts';
-import { type BackupSettings, folderOf } from '../model/backup.ts';
+import { type BackupSettings, defaultVerifyMs, folderOf } from '../model/backup.ts';
 import { poolBytesOf } from '../model/buffer-pool.ts';
 import type { Paths } from '../model/config.ts';
 import { OperatorError, ProviderError } from '../model/errors.ts';
@@ -92,6 +93,25 @@ export const findTarget = async ({ paths, env, signal }: BackupOptions) => {
 };
 
 export type Target = NonNullable<Awaited<ReturnType<typeof findTarget>>>;
+
+/** The keys for a restore that no person watches. */
+export const unattendedKeys = async ({
+  keys,
+  settings,
+}: Pick<Target, 'keys' | 'settings'>): Promise<Keys> => {
+  const found = await keys();
+  return { ...found, refusesPlain: found.secret !== undefined && settings.acceptsUnencrypted !== true };
+};
+
+/** The interval of the scheduled verification, ms. The agent installs its timer only in a cluster that is to have one. */
+export const verifyEvery = ({ verify, schedule }: BackupSettings): number | undefined =>
+  verify === 'never' ? undefined : (verify ?? (schedule && defaultVerifyMs));
+
+/** Where memory runs out, the kernel ends this process or one of its programs, and never the live server. */
+export const giveWay = async (): Promise<void> => {
+  setPriority(niceness);
+  await writeFile('/proc/self/oom_score_adj', '1000');
+};
 
 export const openTarget = async (options: BackupOptions): Promise<Target> => {
   const found = await findTarget(options);

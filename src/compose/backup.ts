@@ -1,33 +1,38 @@
 /** Makes and lists backups for `agent backup`. This runs in a process of its own, never in the daemon. */
 import { mkdir, rm } from 'node:fs/promises';
-import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { tryLogs } from '../data/backup/begin.ts';
 import { markOf, newId } from '../data/backup/id.ts';
 import { serverKinds } from '../data/backup/kinds.ts';
-import { wayFrom } from '../data/backup/logs/plan.ts';
+import { readArchive, wayIn } from '../data/backup/logs/plan.ts';
 import { showPoint } from '../data/backup/logs/point.ts';
+import { rangesOf } from '../data/backup/logs/ranges.ts';
 import { logShelf } from '../data/backup/logs/shelf.ts';
 import { tidyLogs } from '../data/backup/logs/tidy.ts';
-import type { Life } from '../data/backup/manifest.ts';
+import { isOfLife, type Life } from '../data/backup/manifest.ts';
+import { findObstacles } from '../data/backup/obstacles.ts';
 import { rehearse } from '../data/backup/rehearse.ts';
 import { refusePlain } from '../data/backup/sealing.ts';
 import { lookAt, type Shelf, type Shelved, wholeOf } from '../data/backup/shelf.ts';
 import { takeBackup } from '../data/backup/take.ts';
 import { tidy } from '../data/backup/tidy.ts';
+import { watchTables } from '../data/check-tables.ts';
 import { hostZstd } from '../data/codec/zstd.ts';
+import { hostKeyring } from '../data/mysql/keyring.ts';
+import { readServerSettings } from '../data/server-settings.ts';
 import { lookAtSource, partOf, refuseStale, refuseWriter } from '../data/source.ts';
 import { acquireLock, type Lock } from '../host/lock/agent.ts';
+import type { Obstacle } from '../model/backup.ts';
 import { copyNoteFile } from '../model/backup-copy.ts';
 import { ProviderError } from '../model/errors.ts';
-import { type BackupReport, diskText, type Until } from '../report/backup.ts';
+import { type BackupReport, diskText } from '../report/backup.ts';
 import { counted } from '../report/style.ts';
 import {
   type BackupOptions,
   dialectHere,
+  giveWay,
   lineOf,
   needTools,
-  niceness,
   openTarget,
   type Target,
 } from './backup-target.ts';
@@ -69,7 +74,7 @@ export const makeBackup = async (target: Target, options: NowOptions): Promise<B
     refuseWriter(server, here);
     const [secret, life] = [await ask.secret(), await ask.life()];
     if (secret === undefined && !unencrypted) refusePlain(await lookAt(shelf, signal), life);
-    setPriority(niceness);
+    await giveWay();
     await tidyIfAllowed(shelf, { host, life, keep: undefined, now: Date.now() }, signal);
     await rm(scratch, { recursive: true, force: true });
     await mkdir(scratch, { recursive: true, mode: 0o700 });
@@ -78,9 +83,12 @@ export const makeBackup = async (target: Target, options: NowOptions): Promise<B
     const copy = { top: settings.scratch ?? '/var/tmp', mark: markOf(host), note };
     const zstd = await hostZstd();
     const reading = { sql, server: settings.server, scratch, copy, zstd, signal, onBytes };
+    const recorded = await readServerSettings(sql, socket, ctx);
+    const afterwards = await watchTables(sql, socket, signal);
     const manifest = await takeBackup({
       shelf,
-      source: await kind.open(reading),
+      afterwards,
+      source: await kind.open({ ...reading, isEncrypted: secret !== undefined }),
       about: {
         id: newId(host, new Date()),
         ...life,
@@ -89,6 +97,7 @@ export const makeBackup = async (target: Target, options: NowOptions): Promise<B
         serverVersion: server.version,
         stateBefore: server.state,
         nameCase: server.nameCase,
+        server: recorded,
         fromWriter: server.open,
         tool: kind.tool,
       },
@@ -120,48 +129,89 @@ export const backUpNow = async (options: NowOptions): Promise<BackupReport> => {
   }
 };
 
-/** For `agent doctor`: tests this host's permissions on the backup target. Returns a summary of what is stored. */
-export const tryTarget = async (options: BackupOptions): Promise<string> => {
-  const { settings, shelf, life, ...ask } = await openTarget(options);
+/** None while this host's server is down. Without `logs`, nothing is promised of a replay. */
+export const obstaclesHere = async ({
+  sql,
+  settings,
+  ctx,
+  secret,
+}: Pick<Target, 'sql' | 'settings' | 'ctx' | 'secret'>): Promise<readonly Obstacle[]> => {
+  const hasKeyring = (await hostKeyring()) !== undefined && (await secret()) !== undefined;
+  return findObstacles(sql, settings.server.socket, ctx, ({ prevents, needsKeyring }) =>
+    needsKeyring ? !hasKeyring : prevents !== 'replay' || settings.logs !== undefined,
+  );
+};
+
+/** For `agent doctor`: tests this host's permissions on the backup target. `found`: a summary of what is stored. */
+export const tryTarget = async (
+  options: BackupOptions,
+): Promise<{ readonly found: string; readonly obstacles: readonly Obstacle[] }> => {
+  const target = await openTarget(options);
+  const { settings, shelf, life } = target;
   await needTools(await dialectHere(settings));
   const present = await life();
   const places = [shelf, ...(settings.logs === undefined ? [] : [logShelf(shelf.store, present)])];
   for (const place of places) await rehearse(place, settings.keep !== undefined, options.signal);
   const shelved = await lookAt(shelf, options.signal);
   if (settings.begin !== undefined) await tryLogs(shelf, shelved, options.signal);
-  const { own } = wholeOf(shelved, present);
+  const { own, others } = wholeOf(shelved, present);
   const ended = own.at(-1)?.ended;
   const last = ended === undefined ? '' : `, the newest of ${ended}`;
-  const { disk } = await ask.disk();
+  const earlier = others.length === 0 ? '' : `, and ${others.length} of other incarnations`;
+  const { disk } = await target.disk();
   const room = disk === undefined ? '' : `; ${diskText(disk)}`;
-  return `${shelf.store.where}: ${counted(own.length, 'backup')}${last}${room}`;
+  return {
+    found: `${shelf.store.where}: ${counted(own.length, 'backup')}${last}${earlier}${room}`,
+    obstacles: await obstaclesHere(target).catch(() => []),
+  };
 };
 
-/** The latest point that can be restored from the newest backup and the binary logs after it. */
-const reachNow = async (
+/** What the binary logs add to this incarnation's backups. */
+export const restorable = async (
   { store }: Shelf,
   shelved: readonly Shelved[],
   life: Life,
   signal: AbortSignal,
-): Promise<Until | undefined> => {
-  const { own } = wholeOf(shelved, life);
+): Promise<Pick<BackupReport, 'until' | 'ranges'>> => {
+  const own = shelved.flatMap(({ manifest, problem, ...rest }) =>
+    manifest !== undefined && problem === undefined && isOfLife(manifest, life)
+      ? [{ ...rest, manifest }]
+      : [],
+  );
   const last = own.at(-1);
-  const at = shelved.find(({ id }) => id === last?.id)?.at;
-  if (last === undefined || at === undefined) return undefined;
-  const { reach } = (await unlessDenied(wayFrom(store, { at, manifest: last }, signal))) ?? {};
-  return reach && { at: new Date(reach.at).toISOString(), position: showPoint(reach.position) };
+  const archive = last && (await unlessDenied(readArchive(store, [last, ...own], signal)));
+  if (last === undefined || archive === undefined) return {};
+  const { reach } = wayIn(archive, last);
+  const until = reach && { at: new Date(reach.at).toISOString(), position: showPoint(reach.position) };
+  return { ...(until && { until }), ranges: rangesOf(archive, own) };
 };
 
 export const listBackups = async (options: BackupOptions): Promise<BackupReport> => {
-  const { shelf, report, life } = await openTarget(options);
+  const target = await openTarget(options);
+  const { shelf, report, life } = target;
   const shelved = await lookAt(shelf, options.signal);
-  const lines = shelved.map(({ id, manifest, problem }) => ({
+  const lines = shelved.map(({ id, manifest, problem, verification }) => ({
     ...(manifest === undefined ? { id } : lineOf(manifest)),
     ...(problem === undefined ? {} : { problem }),
+    ...(verification && {
+      verified: { at: verification.at, ...(verification.failed && { failed: verification.failed }) },
+    }),
   }));
   // The list works without the incarnation, as on a host that is in no group.
   const own = await life().catch(() => undefined);
   if (own === undefined) return report(lines);
-  const until = await reachNow(shelf, shelved, own, options.signal);
-  return { ...report(lines), incarnation: own.incarnation, ...(until && { until }) };
+  const more = await restorable(shelf, shelved, own, options.signal);
+  const asked = findObstacles(
+    target.sql,
+    target.settings.server.socket,
+    target.ctx,
+    ({ prevents }) => prevents !== 'replay' || more.until !== undefined,
+  );
+  const obstacles = await asked.catch(() => []);
+  return {
+    ...report(lines),
+    incarnation: own.incarnation,
+    ...more,
+    ...(obstacles.length > 0 && { obstacles }),
+  };
 };

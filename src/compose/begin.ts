@@ -10,6 +10,7 @@ import {
   describeStart,
   joiningWith,
   orBefore,
+  refuseCut,
   type Start,
   standingAfter,
 } from '../data/backup/begin.ts';
@@ -27,7 +28,7 @@ import { runTool } from '../data/tool.ts';
 import { describeBegin } from '../model/backup.ts';
 import { type CopyProgress, copyDirectory } from '../model/copy.ts';
 import { OperatorError } from '../model/errors.ts';
-import { type BackupOptions, needTools, openTarget, type Target } from './backup-target.ts';
+import { type BackupOptions, needTools, openTarget, type Target, unattendedKeys } from './backup-target.ts';
 
 export interface JoinOptions extends BackupOptions {
   /** The agent's own directory, which exists and is empty. */
@@ -81,7 +82,7 @@ const restoreHere = async ({
 }: Restoring): Promise<string> => {
   const { manifest, steps } = start;
   const logs = steps.map(({ log }) => log);
-  const [data, scratch] = [join(into, 'data'), join(into, 'work')];
+  const data = join(into, 'data');
   const kind = serverKinds[manifest.dialect];
   await kind.acceptFirst(manifest, signal);
   const room = roomIn(into);
@@ -89,9 +90,8 @@ const restoreHere = async ({
   await checkRoom({ id: manifest.id, dataBytes }, room);
   const total = storedBytes(manifest);
   await progress.say({ phase: 'receiving', from: `backup ${manifest.id}`, total });
-  const isSealed = [manifest, ...logs].some(({ encryption }) => encryption !== undefined);
   const common = {
-    ...(isSealed ? await target.keys() : { secret: undefined }),
+    ...(await unattendedKeys(target)),
     zstd: await hostZstd(),
     signal,
     // If the progress cannot be written now, the next check of the disk reports that.
@@ -107,9 +107,7 @@ const restoreHere = async ({
     replayLogs(data, { ...replaying, kind: kind.logs, moment: start.moment }),
   );
   await progress.say(preparing);
-  await mkdir(scratch, { recursive: true, mode: 0o700 });
-  await runTool(['chown', '-R', 'mysql:', data, scratch], signal);
-  const own = { directory: data, scratch, user: 'mysql', joining, sql: target.sql, signal };
+  const own = { directory: data, joining, sql: target.sql, signal };
   await kind.settle({ ...standingAfter(start, replayed), ...own });
   await runTool(['sync', '-f', data], signal);
   return describeStart(start, replayed);
@@ -135,6 +133,7 @@ export const beginHere = async (options: BeginOptions): Promise<void> => {
     const target = await openTarget(options);
     const start = await chooseStart(target.shelf, await lookAt(target.shelf, signal), wanted, signal);
     if (start === undefined) return { phase: 'none' };
+    refuseCut(start);
     await needTools(start.manifest.dialect);
     const restoring = { target, start, into, progress, signal };
     return { restored: await named(start.manifest, signal, () => restoreHere(restoring)) };

@@ -1,51 +1,25 @@
 /** `agent backup logs --due`, which a timer runs on every host. One host stores the new logs; each notes what it saw. */
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Binlogs } from '../data/backup/logs/kind.ts';
-import { lookForMemoryTables, memoryTables } from '../data/backup/logs/memory-tables.ts';
 import { failed, isResting, looked, resting, stored } from '../data/backup/logs/notes.ts';
 import { endOfBackup, type LogsEnd, logShelf } from '../data/backup/logs/shelf.ts';
 import type { Life } from '../data/backup/manifest.ts';
+import { auditEveryMs, renewObstacles } from '../data/backup/obstacles.ts';
 import { lastWhole } from '../data/backup/shelf.ts';
-import { begunAt, isTurnNow, say } from '../data/backup/turn.ts';
+import { begunAt, isTurnQuietly, say } from '../data/backup/turn.ts';
 import type { Part } from '../data/source.ts';
-import { replaceFile } from '../host/files/atomic.ts';
-import { messageOf } from '../lib/message.ts';
 import { ProviderError } from '../model/errors.ts';
-import { decodeLogsLook, type LogsLook, logsLookFile } from '../model/logs-look.ts';
+import { type LogsLook, logsLookFile } from '../model/logs-look.ts';
 import type { LogsReport } from '../report/backup-logs.ts';
+import { obstaclesHere } from './backup.ts';
 import { lockLogs, storeNews } from './backup-logs.ts';
-import { type BackupOptions, findTarget, logKindOf, type Target, unlessTaken } from './backup-target.ts';
+import { type BackupOptions, logKindOf } from './backup-target.ts';
 import { endHere } from './logs-end.ts';
+import { gapInArchive, holeOf } from './logs-hole.ts';
 import { partToStore } from './part-to-store.ts';
+import { type Job, type JobRun, noteFailure } from './scheduled-job.ts';
 
-export interface LogsNotes {
-  readonly now: LogsLook;
-  note(next: LogsLook): Promise<void>;
-}
-
-/** A note that cannot be written, as on a full disk, does not stop logs from being stored. */
-const openNotes = async (directory: string): Promise<LogsNotes> => {
-  const path = join(directory, logsLookFile);
-  const found = decodeLogsLook(await readFile(path, 'utf8').catch(() => undefined));
-  const notes = {
-    now: found ?? ({ v: 1, at: Date.now() } as const),
-    note: async (next: LogsLook): Promise<void> => {
-      notes.now = next;
-      const look = { mode: 0o600, uid: 0, gid: 0 };
-      await replaceFile(path, `${JSON.stringify(next)}\n`, look).catch(() => undefined);
-    },
-  };
-  return notes;
-};
-
-export interface LogsRun {
-  readonly target: Target;
-  /** The interval of `backup.logs`, ms. */
-  readonly every: number;
-  readonly notes: LogsNotes;
-  readonly signal: AbortSignal;
-}
+/** `every`: the interval of `backup.logs`, ms. */
+export type LogsRun = JobRun<LogsLook, number>;
 
 const partOrRest = async ({ target, every, notes }: LogsRun): Promise<Part> =>
   isResting(notes.now, every, Date.now())
@@ -83,7 +57,7 @@ const noteLook = async (run: LogsRun, life: Life): Promise<void> => {
   const seen = await lookHere(run);
   if (seen === undefined) return;
   const { end, ...begin } = await endNow(run, life, seen);
-  await notes.note(looked({ ...notes.now, ...begin }, end, seen.position, now));
+  await notes.write(looked({ ...notes.now, ...begin }, end, seen.position, now));
 };
 
 /**
@@ -92,28 +66,32 @@ const noteLook = async (run: LogsRun, life: Life): Promise<void> => {
  */
 const longMs = 15_000;
 
-/** Undefined if there was nothing to do on this host. */
-export const storeInTurn = async (run: LogsRun): Promise<LogsReport | undefined> => {
+/** Undefined if there was nothing to do on this host. `repairs`: archive again what the archive has lost. */
+export const storeInTurn = async (run: LogsRun, repairs = false): Promise<LogsReport | undefined> => {
   const { target, every, notes, signal } = run;
   const speaker = { host: target.host, life: await target.life() };
   const shelf = logShelf(target.shelf.store, speaker.life);
   const { is } = await partOrRest(run);
   await noteLook(run, speaker.life);
-  const { isTurn, hasOthers } = await isTurnNow(shelf, speaker, is, every, signal);
+  const behindMs = notes.now.at - (notes.now.waiting?.since ?? notes.now.at);
+  const { isTurn, hasOthers } = await isTurnQuietly(shelf, speaker, is, { everyMs: every, behindMs }, signal);
   if (!isTurn) return undefined;
   const rest = async (more: Pick<LogsLook, 'left'> = {}): Promise<void> => {
-    if (hasOthers) await notes.note({ ...resting(notes.now, every, Date.now()), ...more });
+    if (hasOthers) await notes.write({ ...resting(notes.now, every, Date.now()), ...more });
   };
   const tell = (): void => void say(shelf, speaker, 'making', signal).catch(() => undefined);
   const telling = setInterval(tell, longMs);
   const began = Date.now();
   try {
-    const report = await storeNews(target, signal, ({ from }) => hasOthers && notes.now.left !== from);
+    const report = await storeNews(target, signal, {
+      repairs,
+      leaves: ({ from }) => hasOthers && notes.now.left !== from,
+    });
     if (report?.isLeft) {
       await rest({ left: report.hole?.from ?? '' });
       return undefined;
     }
-    if (report !== undefined) await notes.note(stored(notes.now, report.hole, began, Date.now()));
+    if (report !== undefined) await notes.write(stored(notes.now, report.hole, began, Date.now()));
     return report?.logs === 0 ? undefined : report;
   } catch (error) {
     signal.throwIfAborted();
@@ -124,30 +102,29 @@ export const storeInTurn = async (run: LogsRun): Promise<LogsReport | undefined>
   }
 };
 
-const noteTables = async ({ target, notes }: LogsRun): Promise<void> => {
-  const { sql, settings, ctx } = target;
-  const ask = (): Promise<readonly string[]> => memoryTables(sql, settings.server.socket, ctx);
-  const memory = await lookForMemoryTables(notes.now, Date.now(), ask);
-  if (memory !== undefined) await notes.note({ ...notes.now, memory });
+/** Once an hour, the run also reads the manifests from the newest backup on. It repairs a gap in its turn, and notes what remains. */
+export const storeAndAudit = async (run: LogsRun): Promise<LogsReport | undefined> => {
+  const { target, notes, signal } = run;
+  const now = Date.now();
+  await notes.write({
+    ...notes.now,
+    obstacles: await renewObstacles(notes.now.obstacles, now, () => obstaclesHere(target)),
+  });
+  const isDue = Math.abs(now - (notes.now.audited ?? 0)) >= auditEveryMs;
+  const report = await storeInTurn(run, isDue);
+  if (!isDue) return report;
+  const gap = await gapInArchive(target, await target.life(), signal);
+  const { hole: _, ...rest } = notes.now;
+  await notes.write({ ...rest, audited: now, ...(gap && { hole: { ...holeOf(gap), at: now } }) });
+  return report;
 };
 
-export const storeLogsWhenDue = async (options: BackupOptions): Promise<LogsReport | undefined> => {
-  const { signal, paths } = options;
-  const lock = unlessTaken(() => lockLogs(options));
-  if (lock === undefined) return undefined;
-  const notes = await openNotes(paths.state);
-  try {
-    const target = await findTarget(options);
-    const every = target?.settings.logs;
-    if (target === undefined || every === undefined) return undefined;
-    const run = { target, every, notes, signal };
-    await noteTables(run);
-    return await storeInTurn(run);
-  } catch (error) {
-    signal.throwIfAborted();
-    await notes.note(failed(notes.now, messageOf(error), Date.now()));
-    throw error;
-  } finally {
-    lock.release();
-  }
+export const logsJob: Job<LogsLook, number, BackupOptions, LogsReport> = {
+  file: logsLookFile,
+  first: (at) => ({ v: 1, at }),
+  lock: lockLogs,
+  everyOf: ({ logs }) => logs,
+  unseen: failed,
+  outlastsNotes: true,
+  run: (run) => storeAndAudit(run).catch((error: unknown) => noteFailure(run, failed, error)),
 };

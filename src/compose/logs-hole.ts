@@ -13,6 +13,26 @@ const holeTo = (from: Point | undefined, to: Point): Hole => ({
   to: showPoint(to),
 });
 
+/** What the archive lacks after the newest backup: the last point that can be reached, and the last one that is missing. */
+export interface Gap {
+  readonly reached: Point | undefined;
+  readonly missing: Point;
+}
+
+export const holeOf = ({ reached, missing }: Gap): Hole => holeTo(reached, missing);
+
+/** Finds a log that was never archived, or was removed or cut short since. */
+export const gapInArchive = async (
+  { shelf }: Pick<Target, 'shelf'>,
+  life: Life,
+  signal: AbortSignal,
+): Promise<Gap | undefined> => {
+  const newest = await lastWhole(shelf, await shelf.store.list(shelf.folder, signal), life, signal);
+  if (newest === undefined) return undefined;
+  const { reach, missing } = await wayFrom(shelf.store, newest, signal);
+  return missing && { reached: reach?.position ?? parsePoint(newest.manifest.position), missing };
+};
+
 /** The server may have purged logs that were not stored yet. `before`: the last transaction before its first log. */
 export const holeBetween = (start: Point | undefined, before: Point | undefined): Hole | undefined =>
   before === undefined || before.number <= (start?.number ?? 0) ? undefined : holeTo(start, before);

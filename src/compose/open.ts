@@ -9,8 +9,9 @@ import { ProofsGiven } from '../failover/lease/proofs-given.ts';
 import { fileStateStore } from '../host/state/file.ts';
 import { type StateHolder, stateHolder } from '../host/state/holder.ts';
 import type { Paths } from '../model/config.ts';
+import { afterRewind, notedRewind } from '../model/rewind.ts';
 import type { SecretBundle } from '../model/secret.ts';
-import type { OwnerRecord } from '../model/state.ts';
+import type { AgentState, OwnerRecord } from '../model/state.ts';
 import {
   copyKeyOf,
   copyLoginOf,
@@ -68,12 +69,24 @@ const assembler = (
   const online = paths.root === '/';
   const common = { adapters, state, env, onBug, onLogged, online, watchedSince, isLimited: needsNoCluster };
   const recordCopy = { path: `${paths.state}/record.json`, writes: isDaemon === true };
+  const rewind = notedRewind(state.now(), 'entered');
   return (loaded, see, signal, before) => {
     const engine: AssembleOptions['engine'] = (ports, config) =>
       owned(createEngine({ ...common, ports, config }), state, ownerFrom(paths.config, loaded.config));
     const facts = () => own.facts?.() ?? {};
-    return assemble({ adapters, loaded, state, recordCopy, see, before, own: facts, proofs, engine }, signal);
+    return assemble(
+      { adapters, loaded, state, recordCopy, rewind, see, before, own: facts, proofs, engine },
+      signal,
+    );
   };
+};
+
+/** The saved members are still those of the incarnation before, until a process of the new one has saved its own. */
+const rewound = (state: AgentState): AgentState => {
+  const { members } = state;
+  return members === undefined
+    ? state
+    : { ...state, members: { ...members, value: afterRewind(members.value, notedRewind(state, 'entered')) } };
 };
 
 /** Reads the configuration and the state. Contacts nothing else yet. */
@@ -83,7 +96,7 @@ export const openAgent = async (options: OpenOptions): Promise<Opened> => {
   const loaded = await load();
   const adapters = createAdapters(paths, env);
   const store = fileStateStore(`${paths.state}/state.json`);
-  const state = stateHolder(store, await store.load());
+  const state = stateHolder(store, rewound(await store.load()));
   const admitted = (next: Loaded): Loaded => {
     const objection = acts && ownerObjection(state.now().owner, ownerFrom(paths.config, next.config));
     if (objection !== undefined) throw objection;

@@ -2,8 +2,6 @@
  * `agent backup verify --due`, which a timer runs on every host. One host test-restores ("proves") the newest backup when
  * that is due; each notes what it saw.
  */
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { manifestName } from '../data/backup/manifest.ts';
 import {
   failedProof,
@@ -13,71 +11,38 @@ import {
   leftProof,
   provedHere,
   seenProofs,
-  unseen,
 } from '../data/backup/proof-notes.ts';
 import { isProofDue, isTurnToProve, proofLookMs, proofShelf, readProofs } from '../data/backup/proofs.ts';
 import { lastWhole } from '../data/backup/shelf.ts';
 import { type Speaker, say } from '../data/backup/turn.ts';
 import { clearLeft } from '../data/backup/verify.ts';
 import type { Part } from '../data/source.ts';
-import { replaceFile } from '../host/files/atomic.ts';
 import { messageOf } from '../lib/message.ts';
-import { decodeProofLook, type ProofLook, proofLookFile } from '../model/proof-look.ts';
+import { unseen } from '../model/job-look.ts';
+import { type ProofLook, proofLookFile } from '../model/proof-look.ts';
 import type { BackupReport } from '../report/backup.ts';
 import {
   type BackupOptions,
   dialectHere,
-  findTarget,
   needTools,
   partNow,
   type Target,
-  unlessTaken,
+  verifyEvery,
 } from './backup-target.ts';
 import { lockProofs, watchPersons } from './proof-lock.ts';
 import { isSpared, whileSpare } from './proof-yield.ts';
 import { proveBackup } from './restore.ts';
-
-interface ProofNotes {
-  readonly now: ProofLook;
-  /** Fails on a full disk. A host that cannot write its notes leaves the verification to others. */
-  readonly write: (next: ProofLook) => Promise<void>;
-}
+import { type Job, type JobRun, noteFailure } from './scheduled-job.ts';
 
 export interface ProofOptions extends BackupOptions {
   readonly doing: (words: string) => void;
 }
 
-export interface ProofRun extends ProofOptions {
-  readonly target: Target;
-  /** The interval of `backup.verify`, ms. */
-  readonly verify: number;
-  readonly notes: ProofNotes;
+/** `every`: the interval of `backup.verify`, ms. */
+export interface ProofRun extends ProofOptions, JobRun<ProofLook, number> {
   readonly prove?: typeof proveBackup;
   readonly needTools?: typeof needTools;
 }
-
-const openNotes = async (directory: string): Promise<ProofNotes> => {
-  const path = join(directory, proofLookFile);
-  const found = decodeProofLook(await readFile(path, 'utf8').catch(() => undefined));
-  const notes = {
-    now: found ?? firstProofNotes(Date.now()),
-    write: async (next: ProofLook): Promise<void> => {
-      notes.now = next;
-      await replaceFile(path, `${JSON.stringify(next)}\n`, { mode: 0o600, uid: 0, gid: 0 });
-    },
-  };
-  return notes;
-};
-
-/** Notes the failure and rethrows. On a full disk only the journal has it. */
-const noteUnseen = async (
-  { notes, signal }: Pick<ProofRun, 'notes' | 'signal'>,
-  error: unknown,
-): Promise<never> => {
-  signal.throwIfAborted();
-  await notes.write(unseen(notes.now, messageOf(error), Date.now())).catch(() => undefined);
-  throw error;
-};
 
 /** Timeout of the final message to the other hosts, ms. */
 const partingMs = 15_000;
@@ -102,14 +67,14 @@ const partToProve = async ({ target, notes }: ProofRun): Promise<Part> => {
 
 /** The id of the backup that this host is to verify now. */
 const toProve = async (run: ProofRun, speaker: Speaker): Promise<string | undefined> => {
-  const { target, verify, notes, signal } = run;
+  const { target, every, notes, signal } = run;
   const shelf = proofShelf(target.shelf, speaker.life);
   const part = await partToProve(run);
   const { isTurn, now } = await isTurnToProve(shelf, speaker, part.is, signal);
   const proofs = await readProofs(shelf, signal);
   const idle = part.is === 'idle' ? part.because : undefined;
   await notes.write(seenProofs(notes.now, proofs, now, idle, Date.now()));
-  if (!isTurn || !isProofDue(proofs, verify, now)) return undefined;
+  if (!isTurn || !isProofDue(proofs, every, now)) return undefined;
   const { store, folder } = target.shelf;
   const newest = await lastWhole(target.shelf, await store.list(folder, signal), speaker.life, signal);
   return newest?.manifest.id;
@@ -160,22 +125,15 @@ export const proveInTurn = async (run: ProofRun): Promise<BackupReport | undefin
     const speaker = { host: target.host, life: await target.life() };
     return { speaker, id: await toProve(run, speaker) };
   };
-  const { speaker, id } = await look().catch((error: unknown) => noteUnseen(run, error));
+  const { speaker, id } = await look().catch((error: unknown) => noteFailure(run, unseen, error));
   return id === undefined ? undefined : proveNow(run, speaker, id);
 };
 
-export const proveWhenDue = async (options: ProofOptions): Promise<BackupReport | undefined> => {
-  const lock = unlessTaken(() => lockProofs(options.paths));
-  if (lock === undefined) return undefined;
-  try {
-    const notes = await openNotes(options.paths.state);
-    const target = await findTarget(options).catch((error: unknown) =>
-      noteUnseen({ ...options, notes }, error),
-    );
-    const verify = target?.settings.verify;
-    if (target === undefined || verify === undefined) return undefined;
-    return await proveInTurn({ ...options, target, verify, notes });
-  } finally {
-    lock.release();
-  }
+export const proofJob: Job<ProofLook, number, ProofOptions, BackupReport> = {
+  file: proofLookFile,
+  first: firstProofNotes,
+  lock: ({ paths }) => lockProofs(paths),
+  everyOf: verifyEvery,
+  unseen,
+  run: proveInTurn,
 };

@@ -2,11 +2,11 @@
 import type { Plan } from '../data/backup/logs/plan.ts';
 import type { To } from '../data/backup/logs/to.ts';
 import type { Manifest } from '../data/backup/manifest.ts';
-import { kindOf, measureRestore, named, type RestoreOptions } from '../data/backup/restore.ts';
-import { keyFor } from '../data/codec/key.ts';
+import { authenticate } from '../data/backup/open.ts';
+import { accept, measureRestore, named, type RestoreOptions } from '../data/backup/restore.ts';
 import type { RestorePlan } from '../report/restore-plan.ts';
 
-interface Wanted extends Pick<Plan, 'steps' | 'whole' | 'isCut'> {
+interface Wanted extends Pick<Plan, 'steps' | 'whole'> {
   readonly to: To | undefined;
 }
 
@@ -19,14 +19,14 @@ const untilOf = ({ steps, whole }: Wanted): string | undefined =>
  */
 const tryOpening = async (restore: RestoreOptions, { steps }: Wanted): Promise<void> => {
   const { manifest, signal } = restore;
-  await named(manifest, signal, () => kindOf(restore).accept(manifest, signal));
+  await named(manifest, signal, () => accept(restore));
   const logs = steps.map(({ log }) => log);
-  const ends = new Set<Pick<Manifest, 'id' | 'encryption'>>([
+  const ends = new Set<Pick<Manifest, 'id' | 'encryption' | 'signature'>>([
     manifest,
     ...logs.slice(0, 1),
     ...logs.slice(-1),
   ]);
-  for (const { id, encryption } of ends) if (encryption !== undefined) await keyFor(encryption, id, restore);
+  for (const one of ends) await authenticate(one, restore);
 };
 
 export const planAhead = async (
@@ -34,7 +34,7 @@ export const planAhead = async (
   restore: RestoreOptions,
   wanted: Wanted,
 ): Promise<RestorePlan> => {
-  const { to, steps, isCut } = wanted;
+  const { to, steps } = wanted;
   const room = await measureRestore(into, restore);
   await tryOpening(restore, wanted);
   if (to === undefined) return { directory: into, ...room };
@@ -47,7 +47,6 @@ export const planAhead = async (
     logs: replayed.length,
     ...(until === undefined ? {} : { until }),
     ...(typeof to === 'object' && 'gtid' in to ? { through: to.gtid } : {}),
-    ...(isCut === true ? { isCut } : {}),
     ...room,
   };
 };

@@ -1,46 +1,63 @@
 /** `agent backup verify` and `agent restore`: restore a backup into a separate directory, beside whatever runs here. */
-import { setPriority } from 'node:os';
 import { resolve } from 'node:path';
 import { nameOf, type Transaction } from '../data/backup/logs/kind.ts';
 import type { Plan } from '../data/backup/logs/plan.ts';
 import { planTo } from '../data/backup/logs/plan-to.ts';
 import { showPoint } from '../data/backup/logs/point.ts';
 import { type Replayed, replayLogs } from '../data/backup/logs/replay.ts';
+import { reachOf } from '../data/backup/logs/route.ts';
 import { logShelf } from '../data/backup/logs/shelf.ts';
 import type { To } from '../data/backup/logs/to.ts';
 import { UnreplayableError } from '../data/backup/logs/unreplayable.ts';
-import { isOfLife, type Manifest } from '../data/backup/manifest.ts';
+import { isOfLife, type Manifest, manifestName } from '../data/backup/manifest.ts';
 import { noteProved, proofShelf } from '../data/backup/proofs.ts';
 import { checkRestore, kindOf, type RestoreOptions, restoreTo } from '../data/backup/restore.ts';
 import type { Room } from '../data/backup/room.ts';
-import { lookAt, newest, pick, wholeOf } from '../data/backup/shelf.ts';
+import { lookAt, newest, pick, type Shelved, wholeOf } from '../data/backup/shelf.ts';
+import { type Verification, writeVerification } from '../data/backup/verification.ts';
 import { type VerifyOptions, verifyBackup } from '../data/backup/verify.ts';
+import type { Keys } from '../data/codec/key.ts';
 import { hostZstd } from '../data/codec/zstd.ts';
 import type { Lock } from '../host/lock/agent.ts';
 import { messageOf } from '../lib/message.ts';
 import { showMoment } from '../lib/moment.ts';
 import { OperatorError } from '../model/errors.ts';
-import type { BackupReport, Until } from '../report/backup.ts';
+import { type BackupReport, rangesText, type Until } from '../report/backup.ts';
 import { planText } from '../report/restore-plan.ts';
-import { type BackupOptions, lineOf, needTools, niceness, openTarget, type Target } from './backup-target.ts';
+import { styled } from '../report/style.ts';
+import { restorable } from './backup.ts';
+import {
+  type BackupOptions,
+  giveWay,
+  lineOf,
+  needTools,
+  openTarget,
+  type Target,
+  unattendedKeys,
+  verifyEvery,
+} from './backup-target.ts';
 import { lockForPerson } from './proof-lock.ts';
 import { planAhead } from './restore-plan.ts';
 
-interface FetchOptions extends BackupOptions {
+export interface FetchOptions extends BackupOptions {
   /** If undefined, the newest backup of this incarnation of the cluster. */
   readonly id: string | undefined;
   /** The point to restore to; undefined for the backup alone. */
   readonly to?: To | undefined;
   readonly doing: (words: string) => void;
+  /** Absent: a person. */
+  readonly by?: VerifyOptions['by'];
 }
 
-interface Own extends Target, Pick<Plan, 'steps' | 'whole' | 'isCut'> {}
+export interface Own extends Target, Pick<Plan, 'steps' | 'whole' | 'isCut'> {
+  readonly shelved: readonly Shelved[];
+}
 
 const backupFor = async (
   { id, to, signal }: FetchOptions,
   { shelf, life }: Target,
+  shelved: readonly Shelved[],
 ): Promise<Plan & { readonly isMore: boolean }> => {
-  const shelved = await lookAt(shelf, signal);
   const isMore = id === undefined && wholeOf(shelved, await life()).others.length > 0;
   if (to !== undefined)
     return { ...(await planTo(shelf, shelved, { id, to, life: await life() }, signal)), isMore };
@@ -49,8 +66,25 @@ const backupFor = async (
   return { manifest, steps: [], whole: Number.POSITIVE_INFINITY, isMore };
 };
 
+/** A person is told of what a timer refuses. The secret need not be readable for a backup that is not encrypted. */
+const keysFor = async (
+  { by, doing }: FetchOptions,
+  target: Target,
+  stored: readonly Pick<Manifest, 'id' | 'encryption'>[],
+): Promise<Keys> => {
+  if (by === 'timer') return unattendedKeys(target);
+  const plain = stored.filter(({ encryption }) => encryption === undefined);
+  const keys =
+    plain.length < stored.length
+      ? await target.keys()
+      : await target.keys().catch(() => ({ secret: undefined }));
+  if (plain[0] !== undefined && keys.secret !== undefined)
+    doing(`${plain[0].id} is not encrypted, so the key does not prove who made it`);
+  return keys;
+};
+
 /** `take` gets the lock. Only one may run at a time, because each run removes what another may have left behind. */
-const fetched = async <T>(
+export const fetched = async <T>(
   options: FetchOptions,
   use: (restore: RestoreOptions, own: Own) => Promise<T>,
   take: (options: FetchOptions) => Promise<Lock> = lockForPerson,
@@ -60,41 +94,43 @@ const fetched = async <T>(
   const { settings, shelf, report } = target;
   const lock = await take(options);
   try {
-    const { manifest, isMore, ...plan } = await backupFor(options, target);
+    const shelved = await lookAt(shelf, signal);
+    const { manifest, isMore, ...plan } = await backupFor(options, target, shelved);
     const { steps } = plan;
     await needTools(manifest.dialect);
-    setPriority(niceness);
+    await giveWay();
     doing(`backup ${manifest.id}${isMore ? '; agent backup list shows those of other incarnations' : ''}`);
-    // A log may be encrypted although its backup is not, if the key was added in between.
-    const isSealed = [manifest, ...steps.map(({ log }) => log)].some(
-      ({ encryption }) => encryption !== undefined,
-    );
-    const keys = isSealed ? await target.keys() : { secret: undefined };
+    const failed = shelved.find(({ id }) => id === manifest.id)?.verification?.failed;
+    if (failed !== undefined)
+      doing(`it has failed its last verification: ${failed}; agent backup list shows the others`);
+    const keys = await keysFor(options, target, [manifest, ...steps.map(({ log }) => log)]);
     const common = { ...keys, shelf, manifest, zstd: await hostZstd(), signal, doing };
     return [
       report([lineOf(manifest)]),
-      await use({ ...common, like: settings.server.datadir }, { ...target, ...plan }),
+      await use({ ...common, like: settings.server.datadir }, { ...target, ...plan, shelved }),
     ];
   } finally {
     lock.release();
   }
 };
 
-export interface ProveOptions extends FetchOptions, Pick<VerifyOptions, 'scratch' | 'remedy' | 'by'> {}
+export interface ProveOptions
+  extends Omit<FetchOptions, 'by'>,
+    Pick<VerifyOptions, 'scratch' | 'remedy' | 'by'> {}
 
-/** Records the verification for all hosts, if `backup.verify` is set. A backup of another incarnation does not count. */
+/** Tells all hosts that no scheduled verification is due. A backup of another incarnation does not count. */
 const tellProved = async (
   manifest: Manifest,
   { settings, shelf, life }: Target,
   signal: AbortSignal,
 ): Promise<void> => {
-  if (settings.verify === undefined) return;
+  if (verifyEvery(settings) === undefined) return;
   const own = await life();
   if (isOfLife(manifest, own)) await noteProved(proofShelf(shelf, own), manifest.id, signal);
 };
 
 /** The timer's run holds its own lock. */
-const noLock = async (): Promise<Lock> => ({ release: () => undefined });
+export const noLock = async (): Promise<Lock> => ({ release: () => undefined });
 
 const cutBehind = ({ id }: Manifest): OperatorError =>
   new OperatorError(
@@ -103,18 +139,49 @@ const cutBehind = ({ id }: Manifest): OperatorError =>
     'make a new backup: agent backup now',
   );
 
+type Result = Pick<Verification, 'failed' | 'replayStops'>;
+
+/** What a verification says of the backup. Undefined if it has failed for this host's own reasons, such as a full disk. */
+const resultOf = (error: unknown, { hasBegun, stop }: Replaying): Result | undefined => {
+  if (!(error instanceof OperatorError) || error.exit !== 'failed') return undefined;
+  if (!hasBegun) return { failed: error.message.replace(/^backup \S+: /, '') };
+  return stop?.at === undefined
+    ? undefined
+    : { replayStops: { at: new Date(stop.at).toISOString(), because: stop.message } };
+};
+
+/** `keep` may have removed the backup meanwhile. A verification without logs leaves what is known of them. */
+const noteResult = async (
+  { to, signal }: ProveOptions,
+  { shelf, shelved }: Own,
+  id: string,
+  result: Result,
+): Promise<void> => {
+  if ((await shelf.store.read(`${shelf.folder}/${id}/${manifestName}`, signal)) === undefined) return;
+  const { replayStops } = (to === undefined && shelved.find((one) => one.id === id)?.verification) || {};
+  await writeVerification(shelf, id, { v: 1, at: new Date().toISOString(), replayStops, ...result }, signal);
+};
+
 export const proveBackup = async (options: ProveOptions): Promise<BackupReport> => {
   const { scratch, remedy, by, signal, doing } = options;
   const prove = async (restore: RestoreOptions, own: Own) => {
     const { sql, cluster, host } = own;
     const { done, finish } = replayed(options.to, restore, own);
-    const { tables } = await verifyBackup({ ...restore, finish, sql, cluster, host, scratch, remedy, by });
-    if (own.isCut) throw cutBehind(restore.manifest);
-    await tellProved(restore.manifest, own, signal).catch((error: unknown) => {
+    const { id } = restore.manifest;
+    const unheard = (error: unknown): void => {
       // An operator still gets the result. A host that is in no group, for example, cannot tell the others.
       if (by === 'timer') throw error;
-      doing(`the hosts do not hear of this proof: ${messageOf(error)}`);
+      doing(`the other hosts do not hear of this verification: ${messageOf(error)}`);
+    };
+    const verifying = verifyBackup({ ...restore, finish, sql, cluster, host, scratch, remedy, by });
+    const { tables } = await verifying.catch(async (error: unknown) => {
+      const result = signal.aborted ? undefined : resultOf(error, done);
+      if (result !== undefined) await noteResult(options, own, id, result).catch(() => undefined);
+      throw error;
     });
+    await noteResult(options, own, id, {}).catch(unheard);
+    if (own.isCut) throw cutBehind(restore.manifest);
+    await tellProved(restore.manifest, own, signal).catch(unheard);
     const until = upTo(own.whole, restore.manifest, done.now);
     return { tables, ...(until && { until }) };
   };
@@ -129,7 +196,11 @@ export interface RestoreToOptions extends FetchOptions {
 }
 
 /** How far the restored data goes; undefined if it is the backup alone. */
-const upTo = (whole: number, { position }: Manifest, { last, next }: Replayed = {}): Until | undefined => {
+export const upTo = (
+  whole: number,
+  { position }: Manifest,
+  { last, next }: Replayed = {},
+): Until | undefined => {
   const at = Number.isFinite(whole) ? whole : last && last.at * 1_000;
   if (at === undefined) return undefined;
   const told = (transaction: Transaction) => ({
@@ -150,27 +221,54 @@ const endOf = (to: To | undefined) => ({
   through: typeof to === 'object' && 'gtid' in to ? to.gtid : undefined,
 });
 
+/** How far a replay has come. */
+interface Replaying {
+  hasBegun?: true;
+  stop?: UnreplayableError;
+  now?: Replayed;
+}
+
 /** If a log cannot be replayed, no retry gets further. So the remedy names the last point that can be restored. */
-const orBefore = async <T>(run: () => Promise<T>): Promise<T> => {
+const orBefore = async <T>(done: Replaying, run: () => Promise<T>): Promise<T> => {
   try {
     return await run();
   } catch (error) {
     if (!(error instanceof UnreplayableError) || error.at === undefined) throw error;
+    done.stop = error;
     const second = showMoment(error.at).replace(' UTC', '');
     const instead = `take what was written before: --to '${second}', or without --to the backup alone`;
     throw new OperatorError(error.exit, error.message, instead);
   }
 };
 
-const replayed = (to: To | undefined, restore: RestoreOptions, { steps, sql }: Own) => {
-  const done: { now?: Replayed } = {};
+export const replayed = (to: To | undefined, restore: RestoreOptions, { steps, sql }: Own) => {
+  const done: Replaying = {};
   const bytes = steps.reduce((sum, { log }) => sum + log.dataBytes, 0);
   const run = async (directory: string, room: Room): Promise<void> => {
     const shelf = logShelf(restore.shelf.store, restore.manifest);
     const logs = { ...restore, ...endOf(to), kind: kindOf(restore).logs, shelf, steps, room, sql };
-    done.now = await orBefore(() => replayLogs(directory, logs));
+    done.hasBegun = true;
+    done.now = await orBefore(done, () => replayLogs(directory, logs));
   };
   return { done, finish: { bytes, run } };
+};
+
+/** `latest` asks for all that the archive is known to have had. */
+export const refuseShort = (
+  { id, position }: Manifest,
+  { isCut, steps }: Pick<Own, 'isCut' | 'steps'>,
+): void => {
+  if (isCut !== true) return;
+  const reach = reachOf(steps);
+  const instead =
+    reach === undefined
+      ? `--from ${id}, without --to`
+      : `--to '${showMoment(reach.end).replace(' UTC', '')}'`;
+  throw new OperatorError(
+    'refused',
+    `the archive goes on after ${reach === undefined ? position : showPoint(reach.position)}, but the next binary log is missing or damaged`,
+    `while a server still has it, agent backup logs archives it again; else take what comes before: ${instead}`,
+  );
 };
 
 export const restoreBackup = async (options: RestoreToOptions): Promise<BackupReport> => {
@@ -179,11 +277,20 @@ export const restoreBackup = async (options: RestoreToOptions): Promise<BackupRe
   const restoring = async (restore: RestoreOptions, own: Own) => {
     const { done, finish } = replayed(to, restore, own);
     const whole = { ...restore, finish };
+    const reachable = isDry
+      ? await own.life().then(
+          (life) => restorable(own.shelf, own.shelved, life, options.signal),
+          () => ({}),
+        )
+      : {};
+    const { ranges }: Pick<BackupReport, 'ranges'> = reachable;
+    for (const line of rangesText(ranges ?? [], styled(false))) doing(line);
+    refuseShort(restore.manifest, own);
     const plan = await planAhead(into, whole, { ...own, to });
     for (const line of planText(plan, restore.manifest)) doing(line);
     if (isDry) {
       await checkRestore(into, whole);
-      return { plan };
+      return { plan, ...(ranges && { ranges }) };
     }
     await restoreTo(into, whole);
     const until = upTo(own.whole, restore.manifest, done.now);

@@ -1,5 +1,5 @@
 /** Parses `backup.begin`, the backup that a new cluster starts from. */
-import { parseMoment } from '../lib/moment.ts';
+import { parseMoment, wholeSecond } from '../lib/moment.ts';
 import { type Begin, isBackupId } from '../model/backup.ts';
 
 /** `latest` or an id, then nothing, `alone`, or `to 2026-12-24 08:15:00`; undefined for any other text. */
@@ -9,5 +9,5 @@ export const parseBegin = (text: string, isId = isBackupId): Begin | undefined =
   if (end === undefined) return { which };
   if (to === undefined) return { which, alone: true };
   const moment = parseMoment(to);
-  return moment === undefined ? undefined : { which, moment };
+  return moment === undefined ? undefined : { which, moment: wholeSecond(moment) };
 };

@@ -108,13 +108,13 @@ const received = async (input: TakeInput, data: string) => {
 
 export const takeCopy = async (input: TakeInput): Promise<void> => {
   const { directory, user, progress, signal, programs = mariadbPrograms } = input;
-  const [data, scratch] = [join(directory, 'data'), join(directory, 'work')];
+  const data = join(directory, 'data');
+  await mkdir(data, { recursive: true, mode: 0o700 });
+  await runTool(['chown', '-h', `${user}:`, data], signal);
   const taken = await received(input, data);
   await progress.say({ phase: 'preparing' });
-  await prepareMariadb(data, signal, programs);
-  await mkdir(scratch, { recursive: true, mode: 0o700 });
-  await runTool(['chown', '-R', `${user}:`, data, scratch], signal);
-  await setPosition({ ...taken, directory: data, scratch, user, signal, programs });
+  await prepareMariadb(data, undefined, signal, programs);
+  await setPosition({ ...taken, directory: data, signal, programs });
   await tidyMariadb(data);
   await runTool(['sync', '-f', data], signal);
 };

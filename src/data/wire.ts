@@ -97,9 +97,12 @@ export const askForCopy = async (giver: Giver, key: string): Promise<TLSSocket> 
       socket,
       pskCallback: () => ({ psk, identity }),
       checkServerIdentity: () => undefined,
+      // Only the key proves who the donor is, never a certificate.
+      ca: [],
     });
     secure.once('secureConnect', resolve).on('error', reject);
     await promise;
+    if (!secure.isSessionReused()) throw new Error('it does not have the key of this cluster');
     return secure;
   } catch (error) {
     socket.destroy();

@@ -1,5 +1,8 @@
 /** What this host last saw of the backups. A scheduled run writes it for the agent, whose loop never reads the target. */
 
+import type { ObstaclesSeen } from './backup.ts';
+import { decodeJobLook } from './job-look.ts';
+
 export interface BackupLook {
   readonly v: 1;
   /** When this host first checked the target. Like all times here, ms since 1970 on this host's clock. */
@@ -20,17 +23,13 @@ export interface BackupLook {
   readonly idle?: string;
   /** Since when this primary knows of no replica that could be backed up instead. */
   readonly alone?: number;
+  /** What would keep a backup from being made or restored. */
+  readonly obstacles?: ObstaclesSeen;
+  /** The newest backup has failed its verification, on whichever host. */
+  readonly unrestorable?: string;
 }
 
 /** Below the agent's state directory. */
 export const lookFile = 'backups.json';
 
-/** Undefined if no run has checked the target yet. */
-export const decodeLook = (text: string | undefined): BackupLook | undefined => {
-  try {
-    const value = JSON.parse(text ?? '') as BackupLook | null;
-    return value?.v === 1 ? value : undefined;
-  } catch {
-    return undefined;
-  }
-};
+export const decodeLook = decodeJobLook<BackupLook>;

@@ -32,8 +32,10 @@ export interface BackupSettings {
   readonly schedule?: Schedule;
   /** How often binary logs are stored, ms; absent: only when a person does it. */
   readonly logs?: number;
-  /** How often the newest backup is restored and checked, ms; absent: only when a person does it. */
-  readonly verify?: number;
+  /** How often the newest backup is restored and checked, ms. Absent: by the cluster's default. */
+  readonly verify?: number | 'never';
+  /** The agent also restores what is not encrypted by itself, although the secret has a key. */
+  readonly acceptsUnencrypted?: boolean;
   /** The backup that a new cluster without data starts from, as `parseBegin` reads it. Absent: it starts empty. */
   readonly begin?: string;
   /** A directory with room for all data, for MySQL's temporary copy and for scheduled test restores. Default: /var/tmp. */
@@ -49,6 +51,31 @@ export interface BackupSettings {
     readonly poolBytes?: number;
   };
 }
+
+/** Every second from `from` to `to` can be restored. Both are in ISO 8601. */
+export interface RestorableRange {
+  readonly from: string;
+  readonly to: string;
+  /** Why it ends there. Absent if the archive does. */
+  readonly stops?: string;
+}
+
+/** Something in a server that would keep its data from coming back. */
+export interface Obstacle {
+  /** `backup`: none can be made. `restore`: it would not bring all data back. `replay`: the binary logs would stop. */
+  readonly prevents: 'backup' | 'restore' | 'replay';
+  readonly because: string;
+  readonly remedy: string;
+}
+
+/** What a timer's run has found, and when: ms since 1970. */
+export interface ObstaclesSeen {
+  readonly at: number;
+  readonly found: readonly Obstacle[];
+}
+
+/** How often a new cluster with scheduled backups verifies one, unless `backup.verify` says otherwise; ms. */
+export const defaultVerifyMs = 7 * 24 * 3_600_000;
 
 /** `20261224-034100-3fa9c2d1`: when the backup began, and on which host. */
 export const isBackupId = (text: string): boolean => /^\d{8}-\d{6}-[0-9a-f]{8}$/.test(text);

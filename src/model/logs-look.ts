@@ -3,6 +3,9 @@
  * target.
  */
 
+import type { ObstaclesSeen } from './backup.ts';
+import { decodeJobLook } from './job-look.ts';
+
 export interface LogsLook {
   readonly v: 1;
   /** When this host last read the target. Like all times here, ms since 1970 on this host's clock. */
@@ -19,8 +22,10 @@ export interface LogsLook {
   readonly hole?: { readonly at: number; readonly from: string; readonly to: string };
   /** The start of a gap that this host left to other hosts. If it meets the same gap again, it stores the logs after it. */
   readonly left?: string;
-  /** Tables whose changes cannot be replayed, and when this server was last asked for them. */
-  readonly memory?: { readonly at: number; readonly tables: readonly string[] };
+  /** What would stop a restore or a replay. */
+  readonly obstacles?: ObstaclesSeen;
+  /** When this host last checked that the archived logs lead from the newest backup to the archive's end. */
+  readonly audited?: number;
   /** This host leaves storing the logs to other hosts until this time. */
   readonly rests?: number;
 }
@@ -28,12 +33,4 @@ export interface LogsLook {
 /** Below the agent's state directory. */
 export const logsLookFile = 'backup-logs.json';
 
-/** Undefined if no run has checked the target yet. */
-export const decodeLogsLook = (text: string | undefined): LogsLook | undefined => {
-  try {
-    const value = JSON.parse(text ?? '') as LogsLook | null;
-    return value?.v === 1 ? value : undefined;
-  } catch {
-    return undefined;
-  }
-};
+export const decodeLogsLook = decodeJobLook<LogsLook>;

@@ -2,6 +2,7 @@
  * What this host last saw of the proofs (test restores) of backups. A scheduled run writes it for the agent, whose loop
  * never reads the target.
  */
+import { decodeJobLook } from './job-look.ts';
 
 export interface ProofLook {
   readonly v: 1;
@@ -26,12 +27,4 @@ export interface ProofLook {
 /** Below the agent's state directory. */
 export const proofLookFile = 'backup-proofs.json';
 
-/** Undefined if no run has checked the target yet. */
-export const decodeProofLook = (text: string | undefined): ProofLook | undefined => {
-  try {
-    const value = JSON.parse(text ?? '') as ProofLook | null;
-    return value?.v === 1 ? value : undefined;
-  } catch {
-    return undefined;
-  }
-};
+export const decodeProofLook = decodeJobLook<ProofLook>;

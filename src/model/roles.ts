@@ -142,6 +142,14 @@ export interface OnceEntry {
   readonly at: string;
 }
 
+/** An operator's order that the cluster begin again from a backup. */
+export type Rewind = {
+  /** The incarnation that follows this record's. */
+  readonly incarnation: string;
+  /** What it begins with, written as `backup.begin`. */
+  readonly begin: string;
+};
+
 /** An operator's order that Orchestrator recover nothing for a while. Numbers go up by one, and the newest counts. */
 export interface ClusterPause {
   readonly number: number;
@@ -154,6 +162,8 @@ export interface ClusterPause {
   readonly until: string;
   /** The pause ended, and recoveries were seen enabled again. If they are disabled after that, somebody else meant it. */
   readonly lifted?: true;
+  /** The pause lasts for the rest of this incarnation. */
+  readonly rewind?: Rewind;
 }
 
 /** Everything under `/hostkeel/<cluster>/<incarnation>/`, decoded. Lists are sorted ascending. */

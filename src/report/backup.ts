@@ -1,6 +1,7 @@
 /** The reports of `agent backup` and `agent restore`, and their text. */
 import { columns } from '../lib/columns.ts';
 import { showDuration, showSize } from '../lib/quantity.ts';
+import type { Obstacle, RestorableRange } from '../model/backup.ts';
 import type { RestorePlan } from './restore-plan.ts';
 import { counted, type Style } from './style.ts';
 
@@ -18,11 +19,15 @@ export interface BackupLine {
   readonly dialect?: 'mariadb' | 'mysql' | 'postgresql';
   /** Only for PostgreSQL. */
   readonly type?: 'full' | 'incremental';
+  /** Only for PostgreSQL: the database has gone back to before this backup since. */
+  readonly givenUp?: boolean;
   /** GTIDs up to which the data goes, or PostgreSQL's WAL position. */
   readonly position?: string;
   readonly dataBytes?: number;
   readonly storedBytes?: number;
   readonly encrypted?: boolean;
+  /** For `list`: when it was last verified, and why that failed if it did. */
+  readonly verified?: { readonly at: string; readonly failed?: string };
 }
 
 /** The disk that holds a backup directory. */
@@ -70,11 +75,33 @@ export interface BackupReport {
   readonly start?: { readonly user: string; readonly program: string };
   /** For `list`: the latest restorable point. For a point-in-time restore, or `verify` with logs: how far the data goes. */
   readonly until?: Until;
+  /** For `list`, and a restore with `--dry-run`: the times that can be restored, the oldest first. */
+  readonly ranges?: readonly RestorableRange[];
+  /** For `list`: what this host's server has that would not come back. */
+  readonly obstacles?: readonly Obstacle[];
+  /** For a finished restore of one table. */
+  readonly table?: {
+    readonly name: string;
+    readonly rows: number;
+    /** The new name of the table that it has replaced. */
+    readonly former?: string;
+    /** What the table had then, and does not have now. */
+    readonly leftOut: readonly string[];
+    /** The rows that a foreign key would refuse now. */
+    readonly orphans: readonly string[];
+  };
   /** For `verify`: how many tables were read. */
   readonly tables?: number;
 }
 
 const sealing = ({ encrypted }: BackupLine): string => (encrypted ? 'encrypted' : 'not encrypted');
+
+export const verifiedText = ({ verified }: Pick<BackupLine, 'verified'>, style: Style): readonly string[] => {
+  if (verified === undefined) return [];
+  return [
+    verified.failed === undefined ? 'verified' : style.bad(`failed its verification: ${verified.failed}`),
+  ];
+};
 
 const row = (line: BackupLine, now: number, style: Style, names: boolean): readonly string[] => {
   const { id, problem, ended = '', dataBytes = 0, storedBytes = 0, position, host = '' } = line;
@@ -87,27 +114,29 @@ const row = (line: BackupLine, now: number, style: Style, names: boolean): reado
     ...(names ? [`of ${line.cluster}, incarnation ${line.incarnation}`] : []),
     `by ${host}`,
     `up to ${position === '' ? 'no transaction' : position}`,
+    ...verifiedText(line, style),
   ];
 };
 
 const second = (iso: string): string => iso.slice(0, 19).replace('T', ' ');
 
-/** Rounds a time up to a whole second, the first that `--to` can name. */
-const nextSecond = (iso: string): string =>
-  second(new Date(Math.ceil(Date.parse(iso) / 1_000) * 1_000).toISOString());
+export const rangesText = (ranges: readonly RestorableRange[], style: Style): readonly string[] =>
+  ranges.flatMap(({ from, to, stops }) => [
+    `agent restore --to reaches every second from ${second(from)} to ${second(to)} UTC`,
+    ...(stops === undefined ? [] : [style.bad(`then comes a gap: ${stops}`)]),
+  ]);
 
 export const backupsText = (report: BackupReport, now: number, style: Style): string => {
-  const { backups, cluster, incarnation, target, until } = report;
+  const { backups, cluster, incarnation, target, ranges = [], obstacles = [] } = report;
   if (backups.length === 0) return `no backup of ${cluster} in ${target}`;
   const isOther = (line: BackupLine): boolean =>
     line.incarnation !== undefined && (line.incarnation !== incarnation || line.cluster !== cluster);
   const names = backups.some(isOther);
-  const newest = backups.findLast((line) => line.problem === undefined && !isOther(line));
-  const span =
-    until === undefined || newest?.ended === undefined
-      ? []
-      : [`to any second from ${nextSecond(newest.ended)} to ${second(until.at)} UTC: agent restore --to`];
-  return [...columns(backups.map((line) => row(line, now, style, names))), ...span].join('\n');
+  return [
+    ...columns(backups.map((line) => row(line, now, style, names))),
+    ...rangesText(ranges, style),
+    ...obstacles.flatMap(({ because, remedy }) => [style.bad(`but ${because}`), `  remedy: ${remedy}`]),
+  ].join('\n');
 };
 
 export const diskText = ({ mount, freeBytes }: BackupDisk): string =>
@@ -145,6 +174,19 @@ const untilText = ({ at, position, last, next }: Until): readonly string[] => [
   ...(next === undefined ? [] : [`the next one, ${next.position} of ${second(next.at)}, is left out`]),
 ];
 
+export const tableText = ({ table, until }: BackupReport, style: Style): string =>
+  table === undefined
+    ? ''
+    : [
+        style.good(`${table.name} is in the cluster, with ${counted(table.rows, 'row')}`),
+        ...(until === undefined ? [] : untilText(until)),
+        ...(table.former === undefined
+          ? []
+          : [`the table that it replaces is ${table.former}; drop that when nobody needs it`]),
+        ...(table.leftOut.length === 0 ? [] : [style.warn(`it is without ${table.leftOut.join(', ')}`)]),
+        ...table.orphans.map(style.warn),
+      ].join('\n');
+
 /** Commands that start an isolated server on restored data, and dump a table from it. */
 const startOf = {
   mariadb: {
@@ -171,6 +213,6 @@ export const restoredText = ({ backups, directory = '', until }: BackupReport, s
     'a server on it that nobody else reaches, and a table out of it:',
     `  ${server} --defaults-file=${directory}/backup-my.cnf --user=mysql --datadir=${directory} \\`,
     `    --socket=${directory}/s.sock ${alone} &`,
-    `  ${dump} --socket=${directory}/s.sock DATABASE TABLE > table.sql`,
+    `  ${dump} --socket=${directory}/s.sock --max-allowed-packet=1G --skip-add-drop-table DATABASE TABLE > table.sql`,
   ].join('\n');
 };

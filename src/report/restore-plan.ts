@@ -12,8 +12,6 @@ export interface RestorePlan {
   readonly until?: string;
   /** The GTID that was named as the last one. */
   readonly through?: string;
-  /** A binary log was never stored, so the later ones cannot be replayed. */
-  readonly isCut?: true;
   /** Space on the disk that holds the directory. */
   readonly neededBytes: number;
   readonly freeBytes: number;
@@ -27,10 +25,8 @@ const endText = ({ until, through }: RestorePlan): string => {
   return `, up to and with ${through}${at === '' ? '' : ` of ${at} at the latest`}`;
 };
 
-const logsText = (plan: RestorePlan, logs: number): string => {
-  const cut = plan.isCut === true ? '; a later one is missing, and nothing goes on from there' : '';
-  return `${logs === 0 ? 'no binary log is' : `${counted(logs, 'binary log')} will be`} replayed on it${endText(plan)}${cut}`;
-};
+const logsText = (plan: RestorePlan, logs: number): string =>
+  `${logs === 0 ? 'no binary log is' : `${counted(logs, 'binary log')} will be`} replayed on it${endText(plan)}`;
 
 interface Backup {
   readonly ended?: string;

@@ -45,6 +45,22 @@ export const ensurePackages = async (
   await step(`installing ${missing.join(', ')}`, () => must(aptInstall(missing), options, shown));
 };
 
+/** The plugins come with mariadb-server, which would start a service. So they are only unpacked, in the version of the server. */
+export const ensureMariadbPlugins = async (): Promise<void> => {
+  await ensureMariadb();
+  await ensurePackages([['mariadb-client', '/usr/bin/mariadb-dump']]);
+  const unpack = `[ ! -e /usr/lib/mysql/plugin/ha_archive.so ] || exit 0
+top=$(mktemp -d); trap 'rm -r "$top"' EXIT; cd "$top"
+wanted="mariadb-server=$(dpkg-query -W -f '\${Version}' mariadb-server-core)"
+apt-get download -q "$wanted" || { apt-get update -q; apt-get download -q "$wanted"; }
+dpkg-deb --fsys-tarfile ./*.deb | tar -x -C / --no-overwrite-dir ./usr/lib/mysql/plugin`;
+  await must(
+    ['flock', '/run/lock/hostkeel-apt', 'sh', '-ec', unpack],
+    { timeoutMs: 1_200_000 },
+    "unpacking MariaDB's plugins",
+  );
+};
+
 /** Programs only: these packages bring no unit and start nothing. */
 export const ensureMariadb = (): Promise<void> =>
   ensurePackages([

@@ -8,12 +8,13 @@ import { nameOf } from './logs/kind.ts';
 import { type Way, wayFrom } from './logs/plan.ts';
 import { lastOfEach, type Point, parsePoint, showPoint } from './logs/point.ts';
 import type { Replayed } from './logs/replay.ts';
-import { beyondHole, type Step } from './logs/route.ts';
+import { reachOf, type Step } from './logs/route.ts';
 import { listLogs, logShelf, readLogs } from './logs/shelf.ts';
 import { UnreplayableError } from './logs/unreplayable.ts';
 import type { Manifest } from './manifest.ts';
 import { pick, type Shelf, type Shelved } from './shelf.ts';
 import type { Standing } from './standing.ts';
+import { hasFailed } from './verification.ts';
 
 /** What is restored, in this order. */
 export interface Start {
@@ -33,12 +34,10 @@ const isWhole = (shelved: Shelved): shelved is Whole =>
   shelved.manifest !== undefined && shelved.problem === undefined;
 
 /** A log with no transaction before `moment` is not even fetched: it may be the damaged one. */
-const startOf = ({ manifest }: Whole, { steps, reach, logs }: Way, moment: number): Start => {
+const startOf = ({ manifest }: Whole, { steps, reach, missing }: Way, moment: number): Start => {
   const end = steps.findIndex(({ log }) => Date.parse(log.first) >= moment);
   const wanted = end < 0 ? steps : steps.slice(0, end);
-  const isCut =
-    wanted.length === steps.length &&
-    beyondHole(reach?.position ?? parsePoint(manifest.position), logs) !== undefined;
+  const isCut = missing !== undefined && wanted.length === steps.length && moment > (reach?.end ?? 0);
   return { manifest, moment, steps: wanted, isCut };
 };
 
@@ -64,6 +63,24 @@ const furthest = async (
     if ((other.reach?.at ?? 0) > ended) return startOf(one, other, moment);
   }
   return startOf(newest, way, moment);
+};
+
+/** If the newest backup has failed its verification: an earlier one whose logs lead past it. */
+const aroundFailed = async (
+  shelf: Shelf,
+  whole: readonly Whole[],
+  newest: Whole,
+  moment: number,
+  signal: AbortSignal,
+): Promise<Start | undefined> => {
+  const { incarnation, position } = newest.manifest;
+  const isBefore = (one: Whole): boolean => one.at < newest.at && one.manifest.incarnation === incarnation;
+  const other = hasFailed(newest) ? whole.findLast((one) => isBefore(one) && !hasFailed(one)) : undefined;
+  if (other === undefined) return undefined;
+  const way = await wayFrom(shelf.store, other, signal);
+  const reached = way.reach?.position ?? parsePoint(other.manifest.position);
+  const start = startOf(other, way, moment);
+  return !start.isCut && (reached?.number ?? 0) >= (parsePoint(position)?.number ?? 0) ? start : undefined;
 };
 
 const endOf = ({ manifest }: Whole): number => Date.parse(manifest.ended);
@@ -97,7 +114,11 @@ export const chooseStart = async (
   const newest = newestBefore(whole, moment);
   if (newest !== undefined) {
     if (alone) return { manifest: newest.manifest, moment, steps: [], isCut: false };
-    if (id === undefined) return furthest(shelf, whole, newest, moment, signal);
+    if (id === undefined)
+      return (
+        (await aroundFailed(shelf, whole, newest, moment, signal)) ??
+        furthest(shelf, whole, newest, moment, signal)
+      );
     return startOf(newest, await wayFrom(shelf.store, newest, signal), moment);
   }
   const damaged = shelved.findLast(({ unfinished }) => unfinished !== true);
@@ -116,6 +137,18 @@ export const chooseStart = async (
 const beginBefore = ({ manifest: { id, ended } }: Start, at: number): string => {
   const second = Math.floor(at / 1_000) * 1_000;
   return second < Date.parse(ended) ? `${id} alone` : `${id} to ${showMoment(second).replace(' UTC', '')}`;
+};
+
+/** A new cluster does not start without a part of what was asked for, unless a person says so. */
+export const refuseCut = (start: Start): void => {
+  if (!start.isCut) return;
+  const reach = reachOf(start.steps);
+  const last = reach === undefined ? start.manifest.position : showPoint(reach.position);
+  throw new OperatorError(
+    'failed',
+    `a binary log after ${last} is missing; to begin with what was written before, set backup.begin to "${beginBefore(start, reach?.end ?? 0)}"`,
+    `do so on all hosts, and reload their agents: ${reloadAgent}`,
+  );
 };
 
 /**
@@ -175,11 +208,9 @@ export const joiningWith = (manifest: Manifest, began: number, spareBytes: numbe
 });
 
 /** Describes what was restored, for the record and for an operator who asks what was lost. */
-export const describeStart = ({ manifest, isCut }: Start, { last, next }: Replayed): string => {
+export const describeStart = ({ manifest }: Start, { last }: Replayed): string => {
   const { id, position, ended } = manifest;
-  const all =
-    last === undefined
-      ? `backup ${id} of ${showMoment(Date.parse(ended))}, up to ${position}`
-      : `backup ${id} and its binary logs, up to ${nameOf(last)} of ${showMoment(last.at * 1_000)}`;
-  return isCut && next === undefined ? `${all}, where a binary log is missing` : all;
+  return last === undefined
+    ? `backup ${id} of ${showMoment(Date.parse(ended))}, up to ${position}`
+    : `backup ${id} and its binary logs, up to ${nameOf(last)} of ${showMoment(last.at * 1_000)}`;
 };

@@ -11,6 +11,8 @@ import type { Standing } from './standing.ts';
 export interface Source extends Packed {
   /** The GTID position, available once the stream has ended. */
   readonly position: () => string;
+  /** The tool fails if its output is held up. What the target does not take in time then waits in this directory. */
+  readonly spool?: string;
   /** Resolves when all temporary files are gone. Call it after an early stop, too. */
   readonly close?: () => Promise<void>;
 }
@@ -25,6 +27,7 @@ export interface ReadInput {
    * `note`: the file that records the place, for cleaning up leftovers.
    */
   readonly copy: { readonly top: string; readonly mark: string; readonly note: string };
+  readonly isEncrypted?: boolean;
   readonly zstd: Zstd;
   readonly signal: AbortSignal;
   /** Called with the bytes read so far, or copied so far before the reading starts. */
@@ -40,9 +43,6 @@ export interface FillInput {
 /** Restored data that a new cluster, or a new member, starts from. */
 export interface SettleInput extends Standing {
   readonly directory: string;
-  /** A private directory next to `directory`. The server's user owns both. */
-  readonly scratch: string;
-  readonly user: string;
   /** For a new member: the data keeps its cluster identity (hostkeel.identity), as on all other members. */
   readonly joining?: boolean;
   readonly sql: Sql;
@@ -58,13 +58,20 @@ export interface ServerKind {
   readonly open: (input: ReadInput) => Promise<Source>;
   /** Refuses a backup that this host's server could not open, before anything is fetched. */
   readonly accept: (manifest: Manifest, signal: AbortSignal) => Promise<void>;
-  /** Turns an empty directory into a data directory. Fails unless all data arrived. */
+  /** Turns an empty directory into a data directory, as its owner. Fails unless all data arrived. */
   readonly fill: (directory: string, data: Readable, input: FillInput) => Promise<void>;
   /** Starts a server there: read-only, no network, no replication. Fails if its position differs from the manifest's. */
   readonly start: (
     directory: string,
     input: { readonly manifest: Manifest; readonly sql: Sql; readonly signal: AbortSignal },
   ) => Promise<OwnServer>;
+  /** The same on data that may have had binary logs replayed. */
+  readonly serve: (
+    directory: string,
+    input: { readonly sql: Sql; readonly signal: AbortSignal },
+  ) => Promise<OwnServer>;
+  /** The commands that dump rows as statements, and that run them. */
+  readonly clients: { readonly dump: readonly string[]; readonly load: readonly string[] };
   readonly logs: LogKind;
   /** Refuses a backup that this host's server could not use as its cluster's data, before anything is fetched. */
   readonly acceptFirst: (manifest: Manifest, signal: AbortSignal) => Promise<void>;

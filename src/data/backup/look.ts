@@ -1,14 +1,10 @@
 /** One poll of the backup target: this host publishes its state, reads the other hosts' states, and notes the result. */
 import type { BackupLook } from '../../model/backup-look.ts';
+import type { Notes } from '../../model/job-look.ts';
 import type { Part } from '../source.ts';
 import { aloneSince, isAloneForLong, seenFrom } from './notes.ts';
 import type { Shelf } from './shelf.ts';
 import { callRoll, type Seen, type Speaker } from './turn.ts';
-
-export interface Notes {
-  readonly now: BackupLook;
-  write(next: BackupLook): Promise<void>;
-}
 
 /** Why this server is not backed up now, in words for the operator. */
 const idleReason = (part: Part, isTurn: boolean): string | undefined => {
@@ -20,7 +16,7 @@ const idleReason = (part: Part, isTurn: boolean): string | undefined => {
 
 export const lookAround = async (
   shelf: Shelf,
-  notes: Notes,
+  notes: Notes<BackupLook>,
   speaker: Speaker,
   part: Part,
   signal: AbortSignal,

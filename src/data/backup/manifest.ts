@@ -2,6 +2,8 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
+import { type Signature, signatureIn, signedText } from '../codec/signature.ts';
+import { serverSettingsSchema } from '../server-settings.ts';
 
 const hex = (digits: number) => z.string().regex(new RegExp(`^[0-9a-f]{${digits}}$`));
 
@@ -27,10 +29,16 @@ const schema = z.object({
   stateBefore: z.string(),
   /** The server's lower_case_table_names. With another value, its statements would not find their tables. */
   nameCase: z.int().min(0).max(2).optional(),
+  /** What its data depends on. Absent in backups of release 0.2.0, like `tables` and `stored`. */
+  server: serverSettingsSchema.optional(),
+  /** How many tables of each engine it has at least. Absent if tables were dropped or altered meanwhile. */
+  tables: z.record(z.string(), z.int()).optional(),
   /** Whether the server took writes. */
   fromWriter: z.boolean(),
   began: z.iso.datetime(),
   ended: z.iso.datetime(),
+  /** When its last volume was stored, by the target's clock. A copy of the target keeps it, unlike the times of the files. */
+  stored: z.iso.datetime().optional(),
   /** Uncompressed size: the space that a restore needs. */
   dataBytes: z.int().min(0),
   tool: z.string(),
@@ -39,7 +47,7 @@ const schema = z.object({
   volumes: z.array(volume).min(1),
 });
 
-export type Manifest = z.output<typeof schema>;
+export type Manifest = z.output<typeof schema> & { readonly signature?: Signature };
 export type DialectName = Manifest['dialect'];
 export type Volume = z.output<typeof volume>;
 
@@ -57,16 +65,21 @@ export const showLife = ({ cluster, incarnation }: Life): string => `${cluster},
 
 export const manifestName = 'manifest.json';
 
-export const encodeManifest = (manifest: Manifest): string => `${JSON.stringify(manifest, null, 2)}\n`;
+/** `key`: that of the backup's data, if it is encrypted. */
+export const encodeManifest = ({ signature: _, ...manifest }: Manifest, key?: Buffer): string =>
+  signedText(manifest, key);
 
 /** Returns the manifest, or a text that says what is wrong: the file may be from a later release or another program. */
 export const decodeManifest = (text: string, id: string): Manifest | string => {
-  const parsed = schema.safeParse(parseJson(text));
+  const json = parseJson(text);
+  const parsed = schema.safeParse(json);
   if (!parsed.success) {
     const [issue] = parsed.error.issues;
     return `${manifestName} is damaged or of a later release (${issue?.path.join('.') || 'no JSON object'})`;
   }
-  return parsed.data.id === id ? parsed.data : `${manifestName} is that of backup ${parsed.data.id}`;
+  return parsed.data.id === id
+    ? { ...parsed.data, ...signatureIn(json) }
+    : `${manifestName} is that of backup ${parsed.data.id}`;
 };
 
 export const storedBytes = ({ volumes }: Manifest): number => volumes.reduce((sum, v) => sum + v.bytes, 0);

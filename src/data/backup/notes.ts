@@ -4,6 +4,7 @@
  */
 import type { Schedule } from '../../model/backup.ts';
 import type { BackupLook } from '../../model/backup-look.ts';
+import { isWithinRest } from '../../model/job-look.ts';
 import { lookEveryMs, type Seen, silentMs } from './turn.ts';
 
 /** The pause after a failure, ms. Other hosts get time to take over, and a full disk or link is not refilled at once. */
@@ -11,14 +12,8 @@ const restOf = ({ every }: Schedule): number => Math.max(every / 8, 2 * lookEver
 
 export const firstNotes = (now: number): BackupLook => ({ v: 1, since: now, at: now });
 
-/** Ignores a pause that ends further ahead than any pause lasts: the clock was wrong when it was set. */
-export const isResting = ({ rests = 0 }: BackupLook, schedule: Schedule, now: number): boolean =>
-  now < rests && rests - now <= restOf(schedule);
-
-export const failedLooking = (look: BackupLook, because: string, now: number): BackupLook => ({
-  ...look,
-  unseen: { at: now, because },
-});
+export const isResting = (look: BackupLook, schedule: Schedule, now: number): boolean =>
+  isWithinRest(look, restOf(schedule), now);
 
 /** Records the failure and pauses this host, so that another host makes the next backup. */
 export const failedMaking = (
@@ -37,7 +32,7 @@ export const begun = (look: BackupLook, schedule: Schedule, now: number): Backup
 
 /** Converts times from the target's clock to this host's. `idle`: why this server is not backed up now. */
 export const seenFrom = (
-  { since, failed: last, rests }: BackupLook,
+  { since, failed: last, rests, obstacles }: BackupLook,
   { newest, now: there }: Pick<Seen, 'newest' | 'now'>,
   idle: string | undefined,
   now: number,
@@ -51,6 +46,8 @@ export const seenFrom = (
     ...(last === undefined || last.at < (found?.at ?? 0) ? {} : { failed: last }),
     ...(rests === undefined ? {} : { rests }),
     ...(idle === undefined ? {} : { idle }),
+    ...(obstacles && { obstacles }),
+    ...(newest?.failed === undefined ? {} : { unrestorable: newest.failed }),
   };
 };
 
@@ -61,8 +58,9 @@ export const aloneSince = ({ alone, at }: BackupLook, now: number): number =>
 /** Whether every existing replica has had time to report. */
 export const isAloneForLong = (alone: number, now: number): boolean => now - alone >= silentMs;
 
-export const made = ({ since }: BackupLook, id: string, now: number): BackupLook => ({
+export const made = ({ since, obstacles }: BackupLook, id: string, now: number): BackupLook => ({
   ...firstNotes(now),
   since,
   newest: { id, at: now },
+  ...(obstacles && { obstacles }),
 });

@@ -2,6 +2,7 @@
  * The state that a scheduled proof (a test restore) saves for the daemon and for the next run. Pure. `now` is by this host's
  * clock, in ms since 1970.
  */
+import { isWithinRest } from '../../model/job-look.ts';
 import type { ProofLook } from '../../model/proof-look.ts';
 import type { Proofs } from './proofs.ts';
 
@@ -10,14 +11,7 @@ const restMs = 24 * 3_600_000;
 
 export const firstProofNotes = (now: number): ProofLook => ({ v: 1, since: now, at: now });
 
-/** Ignores a pause that ends further ahead than any pause lasts: the clock was wrong when it was set. */
-export const isResting = ({ rests = 0 }: ProofLook, now: number): boolean =>
-  now < rests && rests - now <= restMs;
-
-export const unseen = (look: ProofLook, because: string, now: number): ProofLook => ({
-  ...look,
-  unseen: { at: now, because },
-});
+export const isResting = (look: ProofLook, now: number): boolean => isWithinRest(look, restMs, now);
 
 /** Not a failure: the proof is left to a later poll. */
 export const leftProof = ({ proving: _, ...look }: ProofLook): ProofLook => look;

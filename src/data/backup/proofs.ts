@@ -3,6 +3,7 @@
  * proved last, and which host could run the next. Each incarnation has its own folder for this, next to the backups.
  */
 import { isFields, parseJson } from '../../lib/json.ts';
+import { putText } from '../store/port.ts';
 import { type Life, markOfLife } from './manifest.ts';
 import type { Shelf } from './shelf.ts';
 import { isTurnNow, type Speaker } from './turn.ts';
@@ -41,9 +42,7 @@ export const readProofs = async (shelf: Shelf, signal: AbortSignal): Promise<Pro
     timeOf = await look();
   }
   const [wanted, at] = [timeOf('wanted'), timeOf('proved')];
-  const said = at === undefined ? '' : await store.read(nameOf(shelf, 'proved'), signal);
-  const fields = parseJson(said ?? '');
-  const id = isFields(fields) ? fields['id'] : undefined;
+  const id = at === undefined ? undefined : await lastProved(shelf, signal);
   return {
     ...(wanted === undefined ? {} : { wanted }),
     ...(at !== undefined && typeof id === 'string' ? { proved: { id, at } } : {}),
@@ -51,11 +50,13 @@ export const readProofs = async (shelf: Shelf, signal: AbortSignal): Promise<Pro
 };
 
 /** Tells all hosts that this backup was proved. */
-export const noteProved = async (shelf: Shelf, id: string, signal: AbortSignal): Promise<void> => {
-  const body = (async function* () {
-    yield Buffer.from(textOf({ id }));
-  })();
-  await shelf.store.put(nameOf(shelf, 'proved'), body, signal);
+export const noteProved = (shelf: Shelf, id: string, signal: AbortSignal): Promise<void> =>
+  putText(shelf.store, nameOf(shelf, 'proved'), textOf({ id }), signal);
+
+/** The id of the backup that was proved last, by this release or an earlier one. */
+export const lastProved = async (shelf: Shelf, signal: AbortSignal): Promise<string | undefined> => {
+  const fields = parseJson((await shelf.store.read(nameOf(shelf, 'proved'), signal)) ?? '');
+  return isFields(fields) && typeof fields['id'] === 'string' ? fields['id'] : undefined;
 };
 
 /** Half a poll interval early counts as due. Otherwise each proof would run one interval later than the last. */

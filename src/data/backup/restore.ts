@@ -1,12 +1,12 @@
 /** Restores a backup into a data directory that a server can start on. */
-import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
+import { access, lchown, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { Readable } from 'node:stream';
 import { showSize } from '../../lib/quantity.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Keys } from '../codec/key.ts';
 import type { Zstd } from '../codec/zstd.ts';
-import { runTool } from '../tool.ts';
+import { keyFilesOf } from '../server-settings.ts';
 import type { ServerKind, ServerKinds } from './kind.ts';
 import { serverKinds } from './kinds.ts';
 import type { Manifest } from './manifest.ts';
@@ -36,16 +36,32 @@ export const kindOf = ({
   kinds = serverKinds,
 }: Pick<RestoreOptions, 'manifest' | 'kinds'>): ServerKind => kinds[manifest.dialect];
 
+/** Refuses a backup that this host could not open, before anything is fetched. */
+export const accept = async (
+  options: Pick<RestoreOptions, 'manifest' | 'kinds' | 'signal'>,
+): Promise<void> => {
+  const { manifest, signal } = options;
+  await kindOf(options).accept(manifest, signal);
+  for (const path of manifest.server === undefined ? [] : keyFilesOf(manifest.server))
+    await access(path).catch(() => {
+      throw new OperatorError(
+        'unavailable',
+        `its server had the keys of its tables in ${path}, which this host lacks`,
+        `put that file at ${path}, readable for the server's user`,
+      );
+    });
+};
+
 /** `directory` must be empty. After a failure, no server must be started on its content. */
 export const restoreInto = async (directory: string, room: Room, options: RestoreOptions): Promise<void> => {
-  const { manifest, like, signal, doing } = options;
+  const { manifest, like, doing } = options;
   const kind = kindOf(options);
-  await kind.accept(manifest, signal);
+  await accept(options);
+  const { uid, gid } = await stat(like).catch(() => ({ uid: 0, gid: 0 }));
+  await lchown(directory, uid, gid);
   doing(`restoring ${showSize(manifest.dataBytes)}`);
   const data = whileRoom(await openBackup(options.shelf, manifest, options), room);
   await kind.fill(directory, Readable.from(data, { objectMode: false }), options);
-  const { uid, gid } = await stat(like).catch(() => ({ uid: 0, gid: 0 }));
-  await runTool(['chown', '-R', `${uid}:${gid}`, directory], signal);
 };
 
 /** Adds the backup's id to an error from `run`. */

@@ -20,9 +20,11 @@ export const refusePlain = (shelved: readonly Shelved[], life: Life): void => {
 
 type Sealed = Pick<Manifest, 'id' | 'encryption'>;
 
-/** Whether the backup's key has since been replaced and not kept. Takes a tenth of a second for each key. */
+/** Whether these keys do not open the backup, as when its key was replaced and not kept. Takes a tenth of a second for each key. */
 export const isShut = async ({ id, encryption }: Sealed, keys: Keys): Promise<boolean> =>
-  encryption !== undefined && keys.secret !== undefined && !(await findKey(encryption, id, keys));
+  encryption === undefined
+    ? keys.refusesPlain === true
+    : keys.secret !== undefined && !(await findKey(encryption, id, keys));
 
 /** Call before storing binary logs: they are useless if the backup before them cannot be decrypted. */
 export const refuseShut = async (backup: Sealed, keys: Keys): Promise<void> => {

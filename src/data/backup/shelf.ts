@@ -3,6 +3,7 @@ import { OperatorError } from '../../model/errors.ts';
 import type { Store, StoredFile } from '../store/port.ts';
 import { isId } from './id.ts';
 import { decodeManifest, isOfLife, type Life, type Manifest, manifestName, showLife } from './manifest.ts';
+import { readVerification, type Verification } from './verification.ts';
 
 export interface Shelf {
   readonly store: Store;
@@ -12,14 +13,26 @@ export interface Shelf {
 
 export interface Shelved {
   readonly id: string;
-  /** When its manifest was stored, or its last file if it has none: ms since 1970, by the store's clock. */
+  /** When it was stored, or its last file if it has no manifest: ms since 1970, by the store's clock. */
   readonly at: number;
   readonly manifest?: Manifest;
   /** The backup is still running, or was interrupted. */
   readonly unfinished?: true;
   /** Why it cannot be restored. */
   readonly problem?: string;
+  /** The result of its last verification. */
+  readonly verification?: Verification;
 }
+
+/** How far a host's clock may be behind the target's, ms. */
+const skewMs = 60_000;
+
+/**
+ * When something was stored, for a manifest that has only its host's time, `said`. The file's time is right unless the target was
+ * copied, and then it is later.
+ */
+export const storedAbout = (said: string, fileAt: number): number =>
+  Math.min(fileAt, Date.parse(said) + skewMs);
 
 /** Names a volume that is missing or has the wrong size. Does not read the data. */
 export const problemOf = (
@@ -47,7 +60,18 @@ const look = async (
   const manifest = decodeManifest(text, id);
   if (typeof manifest === 'string') return { id, at, problem: manifest };
   const problem = problemOf(manifest, files);
-  return { id, at, manifest, ...(problem === undefined ? {} : { problem }) };
+  const stored =
+    manifest.stored === undefined
+      ? storedAbout(manifest.ended, at)
+      : Math.min(at, Date.parse(manifest.stored));
+  const verification = await readVerification({ store, folder }, id, files, signal);
+  return {
+    id,
+    at: stored,
+    manifest,
+    ...(problem === undefined ? {} : { problem }),
+    ...(verification && { verification }),
+  };
 };
 
 const grouped = ({ folder }: Shelf, files: readonly StoredFile[]) => {
@@ -65,21 +89,33 @@ export const lookAt = async (shelf: Shelf, signal: AbortSignal): Promise<readonl
   return found.toSorted((a, b) => a.at - b.at || (a.id < b.id ? -1 : 1));
 };
 
-/** This incarnation's newest restorable backup, found with as few reads as possible. `files`: all files in the folder. */
+export interface Newest {
+  readonly at: number;
+  readonly manifest: Manifest;
+  /** Why it has failed its verification. */
+  readonly failed?: string;
+}
+
+/** This incarnation's newest complete backup, found with as few reads as possible. `files`: all files in the folder. */
 export const lastWhole = async (
   shelf: Shelf,
   files: readonly StoredFile[],
   life: Life,
   signal: AbortSignal,
-): Promise<{ readonly at: number; readonly manifest: Manifest } | undefined> => {
+): Promise<Newest | undefined> => {
   const endOf = (own: readonly StoredFile[]): number =>
     own.find(({ key }) => key.endsWith(`/${manifestName}`))?.at ?? 0;
   const ended = grouped(shelf, files).filter(([, own]) => endOf(own) > 0);
-  for (const [id, own] of ended.toSorted(([, a], [, b]) => endOf(b) - endOf(a))) {
-    const { at, manifest, problem } = await look(shelf, id, own, signal);
-    if (manifest !== undefined && problem === undefined && isOfLife(manifest, life)) return { at, manifest };
+  let best: Newest | undefined;
+  for (const [id, own] of ended.toSorted(([a, x], [b, y]) => endOf(y) - endOf(x) || (a < b ? 1 : -1))) {
+    // No backup is newer than its manifest's file.
+    if (best !== undefined && best.at >= endOf(own)) break;
+    const { at, manifest, problem, verification } = await look(shelf, id, own, signal);
+    const failed = verification?.failed === undefined ? {} : { failed: verification.failed };
+    const isWhole = manifest !== undefined && problem === undefined && isOfLife(manifest, life);
+    if (isWhole && (best === undefined || at > best.at)) best = { at, manifest, ...failed };
   }
-  return undefined;
+  return best;
 };
 
 const remedy = 'agent backup list shows what is there';

@@ -1,11 +1,14 @@
 /** Takes one backup: stores a server's compressed data as volumes, then the manifest that makes them valid. */
+import { parseJson } from '../../lib/json.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Secret } from '../../model/secret.ts';
-import { newKey } from '../codec/key.ts';
+import { type NewKey, newKey } from '../codec/key.ts';
 import { encrypted } from '../codec/records.ts';
+import { signatureIn } from '../codec/signature.ts';
 import type { Source } from './kind.ts';
 import { encodeManifest, type Manifest, manifestName } from './manifest.ts';
 import { problemOf, type Shelf } from './shelf.ts';
+import { spooled } from './spool.ts';
 import { storeVolumes } from './volumes.ts';
 
 export interface TakeOptions {
@@ -15,6 +18,8 @@ export interface TakeOptions {
     Manifest,
     'v' | 'position' | 'began' | 'ended' | 'dataBytes' | 'compression' | 'encryption' | 'volumes'
   >;
+  /** What is known only once the data is read. */
+  readonly afterwards?: () => Promise<Pick<Manifest, 'tables'>>;
   /** Without a secret, the backup is not encrypted. */
   readonly secret: Secret | undefined;
   readonly now: () => Date;
@@ -25,16 +30,17 @@ export interface TakeOptions {
 /** Timeout for the cleanup after a failure, ms. */
 const cleaningMs = 60_000;
 
-const store = async (options: TakeOptions): Promise<Manifest> => {
-  const { shelf, source, about, secret, now, signal } = options;
+const store = async (options: TakeOptions, sealing: NewKey | undefined): Promise<Manifest> => {
+  const { shelf, source, about, now, signal } = options;
   const began = now().toISOString();
-  const sealing = secret === undefined ? undefined : await newKey(secret, about.id);
-  const data = sealing === undefined ? source.output : encrypted(source.output, sealing.key);
+  const sealed = sealing === undefined ? source.output : encrypted(source.output, sealing.key);
+  const data = source.spool === undefined ? sealed : spooled(sealed, source.spool);
   const place = { store: shelf.store, folder: `${shelf.folder}/${about.id}`, signal };
   const volumes = await storeVolumes(data, place, options.volumeBytes);
   return {
     v: 1,
     ...about,
+    ...(await options.afterwards?.()),
     position: source.position(),
     began,
     ended: now().toISOString(),
@@ -59,18 +65,22 @@ const storeWhole = async (options: TakeOptions): Promise<Manifest> => {
   const { shelf, about, signal } = options;
   const folder = `${shelf.folder}/${about.id}`;
   try {
-    const manifest = await store(options);
+    const sealing = options.secret === undefined ? undefined : await newKey(options.secret, about.id);
+    const manifest = await store(options, sealing);
+    const files = await shelf.store.list(folder, signal);
     // The first volume may be hours old, and anyone with write access could have removed it.
-    const problem = problemOf(manifest, await shelf.store.list(folder, signal));
+    const problem = problemOf(manifest, files);
     if (problem !== undefined)
       throw new OperatorError(
         'failed',
         `backup ${about.id} was changed while it was made: ${problem}`,
         `see who else removes files in ${shelf.store.where}, and run it again`,
       );
-    if (!(await shelf.store.create(`${folder}/${manifestName}`, encodeManifest(manifest), signal)))
+    const whole = { ...manifest, stored: new Date(Math.max(...files.map(({ at }) => at))).toISOString() };
+    const text = encodeManifest(whole, sealing?.key);
+    if (!(await shelf.store.create(`${folder}/${manifestName}`, text, signal)))
       throw new Error(`${folder} has a manifest already`);
-    return manifest;
+    return { ...whole, ...signatureIn(parseJson(text)) };
   } catch (error) {
     await shelf.store.discard(folder, AbortSignal.timeout(cleaningMs)).catch(() => undefined);
     // After an abort, the stopped tool's error is not the real cause.

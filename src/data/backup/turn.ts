@@ -5,10 +5,10 @@
 import { nextAfter } from '../../lib/cron.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
 import type { Schedule } from '../../model/backup.ts';
-import type { StoredFile } from '../store/port.ts';
+import { putText, type StoredFile } from '../store/port.ts';
 import { type Host, markOf } from './id.ts';
-import type { Life, Manifest } from './manifest.ts';
-import { lastWhole, type Shelf } from './shelf.ts';
+import type { Life } from './manifest.ts';
+import { lastWhole, type Newest, type Shelf } from './shelf.ts';
 
 /** The interval of a host's backup timer, ms. */
 export const lookEveryMs = 15 * 60_000;
@@ -63,24 +63,19 @@ export interface Speaker {
   readonly life: Life;
 }
 
-export const say = async (
-  shelf: Shelf,
-  { host, life }: Speaker,
-  is: Doing,
-  signal: AbortSignal,
-): Promise<void> => {
-  const text = JSON.stringify({ v: 1, instance: host.instance, incarnation: life.incarnation, is });
-  const body = (async function* () {
-    yield Buffer.from(`${text}\n`);
-  })();
-  await shelf.store.put(`${folderOf(shelf)}/${markOf(host)}.json`, body, signal);
-};
+const keyOf = (shelf: Shelf, mark: string): string => `${folderOf(shelf)}/${mark}.json`;
+
+const textOf = (instance: string, { incarnation }: Life, is: Doing): string =>
+  `${JSON.stringify({ v: 1, instance, incarnation, is })}\n`;
+
+export const say = (shelf: Shelf, { host, life }: Speaker, is: Doing, signal: AbortSignal): Promise<void> =>
+  putText(shelf.store, keyOf(shelf, markOf(host)), textOf(host.instance, life, is), signal);
 
 export interface Seen {
   readonly isTurn: boolean;
   /** By the target's clock, ms since 1970. */
   readonly now: number;
-  readonly newest?: { readonly at: number; readonly manifest: Manifest };
+  readonly newest?: Newest;
 }
 
 interface Heard extends Pick<Seen, 'isTurn' | 'now'> {
@@ -88,18 +83,19 @@ interface Heard extends Pick<Seen, 'isTurn' | 'now'> {
   readonly hasOthers: boolean;
 }
 
-/** `files` must include the hosts' status files. */
+/** `files` must include the hosts' status files. `time`: the present, unless this host has just written its own. */
 const hear = async (
   shelf: Shelf,
   { host, life }: Speaker,
   files: readonly StoredFile[],
   [everyMs, turnMs]: readonly [everyMs: number, turnMs?: number | undefined],
   signal: AbortSignal,
+  time?: number,
 ): Promise<Heard> => {
   const own = markOf(host);
   const hostOf = (key: string): string => key.slice(folderOf(shelf).length + 1, -'.json'.length);
   const told = files.filter(({ key }) => key.startsWith(`${folderOf(shelf)}/`));
-  const now = told.find(({ key }) => hostOf(key) === own)?.at ?? Date.now();
+  const now = time ?? told.find(({ key }) => hostOf(key) === own)?.at ?? Date.now();
   const words: Word[] = [];
   for (const { key, at } of told) {
     if (now - at >= silentFor(everyMs)) continue;
@@ -140,6 +136,38 @@ export const isTurnNow = async (
   await say(shelf, speaker, is, signal);
   const files = await shelf.store.list(folderOf(shelf), signal);
   return hear(shelf, speaker, files, [everyMs, turnMs], signal);
+};
+
+/**
+ * The same rule for a job that runs every minute. A versioned bucket keeps each write, so a host repeats its status only as often as
+ * for backups while the job gets done. Once work has waited (`behindMs`), all hosts write at each poll, and the silent ones are marked.
+ */
+export const isTurnQuietly = async (
+  shelf: Shelf,
+  speaker: Speaker,
+  is: Doing,
+  { everyMs, behindMs }: { readonly everyMs: number; readonly behindMs: number },
+  signal: AbortSignal,
+): Promise<Heard> => {
+  const { store } = shelf;
+  const [own, usualMs] = [keyOf(shelf, markOf(speaker.host)), Math.max(everyMs, lookEveryMs)];
+  let files = await store.list(folderOf(shelf), signal);
+  const age = Math.abs(Date.now() - (files.find(({ key }) => key === own)?.at ?? 0));
+  const isBehind = behindMs > everyMs / 2 && is !== 'idle';
+  const isCurrent =
+    age < lookEveryMs && (await store.read(own, signal)) === textOf(speaker.host.instance, speaker.life, is);
+  if (isCurrent && !isBehind) return hear(shelf, speaker, files, [usualMs], signal, Date.now());
+  await say(shelf, speaker, is, signal);
+  files = await store.list(folderOf(shelf), signal);
+  const now = files.find(({ key }) => key === own)?.at ?? Date.now();
+  const silent = files.filter(({ at }) => now - at >= silentFor(everyMs) && now - at < silentFor(usualMs));
+  if (isBehind && behindMs >= 2 * everyMs)
+    for (const { key } of silent) {
+      const said = parseJson((await store.read(key, signal)) ?? '');
+      if (isFields(said) && said['is'] !== 'idle')
+        await putText(store, key, textOf(String(said['instance']), speaker.life, 'idle'), signal);
+    }
+  return hear(shelf, speaker, files, [usualMs], signal);
 };
 
 /** When the backup began, by the target's clock. The host's clock supplies only the duration, so it may be set wrong. */

@@ -28,11 +28,21 @@ const keyOf = (secret: Secret, id: string, salt: string): Promise<Buffer> =>
 
 const checkOf = (key: Buffer): string => createHmac('sha256', key).update('check').digest('hex').slice(0, 16);
 
-export const newKey = async (
-  secret: Secret,
-  id: string,
-): Promise<{ readonly key: Buffer; readonly encryption: Encryption }> => {
-  const salt = randomBytes(16).toString('hex');
+/**
+ * Begins the salt wherever the manifest is signed. The key depends on the salt, so nobody can make such a backup pass for one of
+ * release 0.2.0, which signed nothing.
+ */
+const signedMark = '6d616331';
+
+export const mustBeSigned = ({ salt }: Encryption): boolean => salt.startsWith(signedMark);
+
+export interface NewKey {
+  readonly key: Buffer;
+  readonly encryption: Encryption;
+}
+
+export const newKey = async (secret: Secret, id: string): Promise<NewKey> => {
+  const salt = `${signedMark}${randomBytes(12).toString('hex')}`;
   const key = await keyOf(secret, id, salt);
   return { key, encryption: { cipher: 'aes-256-gcm', salt, check: checkOf(key) } };
 };
@@ -43,6 +53,8 @@ export interface Keys {
   readonly secret: Secret | undefined;
   /** The previous key, which older backups and logs still need. */
   readonly former?: Secret | undefined;
+  /** Refuse what is not encrypted: whoever can write to the target may have put it there. */
+  readonly refusesPlain?: boolean;
 }
 
 /** Tried first. Thousands of consecutive logs nearly all use one key, and a wrong try costs as much as the right one. */

@@ -1,6 +1,4 @@
 /** Backups of MariaDB: mariadb-backup reads the running server's files, and prepares them after a restore. */
-import { appendFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
 import type { ServerKind } from '../backup/kind.ts';
 import { packMariadb } from './back-up.ts';
@@ -22,11 +20,10 @@ const fill: ServerKind['fill'] = async (directory, data, { manifest, signal, doi
       'use another backup',
     );
   doing('preparing it');
-  await prepareMariadb(directory, signal);
-  // Every server on this data reads backup-my.cnf, where mariadb-backup writes only InnoDB's settings.
-  if (manifest.nameCase === undefined) return;
-  const line = `lower_case_table_names=${manifest.nameCase}`;
-  await appendFile(join(directory, 'backup-my.cnf'), `\n[mysqld]\n${line}\n`);
+  const { server, nameCase = 0 } = manifest;
+  // Release 0.2.0 recorded only this setting.
+  const earlier = { variables: { lower_case_table_names: String(nameCase) }, plugins: [] };
+  await prepareMariadb(directory, server ?? earlier, signal);
 };
 
 export const mariadbKind: ServerKind = {
@@ -35,11 +32,16 @@ export const mariadbKind: ServerKind = {
     programs: [mariadbPrograms.backup, mariadbPrograms.stream],
     remedy: 'apt-get install mariadb-backup',
   },
-  open: async ({ server: { socket }, ...input }) => packMariadb({ socket, ...input }),
+  open: async ({ server: { socket }, ...input }) => ({
+    ...packMariadb({ socket, ...input }),
+    spool: input.copy.top,
+  }),
   // MariaDB opens data that earlier versions wrote.
   accept: async () => undefined,
   fill,
   start: (directory, { sql, signal }) => startScratch(directory, { sql, signal }),
+  serve: (directory, { sql, signal }) => startScratch(directory, { sql, signal }),
+  clients: { dump: ['mariadb-dump', '--no-defaults'], load: ['mariadb', '--no-defaults'] },
   acceptFirst: ({ serverVersion }, signal) => assertSameSeries(serverVersion, mariadbPrograms, signal),
   settle: async ({ sql: _, joining, ...input }) => {
     // Data from outside a cluster has no such table, and the statement must not fail. Opening for writes recreates it.

@@ -2,11 +2,13 @@
  * Sets the GTID position in copied data. Without it, a copy of a primary starts replicating from the oldest binary log, and
  * loses rows without an error.
  */
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
+import { runConfined } from '../confined.ts';
 import { startMs } from '../own-server.ts';
-import { runTool } from '../tool.ts';
+import { writeForServer } from '../server-file.ts';
+import { settingsFile } from '../server-settings.ts';
 import { type MariadbPrograms, mariadbPrograms } from './programs.ts';
 
 const gtid = /^\d+-\d+-\d+$/;
@@ -48,15 +50,11 @@ export const stateAt = ({ before, after }: SourceStates, position: string): stri
 };
 
 export interface PositionInput extends SourceStates {
-  /** Prepared data that no server uses yet. */
+  /** Prepared data that no server uses yet. The server runs as its owner. */
   readonly directory: string;
-  /** A private directory next to it, writable by the server. */
-  readonly scratch: string;
   readonly position: string;
   /** Statements to run first. They leave no trace in a binary log. */
   readonly first?: readonly string[];
-  /** The user that the server runs as, and that owns both directories. */
-  readonly user: string;
   readonly signal: AbortSignal;
   readonly programs?: MariadbPrograms;
   /** Timeout for the server's whole run. */
@@ -71,12 +69,12 @@ const isSame = (a: string, b: string): boolean =>
  * failed statement it skips the rest, and runs until it is stopped. Success is judged by the position that it reports.
  */
 export const setPosition = async (input: PositionInput): Promise<void> => {
-  const { directory, scratch, position, user, signal } = input;
+  const { directory, position, signal } = input;
   const { server } = input.programs ?? mariadbPrograms;
   const state = stateAt(input, position);
-  const [statements, answer] = [join(scratch, 'position.sql'), join(scratch, 'position.txt')];
+  const [statements, answer] = [join(directory, 'position.sql'), join(directory, 'position.txt')];
   await rm(answer, { force: true });
-  await writeFile(
+  await writeForServer(
     statements,
     `${(input.first ?? []).map((statement) => `${statement};\n`).join('')}RESET MASTER;
 SET GLOBAL gtid_binlog_state = '${state}';
@@ -84,15 +82,14 @@ SET GLOBAL gtid_slave_pos = '${position}';
 SELECT @@global.gtid_slave_pos, @@global.gtid_binlog_state INTO OUTFILE '${answer}' FIELDS TERMINATED BY ' ';
 SHUTDOWN;
 `,
-    { mode: 0o644 },
   );
-  const own = ['socket', 'pid-file'].map((name) => `--${name}=${join(scratch, name)}`);
+  const own = ['socket', 'pid-file'].map((name) => `--${name}=${join(directory, `s.${name}`)}`);
   const argv = [
     server,
-    `--defaults-file=${join(directory, 'backup-my.cnf')}`,
-    `--user=${user}`,
+    `--defaults-file=${join(directory, settingsFile)}`,
+    ...((await stat(directory)).uid === 0 ? ['--user=root'] : []),
     `--datadir=${directory}`,
-    `--tmpdir=${scratch}`,
+    `--tmpdir=${directory}`,
     ...own,
     '--skip-networking',
     '--skip-slave-start',
@@ -102,8 +99,9 @@ SHUTDOWN;
     '--ignore-db-dirs=lost+found',
     `--init-file=${statements}`,
   ];
-  await runTool(argv, signal, input.limitMs ?? startMs);
+  await runConfined(directory, argv, signal, input.limitMs ?? startMs);
   const [found = '', has = ''] = (await readFile(answer, 'utf8').catch(() => '')).trim().split(' ');
+  for (const path of [statements, answer]) await rm(path, { force: true });
   if (isSame(found, position) && isSame(has, state)) return;
   throw new OperatorError(
     'failed',

@@ -10,3 +10,5 @@ export const mariadbPrograms: MariadbPrograms = {
   stream: '/usr/bin/mbstream',
   server: '/usr/sbin/mariadbd',
 };
+
+export const pluginDirectory = '/usr/lib/mysql/plugin';

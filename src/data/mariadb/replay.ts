@@ -6,6 +6,7 @@ import {
   apply,
   checkReached,
   layRelayLogs,
+  lenientSettings,
   poolSetting,
   replayName,
 } from '../backup/logs/applier.ts';
@@ -13,12 +14,15 @@ import type { LogKind } from '../backup/logs/kind.ts';
 import { showPoint } from '../backup/logs/point.ts';
 import { startScratch } from './scratch-server.ts';
 
-/** A crash loses the whole restore anyway, so nothing waits for the disk before the end. */
+/** The server reads its grant tables. Without them it refuses all statements about events, and loads no installed function. */
 const settings = [
-  // A table with its own DATA DIRECTORY would be created there, next to or over the live server's. This ends the replay.
-  '--sql-mode=NO_DIR_IN_CREATE',
-  ...[`--relay-log=${replayName}`, '--replicate-same-server-id'],
-  ...['--innodb-flush-log-at-trx-commit=0', '--event-scheduler=OFF'],
+  // A table with a DATA DIRECTORY is made in the restored directory, like any other.
+  '--skip-symbolic-links',
+  ...[`--relay-log=${replayName}`, '--replicate-same-server-id', ...lenientSettings],
+  // They would refuse the replay account, which has no password.
+  ...['simple-password-check', 'cracklib-password-check', 'password-reuse-check'].map(
+    (name) => `--loose-${name}=OFF`,
+  ),
 ];
 
 export const mariadbApplier: Applier = {

@@ -2,19 +2,20 @@
  * Turns a stream from `backUpMariadb` into a data directory. No tool can resume, so an interrupted restore starts again in
  * an empty directory. A step that has resolved is complete, but its data is on disk only after a sync.
  */
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { consume } from '../../host/processes/stream.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { runConfined, unpackConfined } from '../confined.ts';
+import { adoptSettings, type ServerSettings, settingsFile } from '../server-settings.ts';
 import { runTool } from '../tool.ts';
-import { type MariadbPrograms, mariadbPrograms } from './programs.ts';
+import { type MariadbPrograms, mariadbPrograms, pluginDirectory } from './programs.ts';
 
 /** Later release series name these files after the tool's current name. */
 const prefixes = ['mariadb_backup_', 'xtrabackup_'] as const;
 
 const isOfTool = (name: string): boolean =>
-  name === 'backup-my.cnf' || prefixes.some((prefix) => name.startsWith(prefix));
+  name === settingsFile || prefixes.some((prefix) => name.startsWith(prefix));
 
 const readOwn = async (directory: string, name: string): Promise<string> => {
   for (const prefix of prefixes) {
@@ -28,18 +29,17 @@ const readOwn = async (directory: string, name: string): Promise<string> => {
   );
 };
 
-/** Unpacks into an empty or missing directory, and returns the GTID position. The data still has to be prepared. */
+/** Unpacks into an empty directory as its owner, and returns the GTID position. The data still has to be prepared. */
 export const unpackMariadb = async (
   input: Readable,
   directory: string,
   signal: AbortSignal,
   { stream }: MariadbPrograms = mariadbPrograms,
 ): Promise<string> => {
-  await mkdir(directory, { recursive: true, mode: 0o700 });
   // mbstream stops at the first file that already exists, and reports success.
   if ((await readdir(directory)).length > 0)
     throw new OperatorError('refused', `${directory} is not empty`, 'name an empty directory');
-  await consume([stream, '-x', '-C', directory], input, { signal });
+  await unpackConfined(directory, [stream, '-x', '-C', directory], input, signal);
   // This file is sent last. mbstream also reports success for an empty stream, or one cut off between two files.
   await readOwn(directory, 'info');
   const [, , position = ''] = (await readOwn(directory, 'binlog_info')).replaceAll('\n', '').split('\t');
@@ -47,11 +47,25 @@ export const unpackMariadb = async (
 };
 
 /** Prepares the unpacked files, so that a server can start on them. */
-export const prepareMariadb = (
+export const prepareMariadb = async (
   directory: string,
+  recorded: ServerSettings | undefined,
   signal: AbortSignal,
   { backup }: MariadbPrograms = mariadbPrograms,
-): Promise<void> => runTool([backup, '--no-defaults', '--prepare', `--target-dir=${directory}`], signal);
+): Promise<void> => {
+  await adoptSettings(directory, recorded);
+  // A table with a DATA DIRECTORY is in the archive like any other. Its .isl file names the live server's file instead.
+  await runTool(['find', directory, '-name', '*.isl', '-type', 'f', '-delete'], signal);
+  const argv = [
+    backup,
+    `--defaults-file=${join(directory, settingsFile)}`,
+    '--prepare',
+    `--target-dir=${directory}`,
+    // It has no default of its own.
+    `--plugin-dir=${pluginDirectory}`,
+  ];
+  await runConfined(directory, [...argv, `--tmpdir=${directory}`], signal);
+};
 
 /** Removes the files that only the backup tools need. */
 export const tidyMariadb = async (directory: string): Promise<void> => {

@@ -3,26 +3,26 @@ import { chown, mkdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Sql } from '../../host/sql/port.ts';
 import { showSize } from '../../lib/quantity.ts';
-import { leftOutByClone } from '../../model/copy.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { ReadInput, Source } from '../backup/kind.ts';
+import { findObstacles } from '../backup/obstacles.ts';
 import type { Room } from '../backup/room.ts';
 import { packTool } from '../codec/packed.ts';
 import { reserveOf, spaceOf } from '../progress.ts';
+import { writeForServer } from '../server-file.ts';
+import { settingsFile } from '../server-settings.ts';
 import { cloneLocal } from './clone-local.ts';
 import { clearCopy, withCopy } from './copy-place.ts';
 import { askDonor, type Donor } from './donor.ts';
+import { withOwnKeyring } from './keyring.ts';
 import { openOnce } from './open.ts';
 import type { MysqlPrograms } from './programs.ts';
-import { writeForServer } from './server-file.ts';
 import { whileFree } from './while-free.ts';
 
 const ms = 60_000;
 
 /** The top directory in the archive. */
 export const packed = 'data';
-/** The settings that any server started on this data must read. */
-export const settingsFile = 'backup-my.cnf';
 
 const settingsOf = ({ layout }: Donor): string =>
   [
@@ -41,22 +41,16 @@ const plugin = `SELECT COUNT(*) AS active FROM information_schema.plugins
   WHERE plugin_name = 'clone' AND plugin_status = 'ACTIVE'`;
 
 const refuseUncopied = async (sql: Sql, socket: string, signal: AbortSignal): Promise<void> => {
-  const [[can] = [], [lost] = []] = await sql.query({ socket }, [[plugin], [leftOutByClone]], {
-    signal,
-    deadlineMs: ms,
-  });
+  const ctx = { signal, deadlineMs: ms };
+  const [[can] = []] = await sql.query({ socket }, [[plugin]], ctx);
   if (Number(can?.['active'] ?? 0) === 0)
     throw new OperatorError(
       'unavailable',
       'this server runs without the plugin clone, which it loads at its start',
       'restart it when it does not take the writes, or run this on another host',
     );
-  if (lost !== undefined)
-    throw new OperatorError(
-      'refused',
-      `a backup would lack ${lost['name']}: MySQL copies only InnoDB's tables`,
-      'make it one of InnoDB on the writer: ALTER TABLE … ENGINE=InnoDB',
-    );
+  const [obstacle] = await findObstacles(sql, socket, ctx, ({ prevents }) => prevents === 'backup');
+  if (obstacle !== undefined) throw new OperatorError('refused', obstacle.because, obstacle.remedy);
 };
 
 /** The size of all tablespaces except temporary ones, wherever they are. Only `files` has the system's, in whole MiB. */
@@ -100,7 +94,9 @@ export const backUpMysql = async (input: ReadInput, programs: MysqlPrograms): Pr
     await mkdir(scratch, { mode: 0o700 });
     const { uid, gid } = await stat(directory);
     await chown(scratch, uid, gid);
-    position = await openOnce({ data, scratch, donor, signal, programs });
+    // Keys go only into an archive that is encrypted.
+    const prefix = input.isEncrypted ? await withOwnKeyring(data) : [];
+    position = await openOnce({ data, scratch, donor, signal, programs, prefix });
     await rm(scratch, { recursive: true });
     await writeForServer(join(data, settingsFile), settingsOf(donor));
     // Each file is deleted once it is packed: the upload takes longer than the clone, and other processes need the space.

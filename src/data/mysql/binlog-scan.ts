@@ -8,7 +8,8 @@ import { gtidBytes, type OwnGtid, readGtid, readPrevious, readTagged } from './g
 const types = { gtid: 33, anonymous: 34, previous: 35, tagged: 42 } as const;
 
 const needs = (type: number, length: number): number => {
-  if (type === types.gtid) return gtidBytes;
+  // Without a second timestamp and a checksum, the event is shorter.
+  if (type === types.gtid) return Math.min(length, gtidBytes);
   return type === types.previous || type === types.tagged ? length : 0;
 };
 

@@ -1,7 +1,8 @@
 /** Backups of MySQL: the server clones itself, and the archive is a plain data directory. */
-import { consume } from '../../host/processes/stream.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { ServerKind } from '../backup/kind.ts';
+import { unpackConfined } from '../confined.ts';
+import { adoptSettings } from '../server-settings.ts';
 import { backUpMysql } from './back-up.ts';
 import { MysqlScan } from './binlog-scan.ts';
 import { lookAtBinlogs } from './binlogs.ts';
@@ -21,10 +22,11 @@ export const mysqlKind = (programs: MysqlPrograms = mysqlPrograms): ServerKind =
     const refusal = openRefusal(serverVersion, await versionOf(programs, signal));
     if (refusal !== undefined) throw refusal;
   },
-  fill: async (directory, data, { signal }) => {
+  fill: async (directory, data, { manifest, signal }) => {
     // tar must read past the archive's end: the last volume is checked against the manifest only when fully read.
-    const unpack = ['tar', '--extract', '--ignore-zeros', '--strip-components=1', `--directory=${directory}`];
-    await consume(unpack, data, { signal });
+    const unpack = ['tar', '--extract', '--ignore-zeros', '--strip-components=1', '--no-same-owner'];
+    await unpackConfined(directory, unpack, data, signal);
+    await adoptSettings(directory, manifest.server);
   },
   start: async (directory, { manifest, sql, signal }) => {
     const server = await startClosed(directory, { sql, signal, programs });
@@ -44,6 +46,17 @@ export const mysqlKind = (programs: MysqlPrograms = mysqlPrograms): ServerKind =
       await server.stop();
       throw error;
     }
+  },
+  serve: (directory, { sql, signal }) => startClosed(directory, { sql, signal, programs }),
+  clients: {
+    dump: [
+      'mysqldump',
+      '--no-defaults',
+      '--set-gtid-purged=OFF',
+      '--no-tablespaces',
+      '--column-statistics=0',
+    ],
+    load: ['mysql', '--no-defaults'],
   },
   // The check in `accept` is enough.
   acceptFirst: async () => undefined,

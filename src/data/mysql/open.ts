@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { leftOutByClone } from '../../model/copy.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { asOwnerOf } from '../own-server.ts';
+import { writeForServer } from '../server-file.ts';
 import { runTool } from '../tool.ts';
 import type { Donor } from './donor.ts';
 import type { MysqlPrograms } from './programs.ts';
-import { writeForServer } from './server-file.ts';
 
 export interface OpenInput {
   readonly data: string;
@@ -19,6 +19,8 @@ export interface OpenInput {
   readonly donor: Donor;
   readonly signal: AbortSignal;
   readonly programs: MysqlPrograms;
+  /** Runs before the server, as root. */
+  readonly prefix?: readonly string[];
 }
 
 /** The donor's UUID and its persisted settings. Neither may pass to another server. */
@@ -31,7 +33,14 @@ const lacks = (what: string, remedy: string): OperatorError =>
   new OperatorError('failed', `the copy lacks ${what}`, remedy);
 
 /** Returns the copy's gtid_executed. */
-export const openOnce = async ({ data, scratch, donor, signal, programs }: OpenInput): Promise<string> => {
+export const openOnce = async ({
+  data,
+  scratch,
+  donor,
+  signal,
+  programs,
+  prefix = [],
+}: OpenInput): Promise<string> => {
   const [statements, answer] = [join(scratch, 'open.sql'), join(scratch, 'position.txt')];
   await rm(answer, { force: true });
   await writeForServer(
@@ -56,12 +65,13 @@ SHUTDOWN;
     '--skip-replica-start',
     '--event-scheduler=OFF',
     '--loose-mysqlx=OFF',
+    '--performance-schema=OFF',
     '--read-only=ON',
     '--super-read-only=ON',
     `--secure-file-priv=${scratch}`,
     `--init-file=${statements}`,
   ];
-  await runTool([...(await asOwnerOf(scratch)), ...programs.server(args)], signal);
+  await runTool([...prefix, ...(await asOwnerOf(scratch)), ...programs.server(args)], signal);
   const [hasAll, leftOut, executed = ''] = (await readFile(answer, 'utf8').catch(() => ''))
     .trim()
     .split('\t');

@@ -1,11 +1,13 @@
 /** Replays binary logs on restored MySQL data, as relay logs. */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { runChild } from '../../host/processes/child.ts';
 import {
   type Applier,
   apply,
   checkReached,
   layRelayLogs,
+  lenientSettings,
   poolSetting,
   replayName,
 } from '../backup/logs/applier.ts';
@@ -14,14 +16,14 @@ import { isUpTo, parsePoint } from '../backup/logs/point.ts';
 import type { MysqlPrograms } from './programs.ts';
 import { startClosed } from './scratch-server.ts';
 
-/** A crash loses the whole restore anyway, so nothing waits for the disk before the end. */
 const settings = [
-  // A table with its own DATA DIRECTORY would be created there, next to or over the live server's.
-  '--sql-mode=NO_DIR_IN_CREATE',
-  ...[`--relay-log=${replayName}`, `--relay-log-index=${replayName}.index`, '--relay-log-recovery=OFF'],
-  // With parallel workers, an error could leave gaps before the last applied transaction.
+  ...[`--relay-log=${replayName}`, `--relay-log-index=${replayName}.index`],
+  // Otherwise the server cuts a relay log off at what it takes for a torn transaction, such as a compressed XA PREPARE. With no
+  // source set at its start, it discards nothing.
+  '--relay-log-recovery=ON',
+  // With parallel workers, an error could leave gaps before the last applied transaction. MySQL 9 still has one.
   ...['--replicate-same-server-id', '--loose-replica-parallel-workers=0'],
-  '--innodb-flush-log-at-trx-commit=0',
+  ...lenientSettings,
   // The server cannot create or alter an account whose authentication plugin it lacks, and --skip-grant-tables keeps it from
   // loading installed plugins. A plugin whose library is missing is skipped.
   ...['--loose-mysql-native-password=ON', '--plugin-load-add=auth_socket.so'],
@@ -31,6 +33,20 @@ const settings = [
     (name) => `--loose-validate-password.${name}=0`,
   ),
 ];
+
+/**
+ * A table with a DATA DIRECTORY is made in the restored directory, like any other. That mode would also become part of each
+ * routine, trigger and event that the replay creates, so it is set only for logs that may need it.
+ */
+const placeSetting = async (directory: string, signal: AbortSignal): Promise<readonly string[]> => {
+  const search = ['grep', '-raiqzE', `--include=${replayName}.*`, 'DATA[[:space:]]+DIRECTORY', directory];
+  const { code } = await runChild(search, {
+    signal,
+    deadlineMs: Number.POSITIVE_INFINITY,
+    env: { LC_ALL: 'C' },
+  });
+  return code === 1 ? [] : ['--sql-mode=NO_DIR_IN_CREATE'];
+};
 
 const applier: Applier = {
   begin: [
@@ -42,7 +58,10 @@ const applier: Applier = {
   end: ['STOP REPLICA', 'RESET REPLICA ALL'],
   status: 'SHOW REPLICA STATUS',
   columns: { runs: 'Replica_SQL_Running', state: 'Replica_SQL_Running_State', error: 'Last_SQL_Error' },
-  position: "SELECT REPLACE(@@global.gtid_executed, '\\n', '') AS position",
+  position: `SELECT REPLACE(@@global.gtid_executed, '\\n', '') AS position,
+    (SELECT COUNT(*) FROM information_schema.processlist WHERE user = 'system user'
+      AND state <> 'Waiting for an event from Coordinator' AND state NOT LIKE '%has read all relay log%') AS busy,
+    (SELECT MAX(last_error_message) FROM performance_schema.replication_applier_status_by_worker) AS cause`,
   isReached: (position, last) => {
     const reached = parsePoint(position);
     return reached !== undefined && isUpTo(last, reached);
@@ -61,7 +80,7 @@ export const replayOf =
   async (directory, { count, last }, options) => {
     const { sql, signal } = options;
     await layRelayLogs(directory, count);
-    const all = [...settings, ...poolSetting(options)];
+    const all = [...settings, ...poolSetting(options), ...(await placeSetting(directory, signal))];
     const server = await startClosed(directory, { sql, signal, programs, settings: all });
     try {
       await apply(applier, server, last, options);

@@ -3,8 +3,10 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Sql } from '../../host/sql/port.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { asOwnerOf, type OwnServer, startOwnServer } from '../own-server.ts';
-import { settingsFile } from './back-up.ts';
+import { confinedTo } from '../confined.ts';
+import { type OwnServer, startOwnServer } from '../own-server.ts';
+import { settingsFile } from '../server-settings.ts';
+import { withOwnKeyring } from './keyring.ts';
 import type { MysqlPrograms } from './programs.ts';
 
 export interface ScratchInput {
@@ -31,9 +33,15 @@ export const startClosed = async (directory: string, input: ScratchInput): Promi
     '--skip-log-bin',
     '--event-scheduler=OFF',
     '--read-only=ON',
+    // It takes more memory than the rest of this server, which the live one needs.
+    '--performance-schema=OFF',
     ...settings,
   ];
-  const argv = [...(await asOwnerOf(directory)), ...programs.server(args)];
+  const argv = [
+    ...(await withOwnKeyring(directory)),
+    ...(await confinedTo(directory)),
+    ...programs.server(args),
+  ];
   const failed = (why: string) =>
     new OperatorError('failed', `no server starts on the restored data: ${why}`, 'use another backup');
   return startOwnServer({ argv, socket, sql, signal, failed });

@@ -9,7 +9,8 @@ import { OperatorError } from '../../model/errors.ts';
 import type { SettleInput } from '../backup/kind.ts';
 import { isUpTo, parsePoint } from '../backup/logs/point.ts';
 import { type OwnServer, startMs } from '../own-server.ts';
-import { settingsFile } from './back-up.ts';
+import { settingsFile } from '../server-settings.ts';
+import { adoptKeyring } from './keyring.ts';
 import type { MysqlPrograms } from './programs.ts';
 import { startClosed } from './scratch-server.ts';
 
@@ -61,6 +62,7 @@ export const settleMysql = async (
   } finally {
     await server.stop();
   }
+  await adoptKeyring(directory);
   // The old server's UUID, and the settings that only a temporary server reads.
   for (const name of ['auto.cnf', settingsFile]) await rm(join(directory, name), { force: true });
 };

@@ -22,6 +22,15 @@ export const mountOf = (path: string, mountinfo: string): string =>
     .filter((point) => isBelow(path, point))
     .reduce((longest, point) => (point.length > longest.length ? point : longest), '/');
 
+/** The kernel's own file systems, in which an ordinary user writes nothing. */
+const virtual = /^\/(proc|sys|dev(?!\/shm))(\/|$)/;
+
+/** The mount points below which files can be written. */
+export const writableMounts = (mountinfo: string): readonly string[] => {
+  const writable = mountinfo.split('\n').filter((line) => line.split(' ')[5]?.startsWith('rw'));
+  return [...new Set(column(writable.join('\n'), 4))].filter((point) => !virtual.test(point));
+};
+
 /** A mount point in /etc/fstab that should hold `path` but is not mounted. */
 export const notMounted = (path: string, fstab: string, mountinfo: string): string | undefined => {
   const mounted = new Set(column(mountinfo, 4));

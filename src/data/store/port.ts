@@ -1,4 +1,6 @@
 /** The interface of a backup store, implemented for a directory and for S3. */
+import { Readable } from 'node:stream';
+
 export interface StoredFile {
   /** A slash-separated path, relative to the store's root. */
   readonly key: string;
@@ -31,3 +33,7 @@ export interface Store {
   /** Removes every file and every draft below a folder. */
   discard(folder: string, signal: AbortSignal): Promise<void>;
 }
+
+/** Stores a small text file, in place of one that exists. */
+export const putText = (store: Store, key: string, text: string, signal: AbortSignal): Promise<void> =>
+  store.put(key, Readable.from([Buffer.from(text)]), signal);

@@ -2,8 +2,8 @@
 import { newestVoters } from '../../membership/listed.ts';
 import type { Origin, RoleRecord } from '../../model/roles.ts';
 
-/** The generation of defaults of a cluster that forms now. */
-export const currentDefaults = 1;
+/** The generation of defaults of a cluster that forms now. 1: lossless commits. 2: backups are verified, too. */
+export const currentDefaults = 2;
 
 export type Durability = 'lossless' | 'semi-sync' | 'async';
 
@@ -17,6 +17,9 @@ export const originOf = (record: RoleRecord | undefined): Origin | undefined => 
 };
 
 export const isNewCluster = (record: RoleRecord | undefined): boolean => originOf(record) !== undefined;
+
+export const verifiesByDefault = (record: RoleRecord | undefined): boolean =>
+  (originOf(record)?.defaults ?? 0) >= 2;
 
 /** With fewer voters, a lossless primary would take no commit while its only replica is away. */
 export const leastVoters = 3;

@@ -130,9 +130,9 @@ const pausesOf = (decoded: readonly Decoded[]): readonly ClusterPause[] | undefi
   const pauses = decoded.flatMap((d) => (d.kind === 'pause' ? [d.entry] : []));
   if (pauses.length === 0) return undefined;
   return pauses
-    .map(({ number, by, reason, instance, at, until }): ClusterPause => {
+    .map(({ number, by, reason, instance, at, until, rewind }): ClusterPause => {
       const mark = lifted.has(number) ? { lifted: true as const } : {};
-      return { number, by, reason, instance, at, until, ...mark };
+      return { number, by, reason, instance, at, until, ...mark, ...(rewind && { rewind }) };
     })
     .sort(ascending((p) => p.number));
 };

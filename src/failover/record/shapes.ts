@@ -118,6 +118,7 @@ const pauseShape = shape({
   instance: isText,
   at: isTime,
   until: isTime,
+  rewind: added(shape({ incarnation: (v) => isText(v) && /^\w[\w.-]*$/.test(String(v)), begin: isText })),
 });
 const pauseLiftedShape = shape({ v: isVersion, number: isNumber });
 

@@ -77,7 +77,14 @@ export const acquireLock = (path: string): Lock => {
   }
   ftruncateSync(fd);
   writeSync(fd, `${process.pid}\n`, 0);
-  return { release: () => closeSync(fd) };
+  let isHeld = true;
+  return {
+    release: () => {
+      // The number may be another file's by now.
+      if (isHeld) closeSync(fd);
+      isHeld = false;
+    },
+  };
 };
 
 const agentLock = ({ runtime }: Pick<Paths, 'runtime'>): string => join(runtime, 'agent.lock');

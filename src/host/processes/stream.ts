@@ -16,6 +16,8 @@ const BUFFER = 1024 * 1024;
 export interface StreamedOptions {
   readonly signal: AbortSignal;
   readonly env?: { readonly [key: string]: string };
+  /** For errors, if the command begins with a wrapper. */
+  readonly name?: string | undefined;
 }
 
 export interface Produced {
@@ -112,7 +114,7 @@ export const produce = (argv: readonly string[], options: StreamedOptions): Prod
   signal.throwIfAborted();
   const child = started(argv, options, 'ignore');
   const said = lastWords(child);
-  const trouble = troubleOf(child, argv[0] ?? '', said);
+  const trouble = troubleOf(child, options.name ?? argv[0] ?? '', said);
   return { ...deliver(child, { trouble, stopAll: () => stop(child), signal }), said };
 };
 
@@ -128,7 +130,7 @@ export const consume = async (
   options.signal.throwIfAborted();
   const child = started(argv, options, 'pipe');
   const said = lastWords(child);
-  const trouble = troubleOf(child, argv[0] ?? '', said);
+  const trouble = troubleOf(child, options.name ?? argv[0] ?? '', said);
   if (child.stdin === null) throw new Error('a child without input');
   const broken = await pipeline(input, child.stdin, { signal: options.signal }).then(
     () => undefined,

@@ -4,6 +4,7 @@
  */
 import { decodeRecord } from '../../failover/record/entries.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
+import { rewindIn } from '../../model/rewind.ts';
 import { type RoleRecord, roleKeys } from '../../model/roles.ts';
 import type { StoreEntry } from './port.ts';
 
@@ -58,6 +59,7 @@ const spareIn = (keys: readonly string[], { pauses = [] }: RoleRecord): readonly
 const whyUnsealable = (keys: readonly string[], record: RoleRecord): string | undefined => {
   if (record.slots !== undefined || record.once !== undefined)
     return 'a new host with an old data volume can bring a Pulsar cluster back';
+  if (rewindIn(record) !== undefined) return 'it leads new hosts to the incarnation that a rewind began';
   const strange = keys.find((key) => ![...removableKinds, ...ticketKinds].includes(kindOf(key)));
   return strange && `this release does not know entries such as ${strange}`;
 };

@@ -69,14 +69,16 @@ export const keepOption = parsed(
   retention,
 ).optional();
 
+export const verifyInterval = (value: string): number | undefined => {
+  const ms = parseDuration(value) ?? 0;
+  return ms < day ? undefined : ms;
+};
+
 export const verifyOption = parsed(
   'text',
   {
     ...described.verify,
     description: 'how often the newest one is restored and checked, such as 7d; absent: only by hand',
   },
-  text((value) => {
-    const ms = parseDuration(value) ?? 0;
-    return ms < day ? undefined : ms;
-  }),
+  text(verifyInterval),
 ).optional();

@@ -27,6 +27,16 @@ const reasonOf = ({ at, making, failed, unseen, idle }: BackupLook, now: number,
   return `${idle === undefined ? 'no run failed here' : `not made here: ${idle}`}; see agent check on the other hosts`;
 };
 
+/** Why even a new backup may not bring the data back. */
+const doubtOf = ({ newest, obstacles, unrestorable }: BackupLook): string | undefined => {
+  const [obstacle] = obstacles?.found ?? [];
+  if (obstacle !== undefined) return `${obstacle.because}: ${obstacle.remedy}`;
+  return (
+    unrestorable &&
+    `${newest?.id} has failed its verification: ${unrestorable}; mend that, then run agent backup now`
+  );
+};
+
 const asked = (every: number) =>
   judge(
     'backup',
@@ -47,13 +57,19 @@ export const judgeUnseen = (since: number, every: number, now: number, unit = sh
 export const judgeBackup = (look: BackupLook, every: number, now: number, unit = shared): Judgement => {
   const say = asked(every);
   const { newest, since, failed, unseen } = look;
-  if ((newest ?? failed ?? unseen) === undefined && isNew(since, now))
+  const doubt = doubtOf(look);
+  if ((newest ?? failed ?? unseen ?? doubt) === undefined && isNew(since, now))
     return say('pass', 'none yet', 'this host began to look less than half an hour ago');
   const age = Math.max(0, now - (newest?.at ?? since));
   const isLate = age >= every * late.degraded;
-  const outcome = age >= every * late.fail ? 'fail' : isLate || newest === undefined ? 'degraded' : 'pass';
+  const outcome =
+    age >= every * late.fail
+      ? 'fail'
+      : isLate || newest === undefined || doubt !== undefined
+        ? 'degraded'
+        : 'pass';
   const found = newest === undefined ? 'none' : `${showDuration(age)} old`;
-  const because = outcome === 'pass' ? `${newest?.id} is whole` : reasonOf(look, now, unit);
+  const because = outcome === 'pass' ? `${newest?.id} is whole` : (doubt ?? reasonOf(look, now, unit));
   return {
     ...say(outcome, found, because),
     measure: {

@@ -6,11 +6,13 @@ import { type BackupLook, decodeLook, lookFile } from '../../model/backup-look.t
 import { decodeLogsLook, type LogsLook, logsLookFile } from '../../model/logs-look.ts';
 import { stateDirectory } from '../../model/places.ts';
 import { decodeProofLook, proofLookFile } from '../../model/proof-look.ts';
+import type { RoleRecord } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
 import type { Outcome } from '../../model/verdict.ts';
 import type { Judgement } from '../common/judgement.ts';
 import { judgeBackup, judgeUnseen } from '../common/verdict-backup.ts';
 import { judgeProof } from '../common/verdict-proof.ts';
+import { verifyOf } from './backup.ts';
 import { logTimerPath, proofTimerPath, timerPath } from './desired/backup-timer.ts';
 import type { MysqlOptions } from './options.ts';
 import { judgeLogs } from './verdict-logs.ts';
@@ -68,11 +70,10 @@ const checkMade = async (
 };
 
 const checkProofs = async (
-  { backup }: MysqlOptions,
+  verify: number | undefined,
   files: Files,
   at: Instant,
 ): Promise<readonly Judgement[]> => {
-  const verify = backup?.verify;
   if (verify === undefined) return [];
   const look = decodeProofLook(await noted(files, proofLookFile));
   return [judgeProof({ look, verify, began: await beganAt(files, proofTimerPath, at), now: at.wall })];
@@ -83,7 +84,8 @@ export const checkBackups = async (
   options: MysqlOptions,
   files: Files,
   at: Instant,
+  record?: RoleRecord,
 ): Promise<readonly Judgement[]> => [
   ...(await checkMade(options, files, at)),
-  ...(await checkProofs(options, files, at)),
+  ...(await checkProofs(verifyOf(options, record), files, at)),
 ];

@@ -2,8 +2,10 @@
 import * as z from 'zod';
 import { parseBegin } from '../../config/begin.ts';
 import { parsed } from '../../config/values.ts';
+import { verifiesByDefault } from '../../failover/lossless/origin.ts';
 import { showDuration } from '../../lib/quantity.ts';
-import { type BackupSettings, parseTarget } from '../../model/backup.ts';
+import { type BackupSettings, defaultVerifyMs, parseTarget } from '../../model/backup.ts';
+import type { RoleRecord } from '../../model/roles.ts';
 import {
   archiveInterval,
   day,
@@ -14,7 +16,7 @@ import {
   keepOption,
   plainPath,
   text,
-  verifyOption,
+  verifyInterval,
 } from '../common/backup-options.ts';
 import { variableName } from './reserved.ts';
 import { bytesOf } from './sizes.ts';
@@ -55,7 +57,22 @@ export const backupSchema = z
       },
       text(archiveInterval),
     ).optional(),
-    verify: verifyOption,
+    verify: parsed(
+      'text',
+      {
+        wanted: `${described.verify.wanted}, or never`,
+        example: described.verify.example,
+        description:
+          'how often the newest one is restored and checked, or never; absent: 7d in a new cluster with every, else never',
+      },
+      text<number | 'never'>((value) => (value === 'never' ? value : verifyInterval(value))),
+    ).optional(),
+    accept_unencrypted: z
+      .boolean()
+      .describe(
+        'the agent restores backups and logs that are not encrypted by itself, although the secret has a key',
+      )
+      .optional(),
     scratch: parsed(
       'text',
       {
@@ -71,7 +88,8 @@ export const backupSchema = z
       text((value) => (parseBegin(value) === undefined ? undefined : value.trim())),
     ).optional(),
   })
-  .transform(({ target, endpoint, keep, every, at, logs, verify, scratch, begin }) => ({
+  .transform(({ target, endpoint, keep, every, at, logs, verify, scratch, begin, accept_unencrypted }) => ({
+    ...(accept_unencrypted === true && { acceptsUnencrypted: true }),
     target: target.kind === 's3' && endpoint !== undefined ? { ...target, endpoint } : target,
     ...(keep === undefined ? {} : { keep }),
     ...every,
@@ -147,6 +165,15 @@ const poolOf = ({ buffer_pool_share: poolShare, settings }: Options) => {
     Object.entries(settings).findLast(([key]) => variableName(key) === 'innodb_buffer_pool_size') ?? [];
   const poolBytes = set === undefined ? undefined : bytesOf(set);
   return poolBytes === undefined ? { poolShare } : { poolShare, poolBytes };
+};
+
+/** The interval of the scheduled verification, ms. A cluster of an earlier release has none unless it asks for it. */
+export const verifyOf = (
+  { backup }: Pick<Options, 'backup'>,
+  record: RoleRecord | undefined,
+): number | undefined => {
+  if (backup?.verify !== undefined) return backup.verify === 'never' ? undefined : backup.verify;
+  return backup?.every !== undefined && verifiesByDefault(record) ? defaultVerifyMs : undefined;
 };
 
 export const backupOf = (options: Options): BackupSettings | undefined => {

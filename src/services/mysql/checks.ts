@@ -105,7 +105,7 @@ const judgeAll = async (
     judgeSettings(server),
     ...judgeContents(input, base, observed, role),
     judgeDisk(observed.datadir, input.options.datadir, hold && tellHold(hold, base.at.wall)),
-    ...(await checkBackups(input.options, ports.files, base.at)),
+    ...(await checkBackups(input.options, ports.files, base.at, lastKnown(base.roles)?.value)),
   ];
 };
 

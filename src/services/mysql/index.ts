@@ -20,6 +20,7 @@ import { holdStages } from './desired/hold.ts';
 import { leftCopyStages } from './desired/left-copy.ts';
 import { logExpiryStages } from './desired/log-expiry.ts';
 import { forgetStages } from './desired/removal.ts';
+import { rewindStages, tellRewind } from './desired/rewind.ts';
 import { markerOf } from './desired/role-input.ts';
 import { unblockStages } from './desired/unblock.ts';
 import { desired } from './desired.ts';
@@ -113,24 +114,26 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
   render,
   listens: ({ options }) => [options.port],
   observe,
-  desired: (input, facts, observed) => [
-    ...desired(input, facts, observed),
-    ...errantStages(input, facts, observed),
-    ...coordinatorStages(input, facts),
-    ...unblockStages(input, observed),
-    ...holdStages(input, facts, observed),
-    ...contentStages(input, facts, observed),
-    ...forgetStages(input, facts, observed),
-    ...backupStages(input, facts, observed),
-    ...leftCopyStages(input, observed),
-    ...logExpiryStages(input, facts, observed),
-  ],
+  desired: (input, facts, observed) =>
+    rewindStages(input, facts, observed) ?? [
+      ...desired(input, facts, observed),
+      ...errantStages(input, facts, observed),
+      ...coordinatorStages(input, facts),
+      ...unblockStages(input, observed),
+      ...holdStages(input, facts, observed),
+      ...contentStages(input, facts, observed),
+      ...forgetStages(input, facts, observed),
+      ...backupStages(input, facts, observed),
+      ...leftCopyStages(input, observed),
+      ...logExpiryStages(input, facts, observed),
+    ],
   publish: (input, observed, facts) => ({
     ...publish(observed),
     ...tellBeginning(input, observed, facts),
     ...tellDurability(input, observed, facts),
     ...tellElection(input, facts, observed),
     ...tellRejoin(input, facts, observed),
+    ...(input.options.backup && tellRewind(facts)),
   }),
   check,
   needs: { secretKeys: () => ['orchestrator', 'replication', 'monitor'], tags: tagsOf },

@@ -27,7 +27,11 @@ const reasons: readonly { readonly pattern: RegExp; readonly because: string }[]
     pattern: /^(skip_networking|bind_address|port|socket|datadir|pid_file|user)$/,
     because: 'there is an option of the service for it, or the agent decides it',
   },
-  { pattern: /^(rpl_semi_sync_|plugin_load|plugin_dir)/, because: 'use the option durability' },
+  { pattern: /^rpl_semi_sync_/, because: 'use the option durability' },
+  {
+    pattern: /^plugin_(load(?!_add$)|dir)/,
+    because: 'it would drop the plugins that the agent loads: use plugin_load_add',
+  },
   {
     pattern: /^(init_file|init_connect|init_slave|init_replica|skip_grant_tables|bootstrap|offline_mode)$/,
     because: 'it would run or let in what the agent does not know of',

@@ -47,7 +47,7 @@ export const judgeLogs = ({ look, every, began, backup, now }: LogsInput): Judge
       `late by ${showDuration(age)}`,
       reasonOf(look, late, now),
     );
-  const { hole, memory, unbacked } = look;
+  const { hole, obstacles, unbacked } = look;
   if (unbacked !== undefined)
     return say(
       now - unbacked < late ? 'pass' : 'degraded',
@@ -61,11 +61,7 @@ export const judgeLogs = ({ look, every, began, backup, now }: LogsInput): Judge
       `those from ${hole.from || 'the first transaction'} to ${hole.to} are lost`,
       'no moment since then can be restored before the next backup: agent backup now',
     );
-  if (memory !== undefined && memory.tables.length > 0)
-    return say(
-      'degraded',
-      `a replay ends at the first change of ${memory.tables.join(', ')}`,
-      'a backup has no rows of the engine MEMORY: ALTER TABLE … ENGINE=InnoDB on the writer, then agent backup now',
-    );
+  const [obstacle] = obstacles?.found ?? [];
+  if (obstacle !== undefined) return say('degraded', obstacle.because, obstacle.remedy);
   return say('pass', 'stored in time', 'the last run here saw it');
 };

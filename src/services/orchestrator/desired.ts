@@ -3,11 +3,13 @@ import { decideVoters } from '../../membership/voters.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { docPage } from '../../model/remedies.ts';
-import type { VotersEntry } from '../../model/roles.ts';
+import { notedRewind, rewindIn, rewindNotes } from '../../model/rewind.ts';
+import type { Rewind, VotersEntry } from '../../model/roles.ts';
 import { secretMatches } from '../../model/secret.ts';
 import type { DesiredStage, PackageWant, Want } from '../../model/want.ts';
 import { missingKeys } from '../common/desired-secret.ts';
 import { ownStage } from '../common/desired-stage.ts';
+import { note } from '../common/replication/steps.ts';
 import { waitFor } from '../common/wants.ts';
 import type { ProfileInput } from '../profile.ts';
 import { yieldFirst } from './coordination.ts';
@@ -199,8 +201,48 @@ const prerequisitesOf = (facts: Facts, secrets: OrchestratorSecrets | undefined)
   return [{ missing, remedy, exit: 'config' as const }];
 };
 
+/** Its database and raft log know the servers and recoveries from before, so it forms anew with the cluster. */
+const rewindWants = (
+  { service }: Input,
+  facts: Facts,
+  { unit }: Observed,
+  rewind: Rewind,
+): readonly Want[] => {
+  const because = 'the cluster is rewound';
+  if (notedRewind(facts.state, 'arbiter')?.incarnation === rewind.incarnation)
+    return [waitFor('barrier', 'the cluster has begun again', ['the database'], because)];
+  const seen = waitFor('local', `${paths.unit} is seen stopped`, [paths.unit], because);
+  if (unit.kind === 'unknown') return [seen];
+  if (!['inactive', 'failed'].includes(unit.value.active))
+    return [
+      {
+        kind: 'do',
+        step: { id: `${service}/unit.stop/${paths.unit}`, kind: 'unit.stop', unit: paths.unit, because },
+      },
+      seen,
+    ];
+  const argv = [
+    '/bin/rm',
+    '-rf',
+    '--',
+    paths.raft,
+    ...['', '-wal', '-shm', '-journal'].map((end) => `${paths.database}${end}`),
+  ];
+  return [
+    {
+      kind: 'do',
+      step: { id: `${service}/command.run/forget`, kind: 'command.run', argv, timeoutMs: 60_000, because },
+    },
+    note(service, 'rewound', { notes: { [rewindNotes.arbiter]: rewind } }, because),
+    seen,
+  ];
+};
+
 /** Pure. The service's main stage, and the stages of the agent on the raft leader's host. */
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
+  const rewind = rewindIn(lastKnown(facts.roles)?.value);
+  if (rewind !== undefined)
+    return [{ ...ownStage(input, [], rewindWants(input, facts, observed, rewind)), dependsOn: [] }];
   const bundle = lastKnown(facts.secrets)?.value;
   const secrets = bundle === undefined ? undefined : pickSecrets(bundle);
   return [

@@ -1,7 +1,8 @@
 /** Backups in a bucket of a real S3 server, also while it goes away. */
 import { buffer } from 'node:stream/consumers';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Store } from '../../../src/data/store/port.ts';
+import * as s3 from '@aws-sdk/client-s3';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { putText, type Store } from '../../../src/data/store/port.ts';
 import { s3Store } from '../../../src/data/store/s3.ts';
 import { login, type Minio, startMinio } from '../../support/s3/minio.ts';
 import { data, pieces, storeSuite } from './suite.ts';
@@ -33,6 +34,32 @@ storeSuite('s3', async () => {
   };
   return { store, reset, stop: reset };
 });
+
+it('works in a locked bucket, where what it removes or overwrites can be had again', async () => {
+  const client = new s3.S3Client({ endpoint: minio.endpoint, region: 'eu-west-1', forcePathStyle: true });
+  onTestFinished(() => client.destroy());
+  const Bucket = 'locked';
+  await client.send(new s3.CreateBucketCommand({ Bucket, ObjectLockEnabledForBucket: true }));
+  const Rule = { DefaultRetention: { Mode: 'COMPLIANCE', Days: 1 } } as const;
+  await client.send(
+    new s3.PutObjectLockConfigurationCommand({
+      Bucket,
+      ObjectLockConfiguration: { ObjectLockEnabled: 'Enabled', Rule },
+    }),
+  );
+  const store = await open('', Bucket);
+  await store.put('a/data', pieces(), signal);
+  await store.create('a/manifest', 'whole', signal);
+  for (const text of ['first', 'second']) await putText(store, 'a/status', text, signal);
+  await store.discard('a', signal);
+  expect(await store.list('a', signal)).toEqual([]);
+  const { DeleteMarkers = [], Versions } = await client.send(new s3.ListObjectVersionsCommand({ Bucket }));
+  expect(Versions).toHaveLength(4);
+  for (const { Key, VersionId } of DeleteMarkers)
+    await client.send(new s3.DeleteObjectCommand({ Bucket, Key, VersionId }));
+  expect((await buffer(store.get('a/data', signal))).equals(data)).toBe(true);
+  expect(await store.read('a/status', signal)).toBe('second');
+}, 120_000);
 
 it('takes a bucket as a whole, too', async () => {
   const store = await open('');

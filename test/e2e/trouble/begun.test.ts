@@ -1,25 +1,15 @@
 /**
- * All hosts are lost, and a new group begins with what their timers had stored: the newest backup, and the binary logs behind it. Then one
- * of its hosts is replaced, and the new one begins with the newest backup, too.
+ * All hosts are lost, and a new group begins with what their timers had stored: the newest backup, and the binary logs behind it. That
+ * cluster is rewound. Then one of its hosts is replaced, and the new one begins with the newest backup, too.
  */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { BackupReport } from '../../../src/report/backup.ts';
-import type { Aws } from '../../support/aws/index.ts';
 import type { Host } from '../../support/bed/index.ts';
-import { must, run } from '../../support/bed/run.ts';
-import {
-  agentYaml,
-  type Cluster,
-  environmentOf,
-  hurried,
-  prepareHost,
-} from '../../support/cluster/cluster.ts';
-import { agent, sql, until, untilConverged } from '../../support/cluster/look.ts';
+import { agentYaml, type Cluster, hurried, prepareHost } from '../../support/cluster/cluster.ts';
+import { agent, sql, until, untilAnswered, untilConverged } from '../../support/cluster/look.ts';
 import { allowOwn } from '../../support/cluster/policy.ts';
+import { sharedDisk } from '../../support/cluster/shared-disk.ts';
 import { settledCluster, untilStreamed, writerOf } from '../../support/cluster/standing.ts';
 import { variation } from '../../support/runner/variation.ts';
 
@@ -31,37 +21,15 @@ const yaml = hurried(
 );
 
 let cluster: Cluster;
-const disk = mkdtempSync(join(tmpdir(), 'hostkeel-shared-'));
-const shared: string[] = [];
-
-/** The units that read and write backups find AWS where the agent does. */
-const units = ['hostkeel-backup', 'hostkeel-logs', 'hostkeel-take-mysql'];
-
-/** The disk that all hosts have, as by NFS. The host is off. */
-const share = async (host: Host, aws: Aws): Promise<void> => {
-  const place = join(host.root, target);
-  mkdirSync(place, { recursive: true });
-  await must(['mount', '--bind', disk, place]);
-  shared.push(place);
-  for (const unit of units)
-    await host.writeFile(
-      `/etc/systemd/system/${unit}.service.d/aws.conf`,
-      `[Service]\n${environmentOf(aws)}\n`,
-    );
-};
-
-const unshare = async (): Promise<void> => {
-  for (const place of shared.splice(0)) await run(['umount', '--lazy', place]);
-};
+const disk = sharedDisk(target);
 
 beforeAll(async () => {
-  cluster = await settledCluster({ name: 'begun', yamlAtBoot: yaml, prepare: share });
+  cluster = await settledCluster({ name: 'begun', yamlAtBoot: yaml, prepare: disk.mountOn });
 }, 600_000);
 
 afterAll(async () => {
-  await unshare();
+  await disk.remove();
   await cluster?.down();
-  rmSync(disk, { recursive: true });
 }, 120_000);
 
 const stored = async (host: Host): Promise<BackupReport> =>
@@ -93,7 +61,7 @@ const untilStored = async (writer: Host, rows: string, between: () => Promise<vo
 const lose = async ({ bed, aws, hosts }: Cluster): Promise<void> => {
   await Promise.all(hosts.map((host) => host.pullPlug()));
   for (const { instanceId = '' } of hosts) await aws.world.terminate(instanceId);
-  await unshare();
+  await disk.unmount();
   for (const { name } of hosts) await bed.removeHost(name);
 };
 
@@ -106,7 +74,7 @@ const prepare = async (
 ): Promise<Host> => {
   const host = await bed.addHost({ name, address, instanceId: id });
   await prepareHost(host, aws, yaml);
-  await share(host, aws);
+  await disk.mountOn(host, aws);
   return host;
 };
 
@@ -158,6 +126,85 @@ it('brings back every row up to the last stored binary log, on all hosts of the 
   expect(told).toMatch(new RegExp(`and its binary logs, up to ${position} of `));
   await cluster.aws.assertNoUnknownActions();
 }, 900_000);
+
+/** The start of the next second, as a person types it. What was written is before it. */
+const nextSecond = async (): Promise<string> => {
+  await sleep(1_050 - (Date.now() % 1_000));
+  return new Date().toISOString().slice(0, 19);
+};
+
+const rewind = (host: Host, ...args: readonly string[]) =>
+  host.exec(['agent', 'rewind', ...args], { timeoutMs: 400_000 });
+
+const untilRows = async (hosts: readonly Host[], rows: string): Promise<void> => {
+  await untilConverged(hosts, 300_000);
+  await untilStreamed(hosts, `after a rewind to ${rows}`);
+  for (const host of hosts) expect(await sql(host, 'SELECT COUNT(*) FROM shop.orders')).toBe(rows);
+};
+
+let beforeRewind = '';
+
+it('rewinds the live cluster to before a mistake, though its agents are killed on the way', async () => {
+  const writer = await writerOf(present);
+  const [other = writer] = present.filter((host) => host !== writer);
+  await until(
+    'a replica has made a backup',
+    async () => (await agent(other, 'backup', 'now')).code === 0,
+    async () => (await agent(other, 'backup', 'now')).stderr,
+  );
+  const moment = await nextSecond().then(nextSecond);
+  await sql(writer, 'DELETE FROM shop.orders WHERE id > 10; DELETE FROM shop.orders WHERE id > 5');
+  beforeRewind = await nextSecond();
+  await sql(writer, 'DELETE FROM shop.orders');
+  expect(await rewind(writer, '--to', moment)).toMatchObject({
+    code: 2,
+    stdout: expect.stringContaining('given up: 3 transactions'),
+  });
+  const ordered = rewind(writer, '--to', moment, '--yes', '--timeout', '6m');
+  const killed = present.map(async (host) => {
+    const kept = async (): Promise<boolean> =>
+      (await host.exec(['sh', '-c', 'ls -d /var/lib/mysql/lost+found/hostkeel-*'])).code === 0;
+    await until(`${host.name} has begun to put its data aside`, kept, async () => '', 120_000, 200);
+    await host.exec(['systemctl', 'kill', '--kill-whom=main', '--signal=KILL', 'hostkeel']);
+  });
+  const [{ code, stdout, stderr }] = await Promise.all([ordered, ...killed]);
+  expect(code, stdout + stderr).toBe(0);
+  await untilRows(present, '2000');
+  for (const host of present)
+    await host.run(['sh', '-c', 'ls /var/lib/mysql/lost+found/hostkeel-*/shop/orders.ibd']);
+  await untilAnswered(writer, ['status'], 0, 'would be survived.');
+}, 900_000);
+
+// By default: the test above, and unit/services/mysql/rewind.
+variation(
+  'undoes a rewind by another, and begins again in the same group when all hosts are lost',
+  async () => {
+    const [first] = present;
+    if (first === undefined) throw new Error('three hosts are needed');
+    const undone = await rewind(first, '--to', beforeRewind, '--yes', '--timeout', '6m');
+    expect(undone.code, undone.stdout + undone.stderr).toBe(0);
+    await untilRows(present, '5');
+    await untilStored(await writerOf(present), 'seq_6_to_2000', () => look(present, 'hostkeel-logs'));
+    await lose({ ...cluster, hosts: present });
+    const hosts: Host[] = [];
+    for (const n of [1, 2, 3]) {
+      const address = `10.77.0.3${n}`;
+      hosts.push(
+        await prepare(cluster, `again-${n}`, {
+          ...(await cluster.aws.world.addInstance(anew, { address })),
+          address,
+        }),
+      );
+    }
+    present = hosts;
+    await Promise.all(hosts.map((host) => host.boot('started')));
+    for (const host of hosts) await untilAnswered(host, ['status'], 1, 'agent rewind --to latest', 200_000);
+    const begun = await rewind(hosts[0] ?? first, '--to', 'latest', '--yes', '--timeout', '6m');
+    expect(begun.code, begun.stdout + begun.stderr).toBe(0);
+    await untilRows(hosts, '2000');
+  },
+  1_200_000,
+);
 
 // It waits 90 s for a clock. By default: unit/services/mysql/joining, integration/mysql/backup, and lost-zone.test.ts.
 variation(

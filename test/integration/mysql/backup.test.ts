@@ -200,6 +200,7 @@ it('makes one when it is due, and leaves word of each look for the daemon', asyn
     since: expect.any(Number),
     at: expect.any(Number),
     newest: { id, at: expect.any(Number) },
+    obstacles: { at: expect.any(Number), found: [] },
   });
   expect(await due()).toEqual({ code: 0, stdout: '', stderr: '' });
   expect(made()).toEqual([id]);

@@ -173,22 +173,11 @@ it('goes back to the second before a table was dropped, by the logs of two serve
   const all = await done<BackupReport>('restore', '--into', into('all'), '--to', 'latest');
   expect(all.until?.position).toBe(stored.position);
 
-  // It would be made in that directory once more, beside the living server's.
-  mkdirSync(into('apart'));
   await replica.query(['STOP SLAVE']);
-  await server.query([`CREATE TABLE shop.apart (id INT) DATA DIRECTORY='${into('apart')}'`]);
-  const end = await nextSecond();
-  await server.query(['CREATE DATABASE later']);
   configure(server);
-  await logs();
-  const apart = await agent.run(['restore', '--into', into('more'), '--to', end]);
-  expect(apart).toMatchObject({
-    code: 1,
-    stderr: expect.stringMatching(/DATA DIRECTORY>? option ignored/),
-  });
 
   // Replaced once more, and not kept.
-  await server.query(['DROP TABLE shop.apart']);
+  await server.query(['CREATE DATABASE later']);
   await done('backup', 'now', '--here');
   agent.write('secret.json', '{"monitor": "a", "peer": "b", "backup-encryption": "a third text"}');
   await server.query(['CREATE DATABASE last']);

@@ -17,18 +17,18 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { newId } from '../../../src/data/backup/id.ts';
 import type { ServerKinds } from '../../../src/data/backup/kind.ts';
 import { serverKinds } from '../../../src/data/backup/kinds.ts';
-import { memoryTables } from '../../../src/data/backup/logs/memory-tables.ts';
 import type { Manifest } from '../../../src/data/backup/manifest.ts';
+import { findObstacles } from '../../../src/data/backup/obstacles.ts';
 import { restoreTo } from '../../../src/data/backup/restore.ts';
 import type { Shelf } from '../../../src/data/backup/shelf.ts';
 import { takeBackup } from '../../../src/data/backup/take.ts';
 import { verifyBackup } from '../../../src/data/backup/verify.ts';
-import { settingsFile } from '../../../src/data/mysql/back-up.ts';
 import { cloneLocal } from '../../../src/data/mysql/clone-local.ts';
 import { withCopy } from '../../../src/data/mysql/copy-place.ts';
 import { mysqlKind } from '../../../src/data/mysql/kind.ts';
 import { startClosed } from '../../../src/data/mysql/scratch-server.ts';
 import { whileFree } from '../../../src/data/mysql/while-free.ts';
+import { settingsFile } from '../../../src/data/server-settings.ts';
 import { lookAtSource } from '../../../src/data/source.ts';
 import { directoryStore } from '../../../src/data/store/directory.ts';
 import type { Store } from '../../../src/data/store/port.ts';
@@ -110,7 +110,7 @@ const doing = () => undefined;
 /** Of a new member: whose data it has, once a server may go on from it. */
 const joined = async (directory: string, { position }: Manifest): Promise<string> => {
   const settings = readFileSync(join(directory, settingsFile));
-  const own = { directory, scratch: top, user: '', joining: true, sql, signal: never };
+  const own = { directory, joining: true, sql, signal: never };
   await kinds.mysql.settle({ ...own, position, before: '', after: '' });
   // The cluster's own server has others.
   writeFileSync(join(directory, settingsFile), settings);
@@ -237,15 +237,16 @@ it('refuses before it begins where something would be missing', { timeout: 60_00
 });
 
 it('names tables of the engine MEMORY, a few of many', async () => {
-  const ask = () => memoryTables(sql, server.socket, { signal: never, deadlineMs: 30_000 });
+  const ask = async () =>
+    (await findObstacles(sql, server.socket, { signal: never, deadlineMs: 30_000 })).map(
+      ({ because }) => because,
+    );
   expect(await ask()).toEqual([]);
   const names = ['a', 'b', 'c', 'd', 'e'].map((name) => `kept.${name}`);
   await server.query([
     'CREATE DATABASE kept',
     ...names.map((name) => `CREATE TABLE ${name} (id INT PRIMARY KEY) ENGINE=MEMORY`),
   ]);
-  const found = await ask();
-  expect(names).toEqual(expect.arrayContaining(found.slice(0, 3)));
-  expect(found.slice(3)).toEqual(['others']);
+  expect(await ask()).toEqual([expect.stringMatching(/of (kept\.\w \(MEMORY\), ){3}others, whose/)]);
   await server.query(['DROP DATABASE kept']);
 });

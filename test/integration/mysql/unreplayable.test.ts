@@ -5,10 +5,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parseBegin } from '../../../src/config/begin.ts';
 import { chooseStart, orBefore } from '../../../src/data/backup/begin.ts';
-import { memoryTables } from '../../../src/data/backup/logs/memory-tables.ts';
 import { showPoint } from '../../../src/data/backup/logs/point.ts';
 import { replayLogs } from '../../../src/data/backup/logs/replay.ts';
 import { logShelf } from '../../../src/data/backup/logs/shelf.ts';
+import { findObstacles } from '../../../src/data/backup/obstacles.ts';
 import { restoreInto } from '../../../src/data/backup/restore.ts';
 import { lookAt } from '../../../src/data/backup/shelf.ts';
 import { mariadbKind } from '../../../src/data/mariadb/kind.ts';
@@ -78,8 +78,8 @@ it('names the second of the transaction, and begins with all before it', async (
     'INSERT INTO shop.carts VALUES (1)',
     "SET GLOBAL binlog_format = 'ROW'",
   ]);
-  const tables = await memoryTables(mysql2Sql(systemClock()), server.socket, { signal, deadlineMs: 30_000 });
-  expect(tables).toEqual(['shop.carts']);
+  const found = await findObstacles(mysql2Sql(systemClock()), server.socket, { signal, deadlineMs: 30_000 });
+  expect(found).toMatchObject([{ prevents: 'replay', because: expect.stringContaining('shop.carts') }]);
   await store('now');
   // Into another second than that in which the backup ended, and each into one of its own.
   await sleep(1_100);

@@ -29,11 +29,18 @@ export interface Bundled {
  * Backups and restores give way to all else in their session, and the tests that run beside them never rest. So they get a
  * session of their own, as in their unit.
  */
-const command = ([word = '']: readonly string[], args: readonly string[]): [string, readonly string[]] =>
-  ['backup', 'restore'].includes(word) ? ['setsid', [process.execPath, ...args]] : [process.execPath, args];
+const command = (
+  prefix: readonly string[],
+  [word = '']: readonly string[],
+  args: readonly string[],
+): [string, readonly string[]] => {
+  const session = ['backup', 'restore'].includes(word) ? ['setsid'] : [];
+  const [program = '', ...rest] = [...session, ...prefix, process.execPath, ...args];
+  return [program, rest];
+};
 
-/** The pinned Node runs it; the launcher looks for one beside itself, which a build alone does not have. */
-export const bundled = async (): Promise<Bundled> => {
+/** The pinned Node runs it; the launcher looks for one beside itself, which a build alone does not have. `prefix` goes before Node. */
+export const bundled = async (prefix: readonly string[] = []): Promise<Bundled> => {
   const dist = await ensureBuild();
   const directory = folderInMemory('hostkeel-bundle-');
   const link = join(tmpdir(), `${basename(directory)}.link`);
@@ -61,12 +68,15 @@ export const bundled = async (): Promise<Bundled> => {
     run: (verb, env = {}) =>
       new Promise((resolve) => {
         const options = { env: environment(env), timeout: 180_000 };
-        execFile(...command(verb, argv(verb)), options, (error, stdout, stderr) =>
+        execFile(...command(prefix, verb, argv(verb)), options, (error, stdout, stderr) =>
           resolve({ code: typeof error?.code === 'number' ? error.code : error ? -1 : 0, stdout, stderr }),
         );
       }),
     spawn: (verb, env = {}) =>
-      spawn(...command(verb, argv(verb)), { env: environment(env), stdio: ['ignore', 'ignore', 'pipe'] }),
+      spawn(...command(prefix, verb, argv(verb)), {
+        env: environment(env),
+        stdio: ['ignore', 'ignore', 'pipe'],
+      }),
     remove: () => {
       for (const path of [link, directory]) rmSync(path, { recursive: true, force: true });
     },

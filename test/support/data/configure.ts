@@ -8,13 +8,14 @@ export const configureBackups = (
   { socket, datadir }: Alone,
   backup: string,
   secret = '{"monitor": "a", "peer": "b"}',
+  dialect = 'auto',
 ): void => {
   agent.write(
     'agent.yaml',
     `cluster: { name: orders, provider: static, expected: 1, incarnation: one, members: [{ id: one, address: 127.0.0.1 }] }
 secrets: { provider: file, credentials: ${agent.write('secret.json', secret)} }
 roles: { provider: file, path: ${agent.directory}/roles }
-services: { mysql: { profile: mysql, options: { socket: ${socket}, datadir: ${datadir}, backup: ${backup} } } }
+services: { mysql: { profile: mysql, options: { dialect: ${dialect}, socket: ${socket}, datadir: ${datadir}, backup: ${backup} } } }
 `,
   );
 };

@@ -24,6 +24,7 @@ const targetOf = (
   datadir: string,
   sql: AnsweringSql,
 ): Target => {
+  sql.on('SHOW GLOBAL VARIABLES', []).on('information_schema.plugins', []);
   const target: Partial<Target> = {
     settings: { target: { kind: 'directory', path: top }, server: { socket: '/s', datadir } },
     ...{ shelf, host, cluster: life.cluster, ctx: { signal, deadlineMs: 1_000 }, sql },

@@ -144,7 +144,7 @@ export const momentSuite = (servers: Servers): void => {
     const logs = { ...common, shelf: logShelf(shelf.store, manifest), steps, moment, sql, room };
     const replayed = await replayLogs(directory, { ...logs, kind: kind.logs });
     const standing = standingAfter(start, replayed);
-    await kind.settle({ ...standing, directory, scratch: at('scratch'), user: 'root', sql, signal });
+    await kind.settle({ ...standing, directory, sql, signal });
     return standing.position;
   };
 

@@ -4,7 +4,7 @@ import { type MysqlPrograms, mysqlPrograms } from '../../../src/data/mysql/progr
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import { must } from '../bed/run.ts';
-import type { Alone } from './alone.ts';
+import { type Alone, isLayout } from './alone.ts';
 import { until } from './ask.ts';
 import { copiedPrograms, imagePrograms } from './image-programs.ts';
 import { initialise } from './initialised.ts';
@@ -19,9 +19,9 @@ export interface AloneMysql extends Alone {
 }
 
 /** Root has no password. */
-export const blankMysql = async (datadir: string): Promise<void> => {
+export const blankMysql = async (datadir: string, layout: readonly string[] = []): Promise<void> => {
   const { translate } = await imagePrograms();
-  const args = ['--no-defaults', '--initialize-insecure', `--datadir=${datadir}`];
+  const args = ['--no-defaults', '--initialize-insecure', `--datadir=${datadir}`, ...layout];
   await initialise(translate(mysqlPrograms.server(args)));
 };
 
@@ -34,7 +34,7 @@ export const startAloneMysql = async (
   const { translate } = await (user === 0 ? imagePrograms() : copiedPrograms(join(top, 'programs')));
   const programs: MysqlPrograms = { server: (args) => translate(mysqlPrograms.server(args)) };
   const [datadir, socket] = [join(top, 'data'), join(top, 's.sock')];
-  await blankMysql(datadir);
+  await blankMysql(datadir, more.filter(isLayout));
   await must(['chown', '--recursive', `${user}:${user}`, top]);
   const as = user === 0 ? [] : ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--clear-groups', '--'];
   const common = ['--no-defaults', `--datadir=${datadir}`];

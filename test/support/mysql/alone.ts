@@ -23,18 +23,22 @@ const never = new AbortController().signal;
 /** Benches measure a server as it comes. */
 const small = process.env['VITEST'] === undefined ? [] : [smallMariadb];
 
+/** Such a setting is fixed when the data directory is made. */
+export const isLayout = (setting: string): boolean =>
+  /^--(innodb-page-size|lower-case-table-names)=/.test(setting);
+
 /** Root logs in by the socket. */
-export const blankMariadb = async (datadir: string): Promise<void> => {
+export const blankMariadb = async (datadir: string, layout: readonly string[] = []): Promise<void> => {
   await ensureMariadb();
   const common = ['--no-defaults', '--user=root', `--datadir=${datadir}`, '--skip-test-db', ...small];
   const root = ['--auth-root-authentication-method=socket', '--auth-root-socket-user=root'];
-  return initialise(['/usr/bin/mariadb-install-db', ...common, ...root]);
+  return initialise(['/usr/bin/mariadb-install-db', ...common, ...layout, ...root]);
 };
 
 /** `more`: settings of its own, such as `--server-id=2`. */
 export const startAlone = async (top: string, more: readonly string[] = []): Promise<Alone> => {
   const [datadir, socket] = [join(top, 'data'), join(top, 's.sock')];
-  await blankMariadb(datadir);
+  await blankMariadb(datadir, more.filter(isLayout));
   const common = ['--no-defaults', '--user=root', `--datadir=${datadir}`, ...small];
   const own = [`--socket=${socket}`, `--pid-file=${join(top, 'pid')}`, '--skip-networking'];
   // In a common one the next server to start would remove its temporary tables.

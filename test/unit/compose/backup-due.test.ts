@@ -31,7 +31,7 @@ const attempt = async (part: Part, silence = new Error('the secret is silent')):
     secret: () => Promise.reject(silence),
   };
   const paths = { root: top, state: top, runtime: top } as Parameters<typeof makeDue>[0]['paths'];
-  const run = { paths, env: {}, signal, schedule, notes, target: target as Target };
+  const run = { paths, env: {}, signal, every: schedule, notes, target: target as Target };
   await expect(makeDue(run, { host, life }, part)).rejects.toThrow();
   return notes.now;
 };

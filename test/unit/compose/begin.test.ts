@@ -20,7 +20,12 @@ it.each([beginHere, joinHere])('has an empty directory to be unpacked into (%#)'
   const into = join(top, copyDirectory);
   mkdirSync(into);
   await take(0, { plain: true });
-  const target = { shelf, life: async () => life, settings: { server: { datadir: top } } };
+  const target = {
+    shelf,
+    life: async () => life,
+    keys: async () => ({}),
+    settings: { server: { datadir: top } },
+  };
   vi.spyOn(targets, 'openTarget').mockResolvedValue(target as unknown as targets.Target);
   vi.spyOn(targets, 'needTools').mockResolvedValue();
   vi.spyOn(serverKinds.mariadb, 'acceptFirst').mockResolvedValue();

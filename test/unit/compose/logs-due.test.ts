@@ -18,7 +18,7 @@ afterEach(() => vi.useRealTimers());
 const runOf = (target: LogsRun['target']): LogsRun & { readonly notes: { now: LogsLook } } => {
   const notes = {
     now: { v: 1, at: 0 } as LogsLook,
-    note: async (next: LogsLook): Promise<void> => {
+    write: async (next: LogsLook): Promise<void> => {
       notes.now = next;
     },
   };

@@ -44,7 +44,7 @@ const runOf = (prove: Prove = proves, more: Partial<Target> = {}) => {
   const settings = { ...server.settings, scratch, verify: 7 * day, server: { socket: '/s', datadir: top } };
   const target = { ...server, settings, isAlone: async () => false, ...more };
   const idle = { doing: () => undefined, needTools: async () => undefined };
-  return { target, verify: 7 * day, notes, paths, env: {}, signal, prove, ...idle };
+  return { target, every: 7 * day, notes, paths, env: {}, signal, prove, ...idle };
 };
 const writer = (isAlone: boolean): Partial<Target> => ({
   sql: new AnsweringSql()

@@ -5,6 +5,7 @@ import { planAhead } from '../../../src/compose/restore-plan.ts';
 import { serverKinds } from '../../../src/data/backup/kinds.ts';
 import type { Step } from '../../../src/data/backup/logs/route.ts';
 import { newKey } from '../../../src/data/codec/key.ts';
+import { signatureIn, signedText } from '../../../src/data/codec/signature.ts';
 import { OperatorError } from '../../../src/model/errors.ts';
 import { Secret } from '../../../src/model/secret.ts';
 import { backups } from '../../support/data/backups.ts';
@@ -21,8 +22,9 @@ const restoring = async () => ({
 
 const stepOf = async (id: string, by: Secret, seconds = 0): Promise<Step> => {
   const first = new Date(start + seconds * 1_000).toISOString();
-  const { encryption } = await newKey(by, id);
-  return { log: { id, first, last: first, encryption } } as Step;
+  const { key, encryption } = await newKey(by, id);
+  const log = { id, first, last: first, encryption };
+  return { log: { ...log, ...signatureIn(JSON.parse(signedText(log, key))) } } as Step;
 };
 
 it('refuses what the server or the keys of this host cannot open', async () => {

@@ -1,10 +1,11 @@
 /** One look at the target, and what it comes to for the other hosts. */
 import { beforeEach, expect, it } from 'vitest';
 import { lookAround } from '../../../src/data/backup/look.ts';
-import { failedLooking, firstNotes } from '../../../src/data/backup/notes.ts';
+import { firstNotes } from '../../../src/data/backup/notes.ts';
 import { say } from '../../../src/data/backup/turn.ts';
 import type { Part } from '../../../src/data/source.ts';
 import type { BackupLook } from '../../../src/model/backup-look.ts';
+import { unseen } from '../../../src/model/job-look.ts';
 import { backups } from '../../support/data/backups.ts';
 
 const { host, life, shelf, signal } = backups();
@@ -52,7 +53,7 @@ it('begins that time anew once a replica has spoken', async () => {
 });
 
 it('forgets why a look failed once one has succeeded, and says why the server is not read', async () => {
-  notes.now = failedLooking(notes.now, 'the target is silent', Date.now());
+  notes.now = unseen(notes.now, 'the target is silent', Date.now());
   await look({ is: 'idle', because: 'replication does not run' });
   expect(notes.now).toEqual({
     v: 1,

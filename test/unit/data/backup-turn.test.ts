@@ -1,5 +1,5 @@
 /** When a backup is due, and which host makes it. */
-import { rmSync, utimesSync } from 'node:fs';
+import { rmSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type Host, markOf } from '../../../src/data/backup/id.ts';
@@ -10,6 +10,7 @@ import {
   isDue,
   isTurn,
   isTurnNow,
+  isTurnQuietly,
   say,
   type Word,
 } from '../../../src/data/backup/turn.ts';
@@ -125,6 +126,21 @@ describe('hosts that share a target', () => {
     const long = new Date(Date.now() - 3 * minute);
     utimesSync(join(top, logs.folder, 'hosts', `${markOf(other)}.json`), long, long);
     expect(await hear()).toMatchObject({ isTurn: true, hasOthers: false });
+  });
+
+  it('write their status for binary logs rarely, and take over from a silent host once logs wait', async () => {
+    const [host = { instance: '', machineId: '' }, other = host] = hosts;
+    const logs = { ...shelf, folder: 'orders/logs/one' };
+    const pathOf = (whose: Host): string => join(top, logs.folder, 'hosts', `${markOf(whose)}.json`);
+    const hear = async (behindMs: number) =>
+      (await isTurnQuietly(logs, { host, life }, 'writer', { everyMs: minute, behindMs }, signal)).isTurn;
+    await say(logs, { host: other, life }, 'replica', signal);
+    await hear(0);
+    const long = new Date(Date.now() - 10 * minute);
+    for (const whose of [host, other]) utimesSync(pathOf(whose), long, long);
+    expect(await hear(0)).toBe(false);
+    expect(statSync(pathOf(host)).mtime).toEqual(long);
+    expect([await hear(minute), await hear(2 * minute), await hear(0)]).toEqual([false, true, true]);
   });
 
   it('do not wait for those of another life of the cluster', async () => {

@@ -8,6 +8,7 @@ import {
   describeStart,
   joiningWith,
   orBefore,
+  refuseCut,
   type Start,
   standingAfter,
   tryLogs,
@@ -68,7 +69,11 @@ it('goes on from the last transaction, and knows who wrote before', async () => 
     { first: gtid(1, 6), last: gtid(1, 8) },
     { first: gtid(3, 9), last: gtid(3, 12) },
   ];
-  const log = { runs } as unknown as Start['steps'][number]['log'];
+  const log = {
+    runs,
+    last: '2026-12-24T08:15:01.000Z',
+    closed: '2026-12-24T08:15:02.000Z',
+  } as unknown as Start['steps'][number]['log'];
   const moment = Number.POSITIVE_INFINITY;
   const all: Start = {
     manifest,
@@ -84,7 +89,9 @@ it('goes on from the last transaction, and knows who wrote before', async () => 
   );
   const alone = standingAfter(all, {});
   expect(stateAt(alone, alone.position)).toBe('0-1-5');
-  expect(describeStart({ ...all, isCut: true }, {})).toContain('up to 0-1-5, where a binary log is missing');
+  expect(() => refuseCut({ ...all, isCut: true })).toThrow(
+    /a binary log after 0-3-10 is missing.*set backup.begin to "\S+ to 2026-12-24 08:15:02"/,
+  );
 });
 
 /** Binary logs behind a backup: each has these transactions, with the seconds after its end. */

@@ -1,14 +1,5 @@
 /** A copy from one end to the other over a real connection; the tools are scripts that can be made to lie. */
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
@@ -88,14 +79,13 @@ const take = async (port: number, settings = ''): Promise<void> => {
 };
 
 describe('a copy', () => {
-  it('arrives whole, and knows up to where it goes', async () => {
+  it('arrives whole', async () => {
     const { port, ended } = await giver();
     await take(port);
     expect(await ended).toBe('well');
     const data = join(top, 'to/data');
     expect(readdirSync(data)).toEqual(['ibdata1']);
     expect(statSync(join(data, 'ibdata1')).size).toBe(300_000);
-    expect(readFileSync(join(top, 'to/work/position.txt'), 'utf8')).toBe('0-1-9 0-2-3,0-1-9\n');
     const progress = JSON.parse(readFileSync(join(top, 'to/copy.json'), 'utf8')) as CopyProgress;
     expect(progress).toMatchObject({ phase: 'preparing', from: 'i-2', bytes: 300_000, total: 12 });
   });
@@ -122,7 +112,6 @@ describe('a copy', () => {
   ])('is none when %s', async (_, theirs, own, why) => {
     const { port } = await giver(theirs);
     await expect(take(port, own)).rejects.toThrow(why);
-    expect(existsSync(join(top, 'to/work/position.txt'))).toBe(false);
   });
 
   it('is none when the connection ends in its middle, and the giver’s tool ends with it', {

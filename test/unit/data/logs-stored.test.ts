@@ -70,7 +70,7 @@ beforeEach(async () => {
 it('is what was written, sealed like a backup, and says what it has', async () => {
   const log = await store(4, 7);
   expect(log).toMatchObject({ before: gtid('0-1-3'), runs: [{ first: gtid('0-1-4'), last: gtid('0-1-7') }] });
-  expect(await readLogs(logs, await listLogs(logs, signal), signal)).toEqual([log]);
+  expect(await readLogs(logs, await listLogs(logs, signal), signal)).toMatchObject([log]);
   const back = await buffer(await openBackup(logs, log, { secret, zstd, signal }));
   expect(back.length).toBe(log.dataBytes);
   expect(back.subarray(0, 4)).toEqual(magic);
@@ -78,7 +78,7 @@ it('is what was written, sealed like a backup, and says what it has', async () =
   expect((await buffer(await openBackup(logs, log, { ...changed, zstd, signal }))).equals(back)).toBe(true);
   const end = { position: gtid('0-1-7'), state: [gtid('0-2-3'), gtid('0-1-7')], isEncrypted: true };
   await writeEnd(logs, end, signal);
-  expect(await readEnd(logs, signal)).toEqual(end);
+  expect(await readEnd(logs, signal)).toEqual({ ...end, at: expect.any(Number) });
 });
 
 it('advises to store the newest logs before it advises to do without them', async () => {

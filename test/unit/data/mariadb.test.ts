@@ -112,23 +112,14 @@ describe('the position of a copy', () => {
     ['says nothing', 'true'],
     ['has another', 'echo "0-1-4 0-1-4" > "$out"'],
   ])('is not taken from a server that %s and exits with 0', async (_, script) => {
-    const scratch = fresh();
-    const input = {
-      directory: fresh(),
-      scratch,
-      before: '',
-      after: '',
-      position: '0-1-5',
-      user: 'mysql',
-      signal,
-    };
-    const programs = scripted(`out=${scratch}/position.txt; ${script}`);
+    const input = { directory: fresh(), before: '', after: '', position: '0-1-5', signal };
+    const programs = scripted(`out=position.txt; ${script}`);
     await expect(setPosition({ ...input, programs })).rejects.toThrow('was to go on from 0-1-5');
   });
 
   it('is not waited for when the server does not end: it reads no SHUTDOWN behind what fails', async () => {
-    const input = { directory: fresh(), scratch: fresh(), before: '', after: '', position: '0-1-5' };
-    const own = { user: 'mysql', signal, programs: scripted('exec sleep 600'), limitMs: 50 };
+    const input = { directory: fresh(), before: '', after: '', position: '0-1-5' };
+    const own = { signal, programs: scripted('exec sleep 600'), limitMs: 50 };
     await expect(setPosition({ ...input, ...own })).rejects.toThrow('no end in time');
   });
 

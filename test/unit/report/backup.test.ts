@@ -51,12 +51,20 @@ describe('the list of backups', () => {
   const text = (...backups: readonly BackupLine[]) =>
     backupsText({ ...report, backups }, Date.parse('2026-12-24T04:05:00Z'), plain);
 
-  it('names the moments that can be had, whole seconds both', () => {
-    const until = { at: '2026-12-24T04:00:07.000Z', position: '0-1-9' };
-    const ended = { ...line, ended: '2026-12-24T03:05:00.250Z' };
-    expect(backupsText({ ...report, backups: [ended], until }, 0, plain)).toContain(
-      'to any second from 2026-12-24 03:05:01 to 2026-12-24 04:00:07 UTC: agent restore --to',
-    );
+  it('names the moments that can be had, and the gaps between them', () => {
+    const ranges = [
+      { from: '2026-12-24T03:05:01.000Z', to: '2026-12-24T04:00:07.000Z', stops: 'a log is missing' },
+      { from: '2026-12-25T03:05:01.000Z', to: '2026-12-25T04:00:07.000Z' },
+    ];
+    expect(
+      backupsText({ ...report, ranges }, 0, plain)
+        .split('\n')
+        .slice(1),
+    ).toEqual([
+      'agent restore --to reaches every second from 2026-12-24 03:05:01 to 2026-12-24 04:00:07 UTC',
+      'then comes a gap: a log is missing',
+      'agent restore --to reaches every second from 2026-12-25 03:05:01 to 2026-12-25 04:00:07 UTC',
+    ]);
   });
 
   it('names the incarnation only where there is another than the present one', () => {
@@ -83,9 +91,7 @@ it('says what a restore will do: from what, up to when, and into how much room',
   expect(said({ logs: 1, until, through: '0-1-9' })[1]).toBe(
     '1 binary log will be replayed on it, up to and with 0-1-9 of 2026-12-24 08:15:00 UTC at the latest',
   );
-  expect(said({ logs: 0, isCut: true })[1]).toMatch(
-    /^no binary log is replayed on it; a later one is missing/,
-  );
+  expect(said({ logs: 0 })[1]).toBe('no binary log is replayed on it');
 });
 
 it('starts the server that a restored backup is of', () => {

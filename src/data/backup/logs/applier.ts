@@ -2,11 +2,12 @@
  * Replays binary logs on restored data in a private server. The server applies them as relay logs, like a replica. A client
  * would stop at statements that failed in part, and at transactions that lie between the two ends of another.
  */
-import { chown, stat, writeFile } from 'node:fs/promises';
+import { lchown, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Row } from '../../../host/sql/port.ts';
 import type { OwnServer } from '../../own-server.ts';
+import { writeForServer } from '../../server-file.ts';
 import { ReplayEnded, type ReplayOptions } from './kind.ts';
 import { type Point, showPoint } from './point.ts';
 
@@ -22,9 +23,21 @@ export const layRelayLogs = async (directory: string, count: number): Promise<vo
   const { uid, gid } = await stat(directory);
   const logs = Array.from({ length: count }, (_, n) => relayLog(directory, n + 1));
   const index = join(directory, `${replayName}.index`);
-  await writeFile(index, logs.map((path) => `./${basename(path)}\n`).join(''), { mode: 0o600 });
-  for (const path of [index, ...logs]) await chown(path, uid, gid);
+  await writeForServer(index, logs.map((path) => `./${basename(path)}\n`).join(''));
+  for (const path of logs) await lchown(path, uid, gid);
 };
+
+/** Every statement in a log has succeeded once, so nothing is checked that its session may have switched off. */
+export const lenientSettings: readonly string[] = [
+  '--innodb-strict-mode=OFF',
+  '--log-bin-trust-function-creators=ON',
+  // A crash loses the whole restore anyway, so nothing waits for the disk before the end.
+  '--innodb-flush-log-at-trx-commit=0',
+];
+
+/** The server's error quotes the statement, which may hold a password. Only its first words stay. */
+export const withoutStatement = (error: string): string =>
+  error.replace(/(Query: '\s*\w*(?: \w+)?).*$/s, "$1 …'").replace(/ near '.*?' at line/s, ' at line');
 
 /** With the default buffer pool of 128 MiB, nearly every change to a large table waits for the disk. */
 export const poolSetting = ({ poolBytes }: Pick<ReplayOptions, 'poolBytes'>): readonly string[] =>
@@ -38,7 +51,7 @@ export interface Applier {
   readonly status: string;
   /** Columns in the result of `status`. */
   readonly columns: { readonly runs: string; readonly state: string; readonly error: string };
-  /** A query that returns a column `position`. */
+  /** A query that returns a column `position`. Where workers apply, also how many are `busy`, and the `cause` of one's failure. */
   readonly position: string;
   readonly isReached: (position: string, last: Point) => boolean;
 }
@@ -50,33 +63,32 @@ const lookMs = 200;
 /** Interval between progress messages, ms. */
 const tellMs = 30_000;
 
-/** Whether the server has reached `last`. Throws with the reason if it has stopped anywhere else. */
-const isDone = (
-  { columns: { runs, state, error }, isReached }: Applier,
+/** A worker that has just been handed a transaction still looks idle. So the logs have ended only after this many looks in a row. */
+const idleLooks = 25;
+
+/** Whether the server has nothing more to apply. Throws with the reason if it has stopped. */
+const isIdle = (
+  { columns: { runs, state, error } }: Applier,
   status: Row,
-  position: string,
-  last: Point,
+  { position, busy, cause }: Row,
 ): boolean => {
-  if (isReached(position, last)) return true;
   if (status[runs] !== 'Yes')
     throw new ReplayEnded(
-      position,
-      `the binary logs cannot be replayed beyond ${position}: ${status[error]}`,
+      String(position),
+      `the binary logs cannot be replayed beyond ${position}: ${withoutStatement(String(cause || status[error]))}`,
     );
-  if (String(status[state]).includes('has read all relay log'))
-    throw new ReplayEnded(position, `the binary logs end at ${position} instead of ${showPoint(last)}`);
-  return false;
+  return String(status[state]).includes('has read all relay log') && !(Number(busy) > 0);
 };
 
 /**
- * The server starts without its grant tables, and refuses GRANT until it has loaded them. After that, a login needs an
- * existing account.
+ * The replay has an account of its own, because the logs may change root's. A server that has started without its grant tables
+ * refuses GRANT until it has loaded them.
  */
 export const apply = async (
   applier: Applier,
   { socket }: Pick<OwnServer, 'socket'>,
   last: Point,
-  { sql, signal, doing, whileDoing }: ReplayOptions,
+  { sql, signal, doing, whileDoing, afterwards = [] }: ReplayOptions,
 ): Promise<void> => {
   const ctx = { signal, deadlineMs: askMs };
   const account = `'${replayName}'@localhost`;
@@ -93,16 +105,19 @@ export const apply = async (
   );
   const own = { socket, user: replayName };
   const look = [[applier.status], [applier.position]];
-  for (let told = performance.now(); ; await sleep(lookMs, undefined, { signal })) {
+  for (let [told, idle] = [performance.now(), 0]; ; await sleep(lookMs, undefined, { signal })) {
     const [[status = {}] = [], [row = {}] = []] = await sql.query(own, look, ctx);
     const position = String(row['position']);
-    if (isDone(applier, status, position, last)) break;
+    if (applier.isReached(position, last)) break;
+    idle = isIdle(applier, status, row) ? idle + 1 : 0;
+    if (idle >= idleLooks)
+      throw new ReplayEnded(position, `the binary logs end at ${position} instead of ${showPoint(last)}`);
     await whileDoing();
     if (performance.now() - told < tellMs) continue;
     told = performance.now();
     doing(`replaying binary logs: at ${position} of ${showPoint(last)}`);
   }
-  const end = [...applier.end, `DROP USER ${account}`, 'SHUTDOWN'];
+  const end = [...applier.end, ...afterwards, `DROP USER ${account}`, 'SHUTDOWN'];
   await sql.query(
     own,
     end.map((text) => [text]),

@@ -1,6 +1,8 @@
 /** The manifest of a stored binary log. It is written last: a log without a manifest does not count. */
 import * as z from 'zod';
 import { parseJson } from '../../../lib/json.ts';
+import { type Signature, signatureIn, signedText } from '../../codec/signature.ts';
+import { serverSettingsSchema } from '../../server-settings.ts';
 import type { Transaction } from './kind.ts';
 import { goesOn, isInRun, isSamePoint, type Point, parsePoint, type Run, showPoint } from './point.ts';
 
@@ -34,6 +36,8 @@ const schema = z.object({
   closed: z.iso.datetime().optional(),
   /** See `LogsEnd.since`. */
   since: z.number().optional(),
+  /** What its statements depend on, as the server was set when it archived the log. Absent in logs of release 0.2.0. */
+  server: serverSettingsSchema.optional(),
   /** Uncompressed size. */
   dataBytes: z.int().min(0),
   compression: z.literal('zstd'),
@@ -43,18 +47,19 @@ const schema = z.object({
     .min(1),
 });
 
-export type StoredLog = z.output<typeof schema>;
+export type StoredLog = z.output<typeof schema> & { readonly signature?: Signature };
 
-export const encodeLog = (log: StoredLog): string => {
-  const { before, runs, ...rest } = log;
+export const encodeLog = (log: StoredLog, key?: Buffer): string => {
+  const { before, runs, signature: _, ...rest } = log;
   const texts = runs.map(({ first, last }) => ({ first: showPoint(first), last: showPoint(last) }));
-  return `${JSON.stringify({ ...rest, ...(before && { before: showPoint(before) }), runs: texts }, null, 2)}\n`;
+  return signedText({ ...rest, ...(before && { before: showPoint(before) }), runs: texts }, key);
 };
 
 /** Undefined for a manifest that is damaged or from a later release. The log's transactions then count as missing. */
 export const decodeLog = (text: string | undefined, id: string): StoredLog | undefined => {
-  const parsed = schema.safeParse(parseJson(text ?? ''));
-  return parsed.success && parsed.data.id === id ? parsed.data : undefined;
+  const json = parseJson(text ?? '');
+  const parsed = schema.safeParse(json);
+  return parsed.success && parsed.data.id === id ? { ...parsed.data, ...signatureIn(json) } : undefined;
 };
 
 export interface Covered {

@@ -51,6 +51,8 @@ export interface Binlogs {
 export interface ReplayOptions {
   /** The buffer pool size. If absent, the server's default, which leaves the memory to the live server on this host. */
   readonly poolBytes?: number | undefined;
+  /** Statements that run once all is applied. */
+  readonly afterwards?: readonly string[];
   readonly sql: Sql;
   readonly signal: AbortSignal;
   readonly doing: (words: string) => void;

@@ -2,6 +2,7 @@
  * The state that a scheduled binary log upload saves for the daemon and for the next run. Pure. `now` is by this host's
  * clock, in ms since 1970.
  */
+import { isWithinRest } from '../../../model/job-look.ts';
 import type { LogsLook } from '../../../model/logs-look.ts';
 import { type Point, parsePoint, showPoint } from './point.ts';
 import { hasAllOf, type LogsEnd } from './shelf.ts';
@@ -9,9 +10,8 @@ import { hasAllOf, type LogsEnd } from './shelf.ts';
 /** The length of a pause. Every other host polls at least once in this time, and sees that this host is pausing. */
 const restOf = (every: number): number => 3 * every;
 
-/** Ignores a pause that ends further ahead than any pause lasts: the clock was wrong when it was set. */
-export const isResting = ({ rests = 0 }: LogsLook, every: number, now: number): boolean =>
-  now < rests && rests - now <= restOf(every);
+export const isResting = (look: LogsLook, every: number, now: number): boolean =>
+  isWithinRest(look, restOf(every), now);
 
 export const resting = (look: LogsLook, every: number, now: number): LogsLook => ({
   ...look,

@@ -3,6 +3,7 @@ import { OperatorError } from '../../../model/errors.ts';
 import { chooseStart } from '../begin.ts';
 import { isOfLife, type Life, type Manifest } from '../manifest.ts';
 import { newest, pick, type Shelf, type Shelved } from '../shelf.ts';
+import { hasFailed } from '../verification.ts';
 import { holds } from './entry.ts';
 import { type History, newestHistory } from './history.ts';
 import { holeText, mostOlder, type Plan, planFor, type Way, wayFrom } from './plan.ts';
@@ -69,7 +70,7 @@ const refuseEarly = (gtid: string, { id, position }: Manifest, history: History)
 const refuseLate = (gtid: string, { manifest, way }: Tried, history: History): never => {
   const reached = way.reach === undefined ? manifest.position : showPoint(way.reach.position);
   return refuse(
-    `${gtid} is not in what is stored: backup ${manifest.id} and its binary logs go up to ${reached || 'no transaction'}${holeText(manifest, way)}`,
+    `${gtid} is not in what is stored: backup ${manifest.id} and its binary logs go up to ${reached || 'no transaction'}${holeText(way)}`,
     `take all that is there with --to latest; what is newer can be had after agent backup logs on a replica${orBefore(history)}`,
   );
 };
@@ -129,14 +130,23 @@ const planThrough = async (
     : refuseLate(gtid, first, history);
 };
 
-export const planTo = (
+export const planTo = async (
   shelf: Shelf,
   shelved: readonly Shelved[],
   { to, ...wish }: Wish & { readonly to: To },
   signal: AbortSignal,
 ): Promise<Plan> => {
   if (to === 'latest') return planLatest(shelf, shelved, wish, signal);
-  return 'gtid' in to
-    ? planThrough(shelf, shelved, { ...wish, ...to }, signal)
-    : planFor(shelf.store, shelved, { ...wish, ...to }, signal);
+  const planAmong = (some: readonly Shelved[]): Promise<Plan> =>
+    'gtid' in to
+      ? planThrough(shelf, some, { ...wish, ...to }, signal)
+      : planFor(shelf.store, some, { ...wish, ...to }, signal);
+  const plan = await planAmong(shelved);
+  if (wish.id !== undefined || !shelved.some((one) => one.id === plan.manifest.id && hasFailed(one)))
+    return plan;
+  // A backup that has failed its verification is the last resort.
+  return planAmong(shelved.filter((one) => !hasFailed(one))).catch((error: unknown) => {
+    if (error instanceof OperatorError) return plan;
+    throw error;
+  });
 };

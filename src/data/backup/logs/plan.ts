@@ -9,9 +9,9 @@ import type { Life, Manifest } from '../manifest.ts';
 import { pick, type Shelved, wholeOf } from '../shelf.ts';
 import { begunAt } from '../turn.ts';
 import type { StoredLog } from './entry.ts';
-import { parsePoint, showPoint } from './point.ts';
+import { type Point, parsePoint, showPoint } from './point.ts';
 import { beyondHole, type Reach, reachOf, routeFrom, type Step } from './route.ts';
-import { listLogs, logShelf, readLogs } from './shelf.ts';
+import { type DatedLog, type LogsEnd, listLogs, logShelf, readEnd, readLogs } from './shelf.ts';
 
 /**
  * How long before a replica's backup to look for logs, ms. The replica may lag by an hour, so the log with its position was
@@ -24,31 +24,71 @@ export interface Way {
   /** Undefined if no log continues the backup. */
   readonly reach: Reach | undefined;
   readonly logs: readonly StoredLog[];
+  /** The archive goes on after these steps, but lacks what came next, up to this point. */
+  readonly missing?: Point;
 }
+
+export interface Dated {
+  /** When the backup was stored, by the target's clock. */
+  readonly at: number;
+  readonly manifest: Manifest;
+}
+
+/** The archived logs of one incarnation from some time on, and where the last run that archived any has ended. */
+export interface Archive {
+  readonly logs: readonly DatedLog[];
+  readonly end: LogsEnd | undefined;
+}
+
+/** Logs stored before the primary was backed up are in the backup, or belong to another history. */
+const logsFrom = (backup: Dated): number => begunAt(backup) - (backup.manifest.fromWriter ? 0 : earlierMs);
+
+/** All that these backups of one incarnation may need. The end is read first: it is written after its log. */
+export const readArchive = async (
+  store: Store,
+  backups: readonly [Dated, ...Dated[]],
+  signal: AbortSignal,
+): Promise<Archive> => {
+  const [shelf, since] = [logShelf(store, backups[0].manifest), Math.min(...backups.map(logsFrom))];
+  const end = await readEnd(shelf, signal);
+  const found = (await listLogs(shelf, signal)).filter((log) => log.at >= since);
+  return { logs: await readLogs(shelf, found, signal), end };
+};
 
 /** The logs of the same GTID history as a backup that was stored at `at`. */
 const ofHistory = (at: number, logs: readonly StoredLog[]): readonly StoredLog[] => {
-  const own = Math.max(0, ...logs.map(({ since = 0 }) => since).filter((since) => since <= at));
+  const own = logs.reduce((most, { since = 0 }) => (since <= at ? Math.max(most, since) : most), 0);
   return logs.filter(({ since = 0 }) => since === own);
 };
 
-/** How far the stored logs lead from a backup. `at`: when the backup was stored, by the target's clock. */
-export const wayFrom = async (
-  store: Store,
-  { at, manifest }: { readonly at: number; readonly manifest: Manifest },
-  signal: AbortSignal,
-): Promise<Way> => {
-  const position = parsePoint(manifest.position);
-  // A position in several GTID domains: no logs are stored for it.
-  if (position === undefined && manifest.position !== '') return { steps: [], reach: undefined, logs: [] };
-  // Logs stored before the primary was backed up are in the backup, or belong to another history.
-  const since = begunAt({ at, manifest }) - (manifest.fromWriter ? 0 : earlierMs);
-  const shelf = logShelf(store, manifest);
-  const found = (await listLogs(shelf, signal)).filter((log) => log.at >= since);
-  const logs = ofHistory(at, await readLogs(shelf, found, signal));
-  const steps = routeFrom(position, logs);
-  return { steps, reach: reachOf(steps), logs };
+/** The archive's end, unless it belongs to another history: a later one, or the one before a RESET that this backup follows. */
+const endFor = ({ at, manifest }: Dated, { end }: Archive, logs: readonly StoredLog[]): Point | undefined => {
+  if (end === undefined || (end.since ?? 0) > at) return undefined;
+  const mayBeReset = manifest.fromWriter && logs.length === 0 && (end.at ?? 0) < Date.parse(manifest.began);
+  return mayBeReset ? undefined : end.position;
 };
+
+/** How far the archived logs lead from a backup. */
+export const wayIn = (archive: Archive, backup: Dated): Way => {
+  const position = parsePoint(backup.manifest.position);
+  // A position in several GTID domains: no logs are stored for it.
+  if (position === undefined && backup.manifest.position !== '')
+    return { steps: [], reach: undefined, logs: [] };
+  const since = logsFrom(backup);
+  const logs = ofHistory(
+    backup.at,
+    archive.logs.filter(({ at }) => at >= since),
+  );
+  const steps = routeFrom(position, logs);
+  const [reach, end] = [reachOf(steps), endFor(backup, archive, logs)];
+  const reached = reach?.position ?? position;
+  const missing =
+    beyondHole(reached, logs)?.before ?? ((end?.number ?? 0) > (reached?.number ?? 0) ? end : undefined);
+  return { steps, reach, logs, ...(missing && { missing }) };
+};
+
+export const wayFrom = async (store: Store, backup: Dated, signal: AbortSignal): Promise<Way> =>
+  wayIn(await readArchive(store, [backup], signal), backup);
 
 const endedAt = ({ ended }: Manifest): number => Date.parse(ended);
 
@@ -78,10 +118,8 @@ const choose = (
 };
 
 /** Describes the gap after the last usable log; empty if there is none. */
-export const holeText = ({ position }: Manifest, { reach, logs }: Way): string => {
-  const next = beyondHole(reach?.position ?? parsePoint(position), logs);
-  return next?.before === undefined ? '' : `; what came then, up to ${showPoint(next.before)}, is missing`;
-};
+export const holeText = ({ missing }: Way): string =>
+  missing === undefined ? '' : `; what came then, up to ${showPoint(missing)}, is missing`;
 
 export interface Wish {
   /** A backup's id; undefined for the newest backup that ended before `moment`. */
@@ -155,7 +193,7 @@ export const planFor = async (
     (wish.id === undefined ? await planByOlder(manifest, way, wish, shelved, wayOf) : undefined);
   if (plan !== undefined) return plan;
   const [{ reach }, asked] = [way, showMoment(wish.moment)];
-  const hole = holeText(manifest, way);
+  const hole = holeText(way);
   // The latest writes may just not be stored yet. A restore without them would lose them.
   const first =
     hole === ''

@@ -2,9 +2,11 @@
 import { createReadStream, createWriteStream } from 'node:fs';
 import { rename, rm, truncate } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { Sql } from '../../../host/sql/port.ts';
 import type { Keys } from '../../codec/key.ts';
 import type { Zstd } from '../../codec/zstd.ts';
+import { changeSettings, installStatements } from '../../server-settings.ts';
 import { openBackup } from '../open.ts';
 import { keepReserve, type Room, whileRoom } from '../room.ts';
 import type { Shelf } from '../shelf.ts';
@@ -50,7 +52,9 @@ const fetchLog = async (step: Step, path: string, options: ReplayLogsOptions): P
       yield piece;
     }
   }
-  await pipeline(scanned(), createWriteStream(path, { mode: 0o600 }));
+  // An archive may have brought a file of this name.
+  await rm(path, { force: true });
+  await pipeline(scanned(), createWriteStream(path, { flags: 'wx', mode: 0o600 }));
   return cut;
 };
 
@@ -64,7 +68,7 @@ const trim = async (path: string, { head = 0, from = head, to }: Cut, room: Room
     yield* createReadStream(whole, { end: head - 1 });
     yield* createReadStream(whole, { start: from });
   }
-  await pipeline(whileRoom(parts(), room), createWriteStream(path, { mode: 0o600 }));
+  await pipeline(whileRoom(parts(), room), createWriteStream(path, { flags: 'wx', mode: 0o600 }));
   await rm(whole);
 };
 
@@ -82,10 +86,25 @@ const fetchStep = async (step: Step, path: string, options: ReplayLogsOptions) =
   }
 };
 
-/** `directory` holds prepared data. After a failure, logs are left behind in it. */
-export const replayLogs = async (directory: string, options: ReplayLogsOptions): Promise<Replayed> => {
-  const { steps, doing, room, kind } = options;
-  const done: { last?: Transaction; next?: Transaction } = {};
+/** Consecutive logs whose servers had the same settings. Logs of release 0.2.0 record none. */
+const bySettings = (steps: readonly Step[]): readonly (readonly Step[])[] => {
+  const runs: Step[][] = [];
+  for (const step of steps) {
+    const run = runs.at(-1);
+    if (run !== undefined && isDeepStrictEqual(run[0]?.log.server, step.log.server)) run.push(step);
+    else runs.push([step]);
+  }
+  return runs;
+};
+
+/** Replays logs in one start of the server. `isEnd`: the target is reached, and no later log is wanted. */
+const replayRun = async (
+  directory: string,
+  steps: readonly Step[],
+  options: ReplayLogsOptions,
+): Promise<Replayed & { readonly isEnd: boolean }> => {
+  const { doing, room, kind } = options;
+  const done: { last?: Transaction; next?: Transaction; isEnd: boolean } = { isEnd: false };
   const laid: Laid[] = [];
   for (const [n, step] of steps.entries()) {
     if (n % 100 === 0) doing(`fetching binary logs: ${n + 1} of up to ${steps.length}`);
@@ -99,17 +118,35 @@ export const replayLogs = async (directory: string, options: ReplayLogsOptions):
     }
     if (cut.last) done.last = cut.last;
     if (cut.end) done.next = cut.end;
+    done.isEnd = isEnd;
     if (isEnd) break;
   }
   if (done.last === undefined) return done;
   doing(`replaying them up to ${showPoint(done.last)}`);
+  const { server } = steps[0]?.log ?? {};
+  if (server !== undefined) await changeSettings(directory, server);
   // Statements such as ALTER TABLE may write far more than the size of the logs.
   const wanted = { count: laid.length, last: done.last };
   try {
-    await kind.replay(directory, wanted, { ...options, whileDoing: () => keepReserve(room) });
+    await kind.replay(directory, wanted, {
+      ...options,
+      whileDoing: () => keepReserve(room),
+      afterwards: installStatements(server),
+    });
   } catch (error) {
     if (!(error instanceof ReplayEnded)) throw error;
     throw new UnreplayableError(error, await timeBehind(error.position, laid, kind));
   }
   return done;
+};
+
+/** `directory` holds prepared data. After a failure, logs are left behind in it. */
+export const replayLogs = async (directory: string, options: ReplayLogsOptions): Promise<Replayed> => {
+  let replayed: Replayed = {};
+  for (const steps of bySettings(options.steps)) {
+    const { isEnd, ...done } = await replayRun(directory, steps, options);
+    replayed = { ...replayed, ...done };
+    if (isEnd) break;
+  }
+  return replayed;
 };

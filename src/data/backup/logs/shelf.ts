@@ -1,9 +1,9 @@
 /** The layout of binary logs at a target: a folder for each incarnation, and in it one for each log, as for backups. */
 import { isFields, parseJson } from '../../../lib/json.ts';
 import { logFolderOf } from '../../../model/backup.ts';
-import type { Store, StoredFile } from '../../store/port.ts';
+import { putText, type Store, type StoredFile } from '../../store/port.ts';
 import { type Life, type Manifest, manifestName, markOfLife } from '../manifest.ts';
-import { problemOf, type Shelf } from '../shelf.ts';
+import { problemOf, type Shelf, storedAbout } from '../shelf.ts';
 import { decodeLog, type StoredLog } from './entry.ts';
 import { isInHistory, type Point, parsePoint, showPoint } from './point.ts';
 
@@ -39,25 +39,29 @@ export const listLogs = async (
 };
 
 /** Parallel requests. A day has 1,440 logs, and reading them one by one would take a minute. */
-const atOnce = 16;
+const atOnce = 32;
 
-/** Reads the manifests, and returns only the complete logs. */
+/** With the time at which it was stored, also in a copy of the target: ms since 1970. */
+export type DatedLog = StoredLog & { readonly at: number };
+
+/** Reads the manifests, and returns only the complete logs, the newest last. */
 export const readLogs = async (
   { store, folder }: Shelf,
   found: readonly LogFolder[],
   signal: AbortSignal,
-): Promise<readonly StoredLog[]> => {
-  const logs: StoredLog[] = [];
+): Promise<readonly DatedLog[]> => {
+  const logs: DatedLog[] = [];
   for (let n = 0; n < found.length; n += atOnce) {
-    const some = found.slice(n, n + atOnce).map(async ({ id, files, isEnded }) => {
+    const some = found.slice(n, n + atOnce).map(async ({ id, at, files, isEnded }) => {
       const log = isEnded
         ? decodeLog(await store.read(`${folder}/${id}/${manifestName}`, signal), id)
         : undefined;
-      return log !== undefined && problemOf(log, files) === undefined ? [log] : [];
+      if (log === undefined || problemOf(log, files) !== undefined) return [];
+      return [{ ...log, at: log.closed === undefined ? at : storedAbout(log.closed, at) }];
     });
     logs.push(...(await Promise.all(some)).flat());
   }
-  return logs;
+  return logs.toSorted((a, b) => a.at - b.at || (a.id < b.id ? -1 : 1));
 };
 
 /** How far the stored logs go. The next upload continues from there, on whichever host it runs. */
@@ -71,6 +75,8 @@ export interface LogsEnd {
    * history. In another history, the same GTIDs mean other transactions.
    */
   readonly since?: number;
+  /** When this was written, by its host's clock, in ms since 1970. Release 0.2.0 did not say. */
+  readonly at?: number;
 }
 
 /** Whether everything up to `own`, a server's last transaction, is stored. A lagging server has nothing to add. */
@@ -95,7 +101,8 @@ export const readEnd = async (shelf: Shelf, signal: AbortSignal): Promise<LogsEn
     .split(',')
     .flatMap((text) => parsePoint(text) ?? []);
   const since = typeof said['since'] === 'number' ? { since: said['since'] } : {};
-  return position && { position, state, isEncrypted: said['encrypted'] === true, ...since };
+  const at = typeof said['at'] === 'number' ? { at: said['at'] } : {};
+  return position && { position, state, isEncrypted: said['encrypted'] === true, ...since, ...at };
 };
 
 export const writeEnd = async (
@@ -105,9 +112,5 @@ export const writeEnd = async (
 ): Promise<void> => {
   const before = state.map(showPoint).join();
   const said = { v: 1, position: showPoint(position), state: before, encrypted: isEncrypted, since };
-  const text = JSON.stringify(said);
-  const body = (async function* () {
-    yield Buffer.from(`${text}\n`);
-  })();
-  await shelf.store.put(endKey(shelf), body, signal);
+  await putText(shelf.store, endKey(shelf), `${JSON.stringify({ ...said, at: Date.now() })}\n`, signal);
 };

@@ -1,9 +1,12 @@
 /** Uploads one closed binary log from the server's disk, then the manifest that makes it valid. */
 import { createReadStream } from 'node:fs';
+import { parseJson } from '../../../lib/json.ts';
 import type { Secret } from '../../../model/secret.ts';
-import { newKey } from '../../codec/key.ts';
+import { type NewKey, newKey } from '../../codec/key.ts';
 import { encrypted } from '../../codec/records.ts';
+import { signatureIn } from '../../codec/signature.ts';
 import { compressed, type Zstd } from '../../codec/zstd.ts';
+import type { ServerSettings } from '../../server-settings.ts';
 import { type Host, newId } from '../id.ts';
 import { type Life, manifestName } from '../manifest.ts';
 import type { Shelf } from '../shelf.ts';
@@ -17,6 +20,7 @@ export interface StoreLogOptions {
   readonly closed: Date;
   /** See `LogsEnd.since`. */
   readonly since?: number | undefined;
+  readonly server?: ServerSettings;
   readonly shelf: Shelf;
   readonly life: Life;
   readonly host: Host;
@@ -31,9 +35,13 @@ const cleaningMs = 10_000;
 
 const isoOf = (seconds: number): string => new Date(seconds * 1_000).toISOString();
 
-const upload = async (log: LocalLog, id: string, options: StoreLogOptions): Promise<StoredLog> => {
-  const { shelf, life, host, secret, zstd, signal } = options;
-  const sealing = secret === undefined ? undefined : await newKey(secret, id);
+const upload = async (
+  log: LocalLog,
+  id: string,
+  sealing: NewKey | undefined,
+  options: StoreLogOptions,
+): Promise<StoredLog> => {
+  const { shelf, life, host, server, zstd, signal } = options;
   let [covered, dataBytes]: [Covered | undefined, number] = [undefined, 0];
   const each = believed(Math.floor(options.closed.getTime() / 1_000), (transaction) => {
     covered = covering(covered, transaction);
@@ -57,6 +65,7 @@ const upload = async (log: LocalLog, id: string, options: StoreLogOptions): Prom
     ...{ runs: [...runs], first: isoOf(first), last: isoOf(last), dataBytes, compression: 'zstd' },
     closed: options.closed.toISOString(),
     ...(options.since !== undefined && { since: options.since }),
+    ...(server && { server }),
     ...(sealing && { encryption: sealing.encryption }),
     volumes,
   };
@@ -75,14 +84,16 @@ const freeId = async ({ name }: LocalLog, { shelf, host, now, signal }: StoreLog
 
 /** The log must have at least one transaction. Removes its files after a failure, if the store is still reachable. */
 export const storeLog = async (log: LocalLog, options: StoreLogOptions): Promise<StoredLog> => {
-  const { shelf, signal } = options;
+  const { shelf, secret, signal } = options;
   const id = await freeId(log, options);
   const folder = `${shelf.folder}/${id}`;
   try {
-    const stored = await upload(log, id, options);
-    if (!(await shelf.store.create(`${folder}/${manifestName}`, encodeLog(stored), signal)))
+    const sealing = secret === undefined ? undefined : await newKey(secret, id);
+    const stored = await upload(log, id, sealing, options);
+    const text = encodeLog(stored, sealing?.key);
+    if (!(await shelf.store.create(`${folder}/${manifestName}`, text, signal)))
       throw new Error(`${folder} has a manifest already`);
-    return stored;
+    return { ...stored, ...signatureIn(parseJson(text)) };
   } catch (error) {
     await shelf.store.discard(folder, AbortSignal.timeout(cleaningMs)).catch(() => undefined);
     signal.throwIfAborted();

@@ -1,6 +1,6 @@
 /**
- * Gives up this server's data: because an operator asked for it, the old primary repairs itself, or the server is blank where
- * it needs a copy. It can be interrupted at any point:
+ * Gives up this server's data: because an operator asked for it, the old primary repairs itself, the cluster is rewound, or
+ * the server is blank where it needs a copy. It can be interrupted at any point:
  *
  * 1. `.hostkeel-init.json` is set to `aside`, and a directory is made in `lost+found`. Then the server is stopped. If the
  *    agent dies now, the marker is still there, so the next agent goes on using the data.
@@ -182,6 +182,32 @@ export const untouchedWants = (
   observed.untouched && (!input.options.adopt || hadWriter(facts) === true)
     ? prepare(input, facts, false, {}, 'the package made this data, and nobody has used it')
     : undefined;
+
+/**
+ * Puts aside whatever the data directory holds, and keeps it. `first`: the wants that come before the server is stopped. Undefined
+ * once the directory is empty.
+ */
+export const allAsideWants = (
+  input: Input,
+  facts: Facts,
+  observed: Observed,
+  state: DatadirState,
+  first: readonly Want[],
+): readonly Want[] | undefined => {
+  const because = 'the cluster is rewound';
+  const place = placeIn(state);
+  if (state.marker.kind === 'absent') {
+    // A copy that was under way leaves its record, and perhaps a part of the data.
+    const isUsed = state.init.kind !== 'absent' || foreignEntries(state).length > 0;
+    return place === undefined && isUsed
+      ? prepare(input, facts, false, {}, because)
+      : asideWants(input, observed, state);
+  }
+  if (place?.kept === undefined || place.discards || state.kept?.includes(place.kept) !== true)
+    return prepare(input, facts, false, place, because);
+  const stopping = stopWants(input.service, observed, because);
+  return stopping === undefined ? giveUp(input, place.kept) : [...first, ...stopping];
+};
 
 /** Steps 3 and 4, once the marker is gone. Undefined when no old data is in the way any more. */
 export const asideWants = (

@@ -1,9 +1,11 @@
 /** The systemd timers on every host that make backups, verify them and archive binary logs (docs/backups.md). Pure. */
 import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import { docPage } from '../../../model/remedies.ts';
 import type { DesiredStage, FileWant, UnitWant, Want } from '../../../model/want.ts';
 import { fingerprintOf } from '../../common/fingerprint.ts';
 import type { ProfileInput } from '../../profile.ts';
+import { verifyOf } from '../backup.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 
@@ -165,17 +167,20 @@ const stageOf = (name: string, service: string, wants: readonly Want[]): Desired
 
 export const backupStages = (
   { service, options }: ProfileInput<MysqlOptions>,
-  _facts: Facts,
+  facts: Facts,
   { hasBackupTimer, hasProofTimer, hasLogTimer }: Observed,
 ): readonly DesiredStage[] => {
   const { every, verify, logs } = options.backup ?? {};
+  const record = lastKnown(facts.roles)?.value;
+  // Until the record is read, the cluster's default is not known.
+  const isUnknown = verify === undefined && every !== undefined && record === undefined;
   const stage = (name: string, work: Work, isWanted: boolean, isThere: boolean | undefined) => {
     if (isWanted) return [stageOf(name, service, [...filesOf(work), timerOf(work)])];
     return isThere ? [stageOf(name, service, removal(work))] : [];
   };
   return [
     ...stage('backups', backups, every !== undefined, hasBackupTimer),
-    ...stage('proofs', proofs, verify !== undefined, hasProofTimer),
+    ...(isUnknown ? [] : stage('proofs', proofs, verifyOf(options, record) !== undefined, hasProofTimer)),
     ...stage('logs', binaryLogs(logs ?? 0), logs !== undefined, hasLogTimer),
   ];
 };

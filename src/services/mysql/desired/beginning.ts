@@ -13,6 +13,7 @@ import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { docPage } from '../../../model/remedies.ts';
+import { notedRewind } from '../../../model/rewind.ts';
 import type { Voter } from '../../../model/roles.ts';
 import type { Want } from '../../../model/want.ts';
 import type { ProfileInput } from '../../profile.ts';
@@ -31,11 +32,20 @@ const waiting = (...wants: readonly Want[]): Beginning => ({ kind: 'wait', wants
 const waitBecause = (until: string, whom: readonly string[], because: string): Beginning =>
   waiting(waitFor('barrier', until, whom, because));
 
+/** What this incarnation begins with: as the rewind says that led to it, else `backup.begin`. */
+const beginOf = ({ options }: Pick<Input, 'options'>, { state, members }: Facts): string | undefined => {
+  const rewind = notedRewind(state, 'entered');
+  return rewind !== undefined && rewind.incarnation === lastKnown(members)?.value.incarnation
+    ? rewind.begin
+    : options.backup?.begin;
+};
+
 /** The data directory is empty, and stays so until the cluster has a writer or a backup is restored here. */
-export const awaitsData = ({ options }: Pick<Input, 'options'>, { datadir }: Observed): boolean => {
-  if (options.backup?.begin === undefined || datadir.kind === 'unknown') return false;
+export const awaitsData = (input: Pick<Input, 'options'>, facts: Facts, { datadir }: Observed): boolean => {
+  if (beginOf(input, facts) === undefined || datadir.kind === 'unknown') return false;
   const { marker, init } = datadir.value;
-  const isUntouched = init.kind === 'absent' || isFetched(init);
+  const isUntouched =
+    init.kind === 'absent' || isFetched(init) || (init.kind === 'ok' && init.value.phase === 'aside');
   return marker.kind === 'absent' && isUntouched && foreignEntries(datadir.value).length === 0;
 };
 
@@ -45,7 +55,7 @@ export const tellBeginning = (
   observed: Observed,
   facts: Facts,
 ): JsonObject => {
-  if (!awaitsData(input, observed)) return {};
+  if (!awaitsData(input, facts, observed)) return {};
   const init = lastKnown(observed.datadir)?.value.init;
   const isRestoring = init?.kind === 'ok' && init.value.restored !== undefined;
   const progress = isRestoring && observed.copy?.kind === 'known' ? observed.copy.value.progress : undefined;
@@ -98,10 +108,10 @@ const restoresHere = (which: string, others: readonly Voter[], toldBy: (voter: V
 
 /** Undefined where an empty data directory is filled as in any other cluster. */
 export const beginningOf = (input: Input, facts: Facts, observed: Observed): Beginning | undefined => {
-  const { service, options, config } = input;
-  const which = options.backup?.begin;
+  const { service, config } = input;
+  const which = beginOf(input, facts);
   const record = lastKnown(facts.roles)?.value;
-  if (which === undefined || !awaitsData(input, observed)) return undefined;
+  if (which === undefined || !awaitsData(input, facts, observed)) return undefined;
   if (record !== undefined && lastOpened(record) !== undefined) return undefined;
   if (facts.roles.kind === 'unknown')
     return waitBecause('the role store is read', ['the role store'], facts.roles.because);

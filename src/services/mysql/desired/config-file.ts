@@ -26,6 +26,9 @@ const named = (_key: string, value: string | number | boolean): string => writte
 /** The agent enforces the retention of binary logs. The server gets 0, or it would purge right after its start. */
 const ours: typeof named = (key, value) => (isAge(key) ? '0' : written(value));
 
+/** Each line of this option counts, so the operator's is spelled apart from the agent's own. */
+const lineKey = (name: string): string => (name === 'plugin_load_add' ? 'plugin-load-add' : name);
+
 /** The agent's settings, then the operator's. reserved.ts keeps the operator from setting those that the agent manages. */
 const coldSettings = (input: ConfigInput, textOf: typeof named): ReadonlyMap<string, string> => {
   const { dialect, options, address, memoryBytes, marker } = input;
@@ -41,7 +44,7 @@ const coldSettings = (input: ConfigInput, textOf: typeof named): ReadonlyMap<str
     }),
   );
   for (const [key, value] of Object.entries(options.settings))
-    settings.set(variableName(key), textOf(key, value));
+    settings.set(lineKey(variableName(key)), textOf(key, value));
   return settings;
 };
 

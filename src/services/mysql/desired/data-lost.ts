@@ -32,16 +32,16 @@ export const dataLost = (facts: Facts, { backup }: Pick<MysqlOptions, 'backup'>)
     forgotten.length === 0
       ? ''
       : ` (the cloud no longer knows ${forgotten.join(', ')}: see that none runs on)`;
-  const then =
-    backup?.begin === undefined
-      ? 'it begins empty, or with the newest backup where backup.begin is latest'
-      : `it begins with a backup, as backup.begin says: ${backup.begin}`;
+  const remedy =
+    backup === undefined
+      ? `${beginAnew}; it begins empty`
+      : 'begin again from the backups: agent rewind --to latest';
   return {
     kind: 'wait',
     wants: [
       refuse(
         `all data of this group is gone: its writer ${writer} and all its voters are terminated, ${lost.join(', ')}${unproved}`,
-        `${beginAnew}; ${then} (${docPage('backups')})`,
+        `${remedy} (${docPage('backups')})`,
       ),
     ],
   };

@@ -103,7 +103,7 @@ export const roleWants = (
   if (typeof turn === 'string') {
     // Fetching data from another server may take hours.
     const isFilled = observed.copy !== undefined || observed.source !== undefined;
-    const scope = isFilled || awaitsData(input, observed) ? 'barrier' : 'local';
+    const scope = isFilled || awaitsData(input, facts, observed) ? 'barrier' : 'local';
     return [waitFor(scope, `${turn} is known`, [input.service], 'no role without it')];
   }
   const problem = identityProblem(turn);

@@ -66,16 +66,15 @@ it('tells of lost logs until the next backup', async () => {
 });
 
 it('names tables whose changes end a replay, while nothing worse is to be told', async () => {
-  const memory = { at: now, tables: ['shop.carts', 'shop.sessions'] };
-  expect(await ask({ memory })).toMatchObject([
-    {
-      outcome: 'degraded',
-      found: 'a replay ends at the first change of shop.carts, shop.sessions',
-      because: expect.stringContaining('ENGINE=InnoDB'),
-    },
+  const found = [
+    { prevents: 'replay', because: 'a replay stops at shop.carts', remedy: 'convert it' },
+  ] as const;
+  const obstacles = { at: now, found };
+  expect(await ask({ obstacles })).toMatchObject([
+    { outcome: 'degraded', found: found[0].because, because: 'convert it' },
   ]);
-  expect(await ask({ memory, ...since(20) })).toMatchObject([{ found: 'late by 20m' }]);
-  expect(await ask({ memory: { at: now, tables: [] } })).toMatchObject([{ outcome: 'pass' }]);
+  expect(await ask({ obstacles, ...since(20) })).toMatchObject([{ found: 'late by 20m' }]);
+  expect(await ask({ obstacles: { at: now, found: [] } })).toMatchObject([{ outcome: 'pass' }]);
 });
 
 it('is one check with that of the backups, whose age stays a metric', async () => {

@@ -12,6 +12,7 @@ const kept = 'replication is kept by the agent';
 const durable = 'what was acknowledged must survive a crash';
 const option = 'there is an option of the service for it, or the agent decides it';
 const semiSync = 'use the option durability';
+const plugins = 'it would drop the plugins that the agent loads: use plugin_load_add';
 const stranger = 'it would run or let in what the agent does not know of';
 
 describe('a variable of the agent', () => {
@@ -47,9 +48,8 @@ describe('a variable of the agent', () => {
     ['pid_file', option],
     ['user', option],
     ['rpl_semi_sync_source_timeout', semiSync],
-    ['plugin_load', semiSync],
-    ['plugin_load_add', semiSync],
-    ['plugin_dir', semiSync],
+    ['plugin_load', plugins],
+    ['plugin_dir', plugins],
     ['init_connect', stranger],
     ['init_replica', stranger],
     ['skip_grant_tables', stranger],

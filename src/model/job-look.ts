@@ -1,0 +1,30 @@
+/** What the notes of all scheduled jobs share: backups, the archiving of logs, and verification. Pure. */
+
+/** A host's notes of one job, for its daemon and for the next run. */
+export interface Notes<Look> {
+  readonly now: Look;
+  write(next: Look): Promise<void>;
+}
+
+/** Undefined if no run has written the notes yet. */
+export const decodeJobLook = <Look extends { readonly v: 1 }>(text: string | undefined): Look | undefined => {
+  try {
+    const value = JSON.parse(text ?? '') as Look | null;
+    return value?.v === 1 ? value : undefined;
+  } catch {
+    return undefined;
+  }
+};
+
+/** Whether this host leaves the job to others. A pause that ends further ahead than `restMs` was set by a wrong clock. */
+export const isWithinRest = (
+  { rests = 0 }: { readonly rests?: number },
+  restMs: number,
+  now: number,
+): boolean => now < rests && rests - now <= restMs;
+
+/** The target could not be read. */
+export const unseen = <Look extends object>(look: Look, because: string, now: number): Look => ({
+  ...look,
+  unseen: { at: now, because },
+});

@@ -1,0 +1,52 @@
+/**
+ * A rewind takes a whole cluster back to a moment. It ends the cluster's incarnation, and the same hosts form the next one from a
+ * backup (the rewind rule in docs/roles.md). Pure.
+ */
+import type { MemberList } from './membership.ts';
+import type { Rewind, RoleRecord } from './roles.ts';
+import type { AgentState } from './state.ts';
+
+/** The first order counts. Nothing that follows it in the record undoes it. */
+export const rewindIn = (record: RoleRecord | undefined): Rewind | undefined =>
+  record?.pauses?.find(({ rewind }) => rewind !== undefined)?.rewind;
+
+/** The incarnation that the cluster had before its first rewind, and the number of rewinds since. */
+export const lineageOf = (incarnation: string): { readonly root: string; readonly rewinds: number } => {
+  const [, root = incarnation, count = '0'] = /^(.+)-rewind-(\d+)$/.exec(incarnation) ?? [];
+  return { root, rewinds: Number(count) };
+};
+
+export const nextIncarnation = (incarnation: string): string => {
+  const { root, rewinds } = lineageOf(incarnation);
+  return `${root}-rewind-${rewinds + 1}`;
+};
+
+/** Whether `later` came of `earlier` by rewinds, or is the same. */
+export const descendsFrom = (later: string, earlier: string): boolean => {
+  const [a, b] = [lineageOf(later), lineageOf(earlier)];
+  return a.root === b.root && a.rewinds >= b.rewinds;
+};
+
+/** The keys of the agent's notes. Each holds a `Rewind`. */
+export const rewindNotes = {
+  /** This host's arbiter is stopped, and has forgotten the cluster. */
+  arbiter: 'rewind.arbiter',
+  /** Its server is stopped too, and its data is aside. */
+  ready: 'rewind.ready',
+  /** The agent is of the new incarnation from its next start on. */
+  entered: 'rewind.entered',
+} as const;
+
+export const notedRewind = (
+  { notes }: Pick<AgentState, 'notes'>,
+  which: keyof typeof rewindNotes,
+): Rewind | undefined => {
+  const { incarnation, begin } = notes[rewindNotes[which]] ?? {};
+  return typeof incarnation === 'string' && typeof begin === 'string' ? { incarnation, begin } : undefined;
+};
+
+/** The cloud and the configuration go on naming the incarnation from before the rewinds. */
+export const afterRewind = (list: MemberList, entered: Rewind | undefined): MemberList =>
+  entered !== undefined && descendsFrom(entered.incarnation, list.incarnation)
+    ? { ...list, incarnation: entered.incarnation }
+    : list;

@@ -1,0 +1,36 @@
+/** Lets a program see MySQL where its packages put it, on a machine that has MariaDB there. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { mysqlImage, mysqlServerImage } from '../bed/image.ts';
+import { imagePrograms } from './image-programs.ts';
+
+const word = (text: string): string => (text === '$1' ? '"$1"' : `'${text}'`);
+
+/** Writes the wrappers into `directory`, and returns the command prefix. */
+export const mysqlAsInstalled = async (directory: string): Promise<readonly string[]> => {
+  const [
+    {
+      layers: [root = ''],
+    },
+    { layers },
+  ] = [await mysqlImage(), await mysqlServerImage()];
+  const clients = layers.find((layer) => layer !== root) ?? '';
+  const libraries = (layer: string): string => `${layer}/usr/lib/x86_64-linux-gnu`;
+  const loader = [
+    `${libraries(root)}/ld-linux-x86-64.so.2`,
+    '--library-path',
+    [root, clients].map(libraries).join(':'),
+  ];
+  const wrappers = {
+    mysqld: (await imagePrograms()).translate(['/usr/sbin/mysqld', '$1']),
+    mysql: [...loader, `${clients}/usr/bin/mysql`, '$1'],
+    mysqldump: [...loader, `${clients}/usr/bin/mysqldump`, '$1'],
+  };
+  mkdirSync(directory, { recursive: true });
+  for (const [name, argv] of Object.entries(wrappers))
+    writeFileSync(join(directory, name), `#!/bin/bash\nexec ${argv.map(word).join(' ')} "\${@:2}"\n`, {
+      mode: 0o755,
+    });
+  const script = 'mount -n -t overlay overlay -o "lowerdir=$0:/usr/sbin" /usr/sbin && exec "$@"';
+  return ['unshare', '--mount', '--', 'sh', '-c', script, directory];
+};
