@@ -10,6 +10,7 @@ import {
   takeBackup,
   timelineNow,
 } from '../data/pgbackrest/take.ts';
+import { leadsTo, readTimelines } from '../data/pgbackrest/timelines.ts';
 import { whereOf } from '../data/pgbackrest/tool.ts';
 import { messageOf } from '../lib/message.ts';
 import { type BackupLook, decodeLook } from '../model/backup-look.ts';
@@ -18,7 +19,7 @@ import { notesOf } from '../model/repository.ts';
 import type { BackupReport } from '../report/backup.ts';
 import { counted } from '../report/style.ts';
 import type { BackupOptions } from './backup-target.ts';
-import { alone, findRepository, type OpenRepository, readNote, writeNote } from './repository.ts';
+import { alone, findRepository, type OpenRepository, proofsSeen, readNote, writeNote } from './repository.ts';
 
 const seen = ({ since }: BackupLook, { backups }: Shelf): BackupLook => {
   const last = backups.at(-1);
@@ -42,7 +43,7 @@ export const backUp = (open: OpenRepository, wanted: Kind | 'due'): Promise<Back
         wanted === 'due' ? dueNow(open.repository, before, await timelineNow(open), Date.now()) : wanted;
       await writeNote(path, kind === undefined ? look : { ...look, making: Date.now() });
       if (kind === undefined) return undefined;
-      const after = await takeBackup(open, before, kind);
+      const after = await takeBackup(open, before, kind, (await proofsSeen(open)).proved?.id);
       await writeNote(path, seen(look, after));
       const kept = new Set(after.backups.map(({ id }) => id));
       const removed = before.backups.map(({ id }) => id).filter((id) => !kept.has(id));
@@ -54,8 +55,23 @@ export const backUp = (open: OpenRepository, wanted: Kind | 'due'): Promise<Back
     }
   });
 
-export const listStored = async (open: OpenRepository): Promise<BackupReport> =>
-  open.report((await lookAt(open)).backups);
+export const listStored = async (open: OpenRepository): Promise<BackupReport> => {
+  const shelf = await lookAt(open);
+  const [present, { proved, failed }] = [(await readTimelines(open, shelf)).at(-1), await proofsSeen(open)];
+  const backups = shelf.backups.map((backup) => {
+    const last = [failed, proved].find((one) => one?.id === backup.id);
+    const verified = last && {
+      at: new Date(last.at).toISOString(),
+      ...(last === failed && { failed: failed.because }),
+    };
+    const isGivenUp = present !== undefined && !leadsTo(backup, present);
+    return {
+      ...backup,
+      line: { ...backup.line, ...(verified && { verified }), ...(isGivenUp && { givenUp: true }) },
+    };
+  });
+  return open.report(backups);
+};
 
 export const archive = async (open: OpenRepository): Promise<BackupReport> => {
   await archiveNow(open);

@@ -5,9 +5,9 @@
 import { open as openFile, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { parseBegin } from '../config/begin.ts';
-import { type End, restoreWith } from '../data/pgbackrest/restore.ts';
-import { pick } from '../data/pgbackrest/shelf.ts';
+import { restoreWith } from '../data/pgbackrest/restore.ts';
 import { openShelf } from '../data/pgbackrest/take.ts';
+import { type End, routeTo } from '../data/pgbackrest/timelines.ts';
 import { isThere, whereOf, writeAsServer } from '../data/pgbackrest/tool.ts';
 import { isFields } from '../lib/json.ts';
 import { messageOf } from '../lib/message.ts';
@@ -25,13 +25,13 @@ interface Wanted {
   readonly doing: (words: string) => void;
 }
 
-const sync = async (path: string): Promise<void> => {
+export const sync = async (path: string): Promise<void> => {
   const handle = await openFile(path, 'r');
   await handle.sync().finally(() => handle.close());
 };
 
 /** The marker in the data names the service that was backed up, which may have had another name. */
-const claim = async (open: OpenRepository, directory: string): Promise<void> => {
+export const claim = async (open: OpenRepository, directory: string): Promise<void> => {
   const { repository, service } = open;
   const path = join(directory, repository.server.marker);
   const marker: unknown = JSON.parse((await readNote(path)) ?? 'null');
@@ -59,8 +59,8 @@ const fill = async (open: OpenRepository, { begin, into, doing }: Wanted): Promi
       'to restore, set backup.begin: latest; for an empty database, set a new backup.name',
     );
   const to: End = moment !== undefined ? { moment } : isAlone ? undefined : 'latest';
-  const backup = pick(open, shelf, which === 'latest' ? undefined : which, moment);
-  const restore = { ...open, backup, to, directory, runtime: runtimeOf(open, 'begin'), doing };
+  const { backup, timeline } = await routeTo(open, shelf, { id: which === 'latest' ? undefined : which, to });
+  const restore = { ...open, backup, timeline, to, directory, runtime: runtimeOf(open, 'begin'), doing };
   const { reached } = await restoreWith(restore, () => claim(open, directory).then(() => ({})));
   await rename(directory, into);
   await sync(dirname(into));

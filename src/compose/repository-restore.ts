@@ -1,23 +1,16 @@
 /** `agent backup verify` and `agent restore --into` with pgBackRest: a restore beside whatever runs here. */
 import { rename, rmdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import {
-  discard,
-  type End,
-  needRoom,
-  type Restore,
-  readAll,
-  restoreWith,
-} from '../data/pgbackrest/restore.ts';
-import { lookAt, pick, type Stored } from '../data/pgbackrest/shelf.ts';
+import { preloadedIn } from '../data/pgbackrest/apart.ts';
+import { discard, needRoom, type Restore, readAll, restoreWith } from '../data/pgbackrest/restore.ts';
+import { lookAt, type Stored } from '../data/pgbackrest/shelf.ts';
+import { type End, routeTo } from '../data/pgbackrest/timelines.ts';
 import { isThere, programOf, runAsServer, writeAsServer } from '../data/pgbackrest/tool.ts';
 import { freeBytes } from '../data/store/room.ts';
 import { OperatorError } from '../model/errors.ts';
-import { decodeProofLook, type ProofLook } from '../model/proof-look.ts';
-import { notesOf } from '../model/repository.ts';
 import type { BackupReport } from '../report/backup.ts';
 import { planText } from '../report/restore-plan.ts';
-import { alone, type OpenRepository, readNote, writeNote } from './repository.ts';
+import { alone, type OpenRepository, proofPath, proofsSeen, writeNote } from './repository.ts';
 import { causeOf } from './repository-backup.ts';
 
 interface Wanted {
@@ -25,8 +18,6 @@ interface Wanted {
   readonly to: End;
   readonly doing: (words: string) => void;
 }
-
-const momentOf = (to: End): number | undefined => (typeof to === 'object' ? to.moment : undefined);
 
 /** Where a server apart has its socket. */
 export const runtimeOf = ({ paths, service }: OpenRepository, kind: string): string =>
@@ -46,24 +37,17 @@ const needPlace = async (open: OpenRepository, parent: string): Promise<void> =>
   );
 };
 
-const proofPath = ({ paths, service }: OpenRepository): string => join(paths.state, notesOf(service).proofs);
-
-const proofsSeen = async (open: OpenRepository): Promise<ProofLook> => {
-  const { since = Date.now(), proved, failed } = decodeProofLook(await readNote(proofPath(open))) ?? {};
-  return { v: 1, since, at: Date.now(), ...(proved && { proved }), ...(failed && { failed }) };
-};
-
 export const prove = (
   open: OpenRepository,
   wanted: Wanted,
   scratch = open.repository.scratch,
 ): Promise<BackupReport> =>
   alone(open, 'proof', async () => {
-    const backup = pick(open, await lookAt(open), wanted.id);
+    const { backup, timeline } = await routeTo(open, await lookAt(open), wanted);
     const { id } = backup;
     const directory = join(resolve(scratch), `hostkeel-proof-${open.service}`);
     const places = { directory, tablespaces: `${directory}.tablespaces`, runtime: runtimeOf(open, 'proof') };
-    const restore: Restore = { ...open, ...wanted, ...places, backup };
+    const restore: Restore = { ...open, ...wanted, ...places, backup, timeline };
     await needPlace(open, dirname(directory));
     const look = await proofsSeen(open);
     await writeNote(proofPath(open), { ...look, proving: { id, at: Date.now(), scratch } });
@@ -104,7 +88,11 @@ export const proveIfDue = async (
 };
 
 /** Settings for a server on a copy. The ones in the data may be the host's own, with its port and its socket. */
-const writeSettings = async (open: OpenRepository, directory: string, into: string): Promise<void> => {
+const writeSettings = async (
+  open: OpenRepository,
+  { directory, backup }: Restore,
+  into: string,
+): Promise<void> => {
   const text = (value: string): string => `'${value.replaceAll(/['\\]/g, '$&$&')}'`;
   const lines = [
     "listen_addresses = ''",
@@ -112,6 +100,8 @@ const writeSettings = async (open: OpenRepository, directory: string, into: stri
     `hba_file = ${text(`${into}/apart_hba.conf`)}`,
     'max_logical_replication_workers = 0',
     'max_prepared_transactions = 200',
+    'max_worker_processes = 0',
+    `shared_preload_libraries = ${text(await preloadedIn(open, directory, backup.version))}`,
   ];
   await writeAsServer(open, join(directory, 'apart.conf'), `${lines.join('\n')}\n`);
   await writeAsServer(open, join(directory, 'apart_hba.conf'), 'local all all peer\n');
@@ -138,11 +128,12 @@ export const restoreInto = (
       if (await isThere(path))
         throw new OperatorError('refused', `${path} is there already`, 'name a new directory');
     await needPlace(open, dirname(into));
-    const backup = pick(open, await lookAt(open), wanted.id, momentOf(wanted.to));
+    const { backup, timeline } = await routeTo(open, await lookAt(open), wanted);
     const restore = {
       ...open,
       ...wanted,
       backup,
+      timeline,
       directory,
       tablespaces,
       runtime: runtimeOf(open, 'restore'),
@@ -156,7 +147,7 @@ export const restoreInto = (
     const pgCtl = await programOf(open, backup.version, 'pg_ctl');
     if (isDry) return needRoom(restore).then(() => ({ ...open.report([backup]), plan }));
     const { reached } = await restoreWith(restore, async () => ({}));
-    await writeSettings(open, directory, into);
+    await writeSettings(open, restore, into);
     await rename(directory, into);
     // It fails, as it should, unless the directory is empty.
     await rmdir(tablespaces).catch(() => undefined);

@@ -8,6 +8,8 @@ import { acquireLock } from '../host/lock/agent.ts';
 import { didYouMean } from '../lib/suggest.ts';
 import type { Paths } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
+import { decodeProofLook, type ProofLook } from '../model/proof-look.ts';
+import { notesOf } from '../model/repository.ts';
 import type { BackupReport } from '../report/backup.ts';
 import type { BoundService } from '../services/bind.ts';
 import type { BackupOptions } from './backup-target.ts';
@@ -88,4 +90,12 @@ export const readNote = (path: string): Promise<string | undefined> =>
 
 export const writeNote = async (path: string, note: object): Promise<void> => {
   await replaceFile(path, `${JSON.stringify(note)}\n`, { mode: 0o600, uid: 0, gid: 0 });
+};
+
+export const proofPath = ({ paths, service }: OpenRepository): string =>
+  join(paths.state, notesOf(service).proofs);
+
+export const proofsSeen = async (open: OpenRepository): Promise<ProofLook> => {
+  const { since = Date.now(), proved, failed } = decodeProofLook(await readNote(proofPath(open))) ?? {};
+  return { v: 1, since, at: Date.now(), ...(proved && { proved }), ...(failed && { failed }) };
 };

@@ -1,5 +1,5 @@
 /** A pgBackRest repository as the backup commands see it, and the notes that they leave for the agent. */
-import type { BackupTarget, Schedule } from './backup.ts';
+import type { BackupTarget, Retention, Schedule } from './backup.ts';
 import type { Exit } from './errors.ts';
 
 export interface Repository {
@@ -14,6 +14,7 @@ export interface Repository {
   readonly incremental?: Schedule;
   /** How often the newest backup is restored and read, ms; absent: only when a person does it. */
   readonly verify?: number;
+  readonly keep?: Retention;
   readonly scratch: string;
   readonly server: {
     /** The account that runs the server, which is also its superuser. */
@@ -43,6 +44,13 @@ export const notesOf = (service: string) => ({
 
 /** The value of `agent restore --begin` that restores nothing, and only asks whether the repository is empty. */
 export const beginEmpty = 'empty';
+
+/** Names beside the data directory. `ready` is whole data that the agent is to put in its place; the old data gets `kept` and a time. */
+export const rewindNames = {
+  work: '.hostkeel-rewinding',
+  ready: '.hostkeel-rewound',
+  kept: 'before-rewind-',
+} as const;
 
 /** Why `agent restore --begin` left the data directory empty. */
 export interface BeginAnswer {

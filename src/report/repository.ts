@@ -2,26 +2,29 @@
 import { columns } from '../lib/columns.ts';
 import { showMoment } from '../lib/moment.ts';
 import { showDuration, showSize } from '../lib/quantity.ts';
-import type { BackupReport } from './backup.ts';
+import { type BackupReport, verifiedText } from './backup.ts';
 import { counted, type Style } from './style.ts';
 
 export const storedText = ({ backups, service, target }: BackupReport, now: number, style: Style): string => {
   const first = backups[0]?.ended;
   if (first === undefined) return `no backup of ${service} in ${target}`;
   const rows = backups.map(
-    ({ id, type = '', ended = '', dataBytes = 0, storedBytes = 0, encrypted, problem }) => [
+    ({ id, type = '', ended = '', dataBytes = 0, storedBytes = 0, encrypted, problem, givenUp, ...rest }) => [
       id,
       type,
       `${showDuration(Math.max(0, now - Date.parse(ended)))} old`,
       `${showSize(dataBytes)} in ${showSize(storedBytes)}`,
       encrypted ? 'encrypted' : 'not encrypted',
+      ...verifiedText(rest, style),
+      ...(givenUp ? ['its data was given up when the database went back'] : []),
       ...(problem === undefined ? [] : [style.bad(problem)]),
     ],
   );
   const from = showMoment(Date.parse(first) + 1_000);
-  return [...columns(rows), `to any second from ${from} to the end of the archive: agent restore --to`].join(
-    '\n',
-  );
+  return [
+    ...columns(rows),
+    `agent restore --to reaches the seconds from ${from} on, if the WAL is whole: agent backup verify --logs checks that`,
+  ].join('\n');
 };
 
 const untilText = ({ until }: BackupReport): readonly string[] =>

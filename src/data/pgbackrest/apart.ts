@@ -15,6 +15,8 @@ export interface Apart extends Work {
   /** A directory for the socket and the settings, which is made and removed here. Its path must be short. */
   readonly runtime: string;
   readonly settings: Settings;
+  /** Runs before the server, as root. */
+  readonly prefix?: readonly string[];
 }
 
 const port = 5432;
@@ -33,7 +35,8 @@ const isolated = (runtime: string): Settings => ({
   hot_standby: 'off',
   shared_buffers: '128MB',
   huge_pages: 'off',
-  shared_preload_libraries: '',
+  // Preloaded libraries start no workers, such as pg_cron's scheduler.
+  max_worker_processes: '0',
   synchronous_standby_names: '',
   // A subscription would take changes away from the host's own server.
   max_logical_replication_workers: '0',
@@ -48,6 +51,23 @@ const isolated = (runtime: string): Settings => ({
   log_line_prefix: '',
   lc_messages: 'C',
 });
+
+/** The libraries that the server which wrote this data preloaded: its WAL and its tables may need them. Only installed ones count. */
+export const preloadedIn = async (work: Work, directory: string, version: string): Promise<string> => {
+  const asked = await runAsServer(work, [
+    await programOf(work, version, 'postgres'),
+    '-D',
+    directory,
+    '-C',
+    'shared_preload_libraries',
+  ]);
+  // The settings may include a file that this host lacks.
+  const names = succeeded(asked) ? asked.stdout.split(',') : [];
+  return names
+    .map((name) => name.replaceAll(/["\s]/g, '').replace(/^\$libdir\//, ''))
+    .filter((name) => /^\w[\w.-]*$/.test(name))
+    .join();
+};
 
 /** The eighth line of postmaster.pid is the server's state. */
 const isReady = async (directory: string): Promise<boolean> =>
@@ -64,14 +84,17 @@ const endedEarly = (said: string): OperatorError =>
     : new OperatorError(
         'failed',
         `the server on the restored data ended: ${said}`,
-        'mend that, or try an older backup',
+        said.includes('could not access file')
+          ? 'install the extension that has this library'
+          : 'mend that, or try an older backup',
       );
 
 /** Waits for the end of the recovery, calls `use`, and shuts the server down cleanly. */
 export const withServerApart = async <T>(apart: Apart, use: (at: Socket) => Promise<T>): Promise<T> => {
   const { directory, version, runtime, signal } = apart;
   const { user } = apart.repository.server;
-  const settings = Object.entries({ ...isolated(runtime), ...apart.settings });
+  const preloaded = { shared_preload_libraries: await preloadedIn(apart, directory, version) };
+  const settings = Object.entries({ ...isolated(runtime), ...preloaded, ...apart.settings });
   const argv = [
     await programOf(apart, version, 'postgres'),
     '-D',
@@ -84,7 +107,7 @@ export const withServerApart = async <T>(apart: Apart, use: (at: Socket) => Prom
   await writeAsServer(apart, join(runtime, 'hba.conf'), 'local all all trust\n');
   const stop = new AbortController();
   const until = { ...apart, signal: AbortSignal.any([signal, stop.signal]) };
-  const running = runAsServer(until, argv, { death: 'QUIT' });
+  const running = runAsServer(until, argv, { death: 'QUIT', prefix: apart.prefix ?? [] });
   // The server's hints are for another situation, and would push the cause out of the message.
   const ended = running.then(
     (result) => complaint({ ...result, stderr: result.stderr.replaceAll(/^HINT:.*(\n\t.*)*/gm, '') }),

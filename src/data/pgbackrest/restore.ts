@@ -6,14 +6,12 @@ import { OperatorError } from '../../model/errors.ts';
 import { freeBytes } from '../store/room.ts';
 import { runTool } from '../tool.ts';
 import { type Settings, withServerApart } from './apart.ts';
-import type { Stored } from './shelf.ts';
+import { timelineOf } from './shelf.ts';
+import { coverLive } from './tablespaces.ts';
+import { type End, noteBeginning, type Route } from './timelines.ts';
 import { ask, client, pgbackrest, pgbackrestOf, programOf, type Socket, type Work } from './tool.ts';
 
-/** Undefined: the backup alone. A moment, in ms since 1970: what was committed before it. */
-export type End = 'latest' | { readonly moment: number } | undefined;
-
-export interface Restore extends Work {
-  readonly backup: Stored;
+export interface Restore extends Work, Route {
   readonly to: End;
   /** Ours alone: what is there is removed first, and after a failure. */
   readonly directory: string;
@@ -31,21 +29,25 @@ export interface Reached {
 
 const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''").replaceAll('%', '%%')}'`;
 
-const targetOf = (to: End): Settings => {
-  if (to === 'latest') return { recovery_target_timeline: 'latest' };
-  // A later timeline may have left this one before the target.
-  const common = { recovery_target_timeline: 'current', recovery_target_action: 'promote' };
+const targetOf = ({ to, backup, timeline }: Restore): Settings => {
+  // A number needs a history file, which the backup's own timeline may lack.
+  const along = {
+    recovery_target_timeline: to === undefined || timeline === backup.timeline ? 'current' : `${timeline}`,
+  };
+  if (to === 'latest') return along;
+  const common = { ...along, recovery_target_action: 'promote' };
   if (to === undefined) return { ...common, recovery_target: 'immediate' };
   const time = new Date(to.moment).toISOString().replace('T', ' ').replace('Z', '+00');
   return { ...common, recovery_target_time: time, recovery_target_inclusive: 'off' };
 };
 
-const settingsOf = ({ repository, directory, to, tablespaces }: Restore): Settings => {
+const settingsOf = (restore: Restore): Settings => {
+  const { repository, directory, tablespaces } = restore;
   const get = [...pgbackrestOf(repository), `--pg1-path=${directory}`, 'archive-get'].map(quoted).join(' ');
   return {
     // The server takes any exit code up to 125 for the end of the archive. pgBackRest means that only by 1.
     restore_command: `${get} %f "%p"; code=$?; [ $code -le 1 ] || code=255; exit $code`,
-    ...targetOf(to),
+    ...targetOf(restore),
     // Without a command nothing is archived, but the new timeline's files stay marked for the host's own server.
     ...(tablespaces === undefined ? { archive_mode: 'on', archive_command: '' } : {}),
   };
@@ -57,7 +59,8 @@ const reachedOf = async (restore: Restore, at: Socket): Promise<Reached> => {
   const [position = '', segment = '', ms = ''] = (await ask(restore, at, sql)).split('|');
   const { lastSegment = '', id } = restore.backup;
   // A missing segment ends the recovery as the end of the archive does. The first 8 digits are the timeline.
-  if (restore.to === 'latest' && segment.slice(8) < lastSegment.slice(8))
+  const isToEnd = restore.to === 'latest' && timelineOf(lastSegment) === restore.timeline;
+  if (isToEnd && segment.slice(8) < lastSegment.slice(8))
     throw new OperatorError(
       'failed',
       `the WAL behind backup ${id} has a hole: it ends at ${position}, and the archive goes on to ${lastSegment}`,
@@ -103,14 +106,17 @@ export const restoreWith = async <T extends object>(
     const elsewhere = tablespaces === undefined ? [] : [`--tablespace-map-all=${tablespaces}`];
     await pgbackrest(restore, 'restore', `--set=${backup.id}`, `--pg1-path=${directory}`, ...elsewhere);
     doing('replaying its WAL');
-    const apart = { ...restore, version: backup.version, settings: settingsOf(restore) };
-    return await withServerApart(apart, async (at) => {
+    const { prefix = [], relink } = tablespaces === undefined ? {} : await coverLive(restore, tablespaces);
+    const apart = { ...restore, version: backup.version, settings: settingsOf(restore), prefix };
+    const result = await withServerApart(apart, async (at) => {
       const reached = await reachedOf(restore, at);
       await ask(restore, at, 'ALTER SYSTEM RESET restore_command');
       // Whoever starts a server on a copy must not write into the archive.
       if (tablespaces !== undefined) await ask(restore, at, 'ALTER SYSTEM SET archive_mode = off');
       return { ...(await use(at)), reached };
     });
+    await (relink === undefined ? noteBeginning(restore, directory, new Date()) : relink(directory));
+    return result;
   } catch (error) {
     await discard(restore);
     throw error;

@@ -14,7 +14,7 @@ const stanzaSchema = z.object({
   status: z.object({ code: z.number(), message: z.string() }),
   repo: z.array(z.object({ status: z.object({ message: z.string() }) })).default([]),
   db: z.array(z.object({ id: z.number(), version: z.string() })),
-  archive: z.array(z.object({ database, max: z.string().nullable() })),
+  archive: z.array(z.object({ id: z.string(), database, max: z.string().nullable() })),
   backup: z.array(
     z.object({
       label: z.string(),
@@ -46,6 +46,8 @@ export interface Stored {
 export interface Shelf {
   /** Whether the repository was set up for a database. */
   readonly hasStanza: boolean;
+  /** The folder of the archived WAL, such as `15-1`. */
+  readonly archiveId?: string;
   /** The newest comes last. */
   readonly backups: readonly Stored[];
 }
@@ -82,7 +84,12 @@ export const shelfOf = ({ repository }: Pick<Work, 'repository'>, json: string):
     const timeline = timelineOf(one.archive.stop);
     return { id, isFull: type === 'full', began, ended, version, timeline, lastSegment, line };
   });
-  return { hasStanza: status.code === seen.ok || status.code === seen.noBackup, backups };
+  const archiveId = archive.at(-1)?.id;
+  return {
+    hasStanza: status.code === seen.ok || status.code === seen.noBackup,
+    ...(archiveId && { archiveId }),
+    backups,
+  };
 };
 
 /** A directory that is missing may be on a disk that is not mounted, so it does not count as empty. */

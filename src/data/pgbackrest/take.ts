@@ -55,10 +55,42 @@ export const openShelf = async (work: Work): Promise<Shelf> => {
   return lookAt(work);
 };
 
+/**
+ * Options that keep the last verified backup, and all after it, beyond `keep`. Only with `verify`: otherwise one verification by
+ * hand would keep everything for good.
+ */
+export const sparing = (
+  { keep, verify }: Pick<Repository, 'keep' | 'verify'>,
+  { backups }: Shelf,
+  {
+    kind,
+    verified,
+    now,
+  }: { readonly kind: Kind; readonly verified: string | undefined; readonly now: number },
+): readonly string[] => {
+  const fulls = backups.filter(({ isFull }) => isFull);
+  // The label of an incremental backup begins with that of its full one.
+  const own = fulls.findIndex(({ id }) => verified?.startsWith(id));
+  if (keep === undefined || verify === undefined || own < 0) return [];
+  const count = fulls.length - own + (kind === 'full' ? 1 : 0);
+  const isAtRisk = 'count' in keep ? count > keep.count : now - (fulls[own + 1]?.ended ?? now) >= keep.ms;
+  return isAtRisk ? ['--repo1-retention-full-type=count', `--repo1-retention-full=${count}`] : [];
+};
+
 /** Returns what is stored afterwards. pgBackRest removes what `keep` does not cover. */
-export const takeBackup = async (work: Work, before: Shelf, kind: Kind): Promise<Shelf> => {
+export const takeBackup = async (
+  work: Work,
+  before: Shelf,
+  kind: Kind,
+  verified: string | undefined,
+): Promise<Shelf> => {
   await setUp(work, before);
-  await pgbackrest(work, 'backup', `--type=${kind}`);
+  await pgbackrest(
+    work,
+    'backup',
+    `--type=${kind}`,
+    ...sparing(work.repository, before, { kind, verified, now: Date.now() }),
+  );
   return lookAt(work);
 };
 

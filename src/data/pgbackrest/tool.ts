@@ -20,16 +20,22 @@ export const isThere = (path: string): Promise<boolean> =>
     () => false,
   );
 
+interface How extends Pick<ChildOptions, 'env' | 'input'> {
+  readonly death?: string;
+  /** Runs as root, before the change of account. */
+  readonly prefix?: readonly string[];
+}
+
 /** The program gets `death` when this process ends. An orphan would keep working in the next attempt's directory. */
 export const runAsServer = (
   { repository, signal }: Work,
   argv: readonly string[],
-  { death = 'KILL', ...more }: Pick<ChildOptions, 'env' | 'input'> & { readonly death?: string } = {},
+  { death = 'KILL', prefix = [], ...more }: How = {},
 ): Promise<RunResult> => {
   const { user } = repository.server;
   const account = [`--reuid=${user}`, `--regid=${user}`, '--init-groups', `--pdeathsig=${death}`];
   // The account may not be allowed into the caller's working directory.
-  const whole = ['env', '--chdir=/', 'setpriv', ...account, '--', ...argv];
+  const whole = ['env', '--chdir=/', ...prefix, 'setpriv', ...account, '--', ...argv];
   return runChild(whole, { ...more, signal, deadlineMs: Number.POSITIVE_INFINITY });
 };
 

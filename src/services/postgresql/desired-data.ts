@@ -1,6 +1,7 @@
 /** Decides whose data a folder holds, and creates the data once. Never deletes anything but its own half-made work. Pure. */
 import { createHash } from 'node:crypto';
 import type { Facts } from '../../model/facts.ts';
+import { rewindNames } from '../../model/repository.ts';
 import type { FileWant, RefuseWant, Want } from '../../model/want.ts';
 import { textFile } from '../common/desired-files.ts';
 import { markerName } from '../common/marker.ts';
@@ -32,7 +33,9 @@ const withoutMarker = (input: Input, disk: Disk): DataTurn => {
   if (disk.data.join() === 'lost+found')
     return foreign(`${data} is a mount point`, `mount the volume at ${folder} instead`);
   const found = [
-    ...disk.folder.filter((name) => !/^(data$|lost\+found$|\.hostkeel)/.test(name)),
+    ...disk.folder.filter(
+      (name) => !/^(data$|lost\+found$|\.hostkeel)/.test(name) && !name.startsWith(rewindNames.kept),
+    ),
     ...disk.data.map((name) => `data/${name}`),
   ];
   if (found.length > 0) {

@@ -92,11 +92,11 @@ export const secretTrouble = (
   return wrong(`key "${key}" in secret ${bundle?.name} cannot be used: ${problem}`, 'correct the secret');
 };
 
-const noteKey = (service: string): string => `${service}.login`;
+export const loginNoteOf = (service: string): string => `${service}.login`;
 
 /** Whether the application's login was ever set up in this data. */
 export const hasServed = ({ service }: Input, { state }: Facts, { id }: DataMarker): boolean =>
-  state.notes[noteKey(service)]?.data === id;
+  state.notes[loginNoteOf(service)]?.data === id;
 
 interface Running {
   readonly binaries: Binaries;
@@ -114,7 +114,7 @@ export const loginWants = (
   const { service } = input;
   const { user, database, password } = login;
   const { unit, socket, port } = placesOf(input);
-  const key = noteKey(service);
+  const key = loginNoteOf(service);
   const last = facts.state.notes[key];
   const hadDatabase = last?.data === marker.id && last.database === database;
   const isSet = hadDatabase && last.user === user && last.tag === secretTag(password);

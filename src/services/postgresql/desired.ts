@@ -9,6 +9,7 @@ import { note } from '../common/desired-steps.ts';
 import { ownerOf } from '../common/places.ts';
 import { refuse, waitFor } from '../common/wants.ts';
 import { beforeCreating } from './backup/desired.ts';
+import { rewindWants } from './backup/desired-rewind.ts';
 import { createWants, dataTurn, folderWant, versionRefusal, witnessFile } from './desired-data.ts';
 import { checkWants, filesOf, hashOf } from './desired-files.ts';
 import { hasServed, loginWants, secretTrouble } from './desired-login.ts';
@@ -165,6 +166,8 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
       ),
     );
   const disk = observed.disk.value;
+  const rewind = rewindWants(input, disk, facts.at);
+  if (rewind !== undefined) return only(...rewind);
   const turn = dataTurn(input, disk);
   if (turn.kind === 'foreign' || turn.kind === 'lost') return only(turn.refusal);
   const mismatch = versionRefusal(input, disk, observed);

@@ -46,7 +46,11 @@ describe.for(rowsOf(targets, ({ kind }) => kind === 's3'))('backups in $kind', (
   const configure = (more: object = {}) => {
     const db = {
       profile: 'postgresql',
-      options: { database: 'shop', backup: { ...place, keep: 2, ...more } },
+      options: {
+        database: 'shop',
+        settings: { shared_preload_libraries: 'pg_stat_statements' },
+        backup: { ...place, keep: 2, ...more },
+      },
     };
     const config = {
       secrets: { provider: 'file', credentials: '/etc/hostkeel/secrets.json' },
@@ -113,6 +117,7 @@ describe.for(rowsOf(targets, ({ kind }) => kind === 's3'))('backups in $kind', (
     await sh(start);
     expect(await rows('/srv/back')).toBe(seen.before);
     expect(await sql('SHOW archive_mode', '/srv/back')).toBe('off\n');
+    await sql('CREATE EXTENSION pg_stat_statements; SELECT FROM pg_stat_statements', '/srv/back');
     expect(await sh(dump.replace('TABLE DATABASE > table.sql', 'orders shop'))).toContain(
       'COPY public.orders',
     );
@@ -183,6 +188,61 @@ describe.for(rowsOf(targets, ({ kind }) => kind === 's3'))('backups in $kind', (
     },
     600_000,
   );
+
+  it('rewinds twice in a row, the second time to what the first gave up, also when the agent is killed', async () => {
+    const moment = async () => (await sh('sleep 1; date -u "+%F %T"')).trim();
+    await sh('systemctl start hostkeel');
+    const [first, early] = [await rows(), await moment()];
+    await add(5001);
+    // Made after the first moment, so it does not lead to the rewound database.
+    const givenUp = (await report('backup', 'now', '--incremental')).backups[0]?.id ?? '';
+    await add(6001);
+    const [second, late] = [await rows(), await moment()];
+    await sql('DROP TABLE orders');
+    expect(await agent('rewind', '--to', early)).toMatchObject({
+      code: 2,
+      stdout: expect.stringContaining('given up'),
+    });
+    // The command and the agent are killed as soon as the restored data is handed over, so no backup follows.
+    await sh(`agent rewind --to '${early}' --yes & until [ -e /var/lib/hostkeel-db/.hostkeel-rewound ]; do kill -0 $!; sleep 0.01; done
+      kill -KILL $!; systemctl kill --kill-who=main --signal=KILL hostkeel`);
+    await vi.waitFor(async () => expect(await rows()).toBe(first), patiently);
+    await add(7001);
+    const third = await rows();
+    await ok('backup', 'logs');
+    expect((await report('backup', 'list')).backups.find(({ id }) => id === givenUp)).toMatchObject({
+      givenUp: true,
+    });
+    expect((await report('backup', 'verify', '--logs')).backups[0]?.id).not.toBe(givenUp);
+    await ok('backup', 'verify', givenUp, '--logs');
+    const rewound = await moment();
+    await ok('rewind', '--to', late, '--yes');
+    expect(await rows()).toBe(second);
+    await ok('rewind', '--to', rewound, '--yes');
+    expect(await rows()).toBe(third);
+    expect(await sh('ls -A /var/lib/hostkeel-db')).toMatch(/^(before-rewind-\S+\n){3}data\n$/);
+  }, 600_000);
+
+  it('replays CREATE TABLESPACE away from the live files, and refuses to rewind with one', async () => {
+    await sh('install -d -o postgres -g postgres /srv/space');
+    await sql("CREATE TABLESPACE space LOCATION '/srv/space'");
+    await sql('CREATE TABLE apart TABLESPACE space AS SELECT 1 AS n');
+    const moment = (await sh('sleep 1; date -u "+%F %T"')).trim();
+    await sql('UPDATE apart SET n = 2; CHECKPOINT');
+    await ok('backup', 'logs');
+    const live = () => sh('find /srv/space -type f -exec md5sum {} +');
+    const before = await live();
+    const printed = await ok('restore', '--to', moment, '--into', '/srv/spaced');
+    const [start = '', , stop = ''] = printed.split('\n').filter((line) => line.startsWith('  '));
+    await sh(start);
+    expect(await sql('SELECT n FROM apart', '/srv/spaced')).toBe('1\n');
+    await sh(stop);
+    expect(await live()).toBe(before);
+    expect(await agent('rewind', '--to', moment, '--yes')).toMatchObject({
+      code: 4,
+      said: expect.stringContaining('/srv/space'),
+    });
+  }, 300_000);
 
   // By default the drill above replays a whole archive.
   if (kind === 'directory')

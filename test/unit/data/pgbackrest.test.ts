@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { chooseService } from '../../../src/compose/repository.ts';
 import { pick, type Shelf, type Stored, shelfOf } from '../../../src/data/pgbackrest/shelf.ts';
-import { dueNow } from '../../../src/data/pgbackrest/take.ts';
+import { dueNow, sparing } from '../../../src/data/pgbackrest/take.ts';
+import { parseHistory, routeAmong } from '../../../src/data/pgbackrest/timelines.ts';
 import type { BackupSettings } from '../../../src/model/backup.ts';
 import type { Repository } from '../../../src/model/repository.ts';
 
@@ -69,6 +70,70 @@ describe('the backup for a restore', () => {
     ['z', undefined, 'there is no backup z in /srv/backups/pgbackrest/db/repo1'],
   ] as const)('is refused for %s at %s', ([id, moment, words]) => {
     expect(() => pick({ repository }, shelf, id, moment)).toThrow(words);
+  });
+});
+
+describe('after the database has gone back', () => {
+  const upTo = (backup: Stored, position: string): Stored => ({
+    ...backup,
+    line: { id: backup.id, position },
+  });
+  const both = {
+    ...shelf,
+    backups: [upTo(stored('aF', '24T02:00:01'), '0/F000100'), upTo(stored('aF_bI', '24T09:00:01'), '1/100')],
+  };
+  const history =
+    '1\t0/1A000000\tbefore 2026-12-24 08:00:00+00\n# hostkeel: timeline 2 began at 2026-12-24T12:00:00.000Z\n';
+  const timelines = [parseHistory(1, '', 0), parseHistory(2, history, at('31T00:00:00'))];
+  const route = (id: string | undefined, time: string) => {
+    const to = time === 'latest' ? time : { moment: at(time) };
+    const { backup, timeline } = routeAmong({ repository }, both, timelines, { id, to });
+    return [backup.id, timeline];
+  };
+
+  it.for([
+    [undefined, 'latest', 'aF', 2],
+    [undefined, '24T13:00:00', 'aF', 2],
+    [undefined, '24T11:00:00', 'aF_bI', 1],
+    ['aF', 'latest', 'aF', 2],
+    ['aF_bI', 'latest', 'aF_bI', 1],
+  ] as const)('%s to %s is %s along timeline %i', ([id, time, ...wanted]) => {
+    expect(route(id, time)).toEqual(wanted);
+  });
+
+  it('a backup of what was given up is refused for a later moment', () => {
+    expect(() => route('aF_bI', '24T13:00:00')).toThrow(
+      'given up when the database went back, at 2026-12-24 12:00:00',
+    );
+  });
+
+  it("a timeline takes no time from its parent's line", () => {
+    expect(parseHistory(3, `${history}\n2\t0/2000000\tno recovery target specified\n`, 7)).toMatchObject({
+      began: 7,
+      left: { size: 2 },
+    });
+  });
+});
+
+describe('keep', () => {
+  const days = {
+    ...shelf,
+    backups: [stored('aF', '21T02:00:00'), stored('bF', '22T02:00:00'), stored('cF', '23T02:00:00')],
+  };
+  const kept = (keep: Repository['keep'] & {}, verified: string, more: object = { verify: hour }) =>
+    sparing({ keep, ...more }, days, { kind: 'full', verified, now: at('24T02:00:00') }).at(-1);
+
+  it('is raised while it would remove the last verified backup', () => {
+    expect(kept({ count: 2 }, 'bF_xI')).toBe('--repo1-retention-full=3');
+    expect(kept({ ms: 24 * hour }, 'aF')).toBe('--repo1-retention-full=4');
+  });
+
+  it('holds otherwise, and without scheduled verification', () => {
+    expect([kept({ count: 2 }, 'cF'), kept({ ms: 72 * hour }, 'aF'), kept({ count: 2 }, 'aF', {})]).toEqual([
+      undefined,
+      undefined,
+      undefined,
+    ]);
   });
 });
 

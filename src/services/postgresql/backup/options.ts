@@ -142,7 +142,7 @@ export const configPathOf = (service: string, config: AgentConfig): string =>
   `${serviceFolders(service, config).settings}/pgbackrest.conf`;
 
 export const repositoryOf = ({ service, config, backup, server }: Backed): Repository => {
-  const { target, endpoint, name: own = service, full, incremental, verify, scratch } = backup;
+  const { target, endpoint, name: own = service, full, incremental, verify, keep, scratch } = backup;
   const elsewhere = endpoint && { endpoint: `https://${endpoint.host}:${endpoint.port}` };
   return {
     target: target.kind === 's3' ? { ...target, ...elsewhere } : target,
@@ -152,6 +152,7 @@ export const repositoryOf = ({ service, config, backup, server }: Backed): Repos
     full,
     ...(incremental === 'never' ? {} : { incremental }),
     ...(verify === undefined ? {} : { verify }),
+    ...(keep === undefined ? {} : { keep }),
     scratch,
     server,
   };
