@@ -26,14 +26,6 @@ resource "aws_s3_bucket_public_access_block" "backups" {
   restrict_public_buckets = true
 }
 
-# The hosts may delete objects, and no versions of them. So the backups outlast a host that deletes or overwrites them.
-resource "aws_s3_bucket_versioning" "backups" {
-  bucket = aws_s3_bucket.backups.id
-  versioning_configuration {
-    status = "Enabled"
-  }
-}
-
 # The agents remove old backups (`keep`), and their own uploads that failed. This is for those whose hosts are gone.
 resource "aws_s3_bucket_lifecycle_configuration" "backups" {
   bucket = aws_s3_bucket.backups.id
@@ -45,16 +37,4 @@ resource "aws_s3_bucket_lifecycle_configuration" "backups" {
       days_after_initiation = 3 # A backup may take two.
     }
   }
-  rule {
-    id     = "expire-deleted-versions"
-    status = "Enabled"
-    filter {}
-    noncurrent_version_expiration {
-      noncurrent_days = 14 # The time that you have to notice a deletion.
-    }
-    expiration {
-      expired_object_delete_marker = true
-    }
-  }
-  depends_on = [aws_s3_bucket_versioning.backups]
 }
