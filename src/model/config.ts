@@ -14,6 +14,10 @@ export interface ClusterConfig {
   /** `alone`: a host without peers and without a role record. */
   readonly provider: 'aws-asg' | 'static' | 'alone';
   readonly expected: 'auto' | number;
+  /** The members beyond `expected` stay, as replicas without a vote. */
+  readonly readReplicas?: true;
+  /** How far one of them stays behind the primary. */
+  readonly replicaDelayMs?: number;
   readonly members: readonly StaticMember[];
   readonly incarnation?: string;
   /** aws-asg only: the group's name, for when neither instance metadata nor the API gives it. */

@@ -98,7 +98,9 @@ export const decideClaim = (
   const { arbiter } = input;
   const isOpen = lastActivated(record)?.epoch === top.epoch;
   const succession = isOpen ? undefined : decideSuccession(input, record, entry, top);
-  if (arbiter?.kind !== 'known') return succession;
+  // If a recovery names a passive server, the agents elect another. One that is writable already may have new commits.
+  const declines = input.local.passive !== undefined && !input.local.open;
+  if (arbiter?.kind !== 'known' || declines) return succession;
   const view = arbiter.value;
   const recovery = currentRecovery(input, record, view);
   if (recovery === undefined || isLost(input, entry, recovery)) return succession;

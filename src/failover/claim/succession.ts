@@ -6,7 +6,7 @@ import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
 import { sameHolder } from '../../cluster/record/epochs.ts';
 import type { ClaimEntry, RoleRecord, Voter, VotersEntry } from '../../model/roles.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
-import { isGone, peerOf, publishedBy, recordStatusOf } from '../role/voters.ts';
+import { isGone, isPassive, peerOf, publishedBy, recordStatusOf } from '../role/voters.ts';
 import { claimOf, lacking } from './claimant.ts';
 import { unproved } from './proved.ts';
 
@@ -74,7 +74,9 @@ export const decideSuccession = (
     const whom = busy.map(({ voter }) => nameOfVoter(voter));
     return wait('the other voters have applied their relay logs', whom, because);
   }
-  const turn = greatest(input, all);
+  const able = all.filter(({ voter }) => !isPassive(input, voter.instance));
+  if (able.length === 0) return wait('a replica may be promoted', ['the replicas'], because);
+  const turn = greatest(input, able);
   if (turn === undefined) {
     return {
       kind: 'refuse',

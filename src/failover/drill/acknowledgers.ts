@@ -88,6 +88,7 @@ const acknowledgerOf = (reports: Reports, voter: Voter): Acknowledger => {
     const because = 'it has not caught up since it restarted or began to replicate';
     return say(true, because, acts && lag <= successorLagSeconds);
   }
+  if (reported.passive !== undefined) return say(false, reported.passive);
   const isOutdated = streams && reported.lagSeconds === undefined;
   return acts && (isOutdated || isSettling(reports))
     ? say(undefined, 'it does not acknowledge yet', true)

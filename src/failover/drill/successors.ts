@@ -27,6 +27,8 @@ const unfit = (snapshot: SwitchoverSnapshot, voter: Voter, barred: readonly stri
   if (status === undefined)
     return 'its agent does not answer, so it could not become writable and is not promoted';
   if (status.paused === true) return 'its agent is paused, so it is not promoted';
+  const { passive } = publishedOf(snapshot, voter.instance);
+  if (passive !== undefined) return passive;
   if (barred.includes(voter.address))
     return 'it is registered must_not at Orchestrator, or a filter names it';
   if (snapshot.byAgents) return seen?.alive === true ? undefined : 'its server does not answer';

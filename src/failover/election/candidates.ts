@@ -3,7 +3,7 @@ import type { ClaimEntry } from '../../model/roles.ts';
 import { unionOf } from '../lossless/testimony.ts';
 import { receivedIn, type VoterReport, type VoterReports } from '../lossless/voter-reports.ts';
 import type { RoleInput } from '../role/types.ts';
-import { isGone, isLeaving, peerOf, publishedBy } from '../role/voters.ts';
+import { isGone, isLeaving, isPassive, peerOf, publishedBy } from '../role/voters.ts';
 
 const isPaused = (input: RoleInput, instance: string): boolean =>
   instance === input.self.instance ? input.paused === true : peerOf(input, instance)?.status?.paused === true;
@@ -23,6 +23,7 @@ const mayServe = (input: RoleInput, { voter: { instance, address }, readOnly }: 
   !isGone(input, instance) &&
   !isLeaving(input, instance) &&
   !isPaused(input, instance) &&
+  !isPassive(input, instance) &&
   !isBlank(input, instance) &&
   !isBarred(input, address);
 

@@ -47,6 +47,8 @@ export interface LocalServer {
   readonly openSince?: number;
   readonly closedSince?: number;
   readonly version?: string;
+  /** Why the server acknowledges no commit, and is promoted only by an operator. */
+  readonly passive?: string;
   /** The id of the switchover that this host has given up. */
   readonly declined?: string;
 }

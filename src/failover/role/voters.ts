@@ -24,7 +24,7 @@ export const publishedIn = (fields: JsonObject | undefined) => {
     const value = fields?.[name];
     return typeof value === 'boolean' ? value : undefined;
   };
-  const { lagSeconds, dataBytes, elects, port } = fields ?? {};
+  const { lagSeconds, delaySeconds, dataBytes, elects, port } = fields ?? {};
   return {
     dialect: text('dialect'),
     version: text('version'),
@@ -55,6 +55,10 @@ export const publishedIn = (fields: JsonObject | undefined) => {
     held: flag('held') === true,
     /** It is read-only, and has the lease on which it would become writable. */
     leased: flag('leased') === true,
+    /** Why it acknowledges no commit, and is promoted only by an operator. */
+    passive: text('passive'),
+    /** How far it stays behind the primary on purpose. */
+    delaySeconds: typeof delaySeconds === 'number' ? delaySeconds : undefined,
     /** It is an old primary that repairs itself. */
     rejoins: flag('rejoins') === true,
     /** The id of the switchover that this host has given up. */
@@ -83,6 +87,14 @@ export const executedWhileWritable = (
 /** Finds the service that has a primary: the one that publishes a server identity. */
 export const serviceOf = ({ services }: Pick<PeerStatus, 'services'>): string | undefined =>
   Object.keys(services).find((name) => typeof services[name]?.['server'] === 'string');
+
+/** What a host publishes about the server of that service. */
+export const serverIn = (services: PeerStatus['services'] = {}) =>
+  publishedIn(services[serviceOf({ services }) ?? '']);
+
+export const isPassive = (input: RoleInput, instance: string): boolean =>
+  (instance === input.self.instance ? input.local : publishedBy(peerOf(input, instance), input.service))
+    .passive !== undefined;
 
 /** The replication lag of a host's server, s. Infinite if its replication does not run. */
 export const lagOf = (services: PeerStatus['services']): number => {

@@ -103,7 +103,8 @@ const byServer = (snapshot: SwitchoverSnapshot, voter: Voter): string | undefine
     return snapshot.byAgents
       ? 'its server does not answer'
       : 'Orchestrator does not see it alive, or has it in downtime';
-  const { readOnly, replicatesFrom, lagSeconds } = publishedOf(snapshot, voter.instance);
+  const { readOnly, replicatesFrom, lagSeconds, passive } = publishedOf(snapshot, voter.instance);
+  if (passive !== undefined) return passive;
   if (readOnly !== true) return 'its server is writable or unreachable';
   if (replicatesFrom !== writer.address || seen.master?.host !== writer.address)
     return `it does not replicate from the primary ${nameOfVoter(writer)} directly`;

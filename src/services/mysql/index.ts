@@ -39,6 +39,7 @@ import { gtidsOf, reportOf } from './replication/durability.ts';
 import { publishElection } from './replication/election.ts';
 import { findErrant } from './replication/errant.ts';
 import { guarded } from './replication/guarded.ts';
+import { publishPassive } from './replication/passive.ts';
 import { dnsNameOf } from './replication/route53.ts';
 import { misreadAdvice } from './settings/misread.ts';
 import { sqlClient } from './sql-client.ts';
@@ -152,6 +153,7 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
     ...publishLogins(input, observed, facts),
     ...publishTls(input, facts, observed),
     ...publishElection(input, facts, observed),
+    ...publishPassive(input, facts, lastKnown(observed.server)?.value),
     ...publishRejoin(input, facts, observed),
     ...(input.options.backup && publishRewind(facts)),
   }),

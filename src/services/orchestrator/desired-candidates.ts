@@ -8,6 +8,7 @@
 
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { joinersOf } from '../../cluster/voters/change-view.ts';
+import { serverIn } from '../../failover/role/voters.ts';
 import { isFields } from '../../lib/json.ts';
 import type { SeenServer } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -82,6 +83,9 @@ const unfitness = (input: CandidatesInput, host: string): Unfit | undefined => {
   const member = lastKnown(facts.members)?.value.members.find((m) => m.address === host);
   if (member?.lifecycle === 'leaving')
     return { because: `${member.id} leaves: ${member.because}`, afterMs: 0 };
+  const peer = facts.peers.find((p) => p.address === host);
+  const { passive } = serverIn(host === self ? facts.published : peer?.status?.services);
+  if (passive !== undefined) return { because: `${member?.id ?? host}: ${passive}`, afterMs: 0 };
   if (host === self) {
     const pause = pauseInForce(facts.state.pause, facts.at);
     return pause && { because: `paused by ${pause.by}: ${pause.reason}`, afterMs: 0 };
@@ -89,7 +93,6 @@ const unfitness = (input: CandidatesInput, host: string): Unfit | undefined => {
   // A non-voter never claims an epoch, and all hosts would wait for it.
   if (!voters.some((voter) => voter.address === host))
     return { because: `${member?.id ?? host} is not a voter`, afterMs: 0 };
-  const peer = facts.peers.find((p) => p.address === host);
   if (peer?.status?.paused === true)
     return { because: `the agent of ${peer.instance} is paused`, afterMs: 0 };
   if (hasObserved(peer?.status) || !reachesMajority(input)) return undefined;

@@ -85,6 +85,7 @@ export const waitsToSwitch = ({ input: { service }, facts, present }: RoleContex
   facts.peers.some(
     (peer) =>
       loginsIn(peer.status?.services[service])?.switches === true &&
+      publishedBy(peer, service).passive === undefined &&
       (peer.instance < present.role.self.instance ||
         publishedBy(peer, service).durability?.acknowledges === false),
   );

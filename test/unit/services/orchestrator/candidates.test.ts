@@ -65,6 +65,14 @@ describe('a host that may not be promoted', () => {
     expect(calls({ state: noted({}, { reason: 'disks', by: 'ada', since: 0, until: at.wall }) })).toEqual([]);
   });
 
+  it('is a passive voter', () => {
+    const services = { mysql: { server: 's-2', passive: 'it runs an older series' } };
+    expect(calls({ peers: [answer(2, three, { services }), answer(3, three)] })).toEqual([
+      told(2),
+      'state.note',
+    ]);
+  });
+
   it('is one that leaves the group', () => {
     const leaving = list([member(1), member(2), member(3, { lifecycle: 'leaving' })]);
     expect(calls({ members: known(leaving, at) })).toEqual([told(3), 'state.note']);

@@ -23,6 +23,7 @@ const votesIn = ({ present: { role } }: ReplicaContext): number | undefined =>
 
 /** Only voters are asked before a failover, so a lossless primary must get acknowledgements only from voters. */
 const shouldAcknowledge = (follow: ReplicaContext): boolean => {
+  if (follow.present.role.local.passive !== undefined) return false;
   const wanted = wantedOf(follow.input.options, follow.facts);
   return isLossless(follow) || wanted === 'lossless' ? votesIn(follow) !== undefined : wanted === 'semi-sync';
 };

@@ -37,7 +37,8 @@ const isReplicaOutside = ({ peers, identity }: Facts, service: string): boolean 
   return (
     !reports.some(({ durability }) => durability?.acknowledges === true) &&
     reports.some(
-      ({ replicatesFrom, isHalted, durability }) =>
+      ({ replicatesFrom, isHalted, durability, passive }) =>
+        passive === undefined &&
         replicatesFrom === lastKnown(identity)?.value.address &&
         (!isHalted || durability?.received?.final === true),
     )

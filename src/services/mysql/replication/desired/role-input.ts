@@ -17,6 +17,7 @@ import { type Observed, receivedOf, type ServerState } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
 import { gtidsOf, originOfData, reportOf, type Seen } from '../durability.ts';
 import { declinedBy } from '../election.ts';
+import { publishPassive } from '../passive.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
@@ -120,6 +121,7 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
     self: { instance: self.instance, server: marker.server, address: self.address },
     local: {
       ...localOf(server, marker, start),
+      ...publishPassive(input, facts, server),
       ...sinceOf(facts.writability?.[input.service]),
       ...(declined === undefined ? {} : { declined }),
     },

@@ -15,7 +15,8 @@ import { disconnectWant } from './fence.ts';
  */
 const hasReplica = ({ input, facts, present }: RoleContext): boolean =>
   facts.peers.some((peer) => {
-    const { durability, executed } = publishedBy(peer, input.service);
+    const { durability, executed, passive } = publishedBy(peer, input.service);
+    if (passive !== undefined) return false;
     if (durability === undefined) return executed !== undefined;
     return present.server.readOnly
       ? durability.capable && durability.wanted === 'semi-sync'
