@@ -46,7 +46,7 @@ export const debian13Image = async (): Promise<Image> => forClusters((await bake
  * A host of the bed sees the memory of the whole machine and has little of it: MySQL takes as much for the book-keeping of a
  * buffer pool of that size as it may use at all.
  */
-const small = `services:
+export const small = `services:
   mysql:
     options:
       settings: { innodb_buffer_pool_size: 64M }
