@@ -4,8 +4,8 @@ import { circles, type Import, reach, readGraph, sources, textOf } from './suppo
 
 /** A folder imports only from those after it. */
 const order = [
-  ...['cli', 'up', 'fleet', 'image', 'backup', 'daemon', 'status', 'services', 'engine', 'failover'],
-  ...['providers', 'cluster', 'tls', 'config', 'host', 'model', 'lib'],
+  ...['cli', 'up', 'fleet', 'image', 'upgrade', 'backup', 'daemon', 'status', 'services', 'engine'],
+  ...['failover', 'providers', 'cluster', 'tls', 'config', 'host', 'model', 'lib'],
 ];
 
 const all = sources();
