@@ -150,38 +150,43 @@ const untilRows = async (hosts: readonly Host[], rows: string): Promise<void> =>
 
 let beforeRewind = '';
 
-it('rewinds the live cluster to before a mistake, though its agents are killed on the way', async () => {
-  const writer = await primaryHostOf(present);
-  const [other = writer] = present.filter((host) => host !== writer);
-  await until(
-    'a replica has made a backup',
-    async () => (await agent(other, 'backup', 'now')).code === 0,
-    async () => (await agent(other, 'backup', 'now')).stderr,
-  );
-  const moment = await nextSecond().then(nextSecond);
-  await sql(writer, 'DELETE FROM shop.orders WHERE id > 10; DELETE FROM shop.orders WHERE id > 5');
-  beforeRewind = await nextSecond();
-  await sql(writer, 'DELETE FROM shop.orders');
-  expect(await rewind(writer, '--to', moment)).toMatchObject({
-    code: 2,
-    stdout: expect.stringContaining('given up: 3 transactions'),
-  });
-  const ordered = rewind(writer, '--to', moment, '--yes', '--timeout', '6m');
-  const killed = present.map(async (host) => {
-    const kept = async (): Promise<boolean> =>
-      (await host.exec(['sh', '-c', 'ls -d /var/lib/mysql/lost+found/hostkeel-*'])).code === 0;
-    await until(`${host.name} has begun to put its data aside`, kept, async () => '', 120_000, 200);
-    await host.exec(['systemctl', 'kill', '--kill-whom=main', '--signal=KILL', 'hostkeel']);
-  });
-  const [{ code, stdout, stderr }] = await Promise.all([ordered, ...killed]);
-  expect(code, stdout + stderr).toBe(0);
-  await untilRows(present, '2000');
-  for (const host of present)
-    await host.run(['sh', '-c', 'ls /var/lib/mysql/lost+found/hostkeel-*/shop/orders.ibd']);
-  await untilAnswered(writer, ['status'], 0, 'would be survived.');
-}, 900_000);
+// By default: the restore of the test above, integration/mysql/moment, and unit/services/mysql/backup/rewind.
+variation(
+  'rewinds the live cluster to before a mistake, though its agents are killed on the way',
+  async () => {
+    const writer = await primaryHostOf(present);
+    const [other = writer] = present.filter((host) => host !== writer);
+    await until(
+      'a replica has made a backup',
+      async () => (await agent(other, 'backup', 'now')).code === 0,
+      async () => (await agent(other, 'backup', 'now')).stderr,
+    );
+    const moment = await nextSecond().then(nextSecond);
+    await sql(writer, 'DELETE FROM shop.orders WHERE id > 10; DELETE FROM shop.orders WHERE id > 5');
+    beforeRewind = await nextSecond();
+    await sql(writer, 'DELETE FROM shop.orders');
+    expect(await rewind(writer, '--to', moment)).toMatchObject({
+      code: 2,
+      stdout: expect.stringContaining('given up: 3 transactions'),
+    });
+    const ordered = rewind(writer, '--to', moment, '--yes', '--timeout', '6m');
+    const killed = present.map(async (host) => {
+      const kept = async (): Promise<boolean> =>
+        (await host.exec(['sh', '-c', 'ls -d /var/lib/mysql/lost+found/hostkeel-*'])).code === 0;
+      await until(`${host.name} has begun to put its data aside`, kept, async () => '', 120_000, 200);
+      await host.exec(['systemctl', 'kill', '--kill-whom=main', '--signal=KILL', 'hostkeel']);
+    });
+    const [{ code, stdout, stderr }] = await Promise.all([ordered, ...killed]);
+    expect(code, stdout + stderr).toBe(0);
+    await untilRows(present, '2000');
+    for (const host of present)
+      await host.run(['sh', '-c', 'ls /var/lib/mysql/lost+found/hostkeel-*/shop/orders.ibd']);
+    await untilAnswered(writer, ['status'], 0, 'would be survived.');
+  },
+  900_000,
+);
 
-// By default: the test above, and unit/services/mysql/backup/rewind.
+// By default: unit/services/mysql/backup/rewind.
 variation(
   'undoes a rewind by another, and begins again in the same group when all hosts are lost',
   async () => {

@@ -1,6 +1,6 @@
 /**
  * A MySQL server without data joins a cluster whose oldest binary logs are gone: all of it is the profile's, but the unit that copies.
- * By default: mysql-copy.test.ts, and on hosts trouble/copied and trouble/adopted.
+ * By default: mysql-copy.test.ts, and on hosts trouble/lost-zone.
  */
 
 import { mkdirSync, rmSync } from 'node:fs';

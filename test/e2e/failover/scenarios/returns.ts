@@ -111,8 +111,10 @@ describe('agent switchover', () => {
   }, 240_000);
 });
 
-describe('a lost primary with errant transactions', () => {
-  it('is refused with their GTIDs and a remedy, and rejoins once it starts blank', async () => {
+// By default: the errant replica of switchover.ts, the rejoin of partition.ts, integration/mysql/mysql-copy and unit/daemon/rebuild.
+variation(
+  'a lost primary with errant transactions is refused with their GTIDs and a remedy, and rejoins once it starts blank',
+  async () => {
     const load = await startLoad(cluster);
     const { lost, since } = await loseWithRows(load);
     await load.untilAcknowledged(Date.now(), rest(lost));
@@ -220,10 +222,11 @@ describe('a lost primary with errant transactions', () => {
       async () => `${place} is there`,
     );
     await cluster.aws.assertNoUnknownActions();
-  }, 900_000);
-});
+  },
+  900_000,
+);
 
-// By default: the test above for the downtime, mixed.ts on MariaDB, and "take the old writer back" in
+// By default: mixed.ts on MariaDB, and "take the old writer back" in
 // integration/mysql/mysql-failover.
 variation(
   'a lost primary whose rows were all received replicates from the new primary by itself, and its downtime ends',

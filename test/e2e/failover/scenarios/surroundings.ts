@@ -57,7 +57,7 @@ describe('a primary', () => {
     if (!wasFenced) expect(epoch).toBe(loss.epoch);
   }, 300_000);
 
-  // By default: the lost primary of returns.ts, and integration/mysql/boot.
+  // By default: integration/mysql/boot.
   variation(
     'boots read-only although all other option files turn read_only off',
     async () => {

@@ -1,4 +1,7 @@
-/** Blank hosts become a Pulsar cluster; then things are forced on it, and each is seen for what it is. */
+/**
+ * Blank hosts become a Pulsar cluster; then things are forced on it, and each is seen for what it is.
+ * By default: security.test.ts and e2e/pulsar/together form real clusters; unit/services/pulsar has the verdicts and the drain.
+ */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { emptyState } from '../../../src/model/state.ts';
 import { pulsarClient, startCluster, wellAt } from '../../support/pulsar/cluster.ts';
@@ -16,12 +19,10 @@ import {
 import { brokerSettings, freshStatistics } from '../../support/pulsar/frugal.ts';
 import type { LabHost } from '../../support/pulsar/host.ts';
 import type { Lab } from '../../support/pulsar/lab.ts';
-import { expectRows, expectTable, type Row, type Said } from '../../support/pulsar/table.ts';
+import { expectTable, type Row, type Said } from '../../support/pulsar/table.ts';
 import { askingForTokens } from '../../support/pulsar/token.ts';
 import { admin, fillQuota, widen } from '../../support/pulsar/topics.ts';
 import { closeBookie, ledgersOn } from '../../support/pulsar/weaker.ts';
-import { withVariations } from '../../support/runner/suites.ts';
-import { variation } from '../../support/runner/variation.ts';
 import { client } from '../../support/zookeeper/client.ts';
 import { installZookeeper } from '../../support/zookeeper/lab.ts';
 
@@ -151,21 +152,16 @@ describe('a bookie', () => {
     });
   }, 160_000);
 
-  // By default: unit/services/pulsar/bookkeeper/verdicts, and the bookie that is closed for "a broker is not blamed".
-  variation(
-    'with a full disk serves reads, and simpler probes still pass',
-    async () => {
-      const full = (text: string) =>
-        `${text.replace(/(diskUsageThreshold|diskUsageWarnThreshold)=.*/g, '$1=0.00001')}diskUsageLwmThreshold=0.00001\n`;
-      await withText(third, [settings], full, async () => {
-        start('bookkeeper', 3);
-        const closed = 'degraded: read-only';
-        await bookie('its disk is full', { ...away, state: closed, registered: closed });
-        await stop('bookkeeper', 3);
-      });
-    },
-    280_000,
-  );
+  it('with a full disk serves reads, and simpler probes still pass', async () => {
+    const full = (text: string) =>
+      `${text.replace(/(diskUsageThreshold|diskUsageWarnThreshold)=.*/g, '$1=0.00001')}diskUsageLwmThreshold=0.00001\n`;
+    await withText(third, [settings], full, async () => {
+      start('bookkeeper', 3);
+      const closed = 'degraded: read-only';
+      await bookie('its disk is full', { ...away, state: closed, registered: closed });
+      await stop('bookkeeper', 3);
+    });
+  }, 280_000);
 
   it('serves again with its own data and settings', async () => {
     start('bookkeeper', 3);
@@ -188,61 +184,46 @@ describe('a broker', () => {
     await admin(first, 'DELETE', 'namespaces/public/wide/persistence');
   }, 400_000);
 
-  // By default: the verdicts of both in unit/services, and zookeeper/truth.
-  variation(
-    'and a bookie report good health without ZooKeeper',
-    async () => {
-      await stop('zookeeper', 2, 3);
-      const none = { zookeeper: 'fail: none serves' };
-      const registered = 'fail: ZooKeeper does not serve';
-      await bookie('ZooKeeper has no quorum', { ...none, registered, bookies: 'unknown: not told' });
-      const untold = { metadata: 'unknown: not told', storage: 'unknown: not told' };
-      await broker('ZooKeeper has no quorum', { ...none, ...untold });
-      const serve = { ensemble: expect.stringMatching(/^fail: 0 of 3 serve/), messages: 'unknown: not told' };
-      await cluster('ZooKeeper has no quorum', { ...untold, ...serve });
-      start('zookeeper', 2, 3);
-      await eventually(third, bookies);
-      await eventually(first, brokers);
-    },
-    640_000,
-  );
+  it('and a bookie report good health without ZooKeeper', async () => {
+    await stop('zookeeper', 2, 3);
+    const none = { zookeeper: 'fail: none serves' };
+    const registered = 'fail: ZooKeeper does not serve';
+    await bookie('ZooKeeper has no quorum', { ...none, registered, bookies: 'unknown: not told' });
+    const untold = { metadata: 'unknown: not told', storage: 'unknown: not told' };
+    await broker('ZooKeeper has no quorum', { ...none, ...untold });
+    const serve = { ensemble: expect.stringMatching(/^fail: 0 of 3 serve/), messages: 'unknown: not told' };
+    await cluster('ZooKeeper has no quorum', { ...untold, ...serve });
+    start('zookeeper', 2, 3);
+    await eventually(third, bookies);
+    await eventually(first, brokers);
+  }, 640_000);
 
-  // By default: unit/services/pulsar/broker/token.
-  variation(
-    'that asks for a token is up without one, and tried with that of the secret',
-    async () => {
-      const { settings, login } = askingForTokens(first);
-      first.configure('broker', { settings: { ...brokerSettings, ...settings } });
-      await restarted(first);
-      await waitsForNothing(first);
-      await eventually(first, brokers, { health: 'unknown: not let in' });
-      const { credentials } = first;
-      first.credentials = { ...credentials, 'pulsar-admin': login };
-      await eventually(first, brokers);
-      first.credentials = credentials;
-      // From its next start on it lets everybody in again.
-      first.configure('broker', { settings: brokerSettings });
-      await waitsForNothing(first);
-    },
-    400_000,
-  );
+  it('that asks for a token is up without one, and tried with that of the secret', async () => {
+    const { settings, login } = askingForTokens(first);
+    first.configure('broker', { settings: { ...brokerSettings, ...settings } });
+    await restarted(first);
+    await waitsForNothing(first);
+    await eventually(first, brokers, { health: 'unknown: not let in' });
+    const { credentials } = first;
+    first.credentials = { ...credentials, 'pulsar-admin': login };
+    await eventually(first, brokers);
+    first.credentials = credentials;
+    // From its next start on it lets everybody in again.
+    first.configure('broker', { settings: brokerSettings });
+    await waitsForNothing(first);
+  }, 400_000);
 
-  // By default: unit/services/pulsar/broker/desired and verdicts; the same command makes it in the first test.
-  variation(
-    "runs without its cluster's metadata, and the agent recreates that",
-    async () => {
-      await stop('broker', 1);
-      await cluster('its only broker is down', { messages: 'fail: 0 of 1 do' });
-      await client(first, 'deleteall', '/admin');
-      start('broker', 1);
-      await broker('started without metadata', { metadata: 'fail: not there' });
-      await cluster('the metadata is lost', { metadata: 'fail: not there' });
-      const isThere = async () => (await lab.verdicts(1, 'broker'))['metadata']?.outcome === 'pass';
-      await lab.until('the metadata is there', isThere);
-      await eventually(first, brokers);
-    },
-    620_000,
-  );
+  it("runs without its cluster's metadata, and the agent recreates that", async () => {
+    await stop('broker', 1);
+    await cluster('its only broker is down', { messages: 'fail: 0 of 1 do' });
+    await client(first, 'deleteall', '/admin');
+    start('broker', 1);
+    await broker('started without metadata', { metadata: 'fail: not there' });
+    await cluster('the metadata is lost', { metadata: 'fail: not there' });
+    const isThere = async () => (await lab.verdicts(1, 'broker'))['metadata']?.outcome === 'pass';
+    await lab.until('the metadata is there', isThere);
+    await eventually(first, brokers);
+  }, 620_000);
 });
 
 describe('a host that is drained', () => {
@@ -275,27 +256,21 @@ it('a broker is not blamed when too few bookies take writes', async () => {
   await cluster('fewer bookies take writes than a topic needs', { messages: 'fail: 0 of 1 do', storage });
 }, 280_000);
 
-// By default: unit/services/pulsar/bookkeeper/desired, "ends what an interrupted host began".
-variation(
-  'completes a metadata initialisation that was interrupted before its last znode',
-  async () => {
-    await client(first, 'deleteall', '/ledgers/cookies');
-    await client(first, 'delete', '/ledgers/LAYOUT');
-    const isThere = () =>
-      client(first, 'get', '/ledgers/LAYOUT').then(
-        () => true,
-        () => false,
-      );
-    await lab.until('it is there', isThere);
-    const commands = lab.hosts.flatMap((host) => host.steps.filter((id) => id.includes('/command.run/')));
-    expect(commands.filter((id) => id.endsWith('complete-metadata'))).toHaveLength(1);
-  },
-  160_000,
-);
+it('completes a metadata initialisation that was interrupted before its last znode', async () => {
+  await client(first, 'deleteall', '/ledgers/cookies');
+  await client(first, 'delete', '/ledgers/LAYOUT');
+  const isThere = () =>
+    client(first, 'get', '/ledgers/LAYOUT').then(
+      () => true,
+      () => false,
+    );
+  await lab.until('it is there', isThere);
+  const commands = lab.hosts.flatMap((host) => host.steps.filter((id) => id.includes('/command.run/')));
+  expect(commands.filter((id) => id.endsWith('complete-metadata'))).toHaveLength(1);
+}, 160_000);
 
 it('matches the table in the manual', () => {
-  const expectPage = withVariations ? expectTable : expectRows;
-  expectPage(bookies.table, rows.bookies);
-  expectPage(brokers.table, rows.brokers);
-  expectPage(whole.table, rows.cluster);
+  expectTable(bookies.table, rows.bookies);
+  expectTable(brokers.table, rows.brokers);
+  expectTable(whole.table, rows.cluster);
 });

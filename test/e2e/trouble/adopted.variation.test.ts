@@ -1,4 +1,7 @@
-/** A server that ran for years without an agent becomes the first primary of a group, by the steps of docs/adopting.md. */
+/**
+ * A server that ran for years without an agent becomes the first primary of a group, by the steps of docs/adopting.md.
+ * By default: forming/preinstalled, lost-zone.test.ts, integration/mysql/mysql-copy and unit/services/mysql/datadir/adoption.
+ */
 import { afterEach, expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { agentYaml, type Cluster, hurried, layCluster } from '../../../lab/cluster/cluster.ts';
@@ -7,7 +10,6 @@ import { agent, sentenceOf, sql, until, untilConverged } from '../../../lab/clus
 import { wordsOf } from '../../../lab/cluster/server.ts';
 import { primaryHostOf, untilStreamed, untilTopologyIs } from '../../../lab/cluster/standing.ts';
 import { forClusters } from '../../../lab/image/baked.ts';
-import { rowsOf } from '../../support/runner/variation.ts';
 
 const yaml = hurried(agentYaml);
 
@@ -48,8 +50,7 @@ const untilSays = (host: Host, words: string): Promise<void> =>
     180_000,
   );
 
-// The steps are the same for both. By default MariaDB's own part is held by lost-zone.test.ts and unit/services/mysql.
-it.each(rowsOf(['mariadb', 'mysql'] as const, (server) => server === 'mariadb'))(
+it.each(['mariadb', 'mysql'] as const)(
   'takes over a running %s, and gives the others what no binary log holds',
   async (server) => {
     // The baked image has the agent's settings for the server already.
