@@ -43,6 +43,38 @@ const oddNumbers: Rule = (value) => {
   return [finding(['cluster', 'expected'], why)];
 };
 
+const hasReaders = (value: unknown): boolean => valueAt(value, ['cluster', 'read_replicas']) === true;
+
+const readReplicas: Rule = (value) => {
+  if (!hasReaders(value)) return [];
+  const say = (message: string) => [finding(['cluster', 'read_replicas'], message)];
+  const services = Object.values(valueAt(value, ['services']) ?? {});
+  if (!services.some((service) => valueAt(service, ['profile']) === 'mysql'))
+    return say('only a service of the profile mysql has read replicas: remove it');
+  const expected = valueAt(value, ['cluster', 'expected']) ?? 'auto';
+  return expected === 'auto' || expected === 1
+    ? say('needs the number of voters: write 3, 5 or 7 as cluster.expected')
+    : [];
+};
+
+/** Every member keeps its binary logs for the delayed replica. */
+const longestDelayMs = 7 * 24 * 3_600_000;
+
+const delayedReplica: Rule = (value, { cluster }) => {
+  const at: Path = ['cluster', 'delayed_replica'];
+  if (has(value, at) && !hasReaders(value))
+    return [
+      finding(
+        at,
+        'the delayed replica is one of the read replicas: write cluster.read_replicas: true',
+        'key',
+      ),
+    ];
+  return (cluster?.replicaDelayMs ?? 0) > longestDelayMs
+    ? [finding(at, 'is longer than 7 days: write 168h or less; backups reach further back')]
+    : [];
+};
+
 const staticMembers: Rule = (value) => {
   if (valueAt(value, ['cluster', 'provider']) !== 'static') return [];
   const at: Path = ['cluster', 'members'];
@@ -56,7 +88,7 @@ const staticMembers: Rule = (value) => {
   }
   if (count === 0)
     findings.push(finding(at, 'is missing: provider static needs every member with id and address'));
-  else if (typeof expected === 'number' && expected !== count)
+  else if (typeof expected === 'number' && (hasReaders(value) ? count < expected : count !== expected))
     findings.push(finding(at, `${count} members are listed, but cluster.expected is ${expected}`));
   return findings;
 };
@@ -200,6 +232,8 @@ const votersRules: readonly Rule[] = [oddNumbers, staticVoters, votersOfGroups];
 const rules: readonly Rule[] = [
   staticMembers,
   uniqueMembers,
+  readReplicas,
+  delayedReplica,
   providerCombinations,
   sameHook,
   severalGroups,

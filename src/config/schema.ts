@@ -34,6 +34,17 @@ const cluster = z
       .enum(['aws-asg', 'static'])
       .describe('the source of the member list: the Auto Scaling group, or cluster.members'),
     expected: expected.prefault('auto'),
+    read_replicas: z
+      .boolean()
+      .optional()
+      .describe(
+        'profile mysql: the members beyond expected are replicas for reading, which neither vote nor acknowledge',
+      ),
+    delayed_replica: duration(1_000)
+      .optional()
+      .describe(
+        'one of the read replicas stays this far behind the primary, and gets no clients; at most 7 days',
+      ),
     members: z.array(member).prefault([]).describe('with provider static: all members of the cluster'),
     incarnation: name('a name')
       .optional()
@@ -76,6 +87,8 @@ const cluster = z
       incarnation,
       group,
       group_tags,
+      read_replicas,
+      delayed_replica,
       termination_hook: leaving,
       launch_hook: launching,
       ...rest
@@ -86,6 +99,8 @@ const cluster = z
       ...(group_tags === undefined ? {} : { groupTags: group_tags }),
       ...(leaving === undefined ? {} : { terminationHook: leaving }),
       ...(launching === undefined ? {} : { launchHook: launching }),
+      ...(read_replicas === true ? { readReplicas: true as const } : {}),
+      ...(delayed_replica === undefined ? {} : { replicaDelayMs: delayed_replica }),
       settleMs: settle,
       bootstrapTimeoutMs: bootstrap_timeout,
     }),

@@ -30,6 +30,10 @@ export interface OverviewMember {
   /** Data flows from `follows` now. */
   readonly streams?: boolean;
   readonly lagSeconds?: number;
+  /** A replica without a vote. */
+  readonly readReplica?: true;
+  /** The delayed replica's intended lag. */
+  readonly delaySeconds?: number;
   /** What the member waits for, or what is wrong with it, in a few words. */
   readonly note?: string;
   /** Its announced loss. */

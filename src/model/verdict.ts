@@ -52,6 +52,8 @@ export interface Serving {
   readonly replica: boolean;
   /** Replication lag, s; absent when it is not a replica or could not be seen. */
   readonly lagSeconds?: number;
+  /** It is the delayed replica, which gets no clients whatever its lag. */
+  readonly delayed?: true;
   /** Whether the receiver is connected. Set only if replication is configured and not fully running. */
   readonly receives?: boolean;
   /** Replication has stopped: `broken` on an error that only a rebuild fixes, otherwise `stopped`. */

@@ -32,6 +32,7 @@ import { watchTables } from '../servers/check-tables.ts';
 import { hostKeyring } from '../servers/mysql/keyring.ts';
 import { readServerSettings } from '../servers/server-settings.ts';
 import {
+  onReader,
   readSourceServer,
   refusePrimaryBackup,
   refuseStale,
@@ -127,7 +128,10 @@ export const backUpNow = async (options: NowOptions): Promise<BackupReport> => {
   try {
     const { settings, sql, ctx } = target;
     const { isCopied: _, ...server } = await readSourceServer(sql, settings.server.socket, ctx);
-    if (!options.here) refuseStale(await sourceEligibilityOf(sql, settings.server.socket, server, ctx));
+    if (!options.here)
+      refuseStale(
+        target.isReader ? onReader : await sourceEligibilityOf(sql, settings.server.socket, server, ctx),
+      );
     return await makeBackup(target, options);
   } finally {
     lock.release();

@@ -42,6 +42,12 @@ export const backupEligibility = (target: Target): Promise<SourceEligibility> =>
 
 /** The check for a manual run. An operator may store a replica's logs however far it lags. */
 export const refuseErrantReplica = async (target: Target): Promise<void> => {
+  if (target.isReader)
+    throw new OperatorError(
+      'refused',
+      'this server is a read replica, and may have transactions that the next primary lacks',
+      'run it on a host that agent status calls a replica',
+    );
   const { is } = await currentEligibility(target, { maxLagMs: Number.POSITIVE_INFINITY });
   const own = is === 'replica' ? await writtenHere(target) : '';
   if (own === '') return;

@@ -15,7 +15,12 @@ import { serverKinds } from '../full/kinds.ts';
 import { type DialectName, type IncarnationId, type Manifest, storedBytes } from '../full/manifest.ts';
 import type { BackupDisk, BackupLine, BackupReport } from '../report/backup.ts';
 import { mariadbPrograms } from '../servers/mariadb/programs.ts';
-import { readSourceServer, type SourceEligibility, sourceEligibilityOf } from '../servers/source.ts';
+import {
+  onReader,
+  readSourceServer,
+  type SourceEligibility,
+  sourceEligibilityOf,
+} from '../servers/source.ts';
 import { isAccessible } from '../servers/tool.ts';
 import { openStore } from '../store/index.ts';
 import { mountPointOf } from '../store/mounts.ts';
@@ -72,6 +77,10 @@ export const findTarget = async ({ paths, env, signal }: BackupOptions) => {
       const { memoryBytes } = await adapters.machine.facts(config.host.memoryBytes);
       return poolBytesOf(settings.server, memoryBytes);
     },
+    /** Whether this host is a read replica, by the voters that its agent last read. */
+    isReader:
+      config.cluster.readReplicas === true &&
+      state.now().voters?.entry.members.some(({ instance }) => instance === identity.instance) !== true,
     /** Whether the group's desired size is at most one host. */
     isAlone: async (): Promise<boolean> =>
       (state.now().members?.value ?? (await ports.cloud.members(identity, ctx))).desired <= 1,
@@ -129,9 +138,10 @@ export const logKindOf = async ({ sql, settings, ctx }: Target): Promise<LogKind
 
 /** Whether a scheduled run may read this host's server. */
 export const currentEligibility = async (
-  { settings, sql, ctx }: Target,
+  { settings, sql, ctx, isReader }: Target,
   limits: { readonly maxLagMs?: number } = {},
 ): Promise<SourceEligibility> => {
+  if (isReader) return onReader;
   const { socket } = settings.server;
   try {
     const server = await readSourceServer(sql, socket, ctx);

@@ -67,6 +67,9 @@ export type SourceEligibility =
 
 const idle = (because: string): SourceEligibility => ({ is: 'idle', because });
 
+/** A read replica may be delayed, or have a transaction that the next primary lacks. */
+export const onReader: SourceEligibility = idle('this server is a read replica');
+
 /** Each dialect's statement and column names for the replication status. */
 const replication = {
   mariadb: {

@@ -11,6 +11,7 @@ import type { PeerAnswer } from '../../model/peer.ts';
 import { roleKeys, type VotersEntry } from '../../model/roles.ts';
 import { countedMembers, digest, nameOf, quorumOf } from '../members/digest.ts';
 import { expectedMembers } from '../members/expected.ts';
+import { spreadOverZones } from '../readers.ts';
 import type { VotersDecision } from './listed.ts';
 import { lookUpVoters } from './listed.ts';
 
@@ -63,7 +64,7 @@ const tooLarge = (because: string): VotersDecision => ({
   kind: 'refuse',
   because,
   remedy:
-    'set cluster.expected to the size of the group, or make the group smaller: hosts that are not to vote need a group of their own',
+    'set cluster.expected to the size of the group, or make the group smaller: hosts that are not to vote need a group of their own, or cluster.read_replicas: true if they run mysql',
   exit: 'refused',
 });
 
@@ -150,7 +151,8 @@ const agree = (
   );
   const against = [...reasons.values()].filter((reason) => reason !== undefined);
   const agreeing = members.length - against.length;
-  const needed = quorumOf(members.length);
+  // A host that does not answer may have the only data, and must not be left off the list.
+  const needed = config.cluster.readReplicas ? members.length : quorumOf(members.length);
   if (agreeing < needed) {
     const because = `${agreeing} of ${members.length} agents, this one included, report digest ${digest(list)}`;
     return wait(`${needed} agents report the same member list`, against, because);
@@ -177,12 +179,18 @@ const claim = (facts: VotersFacts, members: readonly Member[], because: string):
   return { kind: 'claim', key: roleKeys.voters(1), value: JSON.stringify(entry), because };
 };
 
+const byZone: PickVoters = (members, count) => ({ kind: 'picked', members: spreadOverZones(members, count) });
+
 /**
  * The voters that this host may configure. `agreed`: the newest list, with this host on it. `claim`: create this entry; the
  * next reading shows which host was first. Level-triggered: called on each pass (the record rule in docs/internals/protocol.md).
  * Without `pick`, a group that is larger than expected is refused.
  */
-export const decideVoters = (facts: VotersFacts, config: AgentConfig, pick?: PickVoters): VotersDecision => {
+export const decideVoters = (
+  facts: VotersFacts,
+  config: AgentConfig,
+  pick = config.cluster.readReplicas && byZone,
+): VotersDecision => {
   if (facts.identity.kind === 'unknown') {
     return wait("this host's identity is known", ['identity'], facts.identity.because);
   }

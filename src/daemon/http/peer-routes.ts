@@ -35,8 +35,8 @@ const replica = async (view: OwnView, query: URLSearchParams): Promise<Answer> =
   const asked = query.get('lag');
   const limit = asked === null ? maxLagSeconds : lagLimit(asked);
   if (limit === undefined) return { status: 400, body: 'lag is a duration like 500ms, 10s or 2m\n' };
-  const { replica: streams, lagSeconds, staleSeconds } = await view.serving();
-  return ((streams ? lagSeconds : staleSeconds) ?? Number.POSITIVE_INFINITY) <= limit
+  const { replica: streams, lagSeconds, staleSeconds, delayed } = await view.serving();
+  return !delayed && ((streams ? lagSeconds : staleSeconds) ?? Number.POSITIVE_INFINITY) <= limit
     ? { status: 200, body: 'replica\n' }
     : { status: 503, body: 'not replica\n' };
 };

@@ -1,5 +1,5 @@
 /**
- * Rebuilds an old primary automatically, once its unacknowledged transactions are saved and nothing blocks a rebuild.
+ * Rebuilds an old primary or a read replica, once its unacknowledged transactions are saved and nothing blocks a rebuild.
  * While the cluster has a primary, the old data is deleted: that needs no spare disk space, and leaves nothing to clean
  * up.
  */

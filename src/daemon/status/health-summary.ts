@@ -118,7 +118,7 @@ const validMs = 2_000;
 
 export interface ArbiterProbeDeps {
   readonly clock: Pick<Clock, 'now'>;
-  readonly agent: Pick<RunningAgent, 'assembled'>;
+  readonly agent: Pick<RunningAgent, 'assembled'> & Partial<Pick<RunningAgent, 'facts'>>;
   readonly service: ServicePorts;
 }
 
@@ -135,8 +135,11 @@ export class ArbiterProbe {
   async read(): Promise<void> {
     const { agent, service, clock } = this.#deps;
     const limits = { signal: new AbortController().signal, deadlineMs: askMs };
+    const wanted = (agent.assembled?.services ?? []).filter(
+      ({ name }) => agent.facts?.published?.[name]?.['spare'] !== true,
+    );
     const down = await Promise.all(
-      (agent.assembled?.services ?? []).map(async ({ name, isDown }) =>
+      wanted.map(async ({ name, isDown }) =>
         (await isDown?.(service, limits)?.catch(() => false)) === true ? [name] : [],
       ),
     );

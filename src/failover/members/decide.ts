@@ -15,8 +15,16 @@ import type { PeerStatus } from '../../model/peer.ts';
 import { type Known, known } from '../../model/reading.ts';
 import type { ClaimEntry, RoleRecord, Voter, VotersEntry } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
+import { compareRanks } from '../election/candidates.ts';
 import { doubtOf, type RecordInput } from '../role/acknowledge.ts';
-import { lagOf, publishedIn, serviceOf, staleAfterMs, successorLagSeconds } from '../role/voters.ts';
+import {
+  lagOf,
+  publishedIn,
+  serverIn,
+  serviceOf,
+  staleAfterMs,
+  successorLagSeconds,
+} from '../role/voters.ts';
 import { replacementOf } from './replacement.ts';
 
 export interface MembersInput
@@ -64,10 +72,32 @@ const isSettled = ({ members, writer }: MembersInput, top: ClaimEntry, status: P
     paused !== true &&
     record === 'read' &&
     acknowledged === top.epoch &&
+    reported.delaySeconds === undefined &&
     reported.readOnly === true &&
     reported.replicatesFrom === writer &&
     (reported.lagSeconds ?? Number.POSITIVE_INFINITY) <= successorLagSeconds
   );
+};
+
+/**
+ * Orders read replicas for a free vote: first those whose zone has the fewest voters that stay, then the newest, which outlasts an
+ * instance refresh.
+ */
+const bestFirst = (
+  { members }: MemberList,
+  voters: VotersEntry,
+  ready: readonly PeerStatus[],
+): readonly PeerStatus[] => {
+  if (ready.every(({ services }) => serverIn(services).passive === undefined)) return ready;
+  const staying = members.filter(
+    ({ id, lifecycle }) =>
+      !['gone', 'leaving'].includes(lifecycle) && voters.members.some(({ instance }) => instance === id),
+  );
+  const rankOf = ({ instance }: PeerStatus): readonly number[] => {
+    const { zone, launched = 0 } = members.find(({ id }) => id === instance) ?? {};
+    return [staying.filter((voter) => voter.zone === zone).length, -launched];
+  };
+  return ready.toSorted((a, b) => compareRanks(rankOf(a), rankOf(b)));
 };
 
 const placeOf = ({ instance, address }: PeerStatus): Voter => ({ instance, address });
@@ -114,6 +144,7 @@ export const decideMembers = (input: MembersInput): MembershipChange | undefined
     voters.members.find(({ instance }) => instance === holder)?.address;
   if (activationOf(record, top.epoch) === undefined || address !== writer) return undefined;
   const statuses = freshStatuses(input);
+  const ready = statuses.filter((status) => isSettled(input, top, status));
   const isHeld = members.value.members.some(({ id, held, retained }) => id === holder && (held || retained));
   return planMembershipChange({
     voters,
@@ -124,7 +155,7 @@ export const decideMembers = (input: MembersInput): MembershipChange | undefined
     whole: caughtUpAddresses(input, statuses),
     ...(raft === undefined ? {} : { peers: known(raft.peers, at) }),
     answering: [self, ...statuses.filter((status) => runsRaft(input, status)).map(placeOf)],
-    settled: statuses.filter((status) => isSettled(input, top, status)).map(placeOf),
+    settled: bestFirst(members.value, voters, ready).map(placeOf),
     replacement:
       isHeld && voters.members.length > 1 ? replacementOf(members.value, holder, statuses) : undefined,
     leads: true,

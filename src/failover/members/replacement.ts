@@ -4,7 +4,7 @@
  */
 import type { MemberList } from '../../model/membership.ts';
 import type { PeerStatus } from '../../model/peer.ts';
-import { lagOf, successorLagSeconds } from '../role/voters.ts';
+import { lagOf, serverIn, successorLagSeconds } from '../role/voters.ts';
 
 /**
  * The newest host, if it is in service and has caught up. Undefined where a load balancer sends clients straight to the servers:
@@ -22,6 +22,9 @@ export const replacementOf = (
     .toSorted((a, b) => (b.launched ?? 0) - (a.launched ?? 0));
   const status = statuses.find(({ instance }) => instance === newest?.id);
   if (status === undefined || (newest?.launched ?? 0) <= leaving.launched) return undefined;
-  const isFit = status.notice === undefined && status.paused !== true;
+  const isFit =
+    status.notice === undefined &&
+    status.paused !== true &&
+    serverIn(status.services).delaySeconds === undefined;
   return isFit && lagOf(status.services) <= successorLagSeconds ? status.instance : undefined;
 };

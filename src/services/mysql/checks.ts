@@ -19,6 +19,7 @@ import { reportsWritable } from './dialect/rows.ts';
 import { bounded, isThrottled, observe, observedDialect } from './observe.ts';
 import type { DatadirState, Observed } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
+import { delayOf, withoutDelay } from './readers/delay.ts';
 import { noteKeys, parseActivationNote } from './replication/desired/role-input.ts';
 import { notesOf } from './replication/durability.ts';
 import { findErrant } from './replication/errant.ts';
@@ -65,6 +66,11 @@ const tryLogin = async (
   }
 };
 
+const lateLogin = ({ because }: { readonly because: string }): Login => ({
+  kind: 'untried',
+  because: `a new password reaches the delayed replica late: ${because}`,
+});
+
 const selfOf = (base: BaseFacts, marker: DatadirState['marker'] | undefined) => {
   const instance = lastKnown(base.identity)?.value.instance;
   return instance !== undefined && marker?.kind === 'ok'
@@ -98,16 +104,18 @@ export const check = (
     );
     const dialect = dialects[observed.dialect];
     const { server } = observed;
+    const isDelayed = delayOf(input, base, lastKnown(server)?.value) !== undefined;
+    const timely = isDelayed ? withoutDelay(server) : server;
     const hold = holdOf(input, base, observed);
     const find = findErrant(dialect, lastKnown(base.roles)?.value);
     const errant: Dialect['errant'] = (own, primaryGtids) => primary && find(primary, own, primaryGtids);
     return [
       processVerdict(observed.unit, dialect.unit),
       listenVerdict(login, role, input.options.port),
-      loginVerdict(login),
+      loginVerdict(isDelayed && login.kind === 'refused' ? lateLogin(login) : login),
       replicationVerdict(server, role),
-      lagVerdict(server, role),
-      gapVerdict(server, role, primaryExecuted, dialect),
+      lagVerdict(timely, role),
+      gapVerdict(timely, role, primaryExecuted, dialect),
       errantVerdict(server, role, primaryExecuted, { errant }, isOpen),
       readOnlyVerdict(server, role, bypassRules(input, base, observed)),
       durabilityVerdict(input, base, observed, role),
@@ -138,7 +146,9 @@ export const serving = async (
   const { role } = recordedRole(base, input.service, input.config.cluster.name, self);
   const isDrained = notesOf(base, input.service).drain !== undefined;
   try {
-    return evaluateServing(await readBasicState(ports, dialect, input.options.socket, ctx), role, isDrained);
+    const server = await readBasicState(ports, dialect, input.options.socket, ctx);
+    const now = evaluateServing(server, role, isDrained);
+    return delayOf(input, base, server) === undefined ? now : { ...now, delayed: true };
   } catch (error) {
     if (!isThrottled(error)) throw error;
     return servingWhenFull(role, parseActivationNote(base.state.notes[noteKeys.opening(input.service)]));

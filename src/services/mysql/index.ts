@@ -27,6 +27,7 @@ import { dialects } from './dialect/index.ts';
 import { observe } from './observe.ts';
 import { type Observed, receivedOf, type ServerState } from './observed.ts';
 import { type MysqlOptions, optionsSchema, problemsOf, tagsOf } from './options.ts';
+import { publishDelay } from './readers/delay.ts';
 import { publishRejoin } from './rejoin/repair.ts';
 import { haltOf } from './replication/desired/broken.ts';
 import { coordinatorStages } from './replication/desired/coordinator.ts';
@@ -156,6 +157,7 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
     ...publishPassive(input, facts, lastKnown(observed.server)?.value),
     ...publishRejoin(input, facts, observed),
     ...(input.options.backup && publishRewind(facts)),
+    ...publishDelay(input, facts, lastKnown(observed.server)?.value),
   }),
   check,
   needs: {

@@ -25,6 +25,8 @@ export const noteKeys = {
   lockedOut: (service: string): string => `${service}.locked-out`,
   /** The replication account was changed on the primary alone. */
   login: (service: string): string => `${service}.login`,
+  /** Since when this server is the delayed replica. */
+  delay: (service: string): string => `${service}.delay`,
   /** What this host last wrote to Route 53. */
   route53: (service: string): string => `${service}.route53`,
 } as const;

@@ -27,6 +27,7 @@ import { chooseDialect, dialects } from './dialect/index.ts';
 import { isPortTaken, observeConfinement, observePackage } from './observe-host.ts';
 import type { Observed, ServerState } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
+import { observeTurn } from './readers/observe.ts';
 import { observeApplierBlockers, observeBlockers } from './replication/blockers.ts';
 import { isUnattached } from './replication/durability.ts';
 import { observeWitness } from './replication/observe-witness.ts';
@@ -226,6 +227,7 @@ export const observe = async (
               )
             : {}),
           ...(await observeContents(input, ports, { dialect, server: whole.value }, ctx)),
+          ...(await observeTurn(input, base, toMembers, { dialect, server: whole.value }, ctx)),
           ...(await observeLogs(ports, dialect, options.socket, whole.value, datadir, base.at.wall, ctx)),
         }
       : {}),

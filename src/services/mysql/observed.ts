@@ -52,6 +52,8 @@ export interface ReplicationState {
   readonly io: ThreadState;
   readonly sql: ThreadState;
   readonly lagSeconds?: number;
+  /** How long the applier holds each transaction back; absent if it does not. */
+  readonly delaySeconds?: number;
   /** The receiver's error, otherwise the applier's. */
   readonly error: string;
   readonly applierError: string;
@@ -276,7 +278,7 @@ export interface Observed {
   readonly source?: Reading<PrimaryLogs>;
   /** Only when a copy was started. */
   readonly copy?: Reading<CopyState>;
-  /** Only while that copy is a backup with which this server joins. */
+  /** Only while that copy is a backup with which this server joins, or a delayed replica has yet to turn to the primary. */
   readonly reach?: Reading<LogReach>;
   /** An operator asked to rebuild this server, so other rebuilds must wait. */
   readonly rebuilds?: true;

@@ -199,9 +199,18 @@ const failoverProblems = ({ options, config }: ProfileInput<MysqlOptions>): read
   ];
 };
 
+/** The first voters are chosen before any host reports its data. */
+const adoptionProblems = ({ adopt }: MysqlOptions, { cluster }: AgentConfig): readonly string[] =>
+  adopt && cluster.readReplicas
+    ? [
+        'adopt: the adopted server must be a voter; form the cluster first, then replace adopt with cluster.read_replicas',
+      ]
+    : [];
+
 /** Reports settings that the agent manages itself, and values that the server cannot read or has no memory for. */
 export const problemsOf = ({ service, options, config }: ProfileInput<MysqlOptions>): readonly string[] => [
   ...failoverProblems({ service, options, config }),
+  ...adoptionProblems(options, config),
   ...namedTwice(options.actions),
   ...durabilityProblems(options),
   ...tlsProblems(options),

@@ -2,6 +2,7 @@
 
 import { countedMembers } from '../../cluster/members/digest.ts';
 import { clusterPause, describeClusterPause } from '../../cluster/pause.ts';
+import { isReader } from '../../cluster/readers.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -48,7 +49,10 @@ export const evaluateAll = (
   const members =
     list === undefined
       ? unknown<never>('there is no member list')
-      : known(countedMembers(list.value), list.at);
+      : known(
+          countedMembers(list.value).filter(({ id }) => !isReader(config, base, id)),
+          list.at,
+        );
   const raft =
     config.cluster.expected === 1
       ? []
@@ -81,6 +85,7 @@ export const check = async (
   seen?: Observed,
 ): Promise<readonly Verdict[]> =>
   timed(input.service, async () => {
+    if (isReader(input.config, base)) return [];
     const observed = seen ?? (await observe(input, base, ports, ctx));
     return evaluateAll(input, base, await withBlocked(input, base, ports, ctx, observed));
   });

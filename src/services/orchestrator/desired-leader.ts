@@ -4,6 +4,7 @@
  */
 
 import { clusterPause } from '../../cluster/pause.ts';
+import { isReader } from '../../cluster/readers.ts';
 import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
 import { addressOf, newestVoters } from '../../cluster/voters/listed.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
@@ -25,6 +26,7 @@ import type { Observed } from './observe.ts';
 import type { OrchestratorOptions } from './options.ts';
 import { livesOn } from './orphans.ts';
 import { raftLeader } from './raft-leader.ts';
+import { readerAddresses } from './readers.ts';
 
 /** Raft's answer when the change was already made (recorded). */
 const done = { add: 'peer already known', remove: 'peer is unknown' } as const;
@@ -196,6 +198,27 @@ const voters = (input: Input, facts: Facts, observed: Observed, caller: Caller):
   return votersWants(membership, (change) => inRaft(caller, change));
 };
 
+/** Orchestrator may discover a new read replica before its settings exclude it. */
+const readers = (
+  { config }: Input,
+  facts: Facts,
+  { instances }: Observed,
+  caller: Caller,
+): readonly Want[] => {
+  if (instances.kind === 'unknown' || facts.roles.kind === 'unknown') return [];
+  const addresses = readerAddresses(config, facts);
+  return instances.value
+    .filter(({ Key }) => addresses.includes(Key.Hostname))
+    .map(({ Key: { Hostname, Port } }) =>
+      call(
+        caller,
+        `forget/${Hostname}`,
+        `forget/${Hostname}/${Port}`,
+        'it is a read replica, which its own agent repoints',
+      ),
+    );
+};
+
 /** Pure. No stages without raft: a single server has no failover. */
 export const leaderStages = (
   input: Input,
@@ -203,7 +226,8 @@ export const leaderStages = (
   observed: Observed,
   secrets: OrchestratorSecrets | undefined,
 ): readonly DesiredStage[] => {
-  if (input.config.cluster.expected === 1 || secrets === undefined) return [];
+  if (input.config.cluster.expected === 1 || secrets === undefined || isReader(input.config, facts))
+    return [];
   const { service } = input;
   const elsewhere = notLeading(facts, observed);
   type Wants = (caller: Caller) => readonly Want[];
@@ -229,6 +253,9 @@ export const leaderStages = (
     stage('candidates', (caller) => candidates(input, facts, observed, caller)),
     stage('takeover', (caller) => takeover(input, facts, observed, caller)),
     stage('voters', (caller) => voters(input, facts, observed, caller)),
+    ...(input.config.cluster.readReplicas
+      ? [stage('readers', (caller) => readers(input, facts, observed, caller))]
+      : []),
     // Followers do this too, because the leader's agent may be dead.
     stage('pause', pause, pause),
   ];

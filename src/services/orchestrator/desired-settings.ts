@@ -158,6 +158,8 @@ export interface SettingsInput {
   readonly voters: readonly Voter[];
   readonly raft: boolean;
   readonly tls?: Tls | undefined;
+  /** Addresses of the replicas that it is not to discover. */
+  readonly ignored?: readonly string[];
 }
 
 const hotFallbacks: JsonObject = Object.fromEntries(
@@ -211,6 +213,14 @@ const managed = ({ options, cluster, address, voters, raft, tls }: SettingsInput
   ...hookSettings(options.hooks.veto),
 });
 
+/** Orchestrator matches these patterns against `host:port`. */
+const ignoring = ({ options, ignored = [] }: SettingsInput): JsonObject => ({
+  DiscoveryIgnoreReplicaHostnameFilters: [
+    options.settings['DiscoveryIgnoreReplicaHostnameFilters'] ?? [],
+    ignored.map((address) => `^${address.replaceAll('.', '[.]')}(:|$)`),
+  ].flat(),
+});
+
 const promotion = (fencing: OrchestratorOptions['fencing']): JsonObject =>
   fencing === 'fast'
     ? {}
@@ -231,6 +241,7 @@ export const renderSettings = (input: SettingsInput): JsonObject => {
     ...expertDefaults,
     ...input.options.settings,
     ...managed(input),
+    ...ignoring(input),
     ...promotion(input.options.fencing),
   };
   return Object.fromEntries(Object.entries(all).toSorted(([a], [b]) => (a < b ? -1 : 1)));

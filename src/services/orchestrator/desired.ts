@@ -1,5 +1,6 @@
 /** The desired state of the Orchestrator service. It is level-triggered: wants end at the first thing not yet observable. */
 
+import { isReader } from '../../cluster/readers.ts';
 import { highestClaim } from '../../cluster/record/epochs.ts';
 import { decideVoters } from '../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
@@ -38,6 +39,7 @@ import type { Observed } from './observe.ts';
 import type { Tls } from './observe-tls.ts';
 import type { OrchestratorOptions } from './options.ts';
 import { paths } from './paths.ts';
+import { readerAddresses } from './readers.ts';
 
 type Input = ProfileInput<OrchestratorOptions>;
 
@@ -83,6 +85,7 @@ const renderFiles = (
   secrets: OrchestratorSecrets,
   tls?: Tls,
   hadTls = false,
+  ignored: readonly string[] = [],
 ): { readonly settings: JsonObject; readonly files: readonly FileWant[] } => {
   const settings = renderSettings({
     options,
@@ -91,6 +94,7 @@ const renderFiles = (
     voters: entry.members,
     raft: config.cluster.expected !== 1,
     tls,
+    ignored,
   });
   const because = `raft of ${entry.members.length} as voters/${entry.number} says, fencing ${options.fencing}`;
   const settingsFile: FileWant = {
@@ -145,7 +149,15 @@ const configured = (
       waitFor('barrier', "this host's server has its certificate", ['the database'], problem),
     ];
   const tls = tlsToRender(observed);
-  const { settings, files } = renderFiles(input, self.address, entry, secrets, tls, loaded !== undefined);
+  const { settings, files } = renderFiles(
+    input,
+    self.address,
+    entry,
+    secrets,
+    tls,
+    loaded !== undefined,
+    readerAddresses(input.config, facts),
+  );
   const isLockedOut = tls === undefined && loaded?.logins === true && hasPlainPrimary(facts);
   const hasExpired = loaded !== undefined && facts.at.wall >= loaded.certificate.valid[1];
   return [
@@ -247,6 +259,7 @@ const wantsOf = (
   secrets: OrchestratorSecrets | undefined,
 ) => {
   const wants: readonly Want[] = [packageWant(input.options), userWant, ...directories];
+  if (isReader(input.config, facts)) return [...wants, ...withoutVote(input, facts, observed)];
   if (secrets !== undefined && observed.refused !== undefined)
     return [...wants, ...keepLogin(input, facts, observed, secrets, observed.refused)];
   if (secrets !== undefined) return [...wants, ...fromVoters(input, facts, observed, secrets)];

@@ -1,7 +1,9 @@
 /** Profile `orchestrator`: a raft group of Orchestrator nodes that watch the MySQL servers and fail them over. */
 
+import { isReader } from '../../cluster/readers.ts';
 import type { Profile } from '../../engine/profile/profile.ts';
 import type { JsonObject } from '../../model/json.ts';
+import { unknown } from '../../model/reading.ts';
 import { arbiter } from './arbiter.ts';
 import { check } from './check.ts';
 import { coordination } from './coordination.ts';
@@ -58,7 +60,10 @@ export const orchestratorProfile: Profile<OrchestratorOptions, Observed> = {
   logUnits: () => [paths.unit],
   observe,
   desired,
-  publish: (_input, observed) => publish(observed),
+  publish: ({ config }, observed, facts) =>
+    isReader(config, facts)
+      ? { ...publish({ ...observed, raft: unknown('this host is a read replica') }), spare: true }
+      : publish(observed),
   check,
   needs: {
     secretKeys: () => ['orchestrator', 'orchestrator-api', 'replication'],

@@ -1,6 +1,7 @@
 /** Observes this host's Orchestrator: its unit, its API, and whether it can log in to this host's server. */
 
 import type { ZodType } from 'zod';
+import { isReader } from '../../cluster/readers.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
 import type { Files } from '../../host/files/port.ts';
 import { messageOf } from '../../lib/message.ts';
@@ -32,6 +33,7 @@ import { authOnDisk, hasCurrentLogins, refusedLogin, type Server, tryLogin } fro
 import { type ObservedTls, observeTls } from './observe-tls.ts';
 import type { OrchestratorOptions } from './options.ts';
 import { loadedCopy, paths } from './paths.ts';
+import { raftOfVoters } from './readers.ts';
 
 /** `RaftNodes` of the file's text; undefined when it is not a configuration with raft. */
 const nodesOf = (text: string): readonly string[] | undefined => {
@@ -125,19 +127,21 @@ interface Asking {
   readonly tls: ObservedTls | undefined;
   readonly secrets: OrchestratorSecrets;
   readonly files: Files;
+  /** Only on a read replica's host, which has no API of its own. */
+  readonly reported?: Reading<RaftStatus>;
 }
 
 /** Runs in each pass, so it makes no call for anything that another answer already has. */
 const observeApi = async (
   client: Api,
-  { service, base, tls, secrets, files }: Asking,
+  { service, base, tls, secrets, files, reported: ofVoters }: Asking,
   { host: address, port }: Server,
 ) => {
   const { api: own, answer: raft } = await withAcceptedLogin(
     { ...client, ...ownPlace(tls) },
     secrets,
     files,
-    (api) => ask(api, 'raft-status', raftStatusSchema),
+    async (api) => ofVoters ?? ask(api, 'raft-status', raftStatusSchema),
   );
   const leader = { ...client, auth: own.auth, ...leaderPlace(service, base, { raft, tls }) };
   const askLeader = <T>(path: string, schema: ZodType<T>) =>
@@ -147,7 +151,7 @@ const observeApi = async (
       askLeader('all-instances', instancesSchema),
       askLeader('check-global-recoveries', globalRecoveriesSchema),
       askLeader('audit-recovery', recoveriesSchema),
-      ask(own, 'health', nodeSchema),
+      ofVoters ? notAsked : ask(own, 'health', nodeSchema),
     ]);
   const of = (name: 'version' | 'token'): Reading<string> =>
     node.kind === 'known' ? known(node.value[name], node.at) : unknown(node.because);
@@ -188,6 +192,13 @@ const observeProcess = async (
     return blind(seen, 'the password of the API is not known: the secret was not read');
   if (address === undefined) return blind(seen, 'the address of this host is not known');
   const server = { host: address, port: options.mysql_port };
+  if (isReader(config, base)) {
+    const [local, reported] = [{ ...seen, isCurrent: true }, raftOfVoters(service, base)];
+    if (reported.kind === 'unknown') return blind(local, reported.because);
+    const client = apiOf(ports, options.http_port, apiAuth(secrets), base.at, ctx);
+    const asking = { service, base, tls, secrets, files: ports.files, reported };
+    return { ...local, ...(await observeApi(client, asking, server)), login: notAsked };
+  }
   const asMember = { files: ports.files, sql: memberSql(ports, base.peers) };
   const refused = await refusedLogin(asMember, server, secrets, ctx);
   const written = tls?.wanted && { ...tls.wanted, logins: tls.hasLogins };

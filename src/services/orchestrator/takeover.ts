@@ -6,6 +6,7 @@
  * writable again (the reactivation rule in docs/internals/protocol.md).
  */
 import * as z from 'zod';
+import { isReader } from '../../cluster/readers.ts';
 import type { ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -28,6 +29,7 @@ import { isPlain, leaveOutPath } from './desired-call.ts';
 import { apiAuth, pickSecrets } from './desired-files.ts';
 import { observeTls } from './observe-tls.ts';
 import type { OrchestratorOptions } from './options.ts';
+import { raftOfVoters } from './readers.ts';
 import { parseTakeoverAnswer } from './takeover-answer.ts';
 
 const isOf = (
@@ -133,7 +135,8 @@ export const takeover = async (
     { ...client, ...ownPlace(tls) },
     secrets,
     ports.files,
-    (own) => ask(own, 'raft-status', raftStatusSchema),
+    async (own) =>
+      isReader(config, facts) ? raftOfVoters(service, facts) : ask(own, 'raft-status', raftStatusSchema),
   );
   const leader = { ...client, ...leaderPlace(service, facts, { raft, tls }) };
   const { api, answer: recoveries } = await withAcceptedLogin(leader, secrets, ports.files, (one) =>

@@ -12,6 +12,7 @@ import { copyToolRemarks } from './copy-tool.ts';
 import { type DurabilityEvaluation, evaluateClusterDurability } from './durability.ts';
 import { remarksOf } from './durability-remarks.ts';
 import type { ClusterEvaluation, Host, OverviewInput } from './input.ts';
+import { asReader } from './readers.ts';
 import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
 import { type Survival, survivalOf, survivalProblems, survivalText } from './survival.ts';
 import { tlsRemarks } from './tls-remarks.ts';
@@ -202,7 +203,10 @@ export const evaluateReplicated = (
   const primary = holder && primaryOf(holder, service);
   const replicas = hosts
     .filter((host) => host !== holder && (service in host.services || voting.includes(host.member.id)))
-    .map((host) => replicaOf(host, service, holder, hosts, input));
+    .map((host) => replicaOf(host, service, holder, hosts, input))
+    .map((one) =>
+      voting.includes(one.host.member.id) ? one : asReader(one, service, holder?.member.address),
+    );
   const servers = [...(primary === undefined ? [] : [primary]), ...replicas];
   const voters = replicas.filter(({ host }) => voting.includes(host.member.id));
   const reports = record &&

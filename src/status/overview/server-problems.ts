@@ -81,7 +81,7 @@ export const misplaced = (host: Host, service: string, state: string, because: s
 
 /** A server that is receiving its data, and needs no operator. */
 export const filling = (host: Host, service: string): ServerProblem | undefined => {
-  const { rejoins, rebuilds } = host.services[service] ?? {};
+  const { rejoins, rebuilds, passive } = host.services[service] ?? {};
   const problem = (
     state: string,
     because: string,
@@ -90,7 +90,9 @@ export const filling = (host: Host, service: string): ServerProblem | undefined 
   if (rejoins === true)
     return problem(
       'rejoining',
-      'this former primary is rejoining: it sets aside the transactions that it never acknowledged, then replicates',
+      passive !== undefined
+        ? 'it sets aside the transactions that the former primary never acknowledged, then replicates'
+        : 'this former primary is rejoining: it sets aside the transactions that it never acknowledged, then replicates',
       'agent status --watch # no action is needed',
     );
   if (rebuilds === true) return problem('rebuilding', 'it is being rebuilt');

@@ -101,7 +101,7 @@ export const replicaOf = (
     const row = { parts, ...state, streams: false, ...(source && { follows: source.member.id }) };
     return { ...server, row, problems: [...errantProblems, findingOf(host, problem)] };
   }
-  const lags = lagSeconds > maxLagSeconds;
+  const lags = lagSeconds > maxLagSeconds + (publishedByHost(host, service).delaySeconds ?? 0);
   const state = lags ? 'lagging' : 'streaming';
   const [because, remedy] = [`it is ${lagSeconds} s behind`, onHost(`agent check ${service}`, host)];
   const late = host.status.serving?.silent === 'slow' ? [slow(host, service)] : [];

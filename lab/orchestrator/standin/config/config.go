@@ -67,6 +67,7 @@ type Configuration struct {
 
 	FailureDetectionPeriodBlockMinutes         int
 	RecoveryPeriodBlockSeconds                 int
+	DiscoveryIgnoreReplicaHostnameFilters      []string
 	RecoveryIgnoreHostnameFilters              []string
 	RecoverMasterClusterFilters                []string
 	RecoverIntermediateMasterClusterFilters    []string

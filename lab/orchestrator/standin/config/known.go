@@ -32,7 +32,7 @@ var passiveKeys = map[string]string{
 		ReasonableLockedSemiSyncMasterSeconds`,
 	"int64": `SeedAcceptableBytesDiff SeedWaitSecondsBeforeSend`,
 	"[]string": `ProblemIgnoreHostnameFilters OAuthScopes PowerAuthGroups PromotionIgnoreHostnameFilters AgentSSLValidOUs SSLValidOUs
-		SkipBinlogEventsContaining OSCIgnoreHostnameFilters DiscoveryIgnoreReplicaHostnameFilters DiscoveryIgnoreMasterHostnameFilters
+		SkipBinlogEventsContaining OSCIgnoreHostnameFilters DiscoveryIgnoreMasterHostnameFilters
 		DiscoveryIgnoreHostnameFilters`,
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
 	"strings"
 
 	"github.com/go-sql-driver/mysql"
@@ -72,8 +73,24 @@ func (t *Topology) readReplicas(db *sql.DB, c *config.Configuration, i *model.In
 			return err
 		}
 	}
+	i.Replicas = unfiltered(i.Replicas, c.DiscoveryIgnoreReplicaHostnameFilters)
 	i.SlaveHosts = i.Replicas
 	return nil
+}
+
+// unfiltered keeps the servers whose host:port no pattern matches.
+func unfiltered(keys []model.Key, patterns []string) []model.Key {
+	kept := []model.Key{}
+next:
+	for _, key := range keys {
+		for _, pattern := range patterns {
+			if matches, _ := regexp.MatchString(pattern, key.String()); matches {
+				continue next
+			}
+		}
+		kept = append(kept, key)
+	}
+	return kept
 }
 
 func fromProcessList(db *sql.DB, c *config.Configuration, i *model.Instance) error {

@@ -27,9 +27,9 @@ export const backupOn = 'the backup on ';
 
 /** Another member's lag in ms; undefined while it does not replicate or does not report a lag. */
 const behindOf = (peer: PeerAnswer | undefined, service: string): number | undefined => {
-  const { readOnly, lagSeconds } = publishedBy(peer, service);
+  const { readOnly, lagSeconds, delaySeconds = 0 } = publishedBy(peer, service);
   if (readOnly === false) return 0;
-  return lagSeconds === undefined ? undefined : lagSeconds * 1_000;
+  return lagSeconds === undefined ? undefined : Math.max(lagSeconds, delaySeconds) * 1_000;
 };
 
 /**

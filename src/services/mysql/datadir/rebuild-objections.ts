@@ -74,7 +74,10 @@ const moving = (context: RebuildContext): readonly Objection[] => {
 };
 
 /** A non-voter claims no epoch, even if a recovery names it. Its Orchestrator does not run until it is a voter. */
-const isJoiner = ({ record, self }: RebuildContext): boolean =>
+const isJoiner = ({
+  record,
+  self,
+}: Pick<RebuildContext, 'record'> & { readonly self: { readonly instance: string } }): boolean =>
   newestVoters(record)?.members.every(({ instance }) => instance !== self.instance) === true;
 
 const recoveries = (context: RebuildContext): readonly Objection[] => {
@@ -130,10 +133,12 @@ const majority = (context: RebuildContext): readonly Objection[] => {
 };
 
 /** A replica of this server would stall. And if two rebuilds start at once, neither knows which servers have data. */
-const others = ({ facts, self, service }: RebuildContext): readonly Objection[] =>
+const others = ({ facts, self, service, record }: RebuildContext): readonly Objection[] =>
   facts.peers.flatMap((peer) => {
     const name = nameOfVoter(peer);
-    const { replicatesFrom } = publishedBy(peer, service);
+    const { replicatesFrom, passive } = publishedBy(peer, service);
+    // Nothing rests on a read replica.
+    if (passive !== undefined && isJoiner({ record, self: peer })) return [];
     return [
       ...ifSo(
         replicatesFrom === self.address,

@@ -78,6 +78,8 @@ export interface Dialect {
   readonly login: (credential: Credential, tls?: SourceTls) => readonly Text[];
   /** Gives a server without GTIDs one that represents all of its data and is in no binary log. */
   readonly baseline: (serverId: number) => readonly Text[];
+  /** Sets the delay of stopped replication. It stays through a change of the source, but not through a reset. */
+  readonly delayBy: (seconds: number) => Text;
   readonly startReplication: readonly Text[];
   readonly stopReplication: readonly Text[];
   readonly resetReplication: readonly Text[];

@@ -82,6 +82,7 @@ const readReplication: Dialect['readReplication'] = (rows, answers) => {
     io: thread(text(row, 'Slave_IO_Running')),
     sql: thread(text(row, 'Slave_SQL_Running')),
     ...(lag === '' ? {} : { lagSeconds: Number(lag) }),
+    ...(number(row, 'SQL_Delay') > 0 ? { delaySeconds: number(row, 'SQL_Delay') } : {}),
     error: text(row, 'Last_IO_Error') || text(row, 'Last_SQL_Error'),
     ...readReceiverTls('Master', row),
     applierError: text(row, 'Last_SQL_Error'),
@@ -220,6 +221,7 @@ export const mariadb: Dialect = {
     // A separate statement: reading a global variable in this one deadlocks the whole server.
     ['SET GLOBAL gtid_binlog_state = @baseline'],
   ],
+  delayBy: (seconds) => [`CHANGE MASTER TO MASTER_DELAY=${seconds}`],
   startReplication: [['START SLAVE']],
   stopReplication: [['STOP SLAVE']],
   resetReplication: [['STOP SLAVE'], ['RESET SLAVE ALL']],

@@ -5,6 +5,7 @@
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
 import { clusterPause } from '../../../cluster/pause.ts';
+import { isReader } from '../../../cluster/readers.ts';
 import { isProved, successionOf } from '../../../cluster/record/handovers.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -20,7 +21,7 @@ import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { type RoleContext, roleContextOf } from '../replication/desired/context.ts';
 import { markerOf, noteKeys } from '../replication/desired/role-input.ts';
-import { type Returned, returnedOf } from './returned.ts';
+import { type Returned, returnedOf, successionOfSource } from './returned.ts';
 import { standInOf } from './stand-in.ts';
 
 type Input = ProfileInput<MysqlOptions>;
@@ -79,7 +80,9 @@ export const repairSeen = (input: Input, facts: Facts, observed: Observed): Pick
 const stillHolds = (input: Input, { facts, observed, record, self }: RebuildContext): boolean => {
   if (observed.server.kind === 'known') return repairSeen(input, facts, observed).repair?.saved !== undefined;
   const server = markerOf(observed)?.server ?? '';
-  const succession = successionOf(record, { instance: self.instance, server });
+  const succession =
+    successionOf(record, { instance: self.instance, server }) ??
+    (isReader(input.config, facts) ? successionOfSource(input.service, facts, record) : undefined);
   return wasSaved(input.service, facts, server) && succession !== undefined && isProved(record, succession);
 };
 

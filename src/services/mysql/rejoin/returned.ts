@@ -1,9 +1,12 @@
-/** Finds what an old primary has beyond the current one, while it is as its epoch left it. Pure. */
+/** Finds what an old primary or its read replica has beyond the current primary, while it is as that epoch left it. Pure. */
 
+import { isReader } from '../../../cluster/readers.ts';
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import { isProved, type Succession, successionOf } from '../../../cluster/record/handovers.ts';
 import { executedWhileWritable, peerOf } from '../../../failover/role/voters.ts';
+import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import type { RoleRecord } from '../../../model/roles.ts';
 import type { RoleContext } from '../replication/desired/context.ts';
 import { noteKeys } from '../replication/desired/role-input.ts';
 import { type Errant, errantApart, serverIdsOf } from '../replication/errant.ts';
@@ -22,8 +25,51 @@ export interface Returned extends Succession {
 export const isOwn = ({ facts, dialect, present: { marker } }: RoleContext, gtid: string): boolean =>
   dialect.madeBy(gtid, marker.server, serverIdsOf(lastKnown(facts.roles)?.value, marker.server));
 
+/** The epochs since the primary from which this server last replicated. */
+export const successionOfSource = (
+  service: string,
+  { state }: Facts,
+  record: RoleRecord,
+): Succession | undefined => {
+  const followed = state.notes[noteKeys.following(service)]?.['epoch'];
+  const holder = record.writers.find(({ epoch }) => epoch === followed)?.holder;
+  return holder && successionOf(record, holder);
+};
+
+/**
+ * The state of a read replica that was stopped before it turned to a new primary. A primary sends a transaction to all replicas at
+ * once, so a read replica may have applied one that no voter received.
+ */
+const readerAheadOf = ({
+  input,
+  facts,
+  dialect,
+  present: { server, role },
+}: RoleContext): Returned | undefined => {
+  const record = lastKnown(facts.roles)?.value;
+  const top = record && highestClaim(record);
+  const succession = record && successionOfSource(input.service, facts, record);
+  if (record === undefined || top === undefined || succession === undefined) return undefined;
+  if (server.replication?.io !== 'stopped' || server.replication.sql !== 'stopped') return undefined;
+  const primaryHas = executedWhileWritable(peerOf(role, top.holder.instance), input.service, top);
+  const isSure = isProved(record, succession);
+  if (primaryHas === undefined)
+    return { ...succession, primaryHas, errant: undefined, unacknowledged: isSure };
+  const { held, next } = succession;
+  const errant = errantApart(dialect, server.executed, primaryHas);
+  const isOfSource = ({ gtid }: Errant): boolean =>
+    dialect.madeBy(gtid, held.holder.server, serverIdsOf(record, held.holder.server));
+  const hasBases = [held, next].every(({ baseGtid }) => role.gtid.contains(primaryHas, baseGtid));
+  return {
+    ...succession,
+    primaryHas,
+    errant,
+    unacknowledged: isSure && hasBases && errant?.every(isOfSource) === true,
+  };
+};
+
 /** The state of a former primary that is back. Undefined if it never was a primary, still is, or has replicated since. */
-export const returnedOf = (context: RoleContext): Returned | undefined => {
+const formerPrimaryOf = (context: RoleContext): Returned | undefined => {
   const { input, facts, dialect, present } = context;
   const { server, role } = present;
   const record = lastKnown(facts.roles)?.value;
@@ -50,3 +96,11 @@ export const returnedOf = (context: RoleContext): Returned | undefined => {
   const unacknowledged = isSure && hasBases && errant?.every(({ gtid }) => isOwn(context, gtid)) === true;
   return { ...succession, primaryHas, errant, unacknowledged };
 };
+
+export const returnedOf = (context: RoleContext): Returned | undefined =>
+  formerPrimaryOf(context) ??
+  (isReader(context.input.config, context.facts) ? readerAheadOf(context) : undefined);
+
+/** False for a read replica. */
+export const wasPrimary = ({ present }: RoleContext, { held }: Returned): boolean =>
+  held.holder.server === present.marker.server;

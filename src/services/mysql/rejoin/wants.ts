@@ -1,4 +1,4 @@
-/** The wants of an old primary that repairs itself, until the daemon orders its rebuild. Pure. */
+/** The wants of an old primary or a read replica that repairs itself, until the daemon orders its rebuild. Pure. */
 
 import { stateDirectory } from '../../../model/places.ts';
 import type { DesiredStage, RefuseWant, Want } from '../../../model/want.ts';
@@ -8,7 +8,7 @@ import { type Selection, selectErrant } from '../gtid/select.ts';
 import type { RoleContext } from '../replication/desired/context.ts';
 import { findingNote, findingWants } from './finding.ts';
 import { savedFile, savedKey, saveEffect, saveFailure } from './repair.ts';
-import { type Returned, returnedOf } from './returned.ts';
+import { type Returned, returnedOf, wasPrimary } from './returned.ts';
 
 /** Outside the data directory, and never cleaned up by the agent. */
 const savedDirectory = `${stateDirectory}/unacknowledged`;
@@ -80,7 +80,7 @@ const saveWants = (context: RoleContext, returned: Returned): readonly Want[] =>
   const selection = selectErrant(dialect.name, errant, executed, primaryHas);
   const notes = {
     [savedKey(input.service)]: { server, executed, file },
-    ...findingNote(context, returned, errant, file),
+    ...(wasPrimary(context, returned) && findingNote(context, returned, errant, file)),
   };
   const because = `transactions that were never acknowledged to a client are saved in ${file}`;
   return [
@@ -106,8 +106,10 @@ export const repairStages = (context: RoleContext): readonly DesiredStage[] => {
   const name = `${service}/rejoin`;
   const returned = returnedOf(context);
   const own = { ...context, stage: name };
-  const wants = returned === undefined ? [] : [...findingWants(own, returned), ...saveWants(own, returned)];
-  const because = 'this server was the primary';
+  if (returned === undefined) return [];
+  const isFormer = wasPrimary(context, returned);
+  const wants = [...(isFormer ? findingWants(own, returned) : []), ...saveWants(own, returned)];
+  const because = isFormer ? 'this server was the primary' : 'this read replica is ahead of the new primary';
   return wants.length === 0 ? [] : [sideStage({ service, name, timeoutMs: 10_000, because }, wants)];
 };
 
@@ -121,7 +123,10 @@ export const repairWant = (context: RoleContext, refusal: RefuseWant): Want => {
   if (errant === undefined)
     return waitFor('barrier', 'the primary is writable', ['its agent'], 'this server may repair itself');
   const names = errant.map(({ name }) => name).join(', ');
-  const what = `no client got an acknowledgement for ${names}, from its epoch ${held.epoch} as the primary`;
+  const origin = wasPrimary(context, returned)
+    ? `its epoch ${held.epoch} as the primary`
+    : `the primary of epoch ${held.epoch}`;
+  const what = `no client got an acknowledgement for ${names}, from ${origin}`;
   const file = savedFile(context);
   if (file === undefined) {
     const failure = saveFailure(context, returned);

@@ -3,6 +3,7 @@ import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
 import type { SourceTls } from '../dialect/tls.ts';
 import { noteKeys } from '../notes.ts';
 import type { ReplicationState } from '../observed.ts';
+import { isDelayed } from '../readers/choice.ts';
 import type { ReplicaContext, RoleContext } from '../replication/desired/context.ts';
 import { errantNow } from '../replication/desired/errant.ts';
 import { takeover } from '../replication/desired/repointed.ts';
@@ -54,7 +55,7 @@ export const wrongTls = (follow: ReplicaContext): string | undefined => {
   const isDue =
     io === 'running'
       ? isWritable &&
-        lagSeconds <= 1 &&
+        (lagSeconds <= 1 || isDelayed(follow)) &&
         hasTurn(follow, wanted) &&
         takeover(follow, present.role.arbiter) === undefined
       : (isWritable || isAwaited) && sql === 'running' && (error !== '' || isNoted('renewal'));

@@ -14,6 +14,24 @@ import {
 
 const three = list(members(1, 2, 3));
 
+describe('a group with read replicas', () => {
+  const five = { ...list(['a', 'a', 'b', 'b', 'c'].map((zone, i) => member(i + 1, { zone }))), desired: 5 };
+  const withReaders = {
+    ...config(),
+    cluster: { ...config().cluster, expected: 3, readReplicas: true as const },
+  };
+
+  it('gets its voters from different zones', () => {
+    const decision = decideVoters(facts(1, five), withReaders);
+    expect(decision.kind === 'claim' && decision.value.match(/i-\d/g)).toEqual(['i-1', 'i-3', 'i-5']);
+  });
+
+  it('waits for every agent', () => {
+    const peers = [answer(2, five), answer(3, five), silent(4), answer(5, five)];
+    expect(decideVoters({ ...facts(1, five), peers }, withReaders).kind).toBe('wait');
+  });
+});
+
 describe('a group that is complete, settled and seen alike', () => {
   it('has its exact list claimed as voters/1 by the lowest id', () => {
     const decision = decideVoters(facts(1, three), config());

@@ -43,3 +43,17 @@ it.each([
   expect(after(ms - 1)).toMatchObject({ kind: 'wait', for: ['Orchestrator'] });
   expect(after(ms)).toMatchObject({ kind: 'create', entry: { key: 'writer/2' } });
 });
+
+it('a passive voter is not elected, and holds up no other', () => {
+  const since = by.now.mono;
+  const outage = { epoch: 1, since, cause: 'down', causeSince: since, votedAt: since } as const;
+  const input = { election: { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, outage } } as const;
+  const passive = { passive: 'it runs an older series' };
+  const other = (id: string, published = {}) => [
+    told(id, 'a', witness('a'), published, { ballot: { lost: 1 } }),
+  ];
+  const onPassive = losslessCase({ peers: other('i-3'), local: passive, input });
+  expect(decideElection(...onPassive, entry, top)).toMatchObject({ kind: 'wait', for: ['i-3 (10.0.0.3)'] });
+  const onOther = losslessCase({ self: 'i-3', peers: other('i-2', passive), input });
+  expect(decideElection(...onOther, entry, top)).toMatchObject({ kind: 'create' });
+});

@@ -70,7 +70,9 @@ const whyNoDonor = ({ peers, dialect }: SeedInput): string => {
 const chooseDonor = (input: SeedInput & { readonly writer: string }): Seed => {
   const { peers, writer, failures } = input;
   const because = `the binary logs of ${writer} no longer reach back to the first transaction`;
-  const donors = peers.filter(({ report }) => report?.['givesCopies'] === true);
+  const donors = peers.filter(
+    ({ report }) => report?.['givesCopies'] === true && report['delaySeconds'] === undefined,
+  );
   const replicas = donors.filter((peer) => peer.instance !== writer && lagOf(peer) !== undefined);
   const close = replicas.filter((peer) => (lagOf(peer) ?? 0) <= maxLagSeconds);
   const own = donors.filter(({ instance }) => instance === writer);

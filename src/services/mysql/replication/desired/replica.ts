@@ -10,12 +10,15 @@ import { waitsToSwitch } from '../../accounts/rules.ts';
 import { loginTag } from '../../accounts/wanted.ts';
 import { note, sql, waitFor } from '../../desired/steps.ts';
 import type { ReplicationState } from '../../observed.ts';
+import { isDelayed, wantedDelay } from '../../readers/choice.ts';
+import { ownStopWants } from '../../readers/turning.ts';
 import { sourceTls, wrongTls } from '../../tls/replication.ts';
 import { attachWants, isLossless, stillWitness } from './acknowledging.ts';
 import { applyWants } from './apply-received.ts';
 import { isCaughtUp, needsData } from './broken.ts';
 import type { ReplicaContext } from './context.ts';
 import { errantNow, errantWants } from './errant.ts';
+import { disconnectWant } from './fence.ts';
 import { repointedOf, takeover } from './repointed.ts';
 import { noteKeys } from './role-input.ts';
 import { fruitlessRecovery, isDrained, isDrainObsolete, isPrimaryWritable, isStranded } from './stranded.ts';
@@ -53,7 +56,7 @@ const bothThreadsStopped = (r: ReplicationState | undefined): boolean =>
 
 /**
  * Whether the replica must be given a new replication password. A lossless primary needs its replicas to acknowledge the
- * password change, so they switch after it.
+ * password change, so they switch after it. The delayed replica would see that change too late.
  */
 const hasNewPassword = (follow: ReplicaContext, credential: Credential, noted: JsonObject): boolean => {
   const { decision, present } = follow;
@@ -63,7 +66,10 @@ const hasNewPassword = (follow: ReplicaContext, credential: Credential, noted: J
   const isKnown = accounts.some(({ username, tag }) => `${username} ${tag}` === loginTag(credential));
   return (
     noted['credential'] !== loginTag(credential) &&
-    ((isKnown && !waitsToSwitch(follow)) || !isLossless(follow) || replication?.io !== 'running')
+    ((isKnown && !waitsToSwitch(follow)) ||
+      isDelayed(follow) ||
+      !isLossless(follow) ||
+      replication?.io !== 'running')
   );
 };
 
@@ -102,6 +108,22 @@ const forget = (follow: ReplicaContext, which = passing): readonly Want[] => {
   return left.length === 0 ? [] : [note(stage, 'over', { notes }, 'the recorded conditions have ended')];
 };
 
+/** Clients that came through a router keep their connections, and would read old rows. */
+const beforeDelay = (follow: ReplicaContext, seconds: number, because: string): readonly Want[] => [
+  ...(seconds > 0 && follow.present.server.replication?.delaySeconds === undefined
+    ? [disconnectWant(follow, because)]
+    : []),
+  ...ownStopWants(follow, because),
+];
+
+const wrongDelay = (follow: ReplicaContext): string | undefined => {
+  const [wanted, { delaySeconds = 0 } = {}] = [wantedDelay(follow), follow.present.server.replication];
+  // The change drops the relay log, which only a primary can send again.
+  return wanted === undefined || wanted === delaySeconds || !isPrimaryWritable(follow)
+    ? undefined
+    : `its delay is ${delaySeconds} s, and is to be ${wanted} s`;
+};
+
 const setUp = (
   follow: ReplicaContext,
   credential: Credential,
@@ -117,12 +139,14 @@ const setUp = (
     credential,
     tls: sourceTls(follow, decision.address),
   };
+  const delay = wantedDelay(follow);
   const statements = [
     ...(replication === undefined
       ? []
       : replication.relayDamaged
         ? dialect.resetReplication
         : dialect.stopReplication),
+    ...(delay === undefined ? [] : [dialect.delayBy(delay)]),
     ...dialect.replicateFrom(source, demoted, version),
   ];
   const noted = follow.facts.state.notes[noteKeys.following(input.service)];
@@ -135,6 +159,7 @@ const setUp = (
   const witness = stillWitness(follow);
   return [
     ...(replication === undefined ? attachWants(follow) : []),
+    ...(delay === undefined ? [] : beforeDelay(follow, delay, because)),
     // The change drops the relay log.
     ...(witness === undefined ? [...forget(follow, ['witness']), change] : [change, witness]),
     ...handedOver,
@@ -198,6 +223,8 @@ const resume = (follow: ReplicaContext, credential: Credential, recovery: string
 /** Sets replication up again. The receiver is stopped while the relay log is applied; a note says the agent did that. */
 const reconfigure = (follow: ReplicaContext, credential: Credential, because: string): readonly Want[] => {
   const { stage, input, facts, decision } = follow;
+  // Applying would take as long as the delay, and no commit rests on this relay log.
+  if (isDelayed(follow)) return setUp(follow, credential, because);
   const key = noteKeys.renewal(input.service);
   const { epoch } = decision;
   const applying = applyWants(follow, because);
@@ -218,7 +245,7 @@ const settled = (follow: ReplicaContext, credential: Credential, noted: JsonObje
   const isNoted = noted['epoch'] === epoch && isAnswered;
   if (replication?.relayDamaged && isPrimaryWritable(follow))
     return setUp(follow, credential, 'its relay log cannot be read, and the primary has all of it');
-  const wrong = slowToReconnect(follow) ?? wrongTls(follow);
+  const wrong = slowToReconnect(follow) ?? wrongTls(follow) ?? wrongDelay(follow);
   if (wrong !== undefined) return reconfigure(follow, credential, wrong);
   if (isRunning(replication)) {
     const because = `it replicates from ${address} in epoch ${epoch}`;

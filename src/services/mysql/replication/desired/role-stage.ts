@@ -20,6 +20,8 @@ import { awaitsData } from '../../datadir/desired/beginning.ts';
 import { create, refuse, waitFor } from '../../desired/steps.ts';
 import type { Observed } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
+import { choiceWants } from '../../readers/choice.ts';
+import { turningWants } from '../../readers/turning.ts';
 import { untilCertificate } from '../../tls/desired.ts';
 import { fencedEpoch } from '../durability.ts';
 import { acknowledgeWants, attachWants, untilWitness, witnessWants } from './acknowledging.ts';
@@ -67,7 +69,8 @@ const replicaWants = (follow: ReplicaContext, observed: Observed): readonly Want
   ...stopWaitingWants(follow),
   ...acknowledgeWants(follow),
   ...witnessWants(follow, observed),
-  ...replicationWants(follow),
+  ...choiceWants(follow),
+  ...(turningWants(follow, observed) ?? replicationWants(follow)),
   ...untilWitness(follow, observed),
 ];
 

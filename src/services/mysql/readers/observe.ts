@@ -1,0 +1,26 @@
+/** Asks a new primary how far back its binary logs reach, for a delayed replica that has yet to turn to it. */
+import { highestClaim } from '../../../cluster/record/epochs.ts';
+import { addressOf } from '../../../cluster/voters/listed.ts';
+import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
+import type { CallContext } from '../../../model/call.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import { attempt } from '../../common/observe.ts';
+import { observeReach } from '../datadir/copies.ts';
+import type { Observed } from '../observed.ts';
+import type { MysqlOptions } from '../options.ts';
+import type { Seen } from '../replication/durability.ts';
+import { delayOf } from './delay.ts';
+
+export const observeTurn = async (
+  input: ProfileInput<MysqlOptions>,
+  base: BaseFacts,
+  ports: Pick<ServicePorts, 'sql'>,
+  { dialect, server }: Omit<Seen, 'marker'>,
+  ctx: CallContext,
+): Promise<Pick<Observed, 'reach'>> => {
+  if (delayOf(input, base, server) === undefined) return {};
+  const record = lastKnown(base.roles)?.value;
+  const top = record && highestClaim(record);
+  if (top === undefined || server.replication?.host === addressOf(base, top.holder.instance)) return {};
+  return { reach: await attempt(base.at, () => observeReach(ports, base, dialect, input.options.port, ctx)) };
+};

@@ -1,0 +1,38 @@
+/**
+ * Keeps Orchestrator and the read replicas apart. It does not watch them, so it neither waits for one in a recovery nor starts one that
+ * an operator has stopped. Their hosts run no Orchestrator, and ask the raft leader's. Pure.
+ */
+import * as z from 'zod';
+import { isReader } from '../../cluster/readers.ts';
+import { newestVoters } from '../../cluster/voters/listed.ts';
+import type { BaseFacts } from '../../engine/profile/profile.ts';
+import type { AgentConfig } from '../../model/config.ts';
+import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
+import type { RaftStatus } from './api.ts';
+
+/** Without an address that a voter has, too: one of the two instances is gone. */
+export const readerAddresses = (config: AgentConfig, facts: BaseFacts): readonly string[] => {
+  const record = lastKnown(facts.roles)?.value;
+  const voters = (record && newestVoters(record))?.members ?? [];
+  return (lastKnown(facts.members)?.value.members ?? [])
+    .filter(({ id, lifecycle }) => lifecycle !== 'gone' && isReader(config, facts, id))
+    .flatMap(({ address }) => address ?? [])
+    .filter((address) => !voters.some((voter) => voter.address === address));
+};
+
+const leading = z.object({
+  state: z.literal('Leader'),
+  quorum: z.literal(true),
+  leader: z.string(),
+  peers: z.array(z.string()),
+});
+
+/** Raft as a follower would see it, from what the leader's agent publishes. */
+export const raftOfVoters = (service: string, { peers, at }: BaseFacts): Reading<RaftStatus> => {
+  const [raft] = peers.flatMap(
+    ({ status }) => leading.safeParse(status?.services[service]?.['raft']).data ?? [],
+  );
+  if (raft === undefined) return unknown("no voter's agent reports that its Orchestrator leads raft");
+  const follower = { RaftBind: '', State: 'Follower', Healthy: true, IsPartOfQuorum: true, LeaderURI: '' };
+  return known({ ...follower, Leader: raft.leader, Peers: raft.peers }, at);
+};
