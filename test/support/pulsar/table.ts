@@ -46,13 +46,6 @@ const tableOf = ({ about, weaker, checks }: Table, rows: readonly Row[]): string
 const placeOf = ({ name }: Table): RegExp =>
   new RegExp(`(<!-- truth of ${name}: [^\\n]*-->\\n)[\\s\\S]*?(<!-- /truth -->)`);
 
-/** For a run that forces only some of the rows: the page has each of them, under the same heads. */
-export const expectRows = (table: Table, rows: readonly Row[]): void => {
-  expect(rows).not.toEqual([]);
-  const [shown = ''] = placeOf(table).exec(readFileSync(page, 'utf8')) ?? [];
-  for (const line of tableOf(table, rows).split('\n')) expect(shown.split('\n')).toContain(line);
-};
-
 /** Fails where the page says something else than the servers did. */
 export const expectTable = (table: Table, rows: readonly Row[]): void => {
   const place = placeOf(table);
