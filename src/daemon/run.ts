@@ -34,6 +34,7 @@ import { serviceControlOf } from './operations/service.ts';
 import { beforeShutdown } from './operations/shutdown.ts';
 import { Switchover } from './operations/switchover.ts';
 import { TerminationSwitchover } from './operations/switchover-on-termination.ts';
+import { Upgrade } from './operations/upgrade.ts';
 import { watchPrimary } from './primary-watch.ts';
 import { Reloads } from './reloads.ts';
 import { DataSize } from './status/data-size.ts';
@@ -198,6 +199,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   const image = () => imageCheck.read();
   const notices = new Notices({ ...deps, wakeups });
   const controls = controlsOf(deps, board, wakeups, guard, notices);
+  const upgrade = new Upgrade({ ...deps, wakeups, cycle: controls.cycle, switchover: controls.switchover });
   const switchesTo = () => controls.switchover.target;
   const { view, overviews } = overviewViewOf({ ...deps, board, wakeups, image, guard, switchesTo, notices });
   const termination = new TerminationSwitchover({
@@ -216,6 +218,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     {
       ...withClusterCommands({ ...controls, remove: deps.remove }, agent, overviews),
       configuration,
+      upgrade,
       services: serviceControlOf({ ...deps, board, wakeups, cycle: controls.cycle }),
       beforeShutdown: () =>
         beforeShutdown({ ...controls, clock, notices, wakeups, facts: () => agent.facts }),
@@ -225,6 +228,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   );
   const stopTicking = keepTicking(supervision, paths.runtime, readAgain);
   const stopGuarding = keepGuarding(guard);
+  void upgrade.watch(board, signal);
   void watchPrimary({ ...deps, wakeups }, signal);
   void watchDeparture({ clock, agent, wakeups, departs: deps.departs }, signal);
   void notices.watch(() => agent.facts && termination.check(agent.facts), signal);

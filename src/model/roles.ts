@@ -53,6 +53,8 @@ export interface ClaimEntry {
   readonly elected?: 'failover' | 'switchover' | 'reopening';
   /** When the claimant last had a sign of the primary that the agents replaced. It is only shown. */
   readonly lostAt?: string;
+  /** The release of the holder's server. Absent in a cluster that was never upgraded. */
+  readonly version?: string;
   /** The claimant's executed GTID set. */
   readonly baseGtid: string;
   /** Number of the voter list in force. */

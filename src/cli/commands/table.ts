@@ -87,6 +87,11 @@ export const table: readonly CommandEntry[] = [
     load: () => import('./switchover.ts'),
   },
   {
+    name: 'upgrade',
+    summary: 'give the database servers a new version, one host at a time',
+    load: () => import('./upgrade.ts'),
+  },
+  {
     name: 'promote',
     summary: 'last resort: make this host the primary when the old one is gone',
     load: () => import('./promote.ts'),
@@ -192,6 +197,11 @@ export const unlisted: readonly CommandEntry[] = [
     name: 'renew-lease',
     summary: 'called by hostkeel.renew.service',
     load: () => import('./renew-lease.ts'),
+  },
+  {
+    name: 'upgrade-step',
+    summary: 'called by hostkeel-upgrade.service',
+    load: () => import('./upgrade-step.ts'),
   },
   {
     name: 'before-shutdown',

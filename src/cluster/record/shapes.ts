@@ -75,6 +75,7 @@ export const isClaimEntry = entryGuard<ClaimEntry>({
   unproved: z.optional(line),
   elected: z.optional(line),
   lostAt: z.optional(line),
+  version: z.optional(line),
   baseGtid: position,
   voters: count,
   at: line,

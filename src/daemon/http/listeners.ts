@@ -6,6 +6,7 @@ import { networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import type { ApiConfig } from '../../model/config.ts';
 import type { InForce } from '../../model/in-force.ts';
+import type { UpgradeReport, UpgradeRequest } from '../../model/upgrade.ts';
 import type { ServiceReport } from '../../status/reports/service.ts';
 import type { Copies } from './copies.ts';
 import { peerRoutes } from './peer-routes.ts';
@@ -77,11 +78,29 @@ const serviceRoutes = (control: ServiceControl): Routes => {
   };
 };
 
+export interface UpgradeControl {
+  report(): Promise<UpgradeReport>;
+  /** Plans the request. With `go` it also gives the order, and does not wait for it. */
+  ask(request: UpgradeRequest, go: boolean): Promise<UpgradeReport>;
+}
+
+const upgradeRoutes = (control: UpgradeControl): Routes => ({
+  get: { '/upgrade': () => controlAnswer(() => control.report()) },
+  post: {
+    '/upgrade': ({ query }) => {
+      const goal = (['finish', 'rollback'] as const).find((one) => one === query.get('goal')) ?? 'upgrade';
+      const request = { goal, to: query.get('to') ?? undefined, backups: query.has('backups') } as const;
+      return controlAnswer(() => control.ask(request, query.has('go')));
+    },
+  },
+});
+
 /** `beforeShutdown` resolves to the reason why the shutdown may proceed. */
 type SocketControl = Control & {
   readonly beforeShutdown?: () => Promise<string>;
   readonly configuration?: ConfigurationControl;
   readonly services?: ServiceControl;
+  readonly upgrade?: UpgradeControl;
 };
 
 export interface Listeners {
@@ -111,11 +130,12 @@ const openSocket = async (
   const { get, post } = controlRoutes(view, control);
   const shutdown = () => controlAnswer(async () => ({ because: await control.beforeShutdown?.() }));
   const services = control.services && serviceRoutes(control.services);
+  const upgrade = control.upgrade && upgradeRoutes(control.upgrade);
   const files = control.configuration && configurationRoutes(control.configuration);
   const server = listenerFor(
     {
-      get: { ...get, ...files?.get, ...services?.get },
-      post: { ...post, ...files?.post, ...services?.post, '/before-shutdown': shutdown },
+      get: { ...get, ...files?.get, ...services?.get, ...upgrade?.get },
+      post: { ...post, ...files?.post, ...services?.post, ...upgrade?.post, '/before-shutdown': shutdown },
     },
     onError,
   );

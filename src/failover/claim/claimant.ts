@@ -125,6 +125,7 @@ export const claimOf = (
         ...(unproved === undefined || input.durability === undefined ? {} : { unproved }),
         ...(elected === undefined ? {} : { elected }),
         ...(lostAt === undefined ? {} : { lostAt: new Date(lostAt).toISOString() }),
+        ...(input.release === undefined ? {} : { version: input.release }),
         baseGtid: baseOf(input, top, claim, lossless !== undefined),
         voters: entry.number,
         at: new Date(input.at.wall).toISOString(),

@@ -3,7 +3,7 @@ import { nameOfVoter } from '../../cluster/members/digest.ts';
 import type { Block } from '../../model/drill.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
-import type { SwitchoverSnapshot } from '../switchover/snapshot.ts';
+import { publishedOf, type SwitchoverSnapshot } from '../switchover/snapshot.ts';
 import { type Acknowledger, acknowledgersOf, countWitnesses, type Reports } from './acknowledgers.ts';
 
 const reportsOf = ({ facts, top, service, statuses }: SwitchoverSnapshot): Reports | undefined => {
@@ -44,12 +44,28 @@ const unapplied = (reports: Reports): Pick<Unproved, 'doubt'> => {
   return { doubt: { because, remedy: explainOn(broken), part: 'servers', instances: instancesOf(broken) } };
 };
 
+/** Finds that a successor would be left with passive replicas only. */
+const onlyPassive = (reports: Reports): readonly Block[] => {
+  const { replicas } = acknowledgersOf(reports);
+  const passive = replicas.filter(({ voter }) => publishedOf(reports, voter.instance).passive !== undefined);
+  if (passive.length === 0 || replicas.length - passive.length > (reports.top.lossless?.acks ?? 1)) return [];
+  const because = `a successor's commits would wait, because no replica would acknowledge them (${reasonsOf(passive)})`;
+  return [
+    {
+      because,
+      remedy: 'agent upgrade --finish # or --rollback',
+      part: 'servers',
+      instances: instancesOf(passive),
+    },
+  ];
+};
+
 /** Whether a successor could be proved to have every acknowledged commit (the successor rule in docs/internals/protocol.md). */
 export const withoutWitnesses = (snapshot: SwitchoverSnapshot): Unproved => {
   const reports = reportsOf(snapshot);
   if (reports === undefined) return { blocks: [] };
   const { missing, enough } = countWitnesses(reports);
-  if (enough === true) return { blocks: [], ...unapplied(reports) };
+  if (enough === true) return { blocks: onlyPassive(reports), ...unapplied(reports) };
   const [names, explain] = [namesOf(missing), explainOn(missing)];
   const about = { part: 'servers', instances: instancesOf(missing), witnesses: true } as const;
   if (enough === undefined) {

@@ -116,6 +116,8 @@ export interface RoleInput {
   readonly claimed?: { readonly epoch: number; readonly mono: number; readonly lastProof?: number };
   /** How long after the list of voters was created an absent voter turns a wait into a refusal, ms. */
   readonly bootstrapTimeoutMs: number;
+  /** The server's release, for its claims. Absent in a cluster that was never upgraded. */
+  readonly release?: string;
   readonly gtid: Gtids;
   /** The kind of store. The staleness of its readings is a term of the fence wait (the lease rule). */
   readonly roleStore: RolesConfig['provider'];

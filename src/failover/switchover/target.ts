@@ -7,7 +7,8 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { compareRanks, seriesOf } from '../election/candidates.ts';
-import { successorLagSeconds } from '../role/voters.ts';
+import { isLeaving, successorLagSeconds } from '../role/voters.ts';
+import { upgradeIn } from '../upgrade/order.ts';
 import { errantAt, publishedOf, type SwitchoverSnapshot, seenAt } from './snapshot.ts';
 
 /** A switchover must gain at least this much time, ms. */
@@ -52,8 +53,16 @@ const newerThan = (snapshot: SwitchoverSnapshot, voter: Voter): string | undefin
   const own = publishedOf(snapshot, voter.instance);
   const series = seriesOf(own.version);
   if (series === undefined) return 'its version is not known';
+  const { statuses, writer, service, byAgents } = snapshot;
+  if (upgradeIn(statuses.get(writer.instance)?.services[service])?.successors.includes(voter.instance))
+    return undefined;
   const older = snapshot.list.members.find((other) => {
-    const { version, dialect } = publishedOf(snapshot, other.instance);
+    const { version, dialect, passive } = publishedOf(snapshot, other.instance);
+    // The old primary of an upgrade already replicates from the newer series. Orchestrator would refuse to move it.
+    if (passive !== undefined && byAgents) return false;
+    // An instance refresh has replaced all others.
+    if (other === writer && dialect === own.dialect && isLeaving(snapshot.facts, writer.instance))
+      return false;
     return version !== undefined && (dialect !== own.dialect || (seriesOf(version) ?? 0) < series);
   });
   return older === undefined

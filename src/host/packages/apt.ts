@@ -112,8 +112,16 @@ export const aptPackages = (
       const result = await healed(change, apt('-o', 'APT::Update::Error-Mode=any', 'update'), ctx);
       if (!succeeded(result)) throw aptError('read the package lists', result);
     },
-    async install(names, ctx) {
-      const result = await healed(change, apt('install', '--no-install-recommends', '--', ...names), ctx);
+    async install(names, ctx, mode) {
+      const options = [
+        ...(mode ? ['--allow-downgrades', '--fix-broken'] : []),
+        ...(mode === 'download' ? ['--download-only'] : []),
+      ];
+      const result = await healed(
+        change,
+        apt('install', '--no-install-recommends', ...options, '--', ...names),
+        ctx,
+      );
       if (!succeeded(result)) throw aptError(`install ${names.join(', ')}`, result);
     },
   };

@@ -63,8 +63,16 @@ export const dnfPackages = (
     },
     refresh: (ctx) => change('read the package lists', ['makecache'], ctx),
     // `name=version` is apt's syntax; dnf uses a dash.
-    install: (names, ctx) =>
-      change(`install ${names.join(', ')}`, ['install', ...names.map((n) => n.replace('=', '-'))], ctx),
+    install: (names, ctx, mode) =>
+      change(
+        `install ${names.join(', ')}`,
+        [
+          'install',
+          ...(mode === 'download' ? ['--downloadonly'] : []),
+          ...names.map((n) => n.replace('=', '-')),
+        ],
+        ctx,
+      ),
     inventory: async (ctx) => {
       const result = await rpm(['-qa', '--qf', format], ctx);
       if (!succeeded(result)) throw dnfError('read what is installed', result);

@@ -17,8 +17,11 @@ export interface Packages {
   available(names: readonly string[], ctx: CallContext): Promise<readonly string[]>;
   /** Reads the repositories' lists again. */
   refresh(ctx: CallContext): Promise<void>;
-  /** Each is a name, `name=version` (a trailing `*` is a wildcard), or the absolute path of a package file. */
-  install(names: readonly string[], ctx: CallContext): Promise<void>;
+  /**
+   * Each is a name, `name=version` (a trailing `*` is a wildcard), or the absolute path of a package file. `replace`: also over a
+   * newer version or a half-installed one. `download`: only resolves and fetches what that needs.
+   */
+  install(names: readonly string[], ctx: CallContext, mode?: 'replace' | 'download'): Promise<void>;
   /** Everything that is installed. */
   inventory(ctx: CallContext): Promise<Inventory>;
   /** Package files that have changed or are missing. */

@@ -5,6 +5,7 @@ import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
 import { known, lastKnown } from '../../model/reading.ts';
+import { upgradeUnit } from '../../model/upgrade.ts';
 import { tlsSecretKeys } from '../common/tls-option.ts';
 import { publishLogins } from './accounts/published.ts';
 import { actionAdvice } from './actions.ts';
@@ -47,6 +48,8 @@ import { sqlClient } from './sql-client.ts';
 import { tlsStages } from './tls/desired.ts';
 import { tlsPaths } from './tls/paths.ts';
 import { publishTls } from './tls/state.ts';
+import { withUpgrade } from './upgrade/desired.ts';
+import { publishUpgrade } from './upgrade/state.ts';
 
 /**
  * What the other agents base decisions on: the server's identity, whether it is blank, its GTIDs, whether it has applied all
@@ -128,6 +131,7 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
   logUnits: ({ service }) => [
     ...Object.values(dialects).map(({ unit }) => unit),
     recipientUnit(service),
+    upgradeUnit,
     'hostkeel-backup.service',
     'hostkeel-proof.service',
   ],
@@ -136,7 +140,7 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
   desired: (input, facts, observed) =>
     rewindStages(input, facts, observed) ?? [
       ...tlsStages(input, facts, observed),
-      ...desired(input, facts, observed),
+      ...withUpgrade(input, facts, observed, desired(input, facts, observed)),
       ...errantStages(input, facts, observed),
       ...coordinatorStages(input, facts),
       ...unblockStages(input, observed),
@@ -156,6 +160,11 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
     ...publishElection(input, facts, observed),
     ...publishPassive(input, facts, lastKnown(observed.server)?.value),
     ...publishRejoin(input, facts, observed),
+    ...publishUpgrade(input.service, facts, observed, () => ({
+      ...publish(observed),
+      ...publishDurability(input, observed, facts),
+      ...publishPassive(input, facts, lastKnown(observed.server)?.value),
+    })),
     ...(input.options.backup && publishRewind(facts)),
     ...publishDelay(input, facts, lastKnown(observed.server)?.value),
   }),

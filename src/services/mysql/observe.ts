@@ -35,6 +35,7 @@ import { watchedSince } from './replication/watched.ts';
 import { readServerState } from './server-state.ts';
 import { observeSettings } from './settings/observe-settings.ts';
 import { observeTls } from './tls/observe.ts';
+import { observeUpgrade } from './upgrade/observe.ts';
 
 /** The timeout in ms, shorter than the profile's own: a hung server must not hide the other readings. */
 const callMs = 1_500;
@@ -149,6 +150,8 @@ export const observe = async (
 ): Promise<Observed> => {
   const { options } = input;
   const ctx = bounded(outer);
+  // Before the server, so that a step that has ended is seen with its effect.
+  const upgrade = await observeUpgrade(input.service, base, ports, ctx);
   const { dialect, installed } = await observedDialect(ports, options);
   const [unit, datadir] = await Promise.all([
     attempt(base.at, () => unitOf(ports.units, dialect.unit, ctx)),
@@ -200,6 +203,7 @@ export const observe = async (
     server: whole,
     ...(tls && { tls }),
     ...copies,
+    ...upgrade,
     ...(await observeClient(ports.files)),
     ...(await observeAdoption(ports.files, options, dialect, datadir)),
     ...(await observePackage(ports, options.datadir, { dialect: dialect.name, unit, datadir }, ctx)),

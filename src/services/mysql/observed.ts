@@ -6,6 +6,7 @@ import type { Reading } from '../../model/reading.ts';
 import type { Origin } from '../../model/roles.ts';
 import type { Inquiry } from '../../model/switchover.ts';
 import type { UnitState } from '../../model/units.ts';
+import type { UpgradeProgress } from '../../model/upgrade.ts';
 import type { Parsed } from '../common/marker-file.ts';
 import type { Requirement } from './accounts/requirement.ts';
 import type { Contents } from './contents/observed.ts';
@@ -255,6 +256,8 @@ export interface Observed {
   readonly tls?: ObservedTls;
   /** The unit is down, and something else listens on the server's port. */
   readonly portTaken?: true;
+  /** Only during an upgrade. `runs`: the unit of a step does. */
+  readonly upgrade?: Reading<{ readonly runs: boolean; readonly progress: UpgradeProgress }>;
   /** The server turns new clients away, because `max_connections` are in use. It may have turned the agent away too. */
   readonly connectionsFull?: true;
   /** SELinux enforces, or the server has an AppArmor profile that does not work in a mount namespace. */

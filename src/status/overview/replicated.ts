@@ -16,6 +16,7 @@ import { asReader } from './readers.ts';
 import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
 import { type Survival, survivalOf, survivalProblems, survivalText } from './survival.ts';
 import { tlsRemarks } from './tls-remarks.ts';
+import { upgradeRemarks } from './upgrade-remarks.ts';
 import { voterRisks } from './zones.ts';
 
 const streamText = (replicas: readonly Server[]): string => {
@@ -237,6 +238,7 @@ export const evaluateReplicated = (
     ...(durability && { durability: durability.summary }),
     remarks: [
       ...(seen ? remarksOf(seen) : []),
+      ...upgradeRemarks(input, service),
       ...tlsRemarks(hosts),
       ...copyToolRemarks(hosts, input.details),
     ],

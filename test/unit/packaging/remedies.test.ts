@@ -25,7 +25,14 @@ const beforeCommand = /(^|[:;,] |[(`]|&& |^\s+|\b(run|then|or|and|see|by|with|tr
 /** A label may leave out the article: "agent is silent". */
 const prose = /^(is|was|has|does|did|of|on|not|cannot|and|\w+ed)$/;
 /** Only units call them. */
-const internal = ['close-after-lease', 'close-before-stop', 'give-copy', 'take-copy', 'renew-lease'];
+const internal = [
+  'close-after-lease',
+  'close-before-stop',
+  'give-copy',
+  'take-copy',
+  'renew-lease',
+  'upgrade-step',
+];
 
 const wrongCommands = (text: string): readonly string[] =>
   [...text.matchAll(/(?<![\w-])agent ([a-z][a-z-]*)(?=((?: [\w…"/|[\]-]+)*))/g)].flatMap((match) => {

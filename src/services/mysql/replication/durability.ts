@@ -13,6 +13,7 @@ import {
   type WitnessNote,
 } from '../../../failover/lossless/testimony.ts';
 import type { Gtids } from '../../../failover/role/types.ts';
+import { hasBeenOutdated } from '../../../failover/upgrade/order.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Holder, Origin, RoleRecord } from '../../../model/roles.ts';
@@ -114,12 +115,15 @@ const testimony = (service: string, facts: BaseFacts, { dialect, marker, server 
   // MySQL lists a commit that still waits only once it is released.
   const isAtRest = readOnly && replication === undefined && semiSync?.waitingSeconds === undefined;
   if (isFormer && isAtRest && isUnattached(facts, service)) return { abstains: opened.epoch };
+  // No successor could fetch what an old series cannot apply. All that it has acknowledged is in its witness's note.
+  const isStuck =
+    Boolean(replication?.applierError) && hasBeenOutdated(facts, service, server.version, opened.epoch);
   const replica = {
     follows: replication !== undefined && replication.host === addressOf(facts, opened.holder.instance),
     receives: replication !== undefined && replication.io !== 'stopped',
     marks: semiSync?.relayMarks ?? [],
     // What somebody wrote on this replica is not for a successor to have.
-    holds: ofOthers(dialect, record, marker, unionOf(executed, replication?.retrieved)),
+    holds: ofOthers(dialect, record, marker, unionOf(executed, isStuck ? '' : replication?.retrieved)),
   };
   return testimonyOf(opened.epoch, replica, notesOf(facts, service), gtidsOf(dialect));
 };

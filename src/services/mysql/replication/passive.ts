@@ -1,15 +1,17 @@
 /** Decides whether this server is passive: it replicates, but acknowledges no commit and is promoted only by an operator. Pure. */
 import { isReader } from '../../../cluster/readers.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
+import { whyOutdated } from '../../../failover/upgrade/order.ts';
 import type { ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 
 /** The reason, for people; undefined if it is not passive. A passive voter keeps its vote, and remains a witness. */
 export const whyPassive = (
-  { config }: ProfileInput<MysqlOptions>,
+  { config, service }: ProfileInput<MysqlOptions>,
   facts: BaseFacts,
-  _server: ServerState | undefined,
-): string | undefined => (isReader(config, facts) ? 'it is a read replica' : undefined);
+  server: ServerState | undefined,
+): string | undefined =>
+  isReader(config, facts) ? 'it is a read replica' : server && whyOutdated(facts, service, server.version);
 
 export const publishPassive = (...given: Parameters<typeof whyPassive>): { readonly passive?: string } => {
   const passive = whyPassive(...given);

@@ -91,7 +91,11 @@ const prepare = (
 };
 
 /** Clears the notes about the old server, which do not apply to the new one, and notes the rebuild. */
-const notesOver = ({ service }: Input, facts: Facts, { server: of, repairs }: Go): AgentState['notes'] => {
+const notesOver = (
+  { service }: Input,
+  facts: Facts,
+  { server: of, repairs }: Pick<Go, 'server' | 'repairs'>,
+): AgentState['notes'] => {
   const { following, astray, errant, stranded, renewal, rebuild, unattached } = noteKeys;
   // Somebody else may have made it replicate without the agent seeing that.
   const doubted = wasSaved(service, facts, of) ? [] : [unattached];
@@ -199,8 +203,8 @@ export const allAsideWants = (
   observed: Observed,
   state: DatadirState,
   first: readonly Want[],
+  because = 'the cluster is rewound',
 ): readonly Want[] | undefined => {
-  const because = 'the cluster is rewound';
   const place = placeIn(state);
   if (state.marker.kind === 'absent') {
     // A copy that was under way leaves its record, and perhaps a part of the data.
@@ -213,6 +217,25 @@ export const allAsideWants = (
     return prepare(input, facts, false, place, because);
   const stopping = stopWants(input.service, observed, because);
   return stopping === undefined ? giveUp(input, place.kept) : [...first, ...stopping];
+};
+
+/** Puts an upgraded server's data aside, as for a rebuild. Undefined once the directory is empty. */
+export const rollbackAsideWants = (
+  input: Input,
+  facts: Facts,
+  observed: Observed,
+): readonly Want[] | undefined => {
+  const because = 'the upgrade is rolled back';
+  const [{ datadir }, marker] = [observed, markerOf(observed)];
+  if (datadir.kind === 'unknown')
+    return [waitFor('local', 'the data directory is read', [input.options.datadir], datadir.because)];
+  const wants = allAsideWants(input, facts, observed, datadir.value, [], because);
+  if (marker === undefined || facts.state.notes[noteKeys.rebuild(input.service)]?.['of'] === marker.server)
+    return wants;
+  return [
+    note(input.service, 'rebuild', { notes: notesOver(input, facts, marker) }, because),
+    ...(wants ?? []),
+  ];
 };
 
 /** Steps 3 and 4, once the marker is gone. Undefined when no old data is in the way any more. */

@@ -5,12 +5,15 @@
 
 import { highestClaim } from '../../../../cluster/record/epochs.ts';
 import { durabilityIn } from '../../../../failover/lossless/report.ts';
+import { orderInForce } from '../../../../failover/upgrade/order.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { JsonObject } from '../../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../../model/reading.ts';
+import type { UpgradeOrder } from '../../../../model/upgrade.ts';
 import { maxLagSeconds } from '../../../../model/verdict.ts';
 import type { DialectName, Observed, PrimaryLogs } from '../../observed.ts';
 import { standInOf } from '../../rejoin/stand-in.ts';
+import { ofOneVersion } from '../../upgrade/donors.ts';
 
 export interface SeedPeer {
   readonly instance: string;
@@ -42,6 +45,7 @@ export interface SeedInput {
   readonly failures: number;
   /** The instance that gives the copy, because the primary is lost. */
   readonly standIn?: string | undefined;
+  readonly upgrade?: UpgradeOrder | undefined;
 }
 
 const wait = (until: string, whom: readonly string[], because: string): Seed => ({
@@ -70,7 +74,7 @@ const whyNoDonor = ({ peers, dialect }: SeedInput): string => {
 const chooseDonor = (input: SeedInput & { readonly writer: string }): Seed => {
   const { peers, writer, failures } = input;
   const because = `the binary logs of ${writer} no longer reach back to the first transaction`;
-  const donors = peers.filter(
+  const donors = ofOneVersion(input.upgrade, peers, writer, failures).filter(
     ({ report }) => report?.['givesCopies'] === true && report['delaySeconds'] === undefined,
   );
   const replicas = donors.filter((peer) => peer.instance !== writer && lagOf(peer) !== undefined);
@@ -140,6 +144,7 @@ export const seedFrom = (
       return report === undefined ? { instance, address } : { instance, address, report };
     }),
     failures,
+    upgrade: orderInForce(facts, service),
     standIn: standInOf(service, facts)?.instance,
   });
 };

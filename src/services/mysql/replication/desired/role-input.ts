@@ -4,6 +4,7 @@ import { decideVoters } from '../../../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { decidePromotion } from '../../../../failover/promotion/decide.ts';
 import type { ActivationNote, OwnDurability, RoleInput } from '../../../../failover/role/types.ts';
+import { releaseToRecord } from '../../../../failover/upgrade/order.ts';
 import type { Facts, Writability } from '../../../../model/facts.ts';
 import type { JsonObject } from '../../../../model/json.ts';
 import type { PromotionDecision, PromotionRequest } from '../../../../model/promotion.ts';
@@ -141,6 +142,7 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
     ...(facts.switchover === undefined ? {} : { switchover: facts.switchover }),
     paused: pauseInForce(facts.state.pause, facts.at) !== undefined,
     unproved: input.config.cluster.provider === 'static',
+    ...releaseToRecord(facts, input.service, server.version),
     gtid: gtidsOf(dialect),
     bootstrapTimeoutMs: input.config.cluster.bootstrapTimeoutMs,
     roleStore: input.config.roles.provider,

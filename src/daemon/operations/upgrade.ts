@@ -1,0 +1,123 @@
+/** Takes the orders of `agent upgrade`, and starts the switchover when the upgrade has come to it. The cycle does all else. */
+
+import type { StatusBoard } from '../../engine/cycle/snapshot.ts';
+import { upgradeClusterOf } from '../../failover/upgrade/cluster.ts';
+import { newerOrder, savedOrder, upgradeIn, upgradeNotes } from '../../failover/upgrade/order.ts';
+import { upgradeReport } from '../../failover/upgrade/report.ts';
+import { orderFor, planOf } from '../../failover/upgrade/request.ts';
+import type { StateHolder } from '../../host/state/holder.ts';
+import { messageOf } from '../../lib/message.ts';
+import { OperatorError } from '../../model/errors.ts';
+import type { Facts } from '../../model/facts.ts';
+import type { JsonObject } from '../../model/json.ts';
+import type { UpgradeReport, UpgradeRequest } from '../../model/upgrade.ts';
+import type { UpgradeControl } from '../http/listeners.ts';
+import { identityUnread, type OperationDeps } from './operation.ts';
+import type { Switchover } from './switchover.ts';
+
+export interface UpgradeDeps extends OperationDeps {
+  readonly state: StateHolder;
+  readonly switchover: Pick<Switchover, 'ask'>;
+}
+
+/** Delay after a refused switchover, ms. One that began and failed has stopped the writes, so its delay is longer, and doubles. */
+const retryMs = { refused: 5_000, begun: 60_000, longest: 3_600_000 };
+/** Maximum age of the facts while an operator watches, ms. */
+const watchedMs = 4_000;
+
+export class Upgrade implements UpgradeControl {
+  readonly #deps: UpgradeDeps;
+  #tries = { order: 0, asked: 0, begun: 0, notBefore: 0 };
+
+  constructor(deps: UpgradeDeps) {
+    this.#deps = deps;
+  }
+
+  async report(): Promise<UpgradeReport> {
+    const { agent, clock, cycle } = this.#deps;
+    if (clock.now().mono - (agent.facts?.at.mono ?? 0) > watchedMs) await cycle();
+    const { last, cluster } = this.#read();
+    return upgradeReport(last, cluster);
+  }
+
+  async ask(request: UpgradeRequest, go: boolean): Promise<UpgradeReport> {
+    const { log, wakeups, cycle } = this.#deps;
+    await cycle();
+    const input = this.#read();
+    const { last, cluster, service } = input;
+    const order = orderFor(input, request);
+    if (order === undefined) return upgradeReport(last, cluster);
+    if (go) {
+      await this.#note(upgradeNotes.order(service), order);
+      log.warn(
+        { from: order.from, to: order.to, goal: order.goal },
+        'an operator changes the version of the servers',
+      );
+      wakeups.wake('agent upgrade');
+    }
+    return { ...upgradeReport(go ? order : last, cluster), plan: planOf(order, cluster) };
+  }
+
+  /** Looks after each cycle whether the switchover is due. */
+  async watch(board: Pick<StatusBoard, 'next'>, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const { snapshot } = await board.next();
+      if (snapshot !== undefined && !signal.aborted) this.#check(snapshot.facts);
+    }
+  }
+
+  #check({ published = {} }: Facts): void {
+    for (const [service, fields] of Object.entries(published)) {
+      const { order, successors = [] } = upgradeIn(fields) ?? {};
+      if (order === undefined || successors.length === 0 || this.#deps.agent.status?.paused) continue;
+      this.#switchOver(service, order.number, successors).catch((error: unknown) =>
+        this.#deps.log.warn({}, `the upgrade could not ask for its switchover: ${messageOf(error)}`),
+      );
+    }
+  }
+
+  async #switchOver(service: string, number: number, successors: readonly string[]): Promise<void> {
+    const { clock, switchover } = this.#deps;
+    if (this.#tries.order !== number) this.#tries = { order: number, asked: 0, begun: 0, notBefore: 0 };
+    const tries = this.#tries;
+    if (clock.now().mono < tries.notBefore) return;
+    tries.notBefore = clock.now().mono + retryMs.begun;
+    const { begun, reasons } = await switchover.ask(successors[tries.asked++ % successors.length], true);
+    const delayMs = begun ? Math.min(retryMs.longest, retryMs.begun * 2 ** tries.begun++) : retryMs.refused;
+    tries.notBefore = clock.now().mono + delayMs;
+    await this.#note(upgradeNotes.switchover(service), {
+      number,
+      because: reasons.map(({ because }) => because).join('; '),
+    });
+  }
+
+  async #note(key: string, value: JsonObject): Promise<void> {
+    await this.#deps.state.update((before) => ({ ...before, notes: { ...before.notes, [key]: value } }));
+  }
+
+  #read() {
+    const { facts, status, assembled } = this.#deps.agent;
+    if (facts === undefined || status === undefined) throw identityUnread();
+    const found = assembled?.services.find(({ guards }) => guards);
+    if (found === undefined)
+      throw new OperatorError(
+        'refused',
+        'no service on this host has a primary and replicas',
+        'run the command on a host of a database cluster',
+      );
+    const cluster = upgradeClusterOf(facts, found.name, status);
+    if (cluster === undefined)
+      throw new OperatorError('tempfail', 'the cluster has no primary', 'agent status');
+    // An order may have been saved since the last pass.
+    const current = { ...facts, state: this.#deps.state.now() };
+    return {
+      service: found.name,
+      cluster,
+      last: newerOrder(current, found.name) ?? savedOrder(current, found.name),
+      incarnation: status.incarnation,
+      instance: status.instance,
+      now: facts.at.wall,
+      hasBackups: found.backup !== undefined,
+    };
+  }
+}

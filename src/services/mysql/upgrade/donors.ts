@@ -1,0 +1,26 @@
+/** Chooses the donors of a copy while an upgrade leaves the cluster with two versions. Pure. */
+import { isUpgraded } from '../../../failover/upgrade/order.ts';
+import type { JsonObject } from '../../../model/json.ts';
+import type { UpgradeOrder } from '../../../model/upgrade.ts';
+
+interface Peer {
+  readonly instance: string;
+  readonly report?: JsonObject;
+}
+
+/**
+ * A copy needs a donor of its own version, and a host without data has no server to ask. So it tries the primary's version first,
+ * and the other after each failure.
+ */
+export const ofOneVersion = <T extends Peer>(
+  order: UpgradeOrder | undefined,
+  peers: readonly T[],
+  primary: string | undefined,
+  failures: number,
+): readonly T[] => {
+  if (order === undefined) return peers;
+  const isNew = ({ report }: Peer): boolean => isUpgraded(order, String(report?.['version'] ?? order.from));
+  const wantsNew = peers.some((peer) => peer.instance === primary && isNew(peer)) === (failures % 2 === 0);
+  const chosen = peers.filter((peer) => isNew(peer) === wantsNew);
+  return chosen.some(({ report }) => report?.['givesCopies'] === true) ? chosen : peers;
+};
