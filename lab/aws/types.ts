@@ -44,6 +44,7 @@ export type Service =
   | 'dynamodb'
   | 'elasticloadbalancing'
   | 'route53'
+  | 'sns'
   | 'metadata';
 
 /** Which calls a fault touches; what is left out matches all. */

@@ -144,7 +144,9 @@ groups:
           description: "{{ $value | humanizePercentage }} is free. Grow the volume, or find what fills it."
 
       - alert: HostkeelDiskLow
-        expr: hostkeel_check_outcome{check=~"disk(-.*)?"} > 0 < 3
+        expr: |
+          hostkeel_check_outcome{check=~"disk(-.*)?"} > 0 < 3
+          or on (cluster, instance, service) hostkeel_disk_free_ratio < 0.1
         for: 5m
         labels: { severity: critical }
         annotations:

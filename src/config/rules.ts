@@ -4,6 +4,7 @@
  */
 import { showDuration } from '../lib/quantity.ts';
 import type { AgentConfig } from '../model/config.ts';
+import { channelsOf } from '../model/notification.ts';
 import { type Path, valueAt } from './path.ts';
 import { parseEndpoint } from './values.ts';
 
@@ -222,9 +223,21 @@ const noServices: Rule = (value) => {
   ];
 };
 
+const webhookSecret: Rule = (_value, { notify, secrets }) => {
+  const remedy = 'add secrets: { provider: file, credentials: /etc/hostkeel/secrets.json }';
+  return notify?.webhook && secrets?.provider === 'none'
+    ? [finding(['notify', 'webhook'], `its URL is read from the secret, and none is configured: ${remedy}`)]
+    : [];
+};
+
+const noReceiver: Rule = (_value, { notify }) =>
+  notify && channelsOf(notify).length === 0
+    ? [finding(['notify'], 'nothing is sent: set sns to a topic, or webhook to true', 'key')]
+    : [];
+
 /** Warnings about what is allowed but probably unintended. */
 export const adviceOf = (value: unknown, sections: Sections): readonly Finding[] =>
-  [noServices, shortSettle].flatMap((rule) => rule(value, sections));
+  [noServices, noReceiver, shortSettle].flatMap((rule) => rule(value, sections));
 
 /** In a cluster without voters, any number of hosts will do. */
 const votersRules: readonly Rule[] = [oddNumbers, staticVoters, votersOfGroups];
@@ -241,6 +254,7 @@ const rules: readonly Rule[] = [
   awsRoles,
   ports,
   timings,
+  webhookSecret,
 ];
 
 /** `votes`: hosts of a configured service decide by majority. */

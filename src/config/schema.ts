@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { defaultParallelStages, type ServiceConfig } from '../model/config.ts';
 import type { Json } from '../model/json.ts';
 import { isMemberId } from '../model/member-id.ts';
+import { notifySection } from './notify.ts';
 import { absolutePath, duration, endpoint, ipv4, isLoopback, name, parsed, size, text } from './values.ts';
 
 const expected = parsed(
@@ -246,5 +247,6 @@ export const sections = {
   timing: timing
     .prefault({})
     .describe('intervals and timeouts; in each cycle the agent compares the host with its configuration'),
+  notify: notifySection,
   host: host.prefault({}).describe('limits on the resources of this host'),
 };

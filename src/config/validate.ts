@@ -119,6 +119,7 @@ const validateSections = (
   roles: defaults.roles ?? validator.part(sections.roles, own(value, 'roles'), ['roles']).output,
   api: validator.part(sections.api, own(value, 'api'), ['api']).output,
   timing: validator.part(sections.timing, own(value, 'timing'), ['timing']).output,
+  notify: validator.part(sections.notify, own(value, 'notify'), ['notify']).output,
   host: validator.part(sections.host, own(value, 'host'), ['host']).output,
 });
 
@@ -230,7 +231,7 @@ const checkAndRender = (
 };
 
 const complete = (
-  { cluster, secrets, roles, api, timing, host }: Sections,
+  { cluster, secrets, roles, api, timing, host, notify }: Sections,
   services: readonly ValidatedService[],
 ): AgentConfig | undefined => {
   const listed = services.flatMap(({ name, config }) =>
@@ -238,5 +239,14 @@ const complete = (
   );
   if (listed.length < services.length) return undefined;
   if (!(cluster && secrets && roles && api && timing && host)) return undefined;
-  return { cluster, secrets, roles, api, timing, host, services: Object.fromEntries(listed) };
+  return {
+    cluster,
+    secrets,
+    roles,
+    api,
+    timing,
+    host,
+    ...(notify && { notify }),
+    services: Object.fromEntries(listed),
+  };
 };

@@ -18,6 +18,7 @@ import type { Log } from '../model/log.ts';
 import type { Outcome } from '../model/plan.ts';
 import { besideHealth } from '../status/reports/sentence.ts';
 import type { RunningAgent } from './agent.ts';
+import { Alerts } from './alerts/alerts.ts';
 import { type DepartureDeps, watchDeparture } from './departure.ts';
 import { openListeners } from './http/listeners.ts';
 import type { Control } from './http/routes.ts';
@@ -148,10 +149,16 @@ const loopDepsOf = (
   { clock, log, agent, journal, sentence, missingCloser, ended }: DaemonDeps,
   board: StatusBoard,
   {
+    alerts,
     imageCheck,
     overviews,
     termination,
-  }: { imageCheck: ImageCheck; overviews: OverviewReader; termination: TerminationSwitchover },
+  }: {
+    alerts: Alerts;
+    imageCheck: ImageCheck;
+    overviews: OverviewReader;
+    termination: TerminationSwitchover;
+  },
 ): Omit<LoopDeps, 'wakeups' | 'supervision' | 'inbox'> => ({
   clock,
   log,
@@ -161,6 +168,7 @@ const loopDepsOf = (
   sentence: (outcome) => withNames(besideHealth(sentence(outcome), overviews.cached()), overviews.names()),
   ended: (snapshot) => {
     imageCheck.logResult();
+    void alerts.start();
     overviews.remember(snapshot.facts.peers);
     void overviews.units.read();
     checkFencingSetup({ board, agent }, missingCloser).catch(() => undefined);
@@ -208,16 +216,18 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     config: () => agent.config,
     switchover: controls.switchover,
   });
+  const alerts = new Alerts({ ...deps, board, overviews }, signal);
   const listeners = await openListeners(
     {
       api: agent.config.api,
       socket: join(paths.runtime, 'agent.sock'),
       alone: agent.config.cluster.provider === 'alone',
     },
-    view,
+    alerts.extend(view),
     {
       ...withClusterCommands({ ...controls, remove: deps.remove }, agent, overviews),
       configuration,
+      alerts,
       upgrade,
       services: serviceControlOf({ ...deps, board, wakeups, cycle: controls.cycle }),
       beforeShutdown: () =>
@@ -229,12 +239,13 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   const stopTicking = keepTicking(supervision, paths.runtime, readAgain);
   const stopGuarding = keepGuarding(guard);
   void upgrade.watch(board, signal);
+  void alerts.start();
   void watchPrimary({ ...deps, wakeups }, signal);
   void watchDeparture({ clock, agent, wakeups, departs: deps.departs }, signal);
   void notices.watch(() => agent.facts && termination.check(agent.facts), signal);
   try {
     const loop = new Loop({
-      ...loopDepsOf(deps, board, { imageCheck, overviews, termination }),
+      ...loopDepsOf(deps, board, { alerts, imageCheck, overviews, termination }),
       wakeups,
       supervision,
       inbox,

@@ -2,6 +2,7 @@
 
 import type { MetadataAccess } from './instance-metadata.ts';
 import type { JsonObject } from './json.ts';
+import type { NotifyConfig } from './notification.ts';
 import type { Text } from './secret.ts';
 
 export interface StaticMember {
@@ -91,6 +92,7 @@ export interface AgentConfig {
   readonly secrets: SecretsConfig;
   readonly roles: RolesConfig;
   readonly api: ApiConfig;
+  readonly notify?: NotifyConfig;
   readonly timing: {
     readonly cycleMs: number;
     readonly formingCycleMs: number;

@@ -137,6 +137,8 @@ export interface PeerStatus {
   readonly about?: HealthSummary;
   /** Included only on request, and only in an encrypted answer. */
   readonly reasons?: Reasons;
+  /** The agent's copy of the alert log, which its reader decodes. Only in an encrypted answer that renews no lease. */
+  readonly alerts?: unknown;
   /** What the server is serving at this moment. Included only on request. */
   readonly serving?: Omit<Serving, 'because'>;
   /** Per service, what its profile publishes (`mysql`: blank, gtid, …). */

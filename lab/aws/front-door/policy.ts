@@ -63,6 +63,7 @@ const inZone = (request: AwsRequest): Context => {
 const contextOf = async (door: Door, request: AwsRequest): Promise<Context> => {
   const { service, action, params } = request;
   if (service === 'route53') return inZone(request);
+  if (service === 'sns') return { resource: text(params['TopicArn']), keys: {} };
   if (service === 'ssm') {
     const overwrite = { 'ssm:Overwrite': [String(params['Overwrite'] ?? false)] };
     const resource = arn('ssm', `parameter${text(params['Name'] ?? params['Path'])}`);

@@ -33,6 +33,7 @@ const services: readonly Service[] = [
   'dynamodb',
   'elasticloadbalancing',
   'route53',
+  'sns',
 ];
 const targets: Readonly<Record<string, Service>> = {
   AmazonSSM: 'ssm',

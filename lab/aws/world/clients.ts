@@ -6,6 +6,7 @@ import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { EC2Client } from '@aws-sdk/client-ec2';
 import { Route53Client } from '@aws-sdk/client-route-53';
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import { SNSClient } from '@aws-sdk/client-sns';
 import { SSMClient } from '@aws-sdk/client-ssm';
 
 /** An agent whose every connection is the socket, wherever the namespace of the emulator is. */
@@ -26,6 +27,7 @@ export interface Clients {
   readonly ec2: EC2Client;
   readonly autoscaling: AutoScalingClient;
   readonly route53: Route53Client;
+  readonly sns: SNSClient;
   readonly ssm: SSMClient;
   readonly secrets: SecretsManagerClient;
   readonly dynamodb: DynamoDBClient;
@@ -47,6 +49,7 @@ export function clientsAt(socketPath: string): Clients {
     ec2: new EC2Client(settings),
     autoscaling: new AutoScalingClient(settings),
     route53: new Route53Client(settings),
+    sns: new SNSClient(settings),
     ssm: new SSMClient(settings),
     secrets: new SecretsManagerClient(settings),
     dynamodb: new DynamoDBClient(settings),

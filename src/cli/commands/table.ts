@@ -59,6 +59,11 @@ export const table: readonly CommandEntry[] = [
     portable: { option: 'home' },
     load: () => import('./restart.ts'),
   },
+  {
+    name: 'notify',
+    summary: 'list the alerts, or send a test notification',
+    load: () => import('./notify.ts'),
+  },
   { name: 'peers', summary: 'list the agents of the other members', load: () => import('./peers.ts') },
   {
     name: 'authority',

@@ -148,6 +148,7 @@ const namesOf = (
     },
     roles: { ...config.roles, path, table: tableOf(path) },
     tags: bound.flatMap(({ tags }) => tags),
+    topic: config.notify?.sns && named('notify', 'sns', config.notify.sns),
     dnsName: dnsNameOf(bound, value),
     buckets: bound.flatMap((service) => bucketOf(service, value, cluster.name)),
     groups: groups ?? (group === undefined || groupTags ? undefined : [group]),

@@ -7,6 +7,7 @@ import { dirname } from 'node:path';
 import type { ApiConfig } from '../../model/config.ts';
 import type { InForce } from '../../model/in-force.ts';
 import type { UpgradeReport, UpgradeRequest } from '../../model/upgrade.ts';
+import type { NotifyReport } from '../../status/alerts/messages.ts';
 import type { ServiceReport } from '../../status/reports/service.ts';
 import type { Copies } from './copies.ts';
 import { peerRoutes } from './peer-routes.ts';
@@ -100,6 +101,7 @@ type SocketControl = Control & {
   readonly beforeShutdown?: () => Promise<string>;
   readonly configuration?: ConfigurationControl;
   readonly services?: ServiceControl;
+  readonly alerts?: { report(sendsTest: boolean): Promise<NotifyReport> };
   readonly upgrade?: UpgradeControl;
 };
 
@@ -131,11 +133,19 @@ const openSocket = async (
   const shutdown = () => controlAnswer(async () => ({ because: await control.beforeShutdown?.() }));
   const services = control.services && serviceRoutes(control.services);
   const upgrade = control.upgrade && upgradeRoutes(control.upgrade);
+  const notify = (sendsTest: boolean) => () => controlAnswer(async () => control.alerts?.report(sendsTest));
   const files = control.configuration && configurationRoutes(control.configuration);
   const server = listenerFor(
     {
-      get: { ...get, ...files?.get, ...services?.get, ...upgrade?.get },
-      post: { ...post, ...files?.post, ...services?.post, ...upgrade?.post, '/before-shutdown': shutdown },
+      get: { ...get, ...files?.get, ...services?.get, '/notify': notify(false), ...upgrade?.get },
+      post: {
+        ...post,
+        ...files?.post,
+        ...services?.post,
+        '/notify/test': notify(true),
+        ...upgrade?.post,
+        '/before-shutdown': shutdown,
+      },
     },
     onError,
   );

@@ -54,7 +54,9 @@ const answerSigned = async (exchange: Exchange, signature: string): Promise<Answ
   if (query.get('wake') === 'yes') view.wake(wakeReason);
   const status = await readStatus(view, looks(query), epoch);
   if (status === undefined) return starting;
-  const body = request.seal(JSON.stringify(looks(query) ? { ...status, reasons: view.reasons?.() } : status));
+  const reasons = looks(query) ? view.reasons?.() : undefined;
+  const alerts = epoch === undefined ? view.alerts?.() : undefined;
+  const body = request.seal(JSON.stringify({ ...status, reasons, alerts }));
   return { status: 200, type: sealedType, body, authenticated: true };
 };
 

@@ -34,6 +34,7 @@ export interface OwnView {
   /** Checks whether processes have exited since the last cycle, for the next `ownStatus`. */
   probeProcesses?(): Promise<void>;
   reasons?(): Reasons;
+  alerts?(): PeerStatus['alerts'];
   /** Absent: no unsigned request to `/peer` is answered. */
   readonly olderAgents?: { update(): void; mayAskFrom(address: string): Promise<boolean> };
   /** Undefined until the key has been read. */

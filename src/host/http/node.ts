@@ -1,4 +1,4 @@
-/** The HTTP client: one request, one deadline, a bounded answer. Redirects and proxies are not followed. */
+/** The HTTP client: one request, one deadline, a bounded answer. It follows no redirect, and reads no proxy variable. */
 import { readFile } from 'node:fs/promises';
 import http, { type IncomingMessage } from 'node:http';
 import type https from 'node:https';
@@ -12,7 +12,8 @@ const defaultMaxBytes = 1024 * 1024;
 class TooLong extends Error {}
 
 /** Leaves out user, password and query, which may be confidential. */
-const describe = (request: HttpRequest, url: URL): string => `${request.method} ${url.origin}${url.pathname}`;
+const describe = (request: HttpRequest, url: URL): string =>
+  request.shownAs ?? `${request.method} ${url.origin}${url.pathname}`;
 
 const parse = (request: HttpRequest): URL => {
   const url = URL.parse(request.url);
@@ -116,7 +117,7 @@ const exchange = async (
   const outgoing = send(url, {
     method: request.method,
     headers: headersOf(request),
-    agent: kept,
+    agent: request.proxy ?? kept,
     // Node would work out a name for TLS even so, which takes 15 ms the first time.
     ...(isPlain && { servername: '' }),
     ...(kept === false && trust),

@@ -1,10 +1,16 @@
 /** The ports for HTTP requests and for downloads. */
+
+import type { Agent } from 'node:http';
 import type { CallContext } from '../../model/call.ts';
 import type { Text } from '../../model/secret.ts';
 
 export interface HttpRequest {
   readonly method: 'GET' | 'HEAD' | 'POST' | 'PUT';
   readonly url: string;
+  /** What an error's message says instead of the URL. */
+  readonly shownAs?: string;
+  /** Connects through a proxy. Not with `repeats`. */
+  readonly proxy?: Agent;
   /** Path of a unix socket to ask instead of the URL's host. */
   readonly socket?: string;
   readonly headers?: { readonly [name: string]: string };

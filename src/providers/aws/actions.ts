@@ -28,6 +28,9 @@ export const iamActions = {
   dns: {
     route53: ['route53:ChangeResourceRecordSets', 'route53:ListResourceRecordSets'],
   },
+  notify: {
+    sns: ['sns:Publish'],
+  },
   hooks: {
     'aws-asg': ['autoscaling:CompleteLifecycleAction', 'autoscaling:RecordLifecycleActionHeartbeat'],
   },
@@ -110,6 +113,8 @@ export interface Providers {
   readonly tags?: readonly string[];
   /** The name that the primary points at itself. */
   readonly dnsName?: DnsName | undefined;
+  /** The ARN of the topic for notifications. */
+  readonly topic?: string | undefined;
 }
 
 /** The lifecycle hooks that a configuration names. */
@@ -131,5 +136,6 @@ export const actionsFor = (config: Providers): readonly IamAction[] =>
     ...iamActions.roles[config.roles.provider],
     ...((config.tags ?? []).length > 0 ? iamActions.tags['aws-asg'] : []),
     ...(config.dnsName === undefined ? [] : iamActions.dns.route53),
+    ...(config.topic === undefined ? [] : iamActions.notify.sns),
     ...(hooksOf(config.cluster).length > 0 ? iamActions.hooks['aws-asg'] : []),
   ].sort();

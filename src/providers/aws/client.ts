@@ -55,6 +55,10 @@ const build = (region: string, env: Environment) => {
       const sdk = await import('./clients/route-53.ts');
       return { sdk, client: new sdk.Route53Client(settings) };
     }),
+    sns: lazy(async () => {
+      const sdk = await import('./clients/sns.ts');
+      return { sdk, client: new sdk.SNSClient(once) };
+    }),
     review: lazy(async () => {
       const sdk = await import('./clients/review.ts');
       return {

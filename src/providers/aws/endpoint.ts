@@ -12,6 +12,7 @@ const variables: { readonly [service: string]: string } = {
   dynamodb: 'AWS_ENDPOINT_URL_DYNAMODB',
   elasticloadbalancing: 'AWS_ENDPOINT_URL_ELASTIC_LOAD_BALANCING_V2',
   route53: 'AWS_ENDPOINT_URL_ROUTE_53',
+  sns: 'AWS_ENDPOINT_URL_SNS',
   sts: 'AWS_ENDPOINT_URL_STS',
   s3: 'AWS_ENDPOINT_URL_S3',
 };

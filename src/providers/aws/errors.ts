@@ -103,9 +103,9 @@ const otherCauses: readonly (readonly [RegExp, (call: AwsCall) => string])[] = [
       "renew or remove the credentials in the agent's AWS_ variables or in ~/.aws of root; those of an instance profile renew themselves",
   ],
   [
-    /^AccessDenied.*(Access to KMS|\bkms:)/s,
+    /^KMSAccessDenied|^AccessDenied.*(Access to KMS|\bkms:)/s,
     (c) =>
-      `allow kms:Decrypt${c.action === 's3:PutObject' ? ' and kms:GenerateDataKey' : ''} in the policy of this host's instance profile (agent iam-policy prints it), and in the policy of the key`,
+      `allow kms:Decrypt${['s3:PutObject', 'sns:Publish'].includes(c.action) ? ' and kms:GenerateDataKey' : ''} in the policy of this host's instance profile (agent iam-policy prints it), and in the policy of the key`,
   ],
   [
     /VPC endpoint policy/,

@@ -182,6 +182,7 @@ const scopes: { readonly [A in IamAction]: (names: PolicyNames) => Scope } = {
       },
     },
   }),
+  'sns:Publish': ({ topic = '' }) => ({ Sid: 'Notify', Resource: topic }),
   's3:AbortMultipartUpload': files,
   's3:DeleteObject': files,
   's3:GetObject': files,
@@ -234,6 +235,13 @@ const encryptBackups = (names: PolicyNames): Statement => ({
   }),
 });
 
+const encryptNotifications = (names: PolicyNames, topic: string): Statement => ({
+  Sid: 'EncryptNotifications',
+  Effect: 'Allow',
+  Action: ['kms:Decrypt', 'kms:GenerateDataKey'],
+  ...keyUse(names, 'sns', { 'kms:EncryptionContext:aws:sns:topicArn': topic }),
+});
+
 export const policyFor = (names: PolicyNames): Policy => {
   const forBuckets = (names.buckets ?? []).flatMap((bucket, n) => {
     const own = { ...names, buckets: [bucket] };
@@ -244,10 +252,16 @@ export const policyFor = (names: PolicyNames): Policy => {
     }));
   });
   const forReview = names.reviews && names.cluster.provider === 'aws-asg' ? reviewActions.group : [];
+  const forTopic = names.topic === undefined ? [] : [encryptNotifications(names, names.topic)];
   const forSecret = names.secrets.provider === 'aws-secrets-manager' ? [decryptSecret(names)] : [];
   return {
     Version: '2012-10-17',
-    Statement: [...statementsOf([...actionsFor(names), ...forReview], names), ...forSecret, ...forBuckets],
+    Statement: [
+      ...statementsOf([...actionsFor(names), ...forReview], names),
+      ...forSecret,
+      ...forTopic,
+      ...forBuckets,
+    ],
   };
 };
 

@@ -92,6 +92,7 @@ const fields: { readonly [K in Exclude<keyof PeerStatus, keyof typeof shown>]-?:
   keys: isAbsentOr(
     (v) => isFields(v) && isFields(v.ids) && Array.isArray(v.unfinished) && areNames(v.unfinished),
   ),
+  alerts: () => true,
   effects: (v) => v === undefined || isEffects(v),
   governor: (v) => v === undefined || isGovernor(v),
   services: (v) => isFields(v) && Object.values(v).every(isFields),

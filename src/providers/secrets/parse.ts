@@ -10,6 +10,7 @@ import { distance } from '../../lib/suggest.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { formerBackupKeys, otherOf } from '../../model/key-names.ts';
 import { weakKeys } from '../../model/key-strength.ts';
+import { webhookKey } from '../../model/notification.ts';
 import { type Credential, Secret, type SecretBundle } from '../../model/secret.ts';
 import { type Duplicate, jsonFaults } from './json-faults.ts';
 
@@ -128,7 +129,7 @@ export const parseBundle = (
   const wrong: Wrong = (what) =>
     new ProviderError('invalid', `the secret ${name} ${what}`, remedy(name, keys));
   const parsed = parseObject(text, wrong);
-  const extra = ['tls', ...[...main, 'tls'].map(otherOf), ...formerBackupKeys(parsed)];
+  const extra = ['tls', webhookKey, ...[...main, 'tls'].map(otherOf), ...formerBackupKeys(parsed)];
   // Earlier releases ignored these keys, so a secret may have them in any shape, for another tool.
   const isRead = (key: string): boolean => keys.includes(key) || loginOf(key, parsed[key]) !== undefined;
   const ours = [...new Set([...main, ...extra.filter(isRead)])];

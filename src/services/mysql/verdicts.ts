@@ -1,5 +1,6 @@
 /** Turns observations of the server into health verdicts: expected, found, why, and what a pass does not prove. Pure. */
 import { isAtLeast } from '../../lib/version.ts';
+import { freeRatioMeasure, lowFreeRatio } from '../../model/disk-space.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
@@ -222,7 +223,7 @@ export const settingsVerdict = (server: Reading<ServerState>): CheckVerdict => {
     : say('pass', 'the same', 'the server was asked');
 };
 
-export const minFreeShare = 0.1;
+export const minFreeShare = lowFreeRatio.warning;
 
 /** Messages about whom binary logs are kept for, and whom they are no longer kept for. */
 export interface LogHoldMessages {
@@ -245,13 +246,9 @@ export const diskVerdict = (
   const { freeBytes, totalBytes, kept } = space.value;
   const share = totalBytes === 0 ? 0 : freeBytes / totalBytes;
   const found = `${(share * 100).toFixed(1)} % free`;
-  const outcome = share >= minFreeShare ? 'pass' : share >= 0.02 ? 'degraded' : 'fail';
+  const outcome = share >= minFreeShare ? 'pass' : share >= lowFreeRatio.critical ? 'degraded' : 'fail';
   const because = ['a full disk stops every write', ...dropped];
-  const measure = {
-    name: 'disk_free_ratio',
-    help: "Free share of the file system that holds MySQL's data, from 0 to 1.",
-    value: share,
-  };
+  const measure = freeRatioMeasure(share);
   if (outcome === 'pass') return { ...say(outcome, found, because.join('; ')), measure };
   const room = [
     'PURGE BINARY LOGS removes old binary logs, and binlog_expire_logs_seconds in settings does so after a time',

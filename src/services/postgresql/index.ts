@@ -6,6 +6,7 @@ import { timed } from '../common/check-verdict.ts';
 import { programFiles } from '../common/desired-program.ts';
 import { tlsSecretKeys } from '../common/tls-option.ts';
 import { withBackups } from './backup/index.ts';
+import { checkDisk } from './check-disk.ts';
 import { desired, programOf } from './desired.ts';
 import { initFile } from './desired-data.ts';
 import { candidateFile } from './desired-files.ts';
@@ -39,7 +40,10 @@ const server: Profile<PostgresqlOptions, Observed> = {
     dataId: login?.dataId ?? null,
   }),
   check: (input, base, ports, ctx) =>
-    timed(input.service, async () => verdicts(input, base, await observe(input, base, ports, ctx))),
+    timed(input.service, async () => [
+      ...verdicts(input, base, await observe(input, base, ports, ctx)),
+      await checkDisk(ports.files, placesOf(input).data),
+    ]),
   offer: (input) => (secrets) => {
     const login = usableLogin(input, secrets);
     return (

@@ -39,7 +39,7 @@ describe('what the clients load', () => {
     expect(client(name).packages.filter((p) => /route-?53|load-balancing/.test(p))).toEqual([]);
   });
 
-  it.each(['auto-scaling', 'dynamodb', 'route-53', 'secrets-manager', 'ssm'])(
+  it.each(['auto-scaling', 'dynamodb', 'route-53', 'secrets-manager', 'sns', 'ssm'])(
     '%s brings no other client along',
     (name) => {
       const clients = client(name).packages.filter((p) => p.startsWith('@aws-sdk/client-'));

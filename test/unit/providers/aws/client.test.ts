@@ -47,6 +47,7 @@ describe('the AWS clients', () => {
         'route-53',
         's3',
         'secrets-manager',
+        'sns',
         'ssm',
       ].map((n) => `aws/clients/${n}.ts`),
     );
@@ -91,7 +92,7 @@ describe('endpointOf', () => {
 describe('iamActions', () => {
   it('lists each action that the code names, and no other', () => {
     const pattern =
-      /'((?:autoscaling|ec2|ssm|secretsmanager|dynamodb|s3|sts|route53|elasticloadbalancing):[A-Z]\w+)'/g;
+      /'((?:autoscaling|ec2|ssm|secretsmanager|dynamodb|s3|sns|sts|route53|elasticloadbalancing):[A-Z]\w+)'/g;
     const called = [...files, ...stores, ...fleet]
       .filter((f) => !['aws/actions.ts', 'aws/policy.ts', 'aws/ssm-agent.ts'].includes(f))
       .flatMap((f) => [...text(f).matchAll(pattern)].map((m) => m[1]));

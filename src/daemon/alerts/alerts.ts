@@ -1,0 +1,81 @@
+/** The daemon's side of notifications. The notifier is loaded only once a configuration names a receiver. */
+import { OperatorError } from '../../model/errors.ts';
+import { channelsOf } from '../../model/notification.ts';
+import type { Warning } from '../../model/overview.ts';
+import { docPage, reloadAgent } from '../../model/remedies.ts';
+import type { ChannelReport, NotifyReport } from '../../status/alerts/messages.ts';
+import type { Sample } from '../../status/reports/metrics.ts';
+import type { View } from '../http/view-port.ts';
+import type { Notifier } from './notifier.ts';
+import type { AlertsDeps } from './start.ts';
+
+const pendingSample = (channels: readonly ChannelReport[]): Sample => ({
+  name: 'notifications_pending',
+  help: 'Number of notifications that no host is known to have delivered. Absent without notify.',
+  type: 'gauge',
+  values: channels.map(({ channel, pending }) => ({ labels: { channel }, value: pending })),
+});
+
+const warningsOf = ({ channel, failure }: ChannelReport): readonly Warning[] =>
+  failure
+    ? [{ ...failure, kind: 'configuration', because: `notifications by ${channel} fail: ${failure.because}` }]
+    : [];
+
+export class Alerts {
+  readonly #deps: AlertsDeps;
+  readonly #signal: AbortSignal;
+  #starting: Promise<void> | undefined;
+  #notifier: Notifier | undefined;
+
+  constructor(deps: AlertsDeps, signal: AbortSignal) {
+    this.#deps = deps;
+    this.#signal = signal;
+  }
+
+  get #isConfigured(): boolean {
+    return channelsOf(this.#deps.agent.config.notify).length > 0;
+  }
+
+  /** Does nothing if the notifier runs, or is not configured. Never rejects. */
+  async start(): Promise<void> {
+    if (!this.#isConfigured) return;
+    this.#starting ??= import('./start.ts')
+      .then(async ({ startNotifier }) => {
+        this.#notifier = await startNotifier(this.#deps, this.#signal);
+      })
+      .catch((err: unknown) => {
+        this.#starting = undefined;
+        this.#deps.log.error({ err }, 'the notifier did not start');
+      });
+    await this.#starting;
+  }
+
+  /** For `agent notify`. */
+  async report(sendsTest: boolean): Promise<NotifyReport> {
+    if (!this.#isConfigured)
+      throw new OperatorError(
+        'config',
+        'the configuration in force names no receiver of notifications',
+        `add notify as in ${docPage('notifications')}, then run ${reloadAgent}`,
+      );
+    await this.start();
+    if (this.#notifier === undefined || this.#deps.agent.status === undefined)
+      throw new OperatorError('tempfail', 'the agent is still starting', 'try again in a moment');
+    return sendsTest ? this.#notifier.test() : this.#notifier.report();
+  }
+
+  /** Adds the log for peers, and undelivered messages for people and monitors. */
+  extend(view: View): View {
+    const channels = () => this.#notifier?.report().channels ?? [];
+    return {
+      ...view,
+      alerts: () => (this.#isConfigured ? this.#notifier?.shared : undefined),
+      metrics: () => [...view.metrics(), pendingSample(channels())],
+      overview: async () => {
+        const overview = await view.overview();
+        const warnings = [...(overview.warnings ?? []), ...channels().flatMap(warningsOf)];
+        return warnings.length === 0 ? overview : { ...overview, warnings };
+      },
+    };
+  }
+}

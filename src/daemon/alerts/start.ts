@@ -1,0 +1,101 @@
+/** Connects the notifier to the running agent, its disk and the receivers, and keeps it going. */
+import { readFile } from 'node:fs/promises';
+import { clusterStatuses } from '../../cluster/record/epochs.ts';
+import type { Snapshot, StatusBoard } from '../../engine/cycle/snapshot.ts';
+import type { Clock } from '../../host/clock/port.ts';
+import { ownerOnly, replaceFile } from '../../host/files/atomic.ts';
+import type { Http } from '../../host/http/port.ts';
+import { parseJson } from '../../lib/json.ts';
+import type { AgentConfig, Paths } from '../../model/config.ts';
+import type { Facts } from '../../model/facts.ts';
+import type { Log } from '../../model/log.ts';
+import type { Overview } from '../../model/overview.ts';
+import type { PeerAnswer } from '../../model/peer.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { createAws } from '../../providers/aws/client.ts';
+import { publish } from '../../providers/notify/sns.ts';
+import { post, webhookUrl } from '../../providers/notify/webhook.ts';
+import type { Peers } from '../../providers/peers/port.ts';
+import type { RunningAgent } from '../agent.ts';
+import { Notifier, type NotifierDeps } from './notifier.ts';
+
+export interface AlertsDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly paths: Pick<Paths, 'state'>;
+  readonly agent: Pick<RunningAgent, 'config' | 'facts' | 'status'>;
+  readonly board: Pick<StatusBoard, 'latest'>;
+  readonly overviews: { cached(): Overview };
+  readonly service: { readonly http: Http };
+  readonly peers: (config: AgentConfig) => Peers;
+}
+
+const [stepMs, peersMs, sendMs] = [2_000, 2_000, 10_000];
+
+const ofCluster = ({ status }: AlertsDeps['agent'], answers: readonly PeerAnswer[]) =>
+  status === undefined ? [] : clusterStatuses(answers, status.cluster, status.incarnation);
+
+const observer = ({ agent, board, overviews }: AlertsDeps): NotifierDeps['observe'] => {
+  let last: readonly [Facts, Snapshot | undefined] | undefined;
+  return () => {
+    const [{ facts, status }, { latest }] = [agent, board];
+    const members = facts && lastKnown(facts.members)?.value.members;
+    if (!facts || !status || !members || (facts === last?.[0] && latest === last[1])) return undefined;
+    last = [facts, latest];
+    return {
+      self: status.instance,
+      incarnation: status.incarnation,
+      overview: overviews.cached(),
+      verdicts: latest?.verdicts.length ? latest.verdicts : undefined,
+      record: lastKnown(facts.roles)?.value,
+      peers: ofCluster(agent, facts.peers),
+      hasLeft: (instance) => !members.some(({ id, lifecycle }) => id === instance && lifecycle !== 'gone'),
+      mono: facts.at.mono,
+    };
+  };
+};
+
+/** It runs until the signal aborts. */
+export const startNotifier = async (deps: AlertsDeps, signal: AbortSignal): Promise<Notifier> => {
+  const { clock, log, agent } = deps;
+  const [path, aws] = [`${deps.paths.state}/alerts.json`, createAws()];
+  const secret = () => agent.facts && lastKnown(agent.facts.secrets)?.value;
+  const limits = { signal, deadlineMs: sendMs };
+  const notifier = new Notifier(
+    {
+      clock,
+      log,
+      random: Math.random,
+      config: () => agent.config.notify,
+      origin: () => ({ cluster: agent.config.cluster.name, sender: agent.status?.instance ?? '' }),
+      observe: observer(deps),
+      askPeers: async (wake) => {
+        const others = agent.facts?.peers.map(({ instance, address }) => ({ instance, address })) ?? [];
+        const key = secret();
+        if (key === undefined || others.length === 0) return [];
+        const peers = deps.peers(agent.config);
+        return ofCluster(agent, await peers.ask(others, key, { wake }, { signal, deadlineMs: peersMs }));
+      },
+      send: (channel, notification) =>
+        channel === 'sns'
+          ? publish(aws, agent.config.notify?.sns ?? '', notification, limits)
+          : post({ http: deps.service.http, env: process.env }, secret(), notification, limits),
+      obstacle: (channel) => {
+        const url = channel === 'webhook' && agent.facts && webhookUrl(secret());
+        return url instanceof Error ? url : undefined;
+      },
+      save: (shared) => replaceFile(path, JSON.stringify(shared), ownerOnly()),
+    },
+    parseJson(await readFile(path, 'utf8').catch(() => '')),
+  );
+  const run = async (): Promise<void> => {
+    while (!signal.aborted) {
+      await notifier
+        .step()
+        .catch((err: unknown) => signal.aborted || log.error({ err }, 'the notifier failed'));
+      await clock.sleep(stepMs, signal).catch(() => undefined);
+    }
+  };
+  void run();
+  return notifier;
+};

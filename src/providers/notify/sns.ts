@@ -1,0 +1,34 @@
+/** Publishes a notification to an SNS topic, in the topic's own region. */
+import type { CallContext } from '../../model/call.ts';
+import type { Notification } from '../../model/notification.ts';
+import type { Aws } from '../aws/client.ts';
+
+/** SNS refuses a subject with a control character, or with 100 characters. */
+const subjectOf = (text: string): string => {
+  const plain = text.replaceAll(/[^ -~]/gu, '?');
+  return plain.length < 100 ? plain : `${plain.slice(0, 96)}...`;
+};
+
+export const publish = async (
+  aws: Aws,
+  topic: string,
+  notification: Notification,
+  ctx: CallContext,
+): Promise<void> => {
+  const { id, status, kind, severity, cluster, text } = notification;
+  const source = aws.source(topic.split(':')[3], () => ctx);
+  const { sdk, client } = await source.clients.sns();
+  const attributes = Object.entries({ cluster, kind, severity, status });
+  const command = new sdk.PublishCommand({
+    TopicArn: topic,
+    Subject: subjectOf(text),
+    MessageStructure: 'json',
+    Message: JSON.stringify({ default: JSON.stringify(notification), email: `${text}\n\n${id}`, sms: text }),
+    MessageAttributes: Object.fromEntries(
+      attributes.map(([name, StringValue]) => [name, { DataType: 'String', StringValue }]),
+    ),
+    // By the id alone, SNS would drop the end of a short alert as a repetition.
+    ...(topic.endsWith('.fifo') && { MessageGroupId: cluster, MessageDeduplicationId: `${id}-${status}` }),
+  });
+  await source.call('sns:Publish', (abortSignal) => client.send(command, { abortSignal }));
+};

@@ -1,0 +1,180 @@
+/** What is worth an alert, as one host sees it. The texts leave the cluster, so they quote no server and no program. Pure. */
+import { quorumOf } from '../../cluster/members/digest.ts';
+import { activationOf, lastFailover } from '../../cluster/record/epochs.ts';
+import { newestVoters } from '../../cluster/voters/listed.ts';
+import { freeRatioOf, lowFreeRatio } from '../../model/disk-space.ts';
+import type { Overview } from '../../model/overview.ts';
+import type { RoleRecord } from '../../model/roles.ts';
+import type { Verdict } from '../../model/verdict.ts';
+import type { Alert } from './log.ts';
+
+export interface HostView {
+  readonly self: string;
+  readonly incarnation: string;
+  readonly overview: Overview;
+  /** Undefined before the first checks. */
+  readonly verdicts: readonly Verdict[] | undefined;
+  readonly record: RoleRecord | undefined;
+  /** The other instances whose agents answer. */
+  readonly answering: readonly string[];
+  readonly served: boolean;
+  readonly wall: number;
+}
+
+export interface Condition extends Pick<Alert, 'key' | 'summary' | 'remedy' | 'service' | 'instance'> {
+  readonly kind: 'failover' | 'down' | 'quorum' | 'redundancy' | 'durability' | 'backup' | 'disk';
+  readonly severity: 'warning' | 'critical';
+  /** Undefined: an alert may neither fire nor end. */
+  readonly holds: boolean | undefined;
+  /** It has happened, so it fires at once, and under this number on every host. */
+  readonly event?: Pick<Alert, 'number' | 'startedAt'>;
+}
+
+/** Any host can tell that these have ended. The others need the host that reported them. */
+export const clusterKinds: readonly string[] = ['failover', 'down', 'redundancy', 'durability'];
+
+const nameOf = ({ overview }: HostView, id: string): string =>
+  overview.members.find(({ instance }) => instance === id)?.name ?? id;
+
+/** An older failover is not sent when notifications are turned on. */
+const recentMs = 3_600_000;
+
+const failover = (view: HostView): readonly Condition[] => {
+  const { record, overview, wall } = view;
+  const last = record && lastFailover(record);
+  if (record === undefined || last === undefined) return [];
+  const [from, to] = record.writers
+    .filter(({ epoch }) => epoch <= last.epoch)
+    .filter(({ epoch }) => activationOf(record, epoch))
+    .slice(-2)
+    .map(({ holder }) => nameOf(view, holder.instance));
+  const [isComplete, startedAt] = [last.handover?.kind === 'complete', Date.parse(last.at)];
+  const commits = isComplete ? 'No acknowledged commit was lost.' : 'The last commits may be lost.';
+  return [
+    {
+      key: `failover/${view.incarnation}`,
+      kind: 'failover',
+      severity: isComplete ? 'warning' : 'critical',
+      summary: `The primary failed over from ${from} to ${to}. ${commits}`,
+      remedy: 'agent failovers',
+      holds: overview.outcome === 'pass' || overview.survives === true ? false : undefined,
+      ...(wall - startedAt < recentMs && { event: { number: last.epoch, startedAt } }),
+    },
+  ];
+};
+
+/** How long a cluster may take from its first activation to its first commit. */
+const formingMs = 600_000;
+
+const availability = (view: HostView): readonly Condition[] => {
+  const { overview, record, self, answering } = view;
+  const { outcome, survives, alone } = overview;
+  const hasFormed = record?.opened.some(({ at }) => view.wall - Date.parse(at) > formingMs);
+  if (!view.served && !hasFormed) return [];
+  const voters = (record && newestVoters(record))?.members ?? [];
+  const reached = voters.filter(({ instance }) => instance === self || answering.includes(instance)).length;
+  const isRedundant =
+    !alone && Math.max(voters.length, overview.writerless ? overview.members.length : 0) > 1;
+  const isAtRisk = outcome === 'degraded' && survives !== undefined ? !survives : undefined;
+  const failing = overview.services?.filter(({ health }) => health === 'fail').map(({ name }) => name) ?? [];
+  const remedy = 'agent status';
+  return [
+    {
+      key: 'down',
+      kind: 'down',
+      severity: 'critical',
+      summary: alone
+        ? `Failing on ${nameOf(view, self)}: ${failing.join(', ')}.`
+        : 'The cluster does not take writes.',
+      remedy,
+      holds: outcome === 'unknown' ? undefined : alone ? failing.length > 0 : outcome === 'fail',
+    },
+    {
+      key: `quorum/${self}`,
+      kind: 'quorum',
+      severity: 'critical',
+      instance: self,
+      summary: `${nameOf(view, self)} reaches only ${reached} of ${voters.length} voters: it is cut off, or the cluster is down.`,
+      remedy,
+      holds: voters.length > 0 && reached < quorumOf(voters.length),
+    },
+    {
+      key: 'redundancy',
+      kind: 'redundancy',
+      severity: 'warning',
+      summary: `The cluster would not survive the loss of ${overview.writerless ? 'a host' : 'its primary'}.`,
+      remedy,
+      holds: isRedundant && outcome !== 'pass' && isAtRisk,
+    },
+  ];
+};
+
+const backupChecks: { readonly [check: string]: string } = {
+  backup: 'Backups',
+  'backup-archive': 'Uploads of the logs',
+  'backup-proof': 'Verifications of the backups',
+};
+
+const ofVerdict = (view: HostView, verdict: Verdict): readonly Condition[] => {
+  const { service, check, outcome, found } = verdict;
+  const host = nameOf(view, view.self);
+  const common = { key: `${check}/${service}`, service, remedy: `agent check ${service} # on ${host}` };
+  const ifKnown = (holds: boolean) => (outcome === 'unknown' ? undefined : holds);
+  // A described service names its checks freely, and they may quote a program's output.
+  const isDescribed = view.overview.services?.some(
+    (one) => one.name === service && one.profile === 'service',
+  );
+  const detail = isDescribed ? `check ${check}` : found;
+  if (/^disk(-|$)/.test(check)) {
+    const free = freeRatioOf(verdict) ?? 1;
+    const level = (severity: Condition['severity'], state: string, holds: boolean): Condition => ({
+      ...common,
+      key: `${common.key}/${view.self}/${severity}`,
+      kind: 'disk',
+      severity,
+      instance: view.self,
+      summary: `The disk of ${service} on ${host} is ${state} (${detail}).`,
+      holds: ifKnown(holds),
+    });
+    return [
+      level('warning', 'filling', outcome !== 'pass' || free < lowFreeRatio.warning),
+      level('critical', 'nearly full', free < lowFreeRatio.critical),
+    ];
+  }
+  if (isDescribed) return [];
+  if (check === 'durability') {
+    const { durability, members, outcome: health } = view.overview;
+    // In a cluster of an earlier release, the check passes after a fallback.
+    const hasFallen =
+      members.length > 1 && durability?.wanted === 'semi-sync' && durability.inForce === 'async';
+    const holds = ifKnown(outcome !== 'pass' || hasFallen);
+    return [
+      {
+        ...common,
+        kind: 'durability',
+        severity: 'critical',
+        summary: `Replicas do not acknowledge commits as configured (${hasFallen ? 'semi-sync has fallen back to async' : found}).`,
+        remedy: 'agent status',
+        holds: holds || (health === 'unknown' ? undefined : holds),
+      },
+    ];
+  }
+  if (!Object.hasOwn(backupChecks, check)) return [];
+  const summary = verdict.backupFailed
+    ? `A backup of ${service} failed on ${host}.`
+    : `${backupChecks[check]} of ${service} fail or are late (${found}).`;
+  const holds = outcome !== 'pass' || verdict.backupFailed === true;
+  return [{ ...common, kind: 'backup', severity: 'warning', summary, holds }];
+};
+
+export const conditionsOf = (view: HostView): readonly Condition[] => [
+  ...failover(view),
+  ...availability(view),
+  ...(view.verdicts ?? []).flatMap((verdict) => ofVerdict(view, verdict)),
+];
+
+/** Whether a missing condition says nothing about this alert, because what would show it was not read. */
+export const isUnchecked = ({ verdicts, overview }: HostView, { service }: Alert): boolean =>
+  service === undefined
+    ? overview.outcome === 'unknown' || overview.outcome === 'fail'
+    : (verdicts?.some((one) => one.service === service && one.check === 'checks') ?? true);

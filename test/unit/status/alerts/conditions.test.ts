@@ -1,0 +1,63 @@
+import { expect, it } from 'vitest';
+import { checkDisk } from '../../../../src/services/postgresql/check-disk.ts';
+import { conditionsOf, type HostView } from '../../../../src/status/alerts/conditions.ts';
+import { overviewIn, overviews, recordIn } from '../../../support/overview/states.ts';
+
+const holding = (view: Partial<HostView>) =>
+  conditionsOf({
+    self: 'i-1',
+    incarnation: 'one',
+    overview: overviewIn(),
+    verdicts: [],
+    record: recordIn(),
+    answering: ['i-2', 'i-3'],
+    served: true,
+    wall: 0,
+    ...view,
+  }).flatMap(({ kind, severity, holds }) => (holds ? [`${kind} ${severity}`] : []));
+
+it('a healthy cluster has no condition, and one that takes no writes or cannot fail over has one', () => {
+  const byOutcome = Map.groupBy(overviews(), ([, { outcome }]) => outcome);
+  const found = [...byOutcome].map(([outcome, all]) => [
+    outcome,
+    new Set(all.map(([, overview]) => holding({ overview }).join())),
+  ]);
+  expect(Object.fromEntries(found)).toEqual({
+    pass: new Set(['']),
+    unknown: new Set(['']),
+    degraded: new Set(['', 'redundancy warning']),
+    fail: new Set(['down critical']),
+  });
+});
+
+it('a cluster that forms is not down, and a single server has no redundancy to lose', () => {
+  const overview = overviewIn();
+  const forming = { served: false, overview: { ...overview, outcome: 'fail' } } as const;
+  const wall = Date.parse(recordIn().opened[0]?.at ?? '');
+  expect(holding({ ...forming, wall })).toEqual([]);
+  expect(holding({ ...forming, wall: wall + 3_600_000 })).toEqual(['down critical']);
+  const voters = recordIn().voters.map((list) => ({ ...list, members: list.members.slice(0, 1) }));
+  const record = { ...recordIn(), voters };
+  expect(
+    holding({ record, answering: [], overview: { ...overview, outcome: 'degraded', survives: false } }),
+  ).toEqual([]);
+});
+
+it('the last host reports the loss of the majority', () => {
+  expect([holding({ answering: ['i-2'] }), holding({ answering: [] })]).toEqual([[], ['quorum critical']]);
+});
+
+it.each([
+  [10, 50, []],
+  [9, 50, ['disk warning']],
+  [50, 1, ['disk warning', 'disk critical']],
+])("PostgreSQL's disks with %i and %i percent free for data and WAL give %j", async (data, wal, expected) => {
+  const space = async (path: string) => ({
+    freeBytes: path === '/d' ? data : wal,
+    totalBytes: 100,
+    device: 1,
+  });
+  const verdict = { ...(await checkDisk({ space }, '/d')), service: 'db', durationMs: 0 };
+  expect([verdict.outcome, 'warning' in verdict]).toEqual(['pass', expected.length > 0]);
+  expect(holding({ verdicts: [verdict] })).toEqual(expected);
+});
