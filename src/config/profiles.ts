@@ -52,6 +52,8 @@ export interface ProfileSchema {
   validate(input: Given): readonly string[];
   /** Warnings about what is allowed but probably unintended, in the same form as `validate`. */
   advise?(input: Given): readonly string[];
+  /** The profiles whose services count as not configured beside this one. */
+  suspends?(input: Given): readonly string[];
   /** The keys of the secret that the service reads. The sample host of `render` gets a login for each. */
   secretKeys?(input: Given): readonly string[];
   /** The ports that the service listens on. */

@@ -104,3 +104,13 @@ export const selectServices = (
   }
   return all.filter((n) => wanted.includes(n));
 };
+
+/** The configuration without the services of these profiles, and without dependencies on them. */
+export const withoutProfiles = (config: AgentConfig, profiles: readonly string[]): AgentConfig => {
+  if (profiles.length === 0) return config;
+  const stays = (name: string): boolean => !profiles.includes(config.services[name]?.profile ?? '');
+  const services = Object.entries(config.services)
+    .filter(([name]) => stays(name))
+    .map(([name, service]) => [name, { ...service, dependsOn: service.dependsOn.filter(stays) }]);
+  return { ...config, services: Object.fromEntries(services) };
+};

@@ -12,7 +12,7 @@ import { type Lookup, type Resolved, resolveWith } from './references.ts';
 import { rehearse } from './rehearse.ts';
 import { adviceOf, checkRules, type Finding, type Sections } from './rules.ts';
 import { sections, serviceName, serviceSchema } from './schema.ts';
-import { checkServices } from './services.ts';
+import { checkServices, withoutProfiles } from './services.ts';
 import { templatedIn } from './templates.ts';
 import { validateTyped } from './typed.ts';
 
@@ -200,8 +200,12 @@ export const validateConfig = (
     const messages = config && valid?.profile.advise?.({ service, options: valid.options, config });
     return (messages ?? []).map((message) => place(value, service, message));
   };
+  const suspended = services.flatMap(
+    ({ name: service, valid }) =>
+      (config && valid?.profile.suspends?.({ service, options: valid.options, config })) ?? [],
+  );
   return {
-    config,
+    config: config && withoutProfiles(config, suspended),
     findings: validator.findings,
     advice: [...adviceOf(value, parts), ...services.flatMap(advised)],
     references: resolved.leaves.map((l) => showPath(l.path)),

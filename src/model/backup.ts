@@ -1,4 +1,5 @@
 /** The backup settings from the configuration, and the names and places of backups. */
+import { sourceBegin } from './source.ts';
 
 export type BackupTarget =
   | {
@@ -92,7 +93,11 @@ export interface Begin {
 
 /** Describes a value of `begin` for messages. */
 export const describeBegin = (text: string): string =>
-  text.startsWith('latest') ? `the newest backup${text.slice('latest'.length)}` : `backup ${text}`;
+  text === sourceBegin
+    ? 'the source'
+    : text.startsWith('latest')
+      ? `the newest backup${text.slice('latest'.length)}`
+      : `backup ${text}`;
 
 /** Describes a target for messages and reports. */
 export const describeTarget = (target: BackupTarget): string =>

@@ -1,5 +1,6 @@
 /** The overview of a cluster, which `agent status` prints first and the web page draws. */
 import type { Notice } from './notice.ts';
+import type { SourceStatus } from './source.ts';
 import type { Outcome } from './verdict.ts';
 
 /** The role of one service on one member. */
@@ -133,6 +134,10 @@ export interface Overview {
   readonly warnings?: readonly Warning[];
   /** Absent if there is no primary. */
   readonly durability?: OverviewDurability;
+  /** The cluster is a standby: read-only, and following this server. */
+  readonly source?: SourceStatus;
+  /** If any host reports the option source: those that do not. */
+  readonly withoutSource?: readonly string[];
   /** A failover or a switchover is under way. */
   readonly moving?: true;
   readonly members: readonly OverviewMember[];

@@ -5,9 +5,11 @@
 import { basename, join } from 'node:path';
 import { parseBegin } from '../../config/begin.ts';
 import { mkdir } from '../../host/files/guarded.ts';
-import { describeBegin } from '../../model/backup.ts';
+import { type Begin, describeBegin } from '../../model/backup.ts';
 import { type CopyProgress, copyDirectory } from '../../model/copy.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { sourceBegin } from '../../model/source.ts';
+import { backupOf } from '../../services/standby.ts';
 import { binlogCatalog } from '../binlogs/catalog.ts';
 import { replayLogs } from '../binlogs/replay.ts';
 import { hostZstd } from '../codec/zstd.ts';
@@ -27,8 +29,17 @@ import { named, restoreInto } from '../full/restore.ts';
 import { checkRoom, measureRoom, type Room } from '../full/room.ts';
 import { type Progress, withProgressFile } from '../seed/progress.ts';
 import { runTool } from '../servers/tool.ts';
+import { fillByDump } from '../source/fill.ts';
+import { openSides } from '../source/open.ts';
 import type { Store } from '../store/port.ts';
-import { type BackupOptions, needTools, openTarget, type Target, unattendedKeys } from './target.ts';
+import {
+  type BackupOptions,
+  needTools,
+  type OtherBackups,
+  openTarget,
+  type Target,
+  unattendedKeys,
+} from './target.ts';
 
 export interface JoinOptions extends BackupOptions {
   /** The agent's own directory, which exists and is empty. */
@@ -119,27 +130,47 @@ const needOwn = (into: string, option: string): void => {
   );
 };
 
+type Taking = (progress: Progress, signal: AbortSignal) => Promise<Partial<CopyProgress>>;
+
+const fromBackups =
+  (options: JoinOptions, wanted: Begin, other?: OtherBackups): Taking =>
+  async (progress, signal) => {
+    const target = await openTarget(options, other);
+    const { catalog } = target;
+    const start = await chooseStart(catalog, await readCatalog(catalog, signal), wanted, signal);
+    if (start === undefined && other !== undefined)
+      throw new OperatorError(
+        'unavailable',
+        `there is no backup of ${other.cluster} in ${catalog.store.where}`,
+        'correct source.backups, or run agent backup on the source',
+      );
+    if (start === undefined) return { phase: 'none' };
+    // A standby gets the rest from its source.
+    if (other === undefined) refuseCut(start);
+    await needTools(start.manifest.dialect);
+    const restoring = () => restoreHere(target, start, { into: options.into }, progress, signal);
+    return { restored: await named(start.manifest, signal, restoring) };
+  };
+
+const fromSource =
+  (options: JoinOptions): Taking =>
+  async (progress, signal) => {
+    const sides = await openSides(options);
+    if (sides.source.backups === undefined)
+      return { restored: await fillByDump(sides, options.into, progress, signal) };
+    const { target, cluster } = sides.source.backups;
+    const settings = backupOf({ ...sides.options, backup: { ...sides.options.backup, target } });
+    return fromBackups(options, { which: 'latest' }, { settings, cluster })(progress, signal);
+  };
+
 /** Writes its progress and result to a file in `into`, as every copy does. */
 export const beginHere = async (options: BeginOptions): Promise<void> => {
   const { which, into } = options;
   needOwn(into, '--begin');
   const wanted = parseBegin(which);
-  if (wanted === undefined)
+  if (wanted === undefined && which !== sourceBegin)
     throw new OperatorError('usage', `--begin ${which} names no backup`, 'write it as in backup.begin');
-  const taking = async (progress: Progress, signal: AbortSignal): Promise<Partial<CopyProgress>> => {
-    const target = await openTarget(options);
-    const start = await chooseStart(
-      target.catalog,
-      await readCatalog(target.catalog, signal),
-      wanted,
-      signal,
-    );
-    if (start === undefined) return { phase: 'none' };
-    refuseCut(start);
-    await needTools(start.manifest.dialect);
-    const restoring = () => restoreHere(target, start, { into }, progress, signal);
-    return { restored: await named(start.manifest, signal, restoring) };
-  };
+  const taking = wanted === undefined ? fromSource(options) : fromBackups(options, wanted);
   await withProgressFile(into, describeBegin(which), options.signal, taking);
 };
 

@@ -37,16 +37,22 @@ const askMs = 15_000;
 /** Backups get a lower CPU priority than the server and its agent. */
 export const niceness = 10;
 
+/** The backups of a standby's source cluster. */
+export interface OtherBackups {
+  readonly settings: BackupSettings | undefined;
+  readonly cluster: string;
+}
+
 /** Undefined if the configuration names no backup target. */
-export const findTarget = async ({ paths, env, signal }: BackupOptions) => {
+export const findTarget = async ({ paths, env, signal }: BackupOptions, other?: OtherBackups) => {
   const { adapters, agent, state } = await openAgent({ paths, env });
   const { services, ports, config } = await agent.assembly(signal);
-  const settings = services.find(({ backup }) => backup !== undefined)?.backup;
+  const settings = other?.settings ?? services.find(({ backup }) => backup !== undefined)?.backup;
   if (settings === undefined) return undefined;
   const ctx = { signal, deadlineMs: askMs };
   const identity = await ports.cloud.identify(ctx);
   const store = await openStore(settings.target, { root: paths.root, region: identity.region, env });
-  const catalog: BackupCatalog = { store, folder: folderOf(config.cluster.name) };
+  const catalog: BackupCatalog = { store, folder: folderOf(other?.cluster ?? config.cluster.name) };
   const { name: cluster } = config.cluster;
   const report = (backups: readonly BackupLine[]): BackupReport => ({
     schema: 'hostkeel/backup/1',
@@ -113,8 +119,8 @@ export const lowerOwnPriority = async (): Promise<void> => {
   await writeFile('/proc/self/oom_score_adj', '1000');
 };
 
-export const openTarget = async (options: BackupOptions): Promise<Target> => {
-  const found = await findTarget(options);
+export const openTarget = async (options: BackupOptions, other?: OtherBackups): Promise<Target> => {
+  const found = await findTarget(options, other);
   if (found !== undefined) return found;
   throw new OperatorError(
     'config',

@@ -40,11 +40,15 @@ const cutSentences = ({ name }: OverviewMember, { ms, peers }: Cut): readonly st
 ];
 
 const planOf = async (ctx: CommandContext, cutMs: number | undefined): Promise<Plan> => {
-  const { cluster, members } = await ask<OverviewReport>(ctx, 'GET', '/overview');
+  const { cluster, members, source } = await ask<OverviewReport>(ctx, 'GET', '/overview');
   const base = { schema: 'hostkeel/live-drill/1', cluster, at: new Date().toISOString(), steps: [] } as const;
   const refused = (reasons: readonly Objection[]): Plan => ({
     report: { ...base, outcome: 'refused', sentences: [], reasons },
   });
+  if (source !== undefined)
+    return refused([
+      { because: 'a live drill writes rows, and this cluster is a standby', remedy: 'agent switchover' },
+    ]);
   const primary = members.find((member) => member.primary);
   if (primary !== undefined && !primary.self)
     return refused([

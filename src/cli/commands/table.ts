@@ -102,6 +102,11 @@ export const table: readonly CommandEntry[] = [
     load: () => import('./promote.ts'),
   },
   {
+    name: 'cutover',
+    summary: 'make a cluster that follows a source writable',
+    load: () => import('./cutover.ts'),
+  },
+  {
     name: 'rebuild',
     summary: "replace this replica's data with a fresh copy",
     load: () => import('./rebuild.ts'),

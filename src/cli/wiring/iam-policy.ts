@@ -60,6 +60,17 @@ const bucketOf = (
   return [{ name: found.bucket, folders, removes: backup === undefined || backup.keep !== undefined }];
 };
 
+const sourceBucketOf = ({ name }: BoundService, config: Json): readonly Bucket[] => {
+  const option = (key: string) =>
+    String(valueAt(config, ['services', name, 'options', 'source', 'backups', key]));
+  const found = splitBucket(option('target'));
+  if (found === undefined) return [];
+  const folders = [folderOf, logFolderOf].map((of) =>
+    [found.prefix, of(option('cluster'))].filter(Boolean).join('/'),
+  );
+  return [{ name: found.bucket, folders, removes: false, readOnly: true }];
+};
+
 const dnsNameOf = (services: readonly BoundService[], config: Json): DnsName | undefined => {
   const service = services.find(({ dnsName }) => dnsName !== undefined);
   if (service === undefined) return undefined;
@@ -150,7 +161,10 @@ const namesOf = (
     tags: bound.flatMap(({ tags }) => tags),
     topic: config.notify?.sns && named('notify', 'sns', config.notify.sns),
     dnsName: dnsNameOf(bound, value),
-    buckets: bound.flatMap((service) => bucketOf(service, value, cluster.name)),
+    buckets: bound.flatMap((service) => [
+      ...bucketOf(service, value, cluster.name),
+      ...sourceBucketOf(service, value),
+    ]),
     groups: groups ?? (group === undefined || groupTags ? undefined : [group]),
     region,
   };

@@ -242,6 +242,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
   // The caller parsed the options with this profile's own schema.
   validate: (given) => profile.validate({ ...given, options: given.options as Options }),
   advise: (given) => profile.advise?.({ ...given, options: given.options as Options }) ?? [],
+  suspends: (given) => profile.suspends?.({ ...given, options: given.options as Options }) ?? [],
   secretKeys: (given) => profile.needs?.secretKeys?.({ ...given, options: given.options as Options }) ?? [],
   listens: (given) => profile.listens?.({ ...given, options: given.options as Options }) ?? [],
   leaves: (given) => profile.leaves?.({ ...given, options: given.options as Options }),

@@ -218,6 +218,8 @@ export interface Profile<Options, Observed> {
   readonly alone?: true;
   /** Finds the problems that a schema cannot express, such as a pattern that does not compile or sizes that do not fit. */
   readonly validate: (input: ProfileInput<Options>) => readonly string[];
+  /** The profiles whose services count as not configured beside this one. Pure. */
+  readonly suspends?: (input: ProfileInput<Options>) => readonly string[];
   /** Warns about options that work, but probably not as intended. Pure. */
   readonly advise?: (input: ProfileInput<Options>) => readonly string[];
   /**

@@ -7,7 +7,7 @@ import { hasSecret, type Text } from '../../model/secret.ts';
 import type { Clock } from '../clock/port.ts';
 import { reveal } from '../reveal.ts';
 import { causeOf, connectError, statementError, timeoutError } from './errors.ts';
-import type { Row, Sql, SqlEndpoint } from './port.ts';
+import type { Row, Session, Sql, SqlEndpoint } from './port.ts';
 import { unverified, verified } from './tls.ts';
 
 const integers = new Set(['TINY', 'SHORT', 'INT24', 'LONG', 'LONGLONG', 'YEAR']);
@@ -115,3 +115,31 @@ export const mysql2Sql = (clock: Clock): Sql => ({
     }
   },
 });
+
+const longestTimerMs = 2 ** 31 - 1;
+
+/** For commands. Only the login has a deadline. */
+export const withSession = async <T>(
+  endpoint: SqlEndpoint,
+  signal: AbortSignal,
+  use: (session: Session) => Promise<T>,
+): Promise<T> => {
+  const connection = await connect(endpoint, { signal, deadlineMs: 10_000 });
+  connection.on('error', () => undefined);
+  const ask: Session['ask'] = async (...statements) => {
+    let rows: readonly Row[] = [];
+    for (const statement of statements)
+      rows = await withDeadline({ signal, deadlineMs: longestTimerMs }, () =>
+        one(connection, endpoint, typeof statement === 'string' ? [statement] : statement),
+      );
+    return rows;
+  };
+  try {
+    await ask("SET SESSION sql_mode = ''");
+    const result = await use({ ask });
+    await connection.end().catch(() => undefined);
+    return result;
+  } finally {
+    connection.destroy();
+  }
+};

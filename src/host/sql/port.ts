@@ -32,3 +32,9 @@ export interface Sql {
     harmless?: readonly number[],
   ): Promise<readonly (readonly Row[])[]>;
 }
+
+/** One connection that stays open, for locks and snapshots. */
+export interface Session {
+  /** The rows of the last statement. */
+  readonly ask: (...statements: readonly (string | Text)[]) => Promise<readonly Row[]>;
+}

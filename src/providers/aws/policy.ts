@@ -31,6 +31,8 @@ export interface Bucket {
   readonly folders: readonly string[];
   /** Old backups are removed by the hosts themselves. */
   readonly removes: boolean;
+  /** The backups of a standby's source. */
+  readonly readOnly?: true;
 }
 
 interface Scope {
@@ -116,7 +118,7 @@ const bucketArn = ({ region = '*', buckets = [] }: PolicyNames): string =>
 const inFolders = ({ buckets = [] }: PolicyNames): readonly string[] =>
   (buckets[0]?.folders ?? ['*']).map((folder) => `${folder}/*`);
 const files = (names: PolicyNames): Scope => ({
-  Sid: 'StoreBackups',
+  Sid: names.buckets?.[0]?.readOnly ? 'ReadSourceBackups' : 'StoreBackups',
   Resource: inFolders(names).map((folder) => `${bucketArn(names)}/${folder}`),
 });
 const reviewBucket = (names: PolicyNames): Scope => ({ Sid: 'ReviewBucket', Resource: bucketArn(names) });
@@ -245,8 +247,13 @@ const encryptNotifications = (names: PolicyNames, topic: string): Statement => (
 export const policyFor = (names: PolicyNames): Policy => {
   const forBuckets = (names.buckets ?? []).flatMap((bucket, n) => {
     const own = { ...names, buckets: [bucket] };
-    const actions = [...backupActions(bucket.removes), ...(names.reviews ? reviewActions.bucket : [])];
-    return [...statementsOf(actions, own), encryptBackups(own)].map((statement) => ({
+    const actions: readonly IamAction[] = bucket.readOnly
+      ? ['s3:GetObject', 's3:ListBucket']
+      : [...backupActions(bucket.removes), ...(names.reviews ? reviewActions.bucket : [])];
+    return [
+      ...statementsOf(actions, own),
+      { ...encryptBackups(own), ...(bucket.readOnly && { Action: ['kms:Decrypt' as const] }) },
+    ].map((statement) => ({
       ...statement,
       Sid: `${statement.Sid}${n === 0 ? '' : n + 1}`,
     }));

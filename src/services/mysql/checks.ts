@@ -14,7 +14,6 @@ import { bypassRules } from './contents/bypass.ts';
 import { contentVerdicts } from './contents/verdicts.ts';
 import { readMarker } from './datadir/observe-datadir.ts';
 import type { Dialect } from './dialect/dialect.ts';
-import { dialects } from './dialect/index.ts';
 import { reportsWritable } from './dialect/rows.ts';
 import { bounded, isThrottled, observe, observedDialect } from './observe.ts';
 import type { DatadirState, Observed } from './observed.ts';
@@ -27,6 +26,9 @@ import { recordedRole } from './replication/recorded-role.ts';
 import { evaluateServing, servingWhenFull } from './replication/serving.ts';
 import { durabilityVerdict } from './replication/verdict-durability.ts';
 import { readBasicState } from './server-state.ts';
+import { dialectOf } from './source/dialect.ts';
+import { leadsNow } from './source/observe.ts';
+import { sourceVerdicts } from './source/verdict.ts';
 import { tlsStateOf } from './tls/state.ts';
 import { tlsVerdicts } from './tls/verdict.ts';
 import {
@@ -102,7 +104,7 @@ export const check = (
       input.config.cluster.name,
       selfOf(base, lastKnown(observed.datadir)?.value.marker),
     );
-    const dialect = dialects[observed.dialect];
+    const dialect = dialectOf(input.service, base, observed);
     const { server } = observed;
     const isDelayed = delayOf(input, base, lastKnown(server)?.value) !== undefined;
     const timely = isDelayed ? withoutDelay(server) : server;
@@ -119,6 +121,7 @@ export const check = (
       errantVerdict(server, role, primaryExecuted, { errant }, isOpen),
       readOnlyVerdict(server, role, bypassRules(input, base, observed)),
       durabilityVerdict(input, base, observed, role),
+      ...sourceVerdicts(input.options, observed),
       settingsVerdict(server),
       ...tlsVerdicts(tlsStateOf(input, base, observed), base.at.wall),
       ...contentVerdicts(base, observed, role),
@@ -159,5 +162,5 @@ export const serving = async (
 export const isOpen = async ({ options }: Input, ports: ServicePorts, ctx: CallContext): Promise<boolean> => {
   const query = 'SELECT @@global.read_only AS closed';
   const [[row] = []] = await ports.sql.query({ socket: options.socket }, [[query]], ctx);
-  return reportsWritable(row, 'closed');
+  return reportsWritable(row, 'closed') || leadsNow(ports.sql, options.socket, ctx);
 };

@@ -44,6 +44,10 @@ import { guarded } from './replication/guarded.ts';
 import { publishPassive } from './replication/passive.ts';
 import { dnsNameOf } from './replication/route53.ts';
 import { misreadAdvice } from './settings/misread.ts';
+import { sourceStages } from './source/desired.ts';
+import { dialectOf } from './source/dialect.ts';
+import { isByAgents, sourceKey } from './source/options.ts';
+import { publishSource } from './source/verdict.ts';
 import { sqlClient } from './sql-client.ts';
 import { tlsStages } from './tls/desired.ts';
 import { tlsPaths } from './tls/paths.ts';
@@ -125,6 +129,7 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
   votes: true,
   validate: problemsOf,
   advise: ({ options }) => [...misreadAdvice(options.settings), ...actionAdvice(options.actions)],
+  suspends: ({ options }) => (options.source ? ['orchestrator'] : []),
   render,
   listens: ({ options }) => [options.port],
   authority: () => tlsPaths.authority,
@@ -146,6 +151,7 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
       ...unblockStages(input, observed),
       ...holdStages(input, facts, observed),
       ...contentStages(input, facts, observed),
+      ...sourceStages(input, facts, observed),
       ...forgetStages(input, facts, observed),
       ...backupStages(input, facts, observed),
       ...leftCopyStages(input, observed),
@@ -159,6 +165,7 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
     ...publishTls(input, facts, observed),
     ...publishElection(input, facts, observed),
     ...publishPassive(input, facts, lastKnown(observed.server)?.value),
+    ...publishSource(input.options, observed),
     ...publishRejoin(input, facts, observed),
     ...publishUpgrade(input.service, facts, observed, () => ({
       ...publish(observed),
@@ -170,7 +177,13 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
   }),
   check,
   needs: {
-    secretKeys: ({ options }) => ['orchestrator', 'replication', 'monitor', ...tlsSecretKeys(options.tls)],
+    secretKeys: ({ options }) => [
+      'orchestrator',
+      'replication',
+      'monitor',
+      ...tlsSecretKeys(options.tls),
+      ...(options.source ? [sourceKey] : []),
+    ],
     tags: tagsOf,
     dnsName: ({ options }) => options.route53 && dnsNameOf(options.route53),
   },
@@ -180,13 +193,14 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
     guard: guarded,
     decidePromotion: promotion,
     assessRebuild: rebuild,
-    errantFinder: (_input, { roles }, { dialect }) => findErrant(dialects[dialect], lastKnown(roles)?.value),
+    errantFinder: ({ service }, facts, observed) =>
+      findErrant(dialectOf(service, facts, observed), lastKnown(facts.roles)?.value),
     drillSettings: drill,
   },
   data: {
     donorCommand: ({ options }, _facts, observed) => donorCommand(options, observed),
     backup: ({ options }) => backupOf(options),
     recovers: ({ options }, { roles, at }) =>
-      options.failover === 'agents' ? known(clusterPause(roles, at) === undefined, at) : undefined,
+      isByAgents(options) ? known(clusterPause(roles, at) === undefined, at) : undefined,
   },
 };

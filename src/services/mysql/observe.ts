@@ -34,6 +34,7 @@ import { observeWitness } from './replication/observe-witness.ts';
 import { watchedSince } from './replication/watched.ts';
 import { readServerState } from './server-state.ts';
 import { observeSettings } from './settings/observe-settings.ts';
+import { observeSourceServers } from './source/observe.ts';
 import { observeTls } from './tls/observe.ts';
 import { observeUpgrade } from './upgrade/observe.ts';
 
@@ -220,6 +221,7 @@ export const observe = async (
       ? {
           ...(blockers && { blockers }),
           ...(applierBlockers && { applierBlockers }),
+          ...observeSourceServers(options, base, ports, whole.value),
           lacking: await observeLacking(input, base, ports),
           ...(marker?.kind === 'ok'
             ? await observeWitness(

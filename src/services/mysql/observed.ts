@@ -11,6 +11,7 @@ import type { Parsed } from '../common/marker-file.ts';
 import type { Requirement } from './accounts/requirement.ts';
 import type { Contents } from './contents/observed.ts';
 import type { InitRecord, Marker } from './datadir/marker.ts';
+import type { ObservedSource, Standby } from './source/observed.ts';
 import type { ObservedTls, ReceiverTls } from './tls/observed.ts';
 
 export type DialectName = 'mariadb' | 'mysql';
@@ -142,6 +143,11 @@ export interface ServerState {
   readonly version: string;
   readonly serverUuid?: string;
   readonly serverId: number;
+  /** The cluster follows a source, and must write no transaction. */
+  readonly standby?: Standby<ReplicationState>;
+  /** It is the active primary of a standby. */
+  readonly leads?: true;
+  /** False with `leads`, although read_only is on: the protocol treats that server like any primary. */
   readonly readOnly: boolean;
   readonly superReadOnly?: boolean;
   readonly networking: boolean;
@@ -279,6 +285,8 @@ export interface Observed {
   readonly hasLogTimer?: true;
   /** Only where an empty data directory is to be filled in a cluster that has data. */
   readonly source?: Reading<PrimaryLogs>;
+  /** The servers of the option source. */
+  readonly outside?: ObservedSource;
   /** Only when a copy was started. */
   readonly copy?: Reading<CopyState>;
   /** Only while that copy is a backup with which this server joins, or a delayed replica has yet to turn to the primary. */

@@ -15,6 +15,7 @@ import { route53Schema } from './replication/route53.ts';
 import { misreadProblem } from './settings/misread.ts';
 import { reservedBecause, variableName } from './settings/reserved.ts';
 import { sizeProblem } from './settings/sizes.ts';
+import { isByAgents, sourceProblems, sourceSchema } from './source/options.ts';
 import { tlsProblems } from './tls/mode.ts';
 
 const action = z.strictObject({
@@ -116,6 +117,9 @@ export const optionsSchema = z.strictObject({
     .optional()
     .describe('limits the rate of data copies to new members; absent: unlimited'),
   backup: backupSchema.optional().describe(`where agent backup stores all data (${docPage('backups')})`),
+  source: sourceSchema
+    .optional()
+    .describe(`a new cluster follows this server, read-only until agent cutover (${docPage('source')})`),
   restart_replicas: z
     .boolean()
     .default(true)
@@ -184,7 +188,7 @@ export const hasOrchestrator = ({ services }: AgentConfig): boolean =>
  * would not know of.
  */
 export const electsOf = ({ options, config }: ProfileInput<MysqlOptions>): Elects | undefined => {
-  if (options.failover === 'agents') return 'first';
+  if (isByAgents(options)) return 'first';
   const isBacked = options.failover === 'orchestrator' && options.fencing === 'strict';
   return isBacked && hasOrchestrator(config) ? 'backstop' : undefined;
 };
@@ -214,6 +218,7 @@ export const problemsOf = ({ service, options, config }: ProfileInput<MysqlOptio
   ...namedTwice(options.actions),
   ...durabilityProblems(options),
   ...tlsProblems(options),
+  ...sourceProblems(options),
   ...backupProblems(options),
   ...Object.entries(options.settings).flatMap(([key, value]) => {
     const problem = problemOf(key, value, config.host.memoryBytes);

@@ -12,6 +12,7 @@ import { flag, number, text } from './dialect/rows.ts';
 import { type Run, readSemiSync, semiSyncQueries } from './dialect/semi-sync.ts';
 import type { AccountRow, ServerState } from './observed.ts';
 import { withoutLostProbe } from './replication/probe.ts';
+import { isLink, readStandby } from './source/observe.ts';
 
 /** Lists the agent's own tables, because querying a missing table is an error. */
 const tablesQuery: Text = [
@@ -47,13 +48,18 @@ export const readBasicState = async (
   ctx: CallContext,
 ): Promise<ServerState & { readonly tables: ReadonlySet<string> }> => {
   const questions = [dialect.replicationQuery, tablesQuery, ...dialect.questions];
-  const [replicationRows, tables, ...answers] = await sql.query({ socket }, questions, ctx);
-  const replication = dialect.readReplication(replicationRows ?? [], answers);
+  const [channels = [], names = [], ...answers] = await sql.query({ socket }, questions, ctx);
+  const replication = dialect.readReplication(
+    channels.filter((row) => !isLink(row)),
+    answers,
+  );
+  const tables = new Set(names.map((row) => text(row, 'name')));
   return {
     ...dialect.readServer(answers),
     ...(replication === undefined ? {} : { replication }),
+    ...(await readStandby(sql, dialect, socket, { tables, answers }, ctx)),
     accounts: [],
-    tables: new Set((tables ?? []).map((row) => text(row, 'name'))),
+    tables,
   };
 };
 

@@ -269,6 +269,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ...zonesOf(evaluation.zoneRisks, survives, problems.length === 0),
     ...(warnings.length === 0 ? {} : { warnings }),
     ...(durability && { durability }),
+    ...evaluation.standby,
     ...(moving && { moving }),
     ...(evaluation.writerless && { writerless: true }),
     members: seen.map(({ host, hostProblems }) =>

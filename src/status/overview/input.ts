@@ -66,6 +66,7 @@ export interface ClusterEvaluation
     'sentence' | 'epoch' | 'survives' | 'moving' | 'writerless' | 'durability' | 'remarks'
   > {
   readonly problems: readonly Finding[];
+  readonly standby?: Pick<Overview, 'source' | 'withoutSource'>;
   /** Absent if the zones cannot be evaluated. */
   readonly zoneRisks?: readonly ZoneRisk[] | undefined;
   /** Whether clients are served; undefined if this host cannot determine that. */

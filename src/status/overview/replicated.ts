@@ -14,6 +14,7 @@ import { remarksOf } from './durability-remarks.ts';
 import type { ClusterEvaluation, Host, OverviewInput } from './input.ts';
 import { asReader } from './readers.ts';
 import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
+import { followingText, sourceOf, sourceRemarks, standbyOf } from './source.ts';
 import { type Survival, survivalOf, survivalProblems, survivalText } from './survival.ts';
 import { tlsRemarks } from './tls-remarks.ts';
 import { upgradeRemarks } from './upgrade-remarks.ts';
@@ -151,7 +152,7 @@ const lostMajority = (
 
 /** The summary of a cluster whose primary is writable. */
 const withWrites = (
-  { host: { name } }: Server,
+  { host, host: { name } }: Server,
   replicas: readonly Server[],
   survival: Survival,
   service: string,
@@ -168,7 +169,8 @@ const withWrites = (
     };
   const writes =
     waiting === undefined ? 'takes the writes' : `is writable, but commits may wait (${waiting})`;
-  const sentence = `${name} ${writes}${streamText(replicas)}, and the loss of ${name} ${survivalText(survival, losses)}.`;
+  const source = sourceOf(host, service);
+  const sentence = `${name} ${source ? followingText(source) : writes}${streamText(replicas)}, and the loss of ${name} ${survivalText(survival, losses)}.`;
   return { serves: true, sentence, ...survives, problems: all };
 };
 
@@ -235,11 +237,17 @@ export const evaluateReplicated = (
         : undefined,
     sentence: `${whole.sentence}${catchingUp}`,
     ...(top && { epoch: top.epoch }),
+    standby: standbyOf(
+      holder,
+      servers.map(({ host }) => host),
+      service,
+    ),
     ...(durability && { durability: durability.summary }),
     remarks: [
       ...(seen ? remarksOf(seen) : []),
       ...upgradeRemarks(input, service),
       ...tlsRemarks(hosts),
+      ...sourceRemarks(holder, service),
       ...copyToolRemarks(hosts, input.details),
     ],
     rows: new Map(servers.map(({ host, row }) => [host.member.id, row])),

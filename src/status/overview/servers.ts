@@ -15,6 +15,7 @@ import {
   slow,
   whyNotStreaming,
 } from './server-problems.ts';
+import { sourceOf } from './source.ts';
 
 export interface Server {
   readonly host: Host;
@@ -55,7 +56,11 @@ export const primaryOf = (host: Host, service: string): Server => {
       problems: [findingOf(host, full(host))],
     };
   if (status.serving?.primary ?? publishedByHost(host, service).readOnly === false)
-    return { ...server, serves: true, row: { ...row, state: 'writable' } };
+    return {
+      ...server,
+      serves: true,
+      row: { ...row, state: sourceOf(host, service) ? 'standby' : 'writable' },
+    };
   if (status.serving?.silent === 'slow')
     return { ...server, row: { ...row, state: 'slow' }, problems: [slow(host, service)] };
   const why = lease === 'lost' ? 'it has lost its lease, and is read-only' : 'the primary is read-only';

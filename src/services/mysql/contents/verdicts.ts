@@ -90,7 +90,8 @@ export const contentVerdicts = (
   { contents = {}, server }: Observed,
   role: RecordedRole,
 ): readonly CheckVerdict[] => {
-  const isPrimary = role.kind === 'writer' && lastKnown(server)?.value.readOnly === false;
+  const { readOnly, standby } = lastKnown(server)?.value ?? {};
+  const isPrimary = role.kind === 'writer' && readOnly === false && standby === undefined;
   const weight = isPrimary && isNewCluster(lastKnown(base.roles)?.value) ? 'degraded' : 'pass';
   const verdicts = [tablesVerdict(contents, weight), eventsVerdict(contents, isPrimary, weight)];
   if (server.kind === 'known') return verdicts;

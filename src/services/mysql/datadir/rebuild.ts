@@ -10,13 +10,13 @@ import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildDecision, RebuildPlan, RebuildView } from '../../../model/rebuild.ts';
-import { dialects } from '../dialect/index.ts';
 import { showErrant } from '../gtid/select.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { repairObjections, repairSeen } from '../rejoin/repair.ts';
 import { incarnationOf, markerOf, noteKeys } from '../replication/desired/role-input.ts';
 import { errantApart, errantBeside } from '../replication/errant.ts';
+import { dialectOf } from '../source/dialect.ts';
 import { copyPlace } from './copies.ts';
 import { seedFrom } from './desired/seed.ts';
 import { keptPath, type Marker } from './marker.ts';
@@ -77,7 +77,7 @@ const ownMarker = ({ options }: Input, observed: Observed, context: RebuildConte
 /** The errant transactions by name; absent while this server or the primary's agent does not report its GTIDs. */
 const errantOf = (context: RebuildContext): Pick<RebuildPlan, 'errant' | 'since' | 'show'> => {
   const { observed, facts, service, record, top, primary } = context;
-  const dialect = dialects[observed.dialect];
+  const dialect = dialectOf(service, facts, observed);
   const { gtids, since } = facts.state.notes[noteKeys.errant(service)] ?? {};
   const noted = typeof since === 'number' ? { since } : {};
   const { executed } = reportedBy(context, primary.instance);

@@ -6,6 +6,7 @@ import { isBefore } from '../../../lib/version.ts';
 import { encodeSecret, encodeText, type Text } from '../../../model/secret.ts';
 import { beyond, countBehind, nameBeyond, parseBinlogState } from '../gtid/mariadb-state.ts';
 import type { RelayPosition, ReplicationState, SourceLogs } from '../observed.ts';
+import { leadVariable } from '../source/statements.ts';
 import { common, pair } from './common.ts';
 import type { AccountPurpose, Dialect, ServerBase, SettingsInput } from './dialect.ts';
 import { fencingSql } from './fencing.ts';
@@ -37,6 +38,7 @@ const questions: readonly Text[] = [
     ' @@global.skip_networking AS skip_networking, @@global.gtid_binlog_state AS executed,',
     ' @@global.gtid_slave_pos AS slave_pos, @@global.rpl_semi_sync_master_enabled AS semi_sync,',
     ' @@global.binlog_expire_logs_seconds AS log_expiry, @@global.log_bin_basename AS log_base,',
+    ` @@global.${leadVariable.mariadb} AS applier_init,`,
     tlsColumns,
     " (SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'UPTIME') AS uptime",
   ],

@@ -6,6 +6,7 @@ import { countSet, formatSet, parseGtidSet, subtractSets } from '../../../lib/gt
 import { encodeSecret, encodeText, type Text } from '../../../model/secret.ts';
 import { sandbox } from '../../common/sandbox.ts';
 import type { ReplicationState, SourceLogs } from '../observed.ts';
+import { leadVariable } from '../source/statements.ts';
 import { common, pair } from './common.ts';
 import type { AccountPurpose, Dialect, ServerBase, SettingsInput, Source } from './dialect.ts';
 import { fencingSql } from './fencing.ts';
@@ -89,6 +90,7 @@ const questions: readonly Text[] = [
     ' @@global.read_only AS read_only, @@global.super_read_only AS super_read_only,',
     ' @@global.skip_networking AS skip_networking, @@global.gtid_executed AS executed,',
     ' @@global.binlog_expire_logs_seconds AS log_expiry, @@global.log_bin_basename AS log_base,',
+    ` @@global.${leadVariable.mysql} AS applier_init,`,
     tlsColumns,
     " (SELECT COUNT(*) FROM information_schema.plugins WHERE plugin_name = 'clone' AND plugin_status = 'ACTIVE') AS clones",
   ],

@@ -10,6 +10,7 @@ import type { RoleRecord } from '../../../model/roles.ts';
 import type { RoleContext } from '../replication/desired/context.ts';
 import { noteKeys } from '../replication/desired/role-input.ts';
 import { type Errant, errantApart, serverIdsOf } from '../replication/errant.ts';
+import { primaryFollows } from '../source/dialect.ts';
 import { standInOf } from './stand-in.ts';
 
 export interface Returned extends Succession {
@@ -80,6 +81,8 @@ const formerPrimaryOf = (context: RoleContext): Returned | undefined => {
   const followed = facts.state.notes[noteKeys.following(input.service)]?.['epoch'];
   if (server.replication !== undefined || Number(followed) > held.epoch) return undefined;
   if (!server.readOnly || server.semiSync?.waitingSeconds !== undefined) return undefined;
+  // What it has beyond a standby's primary is the source's, and arrives again.
+  if (primaryFollows(input.service, facts)) return undefined;
   const standIns = standInOf(input.service, facts)?.executed;
   const primaryHas =
     executedWhileWritable(peerOf(role, top.holder.instance), input.service, top) ??

@@ -6,6 +6,7 @@ import type { Facts } from '../../../model/facts.ts';
 import { dialects } from '../dialect/index.ts';
 import type { DialectName, Observed } from '../observed.ts';
 import { type MysqlOptions, tagsOf } from '../options.ts';
+import { isByAgents } from '../source/options.ts';
 
 /** The client's own default socket differs between distributions. */
 const clientOf = (dialect: DialectName, { socket }: MysqlOptions): string =>
@@ -18,7 +19,7 @@ export const drill = (
 ): DrillSettings => ({
   fencing: input.options.fencing,
   ...(input.options.durability && { durability: input.options.durability }),
-  ...(input.options.failover === 'agents' ? { byAgents: true } : {}),
+  ...(isByAgents(input.options) ? { byAgents: true } : {}),
   client: clientOf(dialect, input.options),
   server: { socket: input.options.socket, port: input.options.port, unit: dialects[dialect].unit },
   roleStore: input.config.roles.provider,

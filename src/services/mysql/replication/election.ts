@@ -41,12 +41,15 @@ export const declinedBy = (
 };
 
 /** Whether another party set read_only after the agent made the server writable, or the agent is paused. */
-const isHeld = ({ service }: Input, facts: Facts, { unit }: Observed): boolean => {
+const isHeld = ({ service }: Input, facts: Facts, { unit, server }: Observed): boolean => {
   const { epoch, start, phase } = facts.state.notes[noteKeys.opening(service)] ?? {};
   const record = lastKnown(facts.roles)?.value;
   const isSame =
     epoch === (record && highestClaim(record)?.epoch) && start === lastKnown(unit)?.value.invocation;
-  return (isSame && phase === 'open') || pauseInForce(facts.state.pause, facts.at) !== undefined;
+  return (
+    (isSame && phase === 'open' && !lastKnown(server)?.value.standby) ||
+    pauseInForce(facts.state.pause, facts.at) !== undefined
+  );
 };
 
 export const publishElection = (input: Input, facts: Facts, observed: Observed): JsonObject => {

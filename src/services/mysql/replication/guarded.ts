@@ -9,10 +9,10 @@ import { type ActivationNote, takeoverGraceMs } from '../../../failover/role/typ
 import type { Facts } from '../../../model/facts.ts';
 import type { GuardedView } from '../../../model/lease.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { dialects } from '../dialect/index.ts';
 import { findUnconfigured, settle } from '../existing-server.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
+import { dialectOf } from '../source/dialect.ts';
 import { markerOf, noteKeys, parseActivationNote } from './desired/role-input.ts';
 import { writeProbe } from './probe.ts';
 
@@ -92,8 +92,8 @@ const view = (
   // With fast fencing, a server that the arbiter made writable has no time limit.
   const isUnclaimed = epoch === 0 && recorded === 0 && options.fencing === 'strict';
   if (open === undefined || !mayOpen || (epoch === 0 && !isUnclaimed)) return unguarded;
-  const { unit, closing } = dialects[observed.dialect];
-  const probe = writeProbe(options);
+  const { unit, closing } = dialectOf(service, facts, observed);
+  const probe = lastKnown(observed.server)?.value.standby ? undefined : writeProbe(options);
   const note = (phase: ActivationNote['phase']) => ({ epoch, start, phase });
   return {
     service,

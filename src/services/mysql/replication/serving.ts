@@ -12,7 +12,11 @@ const servingNow = (server: ServerState, role: RecordedRole): Serving => {
   if (role.kind === 'writer') {
     return server.readOnly
       ? nothing(`it holds epoch ${role.epoch} but is read-only`)
-      : { primary: true, replica: false, because: `it holds epoch ${role.epoch} and is writable` };
+      : {
+          primary: true,
+          replica: false,
+          because: `it holds epoch ${role.epoch} and ${server.standby ? 'follows the source' : 'is writable'}`,
+        };
   }
   if (!server.readOnly)
     return nothing(`another server holds epoch ${role.epoch}, but this server is writable`);

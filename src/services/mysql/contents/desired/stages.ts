@@ -30,7 +30,16 @@ export const contentStages = (
   const context = roleContextOf(input, facts, observed);
   if (typeof context === 'string' || contents === undefined) return [];
   const decided = decideRole(context.present.role);
-  const role = { decision: decided.kind, hasOpened: decided.kind === 'serve' && !decided.noted };
+  const { present } = context;
+  // The primary of a standby writes nothing, and runs no events.
+  const role =
+    decided.kind === 'serve' && (present.server.standby ?? present.server.leads)
+      ? {
+          decision: 'wait' as const,
+          hasOpened: false,
+          present: { ...present, server: { ...present.server, readOnly: true } },
+        }
+      : { decision: decided.kind, hasOpened: decided.kind === 'serve' && !decided.noted };
   return Object.entries(parts).flatMap(([part, wantsOf]) => {
     const name = `${service}/${part}`;
     const wants = wantsOf({ ...context, stage: name, contents, ...role });

@@ -16,6 +16,7 @@ import { lastKnown } from '../../../../model/reading.ts';
 import { docPage } from '../../../../model/remedies.ts';
 import { notedRewind } from '../../../../model/rewind.ts';
 import type { Voter } from '../../../../model/roles.ts';
+import { sourceBegin } from '../../../../model/source.ts';
 import type { Want } from '../../../../model/want.ts';
 import { create, refuse, waitFor } from '../../desired/steps.ts';
 import type { Observed } from '../../observed.ts';
@@ -32,12 +33,15 @@ const waiting = (...wants: readonly Want[]): Beginning => ({ kind: 'wait', wants
 const waitBecause = (until: string, whom: readonly string[], because: string): Beginning =>
   waiting(waitFor('barrier', until, whom, because));
 
-/** The backup that this incarnation starts from: that of the rewind which created it, else `backup.begin`. */
-const beginOf = ({ options }: Pick<Input, 'options'>, { state, members }: Facts): string | undefined => {
+/** The backup that this incarnation starts from: that of the rewind which created it, else the source, else `backup.begin`. */
+export const beginOf = (
+  { options }: Pick<Input, 'options'>,
+  { state, members }: Facts,
+): string | undefined => {
   const rewind = notedRewind(state, 'entered');
   return rewind !== undefined && rewind.incarnation === lastKnown(members)?.value.incarnation
     ? rewind.begin
-    : options.backup?.begin;
+    : ((options.source && sourceBegin) ?? options.backup?.begin);
 };
 
 /** The data directory is empty, and stays so until the cluster has a primary or a backup is restored here. */
@@ -79,6 +83,8 @@ const withoutList = (
 };
 
 const restoresHere = (which: string, others: readonly Voter[], statusOf: (voter: Voter) => JsonObject) => {
+  const [option, reason] =
+    which === sourceBegin ? ['source', 'source is set'] : ['backup.begin', `backup.begin is ${which}`];
   // A voter that has not answered may have data, or be about to create an empty server.
   const unanswered = others.filter((voter) => {
     const { awaitsData: awaits, server } = statusOf(voter);
@@ -92,7 +98,7 @@ const restoresHere = (which: string, others: readonly Voter[], statusOf: (voter:
     );
   const served = others.filter((voter) => typeof statusOf(voter)['server'] === 'string');
   if (served.length === 0) {
-    const because = `no server of this cluster has data, and backup.begin is ${which}`;
+    const because = `no server of this cluster has data, and ${reason}`;
     return { kind: 'restore', which, because } as const;
   }
   const names = served.map(nameOfVoter);
@@ -100,8 +106,8 @@ const restoresHere = (which: string, others: readonly Voter[], statusOf: (voter:
     return waitBecause('the cluster has a primary', names, 'there is a server with data already');
   return waiting(
     refuse(
-      `backup.begin is ${which}, and ${names.join(', ')} began with an empty server`,
-      `set backup.begin on all hosts and empty the data directories of those servers (${docPage('backups')}); or leave it out for a cluster without data`,
+      `${reason}, and ${names.join(', ')} began with an empty server`,
+      `set ${option} on all hosts and empty the data directories of those servers (${docPage('backups')}); or leave it out for a cluster without data`,
     ),
   );
 };

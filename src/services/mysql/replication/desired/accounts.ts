@@ -57,6 +57,11 @@ export const originStatements = (server: ServerState, origin: Origin | undefined
         ],
       ];
 
+export const identityRow = (cluster: string, incarnation: string): readonly Text[] => {
+  const row = `1, ${quote(cluster)}, ${quote(incarnation)}`;
+  return [...tables, [`INSERT IGNORE INTO hostkeel.identity (one, cluster, incarnation) VALUES (${row})`]];
+};
+
 /** Statements that create the identity row and the accounts; empty when they are up to date. Each is idempotent. */
 export const identityStatements = (
   dialect: Dialect,
@@ -68,10 +73,5 @@ export const identityStatements = (
 ): readonly Text[] => {
   const due = accountStatements(dialect, server, bundle, rules);
   if (server.identity !== undefined && due.length === 0) return [];
-  const row = `1, ${quote(cluster)}, ${quote(incarnation)}`;
-  return [
-    ...tables,
-    [`INSERT IGNORE INTO hostkeel.identity (one, cluster, incarnation) VALUES (${row})`],
-    ...due,
-  ];
+  return [...identityRow(cluster, incarnation), ...due];
 };

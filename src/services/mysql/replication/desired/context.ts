@@ -8,9 +8,9 @@ import { roleStage } from '../../../common/replication/role-stages.ts';
 import { encodeMarker, type Marker, names } from '../../datadir/marker.ts';
 import { waitFor, write } from '../../desired/steps.ts';
 import type { Dialect } from '../../dialect/dialect.ts';
-import { dialects } from '../../dialect/index.ts';
 import type { Observed } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
+import { dialectOf } from '../../source/dialect.ts';
 import { type TlsState, tlsStateOf } from '../../tls/state.ts';
 import { type Present, presentOf } from './role-input.ts';
 
@@ -41,7 +41,14 @@ export const roleContextOf = (
   const present = presentOf(input, facts, observed);
   if (typeof present === 'string') return present;
   const tls = tlsStateOf(input, facts, observed);
-  return { stage: roleStage(input.service), input, facts, dialect: dialects[observed.dialect], present, tls };
+  return {
+    stage: roleStage(input.service),
+    input,
+    facts,
+    dialect: dialectOf(input.service, facts, observed),
+    present,
+    tls,
+  };
 };
 
 export interface ReplicaContext extends RoleContext {

@@ -11,6 +11,7 @@ import type { DesiredStage, Want } from '../../../../model/want.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
 import { votersWants } from '../../../common/voters-wants.ts';
 import type { MysqlOptions } from '../../options.ts';
+import { isByAgents } from '../../source/options.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
@@ -48,7 +49,7 @@ const wantsOf = (stage: string, { service, config: { cluster } }: Input, facts: 
 
 export const coordinatorStages = (input: Input, facts: Facts): readonly DesiredStage[] => {
   const { service, options, config } = input;
-  if (options.failover !== 'agents' || config.cluster.expected === 1) return [];
+  if (!isByAgents(options) || config.cluster.expected === 1) return [];
   const name = `${service}/voters`;
   return [sideStage({ service, name, timeoutMs: 60_000 }, wantsOf(name, input, facts))];
 };

@@ -48,6 +48,7 @@ const primaryEpochOf = (input: Input, facts: Facts, observed: Observed): Primary
   if (role.kind !== 'writer') return role.kind === 'replica' ? 'another server is the primary' : role.because;
   if (observed.server.kind === 'unknown' || observed.server.value.readOnly)
     return 'this server is not writable';
+  if (observed.server.value.standby) return 'the cluster follows its source';
   const record = lastKnown(facts.roles)?.value;
   const incarnation = lastKnown(facts.members)?.value.incarnation;
   const entry = record?.writers.find(({ epoch }) => epoch === role.epoch);

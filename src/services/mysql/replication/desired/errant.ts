@@ -16,6 +16,7 @@ import type { Observed } from '../../observed.ts';
 import { findingStages } from '../../rejoin/finding.ts';
 import { standInOf } from '../../rejoin/stand-in.ts';
 import { repairStages, repairWant } from '../../rejoin/wants.ts';
+import { untilOvertaken } from '../../source/desired-role.ts';
 import { isUnattached } from '../durability.ts';
 import { type Errant, errantBeside, remedyOf } from '../errant.ts';
 import type { ReplicaContext } from './context.ts';
@@ -130,7 +131,8 @@ export const errantWants = (follow: ReplicaContext): readonly Want[] | undefined
       : errantBeside(dialect, record, decision.writer, executed, primaryGtids);
   if (primaryGtids === undefined || errant === undefined) return [unknown];
   // If this server already replicates from the primary, the primary's status may just be older than what it sent.
-  if (errant.length === 0 || replication?.host === decision.address) return undefined;
+  if (replication?.host === decision.address) return undefined;
+  if (errant.length === 0) return untilOvertaken(follow);
   const before = seenOf(follow);
   const missing = before === undefined ? [] : (dialect.errant(before.gtids.join(','), primaryGtids) ?? []);
   const still = before !== undefined && missing.length > 0 ? before : undefined;

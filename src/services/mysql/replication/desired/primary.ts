@@ -69,6 +69,7 @@ const lastMoment = ({ facts: { lease } }: RoleContext, { notAfter }: ActivationD
 /** The agent's own replicated statements that are due; undefined until the secret is read. */
 const ownStatements = (context: RoleContext): readonly Text[] | undefined => {
   const { input, facts, dialect, present } = context;
+  if (present.server.standby ?? present.server.leads) return [];
   const bundle = lastKnown(facts.secrets)?.value;
   const { cluster, incarnation } = present.role;
   return (

@@ -112,7 +112,10 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
   if (observed.server.kind === 'unknown') return `the server (${observed.server.because})`;
   if (start === undefined) return 'the unit of the server';
   const [server, dialect] = [observed.server.value, dialects[observed.dialect]];
-  const opening = parseActivationNote(facts.state.notes[noteKeys.opening(input.service)]);
+  const noted = parseActivationNote(facts.state.notes[noteKeys.opening(input.service)]);
+  // Only the agent closes a standby's primary. Its fence finds read_only on, and so notes nothing.
+  const isFenced = server.standby !== undefined && server.readOnly && noted?.phase === 'open';
+  const opening = isFenced ? { ...noted, phase: 'closed' as const } : noted;
   const declined = declinedBy(input, facts, observed);
   const role: RoleInput = {
     at: facts.at,

@@ -22,6 +22,7 @@ import type { Observed } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
 import { choiceWants } from '../../readers/choice.ts';
 import { turningWants } from '../../readers/turning.ts';
+import { markingWants, serverIdBase, unlinkWants, untilUnlinked } from '../../source/desired-role.ts';
 import { untilCertificate } from '../../tls/desired.ts';
 import { fencedEpoch } from '../durability.ts';
 import { acknowledgeWants, attachWants, untilWitness, witnessWants } from './acknowledging.ts';
@@ -59,7 +60,7 @@ const serverIdWants = (context: RoleContext): readonly Want[] => {
   const members = lastKnown(facts.members)?.value;
   const waiting = members === undefined ? [] : countedMembers(members).filter((m) => !served.has(m.id));
   const rank = waiting.findIndex((m) => m.id === instance);
-  const next = Math.max(0, ...ids.map((entry) => entry.serverId)) + 1 + Math.max(0, rank);
+  const next = Math.max(serverIdBase(context), ...ids.map((entry) => entry.serverId)) + 1 + Math.max(0, rank);
   const entry = encode.serverId(next, { instance, server });
   return [create(stage, entry, 'this server has no server_id yet'), readBack(entry.key)];
 };
@@ -149,6 +150,8 @@ export const roleWants = (input: Input, facts: Facts, observed: Observed): reado
     ...restarting(context),
     ...serverIdWants(context),
     ...adoptionWants(context),
+    ...markingWants(context),
+    ...untilUnlinked(context),
     ...roleStageWants(input.service, decideRole(context.present.role), driverOf(context, observed)),
   ];
 };
@@ -159,6 +162,8 @@ export const fencingWants = (input: Input, facts: Facts, observed: Observed): re
   const lockedOut = lockedOutWants(stage, input.service, facts, observed);
   if (typeof present === 'string') return lockedOut;
   const context = { ...present, stage };
+  const unlinking = unlinkWants(context);
+  if (unlinking !== undefined) return unlinking;
   const decision = decideRole(context.present.role);
   if (decision.kind === 'open') return [];
   return fencingStageWants(decision, driverOf(context, observed)) ?? [...fencedWants(context), ...lockedOut];

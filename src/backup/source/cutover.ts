@@ -1,0 +1,117 @@
+/** Ends a cluster's time as a standby, or begins it. Each is one transaction, and the agent finishes what an interruption leaves. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { withSession } from '../../host/sql/mysql2.ts';
+import { OperatorError } from '../../model/errors.ts';
+import type { Objection } from '../../model/switchover.ts';
+import {
+  accountsTable,
+  createStandbyTable,
+  ensure,
+  exclusively,
+  executedIn,
+  executedQuery,
+  hasTable,
+  isLeading,
+  isWritable,
+  letRootWrite,
+  onLink,
+  removeLink,
+  type ServerState,
+  setLead,
+  setReadOnly,
+  standbyTable,
+  texts,
+  when,
+} from '../../services/standby.ts';
+import { positionObjections, positionOf, stallObjections, writeObjections } from './objections.ts';
+import type { Sides } from './open.ts';
+
+const pollMs = 100;
+
+/** How long a standby may take to catch up with a read-only source, unless the operator waits longer, ms. */
+const catchUpMs = 30_000;
+
+/** Empty once the source is read-only, and this server has exactly its transactions. */
+export const untilArrived = async (
+  sides: Sides,
+  waitMs: number,
+  doing: (line: string) => void,
+): Promise<readonly Objection[]> => {
+  const began = performance.now();
+  let [said, before] = ['', ''];
+  for (;;) {
+    const own = await sides.server();
+    if (!own.leads) return [{ because: 'this server is no longer the primary', remedy: 'agent status' }];
+    const survey = await sides.survey();
+    const writes = [...stallObjections(own), ...writeObjections(own, survey)];
+    const found = writes.length > 0 ? writes : positionObjections(sides.dialect, own, survey);
+    // read_only does not stop privileged accounts, so the position has to stand still as well.
+    if (found.length === 0 && positionOf(survey) === before) return [];
+    before = writes.length > 0 ? '' : positionOf(survey);
+    if (performance.now() - began >= (writes.length > 0 ? waitMs : waitMs + catchUpMs))
+      return found.length > 0
+        ? found
+        : [{ because: 'the source still commits', remedy: 'stop its privileged writers and its events' }];
+    const line = `waiting: ${writes[0]?.because ?? 'the last transactions arrive'}`;
+    if (line !== said) doing(line);
+    said = line;
+    await sleep(pollMs, undefined, { signal: sides.ctx.signal });
+  }
+};
+
+/** Waits for the applier, with the receiver stopped. */
+const applyReceived = async (sides: Sides, acceptsError: boolean): Promise<void> => {
+  for (;;) {
+    const link = (await sides.server()).standby?.link;
+    if (link === undefined || link.received === 'applied') return;
+    if (link.sql === 'stopped' && acceptsError) return;
+    if (link.sql === 'stopped')
+      throw new OperatorError(
+        'failed',
+        `replication from the source has stopped: ${link.error}`,
+        'agent status',
+      );
+    await sleep(pollMs, undefined, { signal: sides.ctx.signal });
+  }
+};
+
+/** Returns the last position that came from the source. A fence ends this session, as it ends any client's. */
+export const cutOver = (sides: Sides, table: string, isGone: boolean): Promise<string> =>
+  withSession({ socket: sides.options.socket }, sides.ctx.signal, async ({ ask }) => {
+    const { name, makeWritable } = sides.dialect;
+    const leads = ensure(isLeading(name), 'this server is no longer the primary');
+    await ask(...exclusively(`${isLeading(name)} AND ${hasTable(table)}`));
+    if ((await sides.server()).standby?.link !== undefined) {
+      await ask(onLink(name, 'STOP', 'IO_THREAD'));
+      await applyReceived(sides, isGone);
+      await ask(...removeLink(name));
+    }
+    const position = executedIn(
+      await ask(name === 'mariadb' ? 'SELECT @@global.gtid_binlog_pos AS executed' : executedQuery(name)),
+    );
+    await ask(
+      ...leads,
+      ...letRootWrite(name),
+      `DROP TABLE IF EXISTS hostkeel.${table}, hostkeel.${accountsTable(table)}`,
+      ...leads,
+      ...makeWritable,
+    );
+    return position;
+  });
+
+/** The table comes first, so that the other cluster sees no demoted primary before its last transaction. */
+export const demote = async (
+  { here, dialect: { name } }: Sides,
+  identity: NonNullable<ServerState['identity']>,
+): Promise<void> => {
+  await here([
+    ...exclusively(isWritable),
+    [createStandbyTable(standbyTable(identity))],
+    ...ensure(isWritable, 'this server is no longer the primary'),
+    ...texts(
+      ...when("@@global.event_scheduler = 'ON'", 'SET GLOBAL event_scheduler = OFF'),
+      setLead(name, true),
+      setReadOnly(name),
+    ),
+  ]);
+};

@@ -1,0 +1,85 @@
+/** Decides from positions whether a standby may cut over. Pure. */
+import { docPage } from '../../model/remedies.ts';
+import type { Objection } from '../../model/switchover.ts';
+import type { Dialect, ServerState, SourceSurvey } from '../../services/standby.ts';
+
+export type Own = Pick<ServerState, 'executed' | 'standby' | 'semiSync'>;
+
+/** The cutover is a commit. */
+export const stallObjections = ({ semiSync }: Own): readonly Objection[] =>
+  semiSync?.active && semiSync.waitsForever && semiSync.replicas < semiSync.acks
+    ? [{ because: 'no replica would acknowledge a commit', remedy: 'agent status' }]
+    : [];
+
+/** Why the source may still commit. */
+export const writeObjections = (
+  { standby }: Own,
+  { servers, failures }: SourceSurvey,
+): readonly Objection[] => {
+  const writable = servers.find(({ readOnly }) => !readOnly);
+  if (writable === undefined && servers.some(({ leads }) => leads)) return [];
+  if (servers.length > 0 && !standby?.ownAccounts)
+    return [
+      {
+        because: 'the source is a hostkeel cluster, and none of source.hosts is its demoted primary',
+        remedy: 'run on its primary: agent cutover --demote --yes',
+      },
+    ];
+  if (writable !== undefined)
+    return [
+      {
+        because: `${writable.host} is writable`,
+        remedy:
+          'stop the writes, and run there SET GLOBAL read_only = 1; on RDS, set read_only in its parameter group',
+      },
+    ];
+  if (failures.length > 0)
+    return failures.map(({ because }) => ({
+      because,
+      remedy: 'if the source is lost for good: agent cutover --source-gone',
+    }));
+  return servers.every(({ upstream }) => upstream !== undefined)
+    ? servers.map(({ host, upstream }) => ({
+        because: `${host} is a replica of ${upstream}, which may be writable`,
+        remedy: `add ${upstream} to source.hosts`,
+      }))
+    : [];
+};
+
+export const positionOf = ({ servers }: SourceSurvey): string =>
+  servers
+    .map(({ executed }) => executed)
+    .filter(Boolean)
+    .join(',');
+
+/** For a source that no longer commits. */
+export const positionObjections = (
+  dialect: Dialect,
+  { executed }: Own,
+  survey: SourceSurvey,
+): readonly Objection[] => {
+  const [behind, more] = [
+    dialect.behind(executed, positionOf(survey)),
+    dialect.errant(executed, positionOf(survey)),
+  ];
+  if (more === undefined || more.length > 0)
+    return [
+      {
+        because: `this cluster has ${more?.join(', ') ?? executed}, which the source lacks`,
+        remedy: `see ${docPage('source')}`,
+      },
+    ];
+  return behind === 0
+    ? []
+    : [{ because: `${behind} transactions have not arrived yet`, remedy: 'agent status' }];
+};
+
+/** A replica that has outlived its cluster is no objection. */
+export const goneObjections = ({ servers, failures }: SourceSurvey): readonly Objection[] =>
+  [
+    ...servers.filter(({ readOnly, streams }) => !readOnly || streams),
+    ...failures.filter(({ isAlive }) => isAlive),
+  ].map(({ host }) => ({
+    because: `${host} answers, and the source may take writes`,
+    remedy: 'leave out --source-gone, or stop that server',
+  }));

@@ -1,0 +1,14 @@
+/** A standby cluster, which follows an outside source. */
+
+/** Stands in the place of a backup's id when the cluster begins with the data of its source. */
+export const sourceBegin = 'source';
+
+export interface SourceStatus {
+  readonly host: string;
+  /** Absent while replication from the source does not run. */
+  readonly lagSeconds?: number;
+  /** When the source last answered the primary's agent, ms since 1970. */
+  readonly seenAt?: number;
+  /** How many of the transactions that it had then are not applied. */
+  readonly missing?: number;
+}

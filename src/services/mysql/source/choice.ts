@@ -1,0 +1,17 @@
+/** Chooses the source's server to follow. Pure. */
+import type { SourceServer } from './observed.ts';
+
+/** A replica comes first: a primary also sends commits that no replica has acknowledged, and that its successor may lack. */
+const rank = ({ readOnly, streams, leads }: SourceServer): number =>
+  readOnly && streams ? 0 : !readOnly || leads ? 1 : 2;
+
+/** `current` is kept unless another is better. `refusing` has turned the receiver away, and comes last. */
+export const chooseSource = (
+  servers: readonly SourceServer[],
+  current?: string,
+  refusing?: string,
+): SourceServer | undefined => {
+  const cost = (one: SourceServer): number =>
+    one.host === refusing ? 3 : rank(one) - (one.host === current ? 0.5 : 0);
+  return servers.toSorted((a, b) => cost(a) - cost(b))[0];
+};

@@ -1,0 +1,170 @@
+/** The optional stages of a standby: its primary stays read-only and replicates from the source. Pure. */
+import type { ProfileInput } from '../../../engine/profile/profile.ts';
+import { originOf } from '../../../failover/lossless/origin.ts';
+import { decideRole } from '../../../failover/role/decide.ts';
+import { publishedBy } from '../../../failover/role/voters.ts';
+import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { DesiredStage, Want } from '../../../model/want.ts';
+import { sideStage } from '../../common/desired-stage.ts';
+import { accountRules } from '../accounts/rules.ts';
+import { accountStatements } from '../accounts/statements.ts';
+import { loginTag } from '../accounts/wanted.ts';
+import { isWritable } from '../contents/desired/steps.ts';
+import { hadPrimary } from '../datadir/desired/adoption.ts';
+import { evenPaused, notAfter, note, sql, waitFor } from '../desired/steps.ts';
+import { acknowledge } from '../dialect/semi-sync.ts';
+import type { Observed } from '../observed.ts';
+import type { MysqlOptions } from '../options.ts';
+import { originStatements } from '../replication/desired/accounts.ts';
+import { type RoleContext, roleContextOf } from '../replication/desired/context.ts';
+import { chooseSource } from './choice.ts';
+import { primaryFollows } from './dialect.ts';
+import { sourceKey } from './options.ts';
+import {
+  createLink,
+  exclusively,
+  hasTable,
+  isLeading,
+  removeLink,
+  setLead,
+  setReadOnly,
+  standbyTable,
+  startLink,
+  texts,
+  unlogged,
+} from './statements.ts';
+import { linkProblem } from './verdict.ts';
+
+/** Between two attempts to start replication from the source, ms. */
+const retryMs = 5_000;
+
+const isStandby = ({ present }: RoleContext): string => hasTable(standbyTable(present.role));
+
+const linkWants = (context: RoleContext, observed: Observed): readonly Want[] => {
+  const { stage, input, facts, dialect, present } = context;
+  const [{ source, socket }, { standby, semiSync }] = [input.options, present.server];
+  const credential = lastKnown(facts.secrets)?.value.credentials[sourceKey];
+  if (source === undefined) return [];
+  const [link, survey] = [standby?.link, observed.outside?.survey];
+  const problem = linkProblem(input.options, observed);
+  const soon = link === undefined && (survey?.servers.length ?? 1) > 0 && { due: facts.at.mono + 500 };
+  const waiting: readonly Want[] =
+    problem === undefined
+      ? []
+      : [
+          {
+            ...waitFor('barrier', 'replication from the source runs', source.hosts, problem),
+            idle: true,
+            ...soon,
+          },
+        ];
+  const fit = (survey?.servers ?? []).filter(
+    (one) => one.dialect === dialect.name && source.hosts.includes(one.host),
+  );
+  const chosen = chooseSource(fit, link?.host, link?.io === 'stopped' ? link.host : undefined);
+  if (chosen === undefined || credential === undefined) return waiting;
+  const key = `${input.service}.source`;
+  const noted = facts.state.notes[key];
+  const setUp = JSON.stringify([
+    chosen.host,
+    chosen.offersTls,
+    source.port,
+    source.authority,
+    loginTag(credential),
+  ]);
+  const isSetUp = link?.host === chosen.host && noted?.['setUp'] === setUp;
+  if (isSetUp && link.io !== 'stopped' && link.sql !== 'stopped') return waiting;
+  if (link !== undefined && Math.abs(facts.at.wall - Number(noted?.['at'] ?? 0)) < retryMs) return waiting;
+  const statements = [
+    ...exclusively(`${isLeading(dialect.name)} AND ${isStandby(context)}`),
+    ...(isSetUp || link === undefined ? [] : removeLink(dialect.name)),
+    // A lossless source would count this server as one of its own replicas.
+    ...(semiSync?.replica ? acknowledge(dialect.name, false) : []),
+    ...(isSetUp ? [] : createLink(dialect.name, { ...source, ...chosen }, credential)),
+    startLink(dialect.name, credential),
+  ];
+  const because = `the primary of a standby replicates from ${chosen.host}`;
+  return [
+    sql(stage, 'link', socket, statements, because),
+    note(stage, 'link', { notes: { [key]: { setUp, at: facts.at.wall } } }, because),
+    ...waiting,
+  ];
+};
+
+const primaryWants = (context: RoleContext, observed: Observed): readonly Want[] => {
+  const { stage, input, facts, dialect, present } = context;
+  const [{ socket }, { name }, { standby, superReadOnly }] = [input.options, dialect, present.server];
+  if (standby === undefined) {
+    const statements = [
+      ...exclusively(`${isLeading(name)} AND NOT ${isStandby(context)}`),
+      ...dialect.makeWritable,
+      [setLead(name, false)],
+    ];
+    const open = sql(stage, 'open', socket, statements, 'the cluster has cut over from its source');
+    return facts.lease?.kind === 'held' ? [notAfter(open, facts.lease.end)] : [];
+  }
+  if (!standby.takesWrites && superReadOnly !== false) return linkWants(context, observed);
+  const statements = [
+    ...exclusively(`(${isLeading(name)} OR ${isWritable}) AND ${isStandby(context)}`),
+    ...texts(setLead(name, true), setReadOnly(name)),
+  ];
+  return [
+    evenPaused(sql(stage, 'read-only', socket, statements, 'a standby is read-only until agent cutover')),
+  ];
+};
+
+const accountWants = (context: RoleContext): readonly Want[] => {
+  const { stage, input, facts, dialect, present } = context;
+  const [{ server }, bundle] = [present, lastKnown(facts.secrets)?.value];
+  if (!server.standby?.ownAccounts || bundle === undefined || !hadPrimary(facts)) return [];
+  // A replica that lags behind the cutover gets later changes by replication.
+  const hasPrimary = facts.peers.some((peer) => publishedBy(peer, input.service).readOnly === false);
+  if (hasPrimary && !primaryFollows(input.service, facts)) return [];
+  const due = [
+    ...originStatements(server, originOf(lastKnown(facts.roles)?.value)),
+    ...accountStatements(dialect, server, bundle, accountRules(context)),
+  ];
+  const statements = [...exclusively(isStandby(context)), ...unlogged(dialect.name, due)];
+  const because = 'a standby writes no transactions, so each server sets up its accounts';
+  return due.length === 0 ? [] : [sql(stage, 'accounts', input.options.socket, statements, because)];
+};
+
+const noOrchestrator: Want = {
+  kind: 'unit',
+  name: 'orchestrator.service',
+  enabled: false,
+  running: false,
+  ifPresent: true,
+  cold: '',
+  hot: '',
+  reads: [],
+  reload: 'none',
+  restart: 'free',
+  restartBecause: '',
+  because: 'the agents elect the primary while the option source is set',
+};
+
+export const sourceStages = (
+  input: ProfileInput<MysqlOptions>,
+  facts: Facts,
+  observed: Observed,
+): readonly DesiredStage[] => {
+  const { service, options } = input;
+  const stageOf = (part: string, wantsOf: (stage: string) => readonly Want[]): readonly DesiredStage[] => {
+    const name = `${service}/${part}`;
+    const wants = wantsOf(name);
+    return wants.length === 0 ? [] : [sideStage({ service, name, timeoutMs: 300_000 }, wants)];
+  };
+  const suspends = options.source !== undefined && options.failover !== 'agents';
+  const suspension = suspends ? stageOf('no-orchestrator', () => [noOrchestrator]) : [];
+  const { standby, leads } = lastKnown(observed.server)?.value ?? {};
+  const context = (standby ?? leads) ? roleContextOf(input, facts, observed) : 'no standby';
+  if (typeof context === 'string') return suspension;
+  const serves = decideRole(context.present.role).kind === 'serve';
+  return [
+    ...suspension,
+    ...stageOf('standby-accounts', (stage) => accountWants({ ...context, stage })),
+    ...stageOf('source', (stage) => (serves ? primaryWants({ ...context, stage }, observed) : [])),
+  ];
+};

@@ -1,0 +1,188 @@
+/** Reads whether this host's server is a standby's, and asks the source. */
+import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
+import type { Row, Sql, SqlEndpoint } from '../../../host/sql/port.ts';
+import { messageOf } from '../../../lib/message.ts';
+import type { CallContext } from '../../../model/call.ts';
+import { OperatorError, ProviderError } from '../../../model/errors.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { SecretBundle } from '../../../model/secret.ts';
+import type { Dialect } from '../dialect/dialect.ts';
+import { flag, number, reportsWritable, text } from '../dialect/rows.ts';
+import type { DialectName, Observed, ServerState } from '../observed.ts';
+import type { MysqlOptions } from '../options.ts';
+import { perServer } from '../per-server.ts';
+import type { ObservedSource, SourceServer, SourceSurvey } from './observed.ts';
+import { type SourceOptions, sourceKey } from './options.ts';
+import {
+  accountsTable,
+  channel,
+  isLeading,
+  leadValue,
+  standbyPrefix,
+  standbyTable,
+  texts,
+} from './statements.ts';
+
+interface Memory {
+  /** Set once the server was seen as a standby's. */
+  dialect?: DialectName;
+  isAsking?: boolean;
+  seen?: ObservedSource;
+}
+
+const memoryOf = perServer<Memory>(() => ({}));
+
+const [syntaxError, noSuchTable] = [1064, 1146];
+const allChannels = { mariadb: 'SHOW ALL SLAVES STATUS', mysql: 'SHOW REPLICA STATUS' } as const;
+
+export const isLink = (row: Row): boolean => (row['Connection_name'] ?? row['Channel_Name']) === channel;
+
+/** What changes in the state of a standby's server. Any other server is asked nothing. */
+export const readStandby = async (
+  sql: Sql,
+  dialect: Dialect,
+  socket: string,
+  {
+    tables,
+    answers,
+  }: { readonly tables: ReadonlySet<string>; readonly answers: readonly (readonly Row[])[] },
+  ctx: CallContext,
+): Promise<Partial<Pick<ServerState, 'standby' | 'leads' | 'readOnly'>>> => {
+  const variables = answers[0]?.[0];
+  const lead = text(variables, 'applier_init') === leadValue && ({ leads: true, readOnly: false } as const);
+  const marks = [...tables].filter((name) => name.startsWith(standbyPrefix));
+  if (lead || marks.length > 0) memoryOf(sql, socket).dialect = dialect.name;
+  if (marks.length === 0) return { ...lead };
+  const questions = texts('SELECT cluster, incarnation FROM hostkeel.identity', allChannels[dialect.name]);
+  const [[identity] = [], channels = []] = await sql.query({ socket }, questions, ctx, [noSuchTable]);
+  const table = standbyTable({
+    cluster: text(identity, 'cluster'),
+    incarnation: text(identity, 'incarnation'),
+  });
+  if (!tables.has(table)) return { ...lead };
+  const link = dialect.readReplication(channels.filter(isLink), answers);
+  const takesWrites = reportsWritable(variables, 'read_only');
+  return {
+    ...lead,
+    standby: { table, ownAccounts: tables.has(accountsTable(table)), takesWrites, ...(link && { link }) },
+  };
+};
+
+/** Whether a read-only server is the primary of a standby. */
+export const leadsNow = async (sql: Sql, socket: string, ctx: CallContext): Promise<boolean> => {
+  const { dialect } = memoryOf(sql, socket);
+  if (dialect === undefined) return false;
+  // A cutover may have ended since read_only was read.
+  const question = `SELECT ${isLeading(dialect)} AS leads, @@global.read_only AS closed`;
+  const [[row] = []] = await sql.query({ socket }, [[question]], ctx);
+  return flag(row, 'leads') || reportsWritable(row, 'closed');
+};
+
+export type SourceEndpoint = Extract<SqlEndpoint, { readonly host: string }>;
+
+export const sourceEndpoints = async (
+  { hosts, port, authority }: SourceOptions,
+  secret: SecretBundle | undefined,
+  { files }: Pick<ServicePorts, 'files'>,
+): Promise<readonly SourceEndpoint[]> => {
+  const credential = secret?.credentials[sourceKey];
+  if (credential === undefined)
+    throw new OperatorError(
+      'config',
+      `the secret has no key ${sourceKey}, or was not read`,
+      `add "${sourceKey}": {"username": "…", "password": "…"}`,
+    );
+  const ca = authority === undefined ? undefined : await files.text(authority);
+  if (authority !== undefined && ca === undefined)
+    throw new OperatorError('config', `source.authority: ${authority} is missing`, 'put it on every host');
+  return hosts.map((host) => ({ host, port, credential, ...(ca !== undefined && { tls: { ca } }) }));
+};
+
+export const executedQuery = (dialect: DialectName): string =>
+  `SELECT @@global.${dialect === 'mariadb' ? 'gtid_binlog_state' : 'gtid_executed'} AS executed`;
+
+export const executedIn = ([row]: readonly Row[] = []): string => text(row, 'executed').replaceAll(/\s/g, '');
+
+/** The position is read last, so that of a read-only server is final. */
+const askSource = async (sql: Sql, endpoint: SourceEndpoint, ctx: CallContext): Promise<SourceServer> => {
+  const unknownVariable = 1193;
+  const [[row] = [], inits = [], [cipher] = [], mariadb, mysql, ...channels] = await sql.query(
+    endpoint,
+    texts(
+      'SELECT @@version AS version, @@global.read_only AS closed',
+      "SHOW GLOBAL VARIABLES WHERE variable_name IN ('init_slave', 'init_replica')",
+      "SHOW SESSION STATUS LIKE 'Ssl_cipher'",
+      executedQuery('mariadb'),
+      executedQuery('mysql'),
+      ...Object.values(allChannels),
+      'SHOW SLAVE STATUS',
+    ),
+    ctx,
+    [syntaxError, unknownVariable],
+  );
+  const thread = (one: Row, name: string) => one[`Slave_${name}_Running`] ?? one[`Replica_${name}_Running`];
+  const upstream = channels.flat().find((one) => !isLink(one) && thread(one, 'SQL') === 'Yes');
+  return {
+    host: endpoint.host,
+    dialect: /mariadb/i.test(text(row, 'version')) ? 'mariadb' : 'mysql',
+    version: text(row, 'version'),
+    executed: executedIn(mariadb) || executedIn(mysql),
+    readOnly: !reportsWritable(row, 'closed'),
+    offersTls: text(cipher, 'Value') !== '',
+    leads: inits.some((one) => one['Value'] === leadValue),
+    ...(upstream && { upstream: text(upstream, 'Master_Host') || text(upstream, 'Source_Host') }),
+    streams:
+      upstream !== undefined && thread(upstream, 'IO') === 'Yes' && number(upstream, 'SQL_Delay') === 0,
+  };
+};
+
+const surveyMs = 5_000;
+
+export const surveySource = async (
+  sql: Sql,
+  endpoints: readonly SourceEndpoint[],
+  signal: AbortSignal,
+): Promise<SourceSurvey> => {
+  const at = Date.now();
+  const answers = await Promise.all(
+    endpoints.map((endpoint) =>
+      askSource(sql, endpoint, { signal, deadlineMs: surveyMs }).catch((error: unknown) => ({
+        host: endpoint.host,
+        because: messageOf(error),
+        isAlive: error instanceof ProviderError && ['denied', 'invalid', 'throttled'].includes(error.fault),
+      })),
+    ),
+  );
+  return {
+    at,
+    servers: answers.filter((one) => 'executed' in one),
+    failures: answers.filter((one) => 'because' in one),
+  };
+};
+
+/** A standby's primary starts a survey, and goes by the previous one: no pass waits for another region. */
+export const observeSourceServers = (
+  { source, socket }: MysqlOptions,
+  { secrets, at }: BaseFacts,
+  ports: ServicePorts,
+  { standby, leads, executed }: ServerState,
+): Pick<Observed, 'outside'> => {
+  if (source === undefined || standby === undefined) return {};
+  const memory = memoryOf(ports.sql, socket);
+  if (!leads) memory.seen = {};
+  else if (!memory.isAsking && Math.abs(at.wall - (memory.seen?.survey?.at ?? 0)) >= 1_000) {
+    memory.isAsking = true;
+    void sourceEndpoints(source, lastKnown(secrets)?.value, ports)
+      .then((endpoints) => surveySource(ports.sql, endpoints, new AbortController().signal))
+      .catch((error: unknown): SourceSurvey => {
+        const failure = { host: source.hosts.join(', '), because: messageOf(error), isAlive: false };
+        return { at: at.wall, servers: [], failures: [failure] };
+      })
+      .then((survey) => {
+        const contact = survey.servers.length > 0 && { lastContact: survey };
+        memory.seen = { ...memory.seen, survey: { ...survey, before: executed }, ...contact };
+        memory.isAsking = false;
+      });
+  }
+  return { outside: memory.seen ?? {} };
+};

@@ -1,0 +1,46 @@
+/** What is observed of a standby cluster's server, and of its source. */
+
+export interface Standby<Link> {
+  /** The table whose existence makes this data a standby's. */
+  readonly table: string;
+  /** The source is no hostkeel cluster, so each server sets up the agent's accounts itself. */
+  readonly ownAccounts: boolean;
+  /** Clients can write, against the rule. */
+  readonly takesWrites: boolean;
+  /** The replication channel from the source. */
+  readonly link?: Link;
+}
+
+export interface SourceServer {
+  readonly host: string;
+  readonly dialect: 'mariadb' | 'mysql';
+  readonly version: string;
+  readonly executed: string;
+  readonly readOnly: boolean;
+  readonly offersTls: boolean;
+  /** It is the primary of a standby cluster. */
+  readonly leads: boolean;
+  /** The server that it replicates from, unless that is stopped. */
+  readonly upstream?: string;
+  readonly streams: boolean;
+}
+
+/** One round of questions to all hosts of the source. */
+export interface SourceSurvey {
+  /** When it began, ms since 1970. */
+  readonly at: number;
+  readonly servers: readonly SourceServer[];
+  /** `isAlive`: a server refused the login or a question. */
+  readonly failures: readonly {
+    readonly host: string;
+    readonly because: string;
+    readonly isAlive: boolean;
+  }[];
+}
+
+export interface ObservedSource {
+  /** `before`: what this server had executed before the survey. */
+  readonly survey?: SourceSurvey & { readonly before: string };
+  /** The last survey in which a server answered. */
+  readonly lastContact?: SourceSurvey;
+}

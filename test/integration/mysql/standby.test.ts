@@ -1,0 +1,215 @@
+/** A cluster of one MariaDB is filled from a plain server, follows it, is compared with it, and cuts over. */
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { sourceAccount, sourceLogin } from '../../../lab/cluster/standby.ts';
+import { folderInMemory } from '../../../lab/in-memory.ts';
+import { withProgressFile } from '../../../src/backup/seed/progress.ts';
+import { compare } from '../../../src/backup/source/compare.ts';
+import { cutOver, untilArrived } from '../../../src/backup/source/cutover.ts';
+import { fillByDump } from '../../../src/backup/source/fill.ts';
+import type { Sides } from '../../../src/backup/source/open.ts';
+import { fenceServer } from '../../../src/failover/guard/fence.ts';
+import { Secret } from '../../../src/model/secret.ts';
+import { encodeMarker, names } from '../../../src/services/mysql/datadir/marker.ts';
+import { mariadb as dialect } from '../../../src/services/mysql/dialect/mariadb.ts';
+import type { Observed } from '../../../src/services/mysql/observed.ts';
+import { guarded } from '../../../src/services/mysql/replication/guarded.ts';
+import {
+  createStandbyTable,
+  optionsSchema,
+  readServerState,
+  standbyTable,
+  surveySource,
+} from '../../../src/services/standby.ts';
+import { bundle, config, members, serverOf } from '../../support/builders/mysql.ts';
+import { type Alone, startAlone } from '../../support/mysql/alone.ts';
+import { until } from '../../support/mysql/ask.ts';
+import { LabHost, sqlPort as sql } from '../../support/mysql/host.ts';
+import { findPlace } from '../../support/mysql/place.ts';
+import { mariadbPrograms } from '../../support/mysql/programs.ts';
+
+const [place, top, port] = [await findPlace(), folderInMemory('hk-'), 33_306];
+const { signal } = new AbortController();
+const ctx = { signal, deadlineMs: 60_000 };
+const login = (username: string, password: string) => ({
+  username,
+  password: new Secret(username, '1', password),
+});
+const endpoint = { host: place.address('9'), port, credential: login('mover', sourceLogin.password) };
+const secret = { ...bundle(), credentials: { ...bundle().credentials, source: endpoint.credential } };
+const [address, dir, socket] = [place.address('1'), join(top, 'own'), join(top, 'own/s.sock')];
+const source = { hosts: [endpoint.host], port };
+const given = {
+  dialect: 'mariadb',
+  socket,
+  datadir: join(dir, 'data'),
+  bind: address,
+  port,
+  source,
+  failover: 'agents',
+};
+const identity = { cluster: 'orders', incarnation: 'inc-1' };
+const table = standbyTable(identity);
+
+const sides: Sides = {
+  ...{ options: optionsSchema.parse(given), source, dialect, secret, endpoints: [endpoint], sql, ctx },
+  memoryBytes: async () => 128 * 1024 ** 2,
+  here: (statements) => sql.query({ socket }, statements, ctx),
+  server: () => readServerState({ sql }, dialect, { socket, start: '', boot: '' }, ctx),
+  survey: () => surveySource(sql, [endpoint], signal),
+};
+
+let plain: Alone;
+let host: LabHost;
+
+beforeAll(async () => {
+  const network = [
+    '--skip-networking=0',
+    `--bind-address=${endpoint.host}`,
+    `--port=${port}`,
+    '--skip-name-resolve',
+  ];
+  plain = await startAlone(top, network);
+  await plain.query([
+    ...sourceAccount('mariadb').split(';'),
+    'CREATE DATABASE shop',
+    'CREATE TABLE shop.orders (id INT AUTO_INCREMENT PRIMARY KEY, t TEXT, g POINT) ENGINE=MyISAM',
+    'CREATE TABLE shop.floats (id INT PRIMARY KEY, f FLOAT) SELECT 1 AS id, 1.2345678 AS f',
+    'CREATE TABLE mysql.rds_configuration (name VARCHAR(99) PRIMARY KEY, value TEXT)',
+    "INSERT INTO mysql.rds_configuration VALUES ('binlog retention hours', NULL)",
+    'CREATE ROLE writing',
+    'GRANT ALL ON shop.* TO writing',
+    "GRANT writing TO app IDENTIFIED BY 'app'",
+    'SET DEFAULT ROLE writing FOR app',
+  ]);
+  const list = members(['i-1']);
+  const world = {
+    members: { ...list, desired: 1, members: list.members.map((one) => ({ ...one, address })) },
+    ...{ store: new Map(), published: new Map(), bundle: () => secret },
+  };
+  host = new LabHost('i-1', address, dir, config(given, { expected: 1 }), world, await mariadbPrograms());
+}, 240_000);
+
+afterAll(async () => {
+  await Promise.all([plain?.stop(), host?.process.stop('SIGKILL')]);
+  place.leave();
+  rmSync(top, { recursive: true, force: true });
+});
+
+const insert = 'INSERT INTO shop.orders (g) VALUES (POINT(1, 2))';
+const asApp = async (statement: string) =>
+  (await sql.query({ host: address, port, credential: login('app', 'app') }, [[statement]], ctx))[0]?.[0];
+
+const whileWriting = async <T>(work: Promise<T>): Promise<T> => {
+  const over = work.then(Boolean, Boolean).then(() => 'over');
+  while ((await Promise.race([over, plain.query([insert, 'DO SLEEP(0.05)'])])) !== 'over');
+  return work;
+};
+
+const fill = () =>
+  withProgressFile(dir, 'the source', signal, async (progress) => ({
+    restored: await fillByDump(sides, dir, progress, signal),
+  }));
+
+const passUntil = async (what: string, isSo: () => Promise<boolean>): Promise<void> => {
+  let last: unknown;
+  const pass = async (): Promise<boolean> => {
+    last = await host.pass().catch(String);
+    return isSo();
+  };
+  await until(what, pass, 90_000).catch(() =>
+    expect.fail(`${what}: ${JSON.stringify([last, host.steps.slice(-5)])}`),
+  );
+};
+
+const untilFollowed = async (): Promise<void> => {
+  const question = 'SELECT COUNT(*) AS n, @@gtid_binlog_state AS state FROM shop.orders';
+  await plain.query([insert]);
+  await passUntil(
+    'the rows and the GTIDs are equal',
+    async () => JSON.stringify(await asApp(question)) === JSON.stringify(await plain.query([question])),
+  );
+};
+
+const differences = async () =>
+  (await whileWriting(compare({ dialect, source: endpoint, own: { socket }, signal }, () => undefined)))
+    .differences;
+
+it('names all that keeps a source from being followed', async () => {
+  await expect(fill()).rejects.toThrow(
+    /binlog_format to ROW.*binlog retention hours.*`shop`.`orders` to InnoDB/,
+  );
+  await plain.query([
+    "SET GLOBAL binlog_format = 'ROW'",
+    'ALTER TABLE shop.orders ENGINE=InnoDB',
+    'UPDATE mysql.rds_configuration SET value = 1',
+  ]);
+}, 120_000);
+
+it('is filled under load, and follows read-only without a transaction of its own, though its agent dies at each step', async () => {
+  await whileWriting(fill());
+  const marker = {
+    v: 1,
+    ...identity,
+    dialect: 'mariadb',
+    server: serverOf('i-1'),
+    restored: 'a dump',
+  } as const;
+  writeFileSync(join(host.datadir, names.marker), encodeMarker({ ...marker, adopted: true, decided: false }));
+  await plain.query(['UPDATE mysql.rds_configuration SET value = 2']);
+  host.mortal = true;
+  await untilFollowed();
+  await expect(asApp(insert)).rejects.toThrow('1290');
+  expect(await host.check()).toContainEqual(
+    expect.objectContaining({ check: 'source', found: expect.stringMatching(/^\d+ s$/) }),
+  );
+}, 400_000);
+
+it('cannot cut over once it is fenced, and follows again afterwards', async () => {
+  const facts = await host.look();
+  const input = { service: 'mysql', options: sides.options, config: host.config };
+  const server = guarded.serverToGuard(input, facts, facts.observed['mysql'] as Observed);
+  if (typeof server !== 'object') throw new Error('the primary of a standby is not guarded');
+  expect((await fenceServer(server, host.ladder, 60_000)).by).toBe('read_only');
+  await expect(cutOver(sides, table, true)).rejects.toThrow('the role of this server has just changed');
+  await passUntil('it has left the source', async () => (await sides.server()).standby?.link === undefined);
+  await untilFollowed();
+}, 240_000);
+
+it('finds rounded and changed values under load, and nothing else', async () => {
+  expect(await differences()).toMatchObject([{ name: '`shop`.`floats`', kind: 'rounded' }]);
+  await plain.query([
+    'UPDATE shop.floats SET f = 2',
+    'SET sql_log_bin = 0',
+    "UPDATE shop.orders SET t = '' WHERE id = 1",
+  ]);
+  expect(await differences()).toMatchObject([{ name: '`shop`.`orders`', kind: 'rows' }]);
+}, 240_000);
+
+it('cuts over only from a read-only source', async () => {
+  expect(await untilArrived(sides, 0, () => undefined)).toMatchObject([
+    { because: `${endpoint.host} is writable` },
+  ]);
+  const { position } = await plain.query([
+    insert,
+    'SET GLOBAL read_only = 1',
+    'SELECT @@gtid_binlog_pos AS position',
+  ]);
+  expect(await untilArrived(sides, 60_000, () => undefined)).toEqual([]);
+  expect(await cutOver(sides, table, false)).toBe(position);
+  await asApp(insert);
+  await passUntil('it is an ordinary primary', async () => (await sides.server()).leads === undefined);
+}, 240_000);
+
+it('finishes a demotion and a cutover that ended after their transaction', async () => {
+  const takesWrites = () =>
+    asApp(insert).then(
+      () => true,
+      () => false,
+    );
+  await host.query(createStandbyTable(table));
+  await passUntil('it is read-only', async () => !(await takesWrites()));
+  await host.query(`DROP TABLE hostkeel.${table}`);
+  await passUntil('it is writable', takesWrites);
+}, 240_000);
