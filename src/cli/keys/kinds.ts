@@ -17,6 +17,8 @@ export interface KeyKind {
   readonly restarts?: string;
   /** What the operator has to do before the new value is used. */
   readonly task?: string;
+  /** The task comes after the swap instead, so that clients find the new value under the key that they read. */
+  readonly taskBefore?: 'remove';
 }
 
 /** MySQL takes at most 32 characters for replication. */
@@ -70,9 +72,16 @@ export const kindOf = (key: string, reports: readonly KeysReport[]): KeyKind => 
       ...password,
       task: `prepare other clients for the password in "${otherOf(key)}": the next step ends the old one, and restarts the dependent services`,
     };
+  const userKeys = reports.flatMap((report) => report.userKeys ?? []);
+  if (userKeys.includes(key))
+    return {
+      ...account,
+      task: `give other clients the password in "${key}": both work until the next step, which ends the old one`,
+      taskBefore: 'remove',
+    };
   const kind = Object.hasOwn(kinds, key) ? kinds[key] : undefined;
   if (kind !== undefined) return kind;
-  const all = [...Object.keys(kinds), ...passwords];
+  const all = [...Object.keys(kinds), ...passwords, ...userKeys];
   throw new OperatorError(
     'usage',
     `the agent cannot make a new value for "${key}"${didYouMean(key, all)}`,

@@ -95,7 +95,8 @@ export const rotate = async (request: RotationRequest, ports: RotationPorts): Pr
       continue;
     }
     if (after === undefined) return { state: 'done', ...result };
-    if (step === 'swap' && kind.task !== undefined && !request.ready) return { state: 'paused', ...result };
+    if (step === (kind.taskBefore ?? 'swap') && kind.task !== undefined && !request.ready)
+      return { state: 'paused', ...result };
     if (step === 'remove') exposed = exposedBy(key, bundleOf(text, key));
     await editor.write(text, after);
     [replaced, begins] = [text, false];

@@ -41,6 +41,16 @@ const forSecret = (input: Input, facts: Facts): Want | undefined => {
   return waitFor('barrier', `the secret has ${missing.join(' and ')}`, ['the secret'], because);
 };
 
+/** A replicated database is up before its primary has set up the logins. Until then a running program keeps its previous URL. */
+const forLogins = ({ offers = [] }: Input, { published }: Facts): Want | undefined =>
+  offers.flatMap(({ service }): readonly Want[] => {
+    const users = published?.[service]?.['pendingLogins'];
+    if (!Array.isArray(users) || users.length === 0) return [];
+    const until = `${users.join(' and ')} can log in to ${service}`;
+    const because = `its primary sets that up: see agent check ${service}, here and there`;
+    return [{ ...waitFor('barrier', until, [service], because), idle: true }];
+  })[0];
+
 const untilPassed = (until: string, whom: string, verdicts: readonly Verdict[]): readonly Want[] => {
   const open = verdicts.filter(({ outcome }) => outcome !== 'pass');
   const because = open.map(
@@ -97,7 +107,7 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   if (observed.oldName !== undefined) return renameWants(input, facts, observed.oldName);
   const { service, options } = input;
   const ground = prerequisiteWants(input, observed.groups);
-  const missing = forSecret(input, facts);
+  const missing = forSecret(input, facts) ?? forLogins(input, facts);
   if (missing !== undefined) return [...ground, missing];
   const secrets = lastKnown(facts.secrets)?.value;
   const files = filesOf(input, secrets, observed.groups);

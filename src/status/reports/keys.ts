@@ -24,6 +24,8 @@ export interface KeysReport {
   readonly weak: readonly WeakKey[];
   /** The keys that hold passwords of PostgreSQL. */
   readonly passwords: readonly string[];
+  /** The keys that hold passwords of users who can have two at once. Absent: none, or an older agent. */
+  readonly userKeys?: readonly string[];
   /** A service, on whichever host, backs up with pgBackRest, which cannot change the key of a repository. */
   readonly repository: boolean;
   /** This host is the first. */
@@ -74,6 +76,9 @@ const membersOf = (input: KeysInput): readonly MemberKeys[] => {
 export const keysReport = (input: KeysInput): KeysReport => {
   const { facts, config, services } = input;
   const [bundle, region] = [lastKnown(facts.secrets)?.value, lastKnown(facts.identity)?.value.region];
+  const userKeys = Object.values(input.own.services).flatMap((one) =>
+    [one['userKeys'] ?? []].flat().map(String),
+  );
   return {
     schema: 'hostkeel/keys/1',
     secret: { ...config.secrets, ...(region === undefined ? {} : { region }) },
@@ -81,6 +86,7 @@ export const keysReport = (input: KeysInput): KeysReport => {
     passwords: services.flatMap(({ profile, secretKeys = [] }) =>
       profile === 'postgresql' ? secretKeys.slice(0, 1) : [],
     ),
+    ...(userKeys.length > 0 && { userKeys }),
     repository: Object.values(config.services).some(
       ({ profile, options }) => profile === 'postgresql' && options['backup'] !== undefined,
     ),

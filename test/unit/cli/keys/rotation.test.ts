@@ -23,7 +23,7 @@ const cluster = (first: object | string) => {
     rotate(
       {
         key,
-        kind: kindOf(key, []),
+        kind: more.kind ?? kindOf(key, []),
         begins: true,
         ready: true,
         timeoutMs: 60_000,
@@ -160,4 +160,12 @@ it("knows PostgreSQL's password, and leaves the key of its repository alone", ()
   expect(kindOf('db', [report]).task).toContain('restarts the dependent services');
   expect(() => kindOf('backup-encryption', [report])).toThrow('would become unreadable');
   expect(() => kindOf('constructor', [report])).toThrow('cannot make a new value');
+});
+
+it("pauses while a declared user has both passwords, and the user's key has the new one", async () => {
+  const { run, stored } = cluster({ peer: 'p', shop: 'old' });
+  const kind = kindOf('shop', [{ passwords: [], userKeys: ['shop'] } as unknown as KeysReport]);
+  expect(await run('shop', { kind, ready: false })).toMatchObject({ state: 'paused' });
+  expect(stored()['shop-other']).toBe('old');
+  expect(await run('shop', { kind, begins: false })).toMatchObject({ state: 'done', steps: ['remove'] });
 });

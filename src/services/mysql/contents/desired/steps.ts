@@ -1,5 +1,6 @@
 /** Builds the SQL steps of the stages in stages.ts, none of which may hold a pass up. Pure. */
 import type { RoleDecision } from '../../../../failover/role/types.ts';
+import type { Text } from '../../../../model/secret.ts';
 import type { Want } from '../../../../model/want.ts';
 import { notAfter, sql } from '../../desired/steps.ts';
 import type { ServerState } from '../../observed.ts';
@@ -24,10 +25,10 @@ export const isWritable = "CONCAT(@@global.read_only) IN ('0', 'OFF')";
 export const local = (
   { stage, input, facts }: ContentContext,
   subject: string,
-  statements: readonly string[],
+  statements: readonly (string | Text)[],
   because: string,
 ): Want => {
-  const texts = ["SET SESSION sql_mode = ''", ...statements].map((statement) => [statement]);
+  const texts = ["SET SESSION sql_mode = ''", ...statements].map((statement) => [statement].flat());
   return notAfter(sql(stage, subject, input.options.socket, texts, because), facts.at.mono + patienceMs);
 };
 
@@ -45,7 +46,7 @@ export const refuseIfFenced = `IF NOT ${isWritable} THEN SIGNAL SQLSTATE '45000'
 export const replicated = (
   context: ContentContext,
   subject: string,
-  statements: readonly string[],
+  statements: readonly (string | Text)[],
   because: string,
 ): readonly Want[] => {
   const { server } = context.present;

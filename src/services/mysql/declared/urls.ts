@@ -1,0 +1,80 @@
+/** The URLs that dependent services get, and whether they work yet. Pure. */
+import type { Offer, ProfileInput } from '../../../engine/profile/profile.ts';
+import { docPage } from '../../../model/remedies.ts';
+import { encodeAll, type SecretBundle, type Text } from '../../../model/secret.ts';
+import { bindOf, isOutside, optionsSchema as routerSchema } from '../../router/options.ts';
+import type { MysqlOptions } from '../options.ts';
+import { dnsNameOf } from '../replication/route53.ts';
+import { type Catalog, storedName } from './catalog.ts';
+import { accountsOf } from './changes.ts';
+import { type User, usersOf } from './options.ts';
+import { accepts, passwordsOf } from './passwords.ts';
+
+type Input = ProfileInput<MysqlOptions>;
+
+const localAddress = (bind: string, port: number): string => {
+  if (['0.0.0.0', '*', '::'].includes(bind)) return `127.0.0.1:${port}`;
+  return bind.includes(':') ? `[${bind}]:${port}` : `${bind}:${port}`;
+};
+
+/** An address that follows the primary: the members' router, or else the DNS name. */
+const primaryAddress = ({ options: { route53, port }, config }: Input): string | undefined => {
+  const router = Object.values(config.services)
+    .flatMap(({ profile, options }) =>
+      profile === 'router' ? (routerSchema.safeParse(options).data ?? []) : [],
+    )
+    .find((one) => !isOutside(one));
+  if (router !== undefined) return localAddress(bindOf(router), router.primary_port);
+  return route53 && `${dnsNameOf(route53).name.replace(/\.$/, '')}:${port}`;
+};
+
+const offered = ({ options }: Input): readonly User[] =>
+  usersOf(options).filter(({ url_variable }) => url_variable !== undefined);
+
+export const urlsOf = (input: Input): Offer['environment'] => {
+  const users = offered(input);
+  const address = primaryAddress(input) ?? localAddress(input.options.bind, input.options.port);
+  const escaped = (...text: Text): Text => encodeAll(text, 'url');
+  return (secrets) => {
+    const urls = users.flatMap((user) => {
+      const [password] = passwordsOf(user, secrets) ?? [];
+      if (password === undefined) return [];
+      const login = [...escaped(user.name), ':', ...escaped(password)];
+      return [[user.url_variable, ['mysql://', ...login, `@${address}/`, ...escaped(user.database ?? '')]]];
+    });
+    return urls.length === users.length ? Object.fromEntries(urls) : undefined;
+  };
+};
+
+/** The users whose URL this host's server is not known to accept. */
+export const pendingLogins = (
+  input: Input,
+  secrets: SecretBundle | undefined,
+  catalog: Catalog | undefined,
+): readonly string[] => {
+  const works = (user: User): boolean => {
+    const [password] = passwordsOf(user, secrets) ?? [];
+    if (password === undefined || catalog === undefined) return false;
+    if (user.database !== undefined && !catalog.databases.has(storedName(catalog, user.database)))
+      return false;
+    return accountsOf(catalog, user).some(
+      ([, account]) => accepts(account, password) && (user.locked || !account?.locked),
+    );
+  };
+  return offered(input).flatMap((user) => (works(user) ? [] : [user.name]));
+};
+
+export const urlAdvice = (input: Input): readonly string[] => {
+  const { service, config } = input;
+  const isUsed = Object.values(config.services).some(
+    ({ profile, dependsOn }) => profile === 'service' && dependsOn.includes(service),
+  );
+  return isUsed &&
+    offered(input).length > 0 &&
+    config.cluster.expected !== 1 &&
+    primaryAddress(input) === undefined
+    ? [
+        `users: the URL leads to this host's server, which is read-only on a replica: add a router (${docPage('router')})`,
+      ]
+    : [];
+};
