@@ -22,6 +22,7 @@ import { lacksBaseline } from './datadir/desired/adoption.ts';
 import { publishBeginning } from './datadir/desired/beginning.ts';
 import { forgetStages } from './datadir/desired/removal.ts';
 import { rebuild } from './datadir/rebuild.ts';
+import { withDeclared } from './declared/index.ts';
 import { desired, render } from './desired.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { dialects } from './dialect/index.ts';
@@ -122,7 +123,7 @@ const publishDurability = (
   return { durability, ...backlogOf(dialect, server.value) };
 };
 
-export const mysqlProfile: Profile<MysqlOptions, Observed> = {
+const serverProfile: Profile<MysqlOptions, Observed> = {
   name: 'mysql',
   summary: 'MariaDB or MySQL with GTID replication: one recorded primary and its replicas',
   options: optionsSchema,
@@ -204,3 +205,5 @@ export const mysqlProfile: Profile<MysqlOptions, Observed> = {
       isByAgents(options) ? known(clusterPause(roles, at) === undefined, at) : undefined,
   },
 };
+
+export const mysqlProfile = withDeclared(serverProfile);

@@ -11,6 +11,7 @@ import { absolute, port, user } from '../common/options.ts';
 import { tlsOption } from '../common/tls-option.ts';
 import { requirements } from './accounts/requirement.ts';
 import { backupProblems, backupSchema } from './backup/options.ts';
+import { declaredOptions } from './declared/options.ts';
 import { route53Schema } from './replication/route53.ts';
 import { misreadProblem } from './settings/misread.ts';
 import { reservedBecause, variableName } from './settings/reserved.ts';
@@ -72,6 +73,7 @@ export const optionsSchema = z.strictObject({
     .describe(
       `who replaces a lost primary: the service orchestrator if there is one, and the agents when it is late; that service alone; or the agents, without it (${docPage('failover')})`,
     ),
+  ...declaredOptions,
   tls: tlsOption,
   accounts_require: z
     .enum(requirements)
