@@ -34,7 +34,7 @@ const installs: { readonly [dialect in DialectName]: readonly string[] } = {
 const namesIn = async (ask: Ask, question: string): Promise<readonly string[]> =>
   ((await ask(question))[0] ?? []).map((row) => String(Object.values(row)[0])).toSorted();
 
-const worldOf = async (ask: Ask, dice: Dice, dialect: DialectName, files: string) => {
+export const worldOf = async (ask: Ask, dice: Dice, dialect: DialectName, files: string) => {
   const engines = await namesIn(
     ask,
     "SELECT engine FROM information_schema.engines WHERE support IN ('YES', 'DEFAULT')",
