@@ -14,6 +14,7 @@ module "mysql" {
   image         = var.image
   public_key    = var.public_key
   instance_type = var.instance_type
+  read_replicas = var.read_replicas
   data_gb       = var.data_gb
   routers       = var.routers
   user_data     = replace(file("${path.module}/user-data.yaml"), "orders", var.name)

@@ -37,3 +37,9 @@ variable "routers" {
   default     = false
   description = "Run a router on each host, behind the balancer. Set it unless the image is of release 0.2.0, which has none."
 }
+
+variable "read_replicas" {
+  type        = number
+  default     = 0
+  description = "The number of hosts beyond the three voters, a delayed replica included."
+}

@@ -107,3 +107,20 @@ variation(
   },
   300_000,
 );
+
+// By default: the other precondition on the user data, above.
+variation(
+  'read replicas need their key in the user data, and a change of their number replaces no host',
+  async () => {
+    const { errors } = await changesOf(reader, 'plan -refresh=false -var read_replicas=2');
+    expect(errors.join()).toContain('must have cluster.read_replicas');
+    await reader.type("sed -i 's/^\\( *\\)expected: 3$/&\\n\\1read_replicas: true/' user-data.yaml");
+    expect(await changesOf(reader, 'apply -auto-approve -var read_replicas=2')).toMatchObject(harmless);
+    expect(await reader.groups.hosts('orders')).toHaveLength(5);
+    const fewer = await changesOf(reader, 'plan -refresh=false -var read_replicas=1');
+    expect(fewer).toMatchObject(harmless);
+    expect(fewer.updated).toContain('aws_autoscaling_group.this');
+    expect(fewer.updated).not.toContain('aws_launch_template.this');
+  },
+  600_000,
+);

@@ -13,8 +13,8 @@ locals {
 resource "aws_autoscaling_group" "this" {
   name                = var.name
   min_size            = 3
-  max_size            = 3
-  desired_capacity    = 3
+  max_size            = 3 + var.read_replicas
+  desired_capacity    = 3 + var.read_replicas
   vpc_zone_identifier = var.network.subnets
   target_group_arns   = [for group in aws_lb_target_group.this : group.arn]
 
@@ -30,7 +30,7 @@ resource "aws_autoscaling_group" "this" {
   # Nobody is taken away by scaling in. An instance refresh may do it.
   protect_from_scale_in = true
 
-  # For the first three hosts, which are launched before aws_autoscaling_lifecycle_hook can exist.
+  # For the first hosts, which are launched before aws_autoscaling_lifecycle_hook can exist.
   dynamic "initial_lifecycle_hook" {
     for_each = local.hooks
     content {
@@ -62,6 +62,11 @@ resource "aws_autoscaling_group" "this" {
 
   lifecycle {
     prevent_destroy = true
+
+    precondition {
+      condition     = var.read_replicas == 0 || try(local.config.cluster.read_replicas == true, false)
+      error_message = "With read_replicas, the user data must have cluster.read_replicas: true. Without it the further hosts wait for a vote."
+    }
 
     # A change of the first replaces the group. Resuming the second terminates hosts that were stopped on purpose.
     ignore_changes = [initial_lifecycle_hook, suspended_processes]

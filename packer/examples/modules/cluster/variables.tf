@@ -110,3 +110,14 @@ variable "listeners" {
   type        = map(string)
   description = "The name of the target group for each port of the balancer."
 }
+
+variable "read_replicas" {
+  type        = number
+  default     = 0
+  description = "The number of hosts beyond the three voters, a delayed replica included."
+
+  validation {
+    condition     = contains(range(16), var.read_replicas)
+    error_message = "The number of read replicas must be a whole number from 0 to 15."
+  }
+}

@@ -7,6 +7,7 @@ module "cluster" {
   image         = var.image
   public_key    = var.public_key
   instance_type = var.instance_type
+  read_replicas = var.read_replicas
   user_data     = replace(var.user_data, "company-backups", aws_s3_bucket.backups.bucket)
   policy        = replace(var.policy, "company-backups", aws_s3_bucket.backups.bucket)
   secret        = { name = "${var.name}/mysql", keys = ["monitor", "orchestrator", "peer", "replication", "tls"] }

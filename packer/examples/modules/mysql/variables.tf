@@ -26,3 +26,9 @@ variable "routers" {
   default     = true
   description = "Run a router on each host, behind the balancer."
 }
+
+variable "read_replicas" {
+  type        = number
+  default     = 0
+  description = "The number of hosts beyond the three voters, a delayed replica included."
+}
