@@ -5,6 +5,7 @@ module "network" {
   source = "./modules/network"
   name   = var.name
   zones  = var.zones
+  topic  = var.alert_topic
 }
 
 module "mysql" {
@@ -17,6 +18,7 @@ module "mysql" {
   read_replicas = var.read_replicas
   data_gb       = var.data_gb
   routers       = var.routers
+  alert_topic   = var.alert_topic
   user_data     = replace(file("${path.module}/user-data.yaml"), "orders", var.name)
   policy        = replace(file("${path.module}/policy.json"), "orders", var.name)
 }

@@ -43,3 +43,14 @@ variable "read_replicas" {
   default     = 0
   description = "The number of hosts beyond the three voters, a delayed replica included."
 }
+
+variable "alert_topic" {
+  type        = string
+  default     = null
+  description = "The ARN of an SNS topic for the agents' notifications. An image of release 0.2.0 does not start with it."
+
+  validation {
+    condition     = var.alert_topic == null || can(regex("^arn:aws[a-z-]*:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+([.]fifo)?$", var.alert_topic))
+    error_message = "Give the ARN of a topic, such as arn:aws:sns:eu-west-1:123456789012:alerts."
+  }
+}

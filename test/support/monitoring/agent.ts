@@ -43,6 +43,8 @@ export interface Readings {
   readonly semiSync?: Partial<SemiSyncState>;
   readonly lagSeconds?: number;
   readonly freePercent?: number;
+  /** The check `disk` passes however little is free, as PostgreSQL's does. */
+  readonly diskPasses?: true;
   readonly backup?: Partial<BackupJobStatus>;
   readonly verifiedAt?: number;
   readonly certificate?: readonly [from: number, until: number];
@@ -68,7 +70,10 @@ const mysqlOf = (self: string, readings: Readings) => {
   const verdicts = [
     readOnlyVerdict(server, role),
     lagVerdict(server, role),
-    diskVerdict(known({ freeBytes: freePercent, totalBytes: 100 }, by.now), '/data'),
+    {
+      ...diskVerdict(known({ freeBytes: freePercent, totalBytes: 100 }, by.now), '/data'),
+      ...(readings.diskPasses && { outcome: 'pass' as const }),
+    },
     backupAgeVerdict({ ...job, newest: { id: 'b', at: -day / 24 }, ...readings.backup }, day, 0),
     verificationVerdict({
       look: { ...job, proved: { id: 'b', at: verifiedAt } },

@@ -82,6 +82,7 @@ export const incidents: { readonly [cluster: string]: Incident } = {
     host: (id, minute) => ({ freePercent: id === 'i-1' ? 40 - Math.floor(minute / 5) : 39.9 }),
   },
   full: on('i-3', { freePercent: 9 }, 'DiskLow i-3', 'DiskFilling i-3'),
+  'full-postgresql': on('i-3', { freePercent: 9, diskPasses: true }, 'DiskLow i-3', 'DiskFilling i-3'),
   certificate: on('i-2', { certificate: [-300 * day, 13 * day] }, 'CertificateExpiring i-2'),
   expired: on(
     'i-2',

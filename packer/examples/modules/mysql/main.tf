@@ -9,7 +9,7 @@ module "cluster" {
   instance_type = var.instance_type
   read_replicas = var.read_replicas
   user_data     = replace(var.user_data, "company-backups", aws_s3_bucket.backups.bucket)
-  policy        = replace(var.policy, "company-backups", aws_s3_bucket.backups.bucket)
+  policy        = replace(local.policy_with_alerts, "company-backups", aws_s3_bucket.backups.bucket)
   secret        = { name = "${var.name}/mysql", keys = ["monitor", "orchestrator", "peer", "replication", "tls"] }
   member_ports  = { mysql = 3306, orchestrator = 3000, raft = 10008, agent = 8701 }
   volumes       = { f = { path = "/var/lib/mysql", gb = var.data_gb } }
@@ -17,7 +17,7 @@ module "cluster" {
   # Backups are verified, and tables restored, in /var/tmp.
   root_gb = var.data_gb + 16
 
-  files         = var.routers ? { "/etc/hostkeel/conf.d/50-router.yaml" = "services: { router: { profile: router } }\n" } : {}
+  files         = merge(local.alert_files, var.routers ? { "/etc/hostkeel/conf.d/50-router.yaml" = "services: { router: { profile: router } }\n" } : {})
   instance_tags = var.routers ? local.router_tag : {}
   balancer_name = "${var.name}-writer"
   listeners     = local.listeners

@@ -5,6 +5,12 @@ variable "name" {
   description = "The name of the VPC."
 }
 
+variable "topic" {
+  type        = string
+  default     = null
+  description = "The ARN of an SNS topic that the hosts have to reach."
+}
+
 variable "zones" {
   type        = list(string)
   description = "The last letters of three zones of the region."
@@ -46,13 +52,20 @@ resource "aws_route_table_association" "private" {
 
 # In every zone: a failover writes to SSM, also when a zone is lost. ssmmessages carries the commands of `agent fleet`.
 resource "aws_vpc_endpoint" "api" {
-  for_each            = toset(["autoscaling", "ec2", "secretsmanager", "ssm", "ssmmessages"])
+  for_each            = toset(concat(["autoscaling", "ec2", "secretsmanager", "ssm", "ssmmessages"], var.topic == null ? [] : ["sns"]))
   vpc_id              = aws_vpc.this.id
   service_name        = "com.amazonaws.${data.aws_region.current.region}.${each.key}"
   vpc_endpoint_type   = "Interface"
   subnet_ids          = aws_subnet.private[*].id
   security_group_ids  = [aws_security_group.endpoints.id]
   private_dns_enabled = true
+
+  lifecycle {
+    precondition {
+      condition     = each.key != "sns" || try(split(":", var.topic)[3], "") == data.aws_region.current.region
+      error_message = "Choose a topic in the cluster's region. The hosts reach no other."
+    }
+  }
 }
 
 # Only `agent doctor` asks here, so one zone is enough.
