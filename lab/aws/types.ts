@@ -197,6 +197,8 @@ export interface Account {
   readonly fullTiers?: readonly ('Standard' | 'Advanced')[];
   /** Its secrets are encrypted with a key of the customer's. */
   readonly customerKey?: boolean;
+  /** The last modification of each volume has not completed. */
+  readonly optimizing?: boolean;
 }
 
 /** What lies in AWS, in AWS's words. Calls go past faults and call log. */

@@ -17,6 +17,7 @@ module "mysql" {
   instance_type = var.instance_type
   read_replicas = var.read_replicas
   data_gb       = var.data_gb
+  data_max_gb   = var.data_max_gb
   routers       = var.routers
   alert_topic   = var.alert_topic
   user_data     = replace(file("${path.module}/user-data.yaml"), "orders", var.name)

@@ -76,6 +76,17 @@ const delayedReplica: Rule = (value, { cluster }) => {
     : [];
 };
 
+const volumesOnAws: Rule = (value) =>
+  has(value, ['host', 'volumes', 0]) && valueAt(value, ['cluster', 'provider']) !== 'aws-asg'
+    ? [
+        finding(
+          ['host', 'volumes'],
+          'only EBS volumes grow: set cluster.provider to aws-asg, or remove this key',
+          'key',
+        ),
+      ]
+    : [];
+
 const staticMembers: Rule = (value) => {
   if (valueAt(value, ['cluster', 'provider']) !== 'static') return [];
   const at: Path = ['cluster', 'members'];
@@ -252,6 +263,7 @@ const rules: readonly Rule[] = [
   severalGroups,
   fileRoles,
   awsRoles,
+  volumesOnAws,
   ports,
   timings,
   webhookSecret,

@@ -5,6 +5,7 @@ import type { Json } from '../model/json.ts';
 import { isMemberId } from '../model/member-id.ts';
 import { notifySection } from './notify.ts';
 import { absolutePath, duration, endpoint, ipv4, isLoopback, name, parsed, size, text } from './values.ts';
+import { volumesSchema } from './volumes.ts';
 
 const expected = parsed(
   'text or number',
@@ -184,8 +185,10 @@ const host = z
       .describe(
         `how many stages run in parallel, not counting those of clustered services; default ${defaultParallelStages}`,
       ),
+    volumes: volumesSchema,
   })
-  .transform(({ memory, parallel_stages }) => ({
+  .transform(({ memory, parallel_stages, volumes }) => ({
+    ...(volumes && { volumes }),
     ...(memory === undefined ? {} : { memoryBytes: memory }),
     ...(parallel_stages === undefined ? {} : { parallelStages: parallel_stages }),
   }));

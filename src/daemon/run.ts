@@ -34,6 +34,7 @@ import { Rebuild, type RebuildDeps } from './operations/rebuild.ts';
 import { serviceControlOf } from './operations/service.ts';
 import { beforeShutdown } from './operations/shutdown.ts';
 import { Switchover } from './operations/switchover.ts';
+import { WindowSwitchover } from './operations/switchover-in-window.ts';
 import { TerminationSwitchover } from './operations/switchover-on-termination.ts';
 import { Upgrade } from './operations/upgrade.ts';
 import { watchPrimary } from './primary-watch.ts';
@@ -44,6 +45,7 @@ import { type OverviewReader, type OverviewReaderDeps, overviewViewOf } from './
 import type { ViewDeps } from './status/view.ts';
 import { type Notify, Supervision } from './systemd/notify.ts';
 import { keepTicking } from './systemd/ticks.ts';
+import type { VolumeWatch } from './volumes/watch.ts';
 
 /** Where each pass gets the daemon's own facts. It is created before the daemon, and stays empty without one. */
 export interface OwnFactsSource {
@@ -74,6 +76,7 @@ export interface DaemonDeps {
   readonly journal: () => Promise<readonly JournaledEvent[]>;
   readonly measure: RebuildDeps['measure'];
   readonly remove?: Control['remove'];
+  readonly volumes?: VolumeWatch;
   readonly sentence: (outcome: Outcome) => string;
   /** Called after each cycle. */
   readonly ended: LoopDeps['ended'];
@@ -153,11 +156,13 @@ const loopDepsOf = (
     imageCheck,
     overviews,
     termination,
+    maintenance,
   }: {
     alerts: Alerts;
     imageCheck: ImageCheck;
     overviews: OverviewReader;
     termination: TerminationSwitchover;
+    maintenance: WindowSwitchover;
   },
 ): Omit<LoopDeps, 'wakeups' | 'supervision' | 'inbox'> => ({
   clock,
@@ -173,6 +178,7 @@ const loopDepsOf = (
     void overviews.units.read();
     checkFencingSetup({ board, agent }, missingCloser).catch(() => undefined);
     termination.check(snapshot.facts);
+    void maintenance.check(snapshot);
     return ended(snapshot);
   },
   present: () => ({ config: agent.config, cycle: agent }),
@@ -217,6 +223,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     switchover: controls.switchover,
   });
   const alerts = new Alerts({ ...deps, board, overviews }, signal);
+  const maintenance = new WindowSwitchover({ clock, log, agent, switchover: controls.switchover });
   const listeners = await openListeners(
     {
       api: agent.config.api,
@@ -241,11 +248,12 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   void upgrade.watch(board, signal);
   void alerts.start();
   void watchPrimary({ ...deps, wakeups }, signal);
+  void deps.volumes?.run(signal);
   void watchDeparture({ clock, agent, wakeups, departs: deps.departs }, signal);
   void notices.watch(() => agent.facts && termination.check(agent.facts), signal);
   try {
     const loop = new Loop({
-      ...loopDepsOf(deps, board, { alerts, imageCheck, overviews, termination }),
+      ...loopDepsOf(deps, board, { alerts, imageCheck, overviews, termination, maintenance }),
       wakeups,
       supervision,
       inbox,

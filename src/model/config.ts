@@ -4,6 +4,7 @@ import type { MetadataAccess } from './instance-metadata.ts';
 import type { JsonObject } from './json.ts';
 import type { NotifyConfig } from './notification.ts';
 import type { Text } from './secret.ts';
+import type { VolumeConfig } from './volume.ts';
 
 export interface StaticMember {
   readonly id: string;
@@ -102,7 +103,11 @@ export interface AgentConfig {
     readonly startTimeoutMs: number;
     readonly stopTimeoutMs: number;
   };
-  readonly host: { readonly memoryBytes?: number; readonly parallelStages?: number };
+  readonly host: {
+    readonly memoryBytes?: number;
+    readonly parallelStages?: number;
+    readonly volumes?: readonly VolumeConfig[];
+  };
   readonly services: { readonly [name: string]: ServiceConfig };
 }
 

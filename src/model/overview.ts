@@ -1,4 +1,6 @@
 /** The overview of a cluster, which `agent status` prints first and the web page draws. */
+
+import type { ScheduledRestart } from './maintenance.ts';
 import type { Notice } from './notice.ts';
 import type { SourceStatus } from './source.ts';
 import type { Outcome } from './verdict.ts';
@@ -108,6 +110,12 @@ export interface OverviewDurability {
   readonly witnesses?: number;
 }
 
+export interface OverviewMaintenance extends ScheduledRestart {
+  readonly instance: string;
+  /** The member is the primary, and hands over first. */
+  readonly switchover: boolean;
+}
+
 export interface Overview {
   readonly cluster: string;
   /** The host has no peers. `members` is then only itself, and the outcome is that of its services. */
@@ -142,6 +150,8 @@ export interface Overview {
   readonly moving?: true;
   readonly members: readonly OverviewMember[];
   readonly services?: readonly OverviewService[];
+  /** The restarts that are pending for a maintenance window. */
+  readonly maintenance?: readonly OverviewMaintenance[];
   /** Worth knowing, and no problem. */
   readonly remarks?: readonly string[];
   /** The worst first. */

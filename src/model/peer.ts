@@ -2,11 +2,13 @@
 
 import type { Ballot, SwitchoverOrder } from './election.ts';
 import type { JsonObject } from './json.ts';
+import type { ScheduledRestart } from './maintenance.ts';
 import type { Notice } from './notice.ts';
 import type { Holder } from './roles.ts';
 import type { EffectsRecord } from './state.ts';
 import type { Inquiry } from './switchover.ts';
 import type { Serving } from './verdict.ts';
+import type { VolumeStatus } from './volume.ts';
 
 /** Permits one host to restart one unit now. */
 export interface RestartTicket {
@@ -20,6 +22,8 @@ export interface GovernorStatus {
   readonly well: boolean;
   /** Units whose restart waits for its turn. */
   readonly wants: readonly string[];
+  /** A restart is pending for a maintenance window. */
+  readonly scheduled?: true;
   /** The ticket that this agent has given as the coordinator. */
   readonly ticket?: RestartTicket;
 }
@@ -47,6 +51,7 @@ export interface HealthSummary {
   readonly ended?: readonly string[];
   /** The units that have yet to be restarted. */
   readonly pending?: readonly string[];
+  readonly scheduled?: readonly ScheduledRestart[];
   /** The agent's latest cycle did not finish. */
   readonly failing?: true;
   /** The agent runs with an older configuration than the one on its disk. */
@@ -131,6 +136,8 @@ export interface PeerStatus {
   readonly effects?: EffectsRecord['epochs'];
   /** Absent: an older agent, or its first cycle. */
   readonly keys?: KeysStatus;
+  /** Those of `host.volumes`. */
+  readonly volumes?: readonly VolumeStatus[];
   /** Absent in the first cycle of an agent. */
   readonly governor?: GovernorStatus;
   /** Absent: an older agent. */

@@ -1,5 +1,6 @@
 /** The plan of a pass as data: the stages with their steps, and the results of running them. */
 import type { Exit } from './errors.ts';
+import type { ScheduledRestart, WindowTimes } from './maintenance.ts';
 import type { LeftOut } from './selection.ts';
 import type { Trial } from './state.ts';
 import type { Step } from './step.ts';
@@ -8,7 +9,16 @@ import type { RefuseWant, WaitWant } from './want.ts';
 export interface Skip {
   readonly subject: string;
   readonly because: string;
+  /** For a pending restart: the maintenance window in which it is due. */
+  readonly window?: WindowTimes;
 }
+
+export const scheduledRestarts = (
+  stages: readonly Pick<PlannedStage, 'pending'>[],
+): readonly ScheduledRestart[] =>
+  stages.flatMap(({ pending }) =>
+    pending.flatMap(({ subject, window }) => (window ? [{ unit: subject, ...window }] : [])),
+  );
 
 /** Why a stage stops before it is complete. */
 export type Stop =

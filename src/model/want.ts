@@ -6,6 +6,7 @@
 import type { Exit } from './errors.ts';
 import type { NewFile } from './files.ts';
 import type { Archive, ExactPackage } from './image.ts';
+import type { WindowTimes } from './maintenance.ts';
 import type { Once } from './program.ts';
 import type { Step, StepKinds } from './step.ts';
 
@@ -76,6 +77,8 @@ export interface UnitWant {
   /** `free`: at once. `governed`: one host of the cluster at a time. `held`: not now; it is shown as pending. */
   readonly restart: 'free' | 'governed' | 'held';
   readonly restartBecause: string;
+  /** A restart for changed settings waits until this maintenance window is open. */
+  readonly window?: { readonly times: WindowTimes; readonly isOpen: boolean };
   /** The unit restarts freely but has users, so files that it failed to start with are not retried. */
   readonly inUse?: true;
   /** It has no previous files that are worth going back to, so nothing is rolled back. */

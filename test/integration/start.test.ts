@@ -3,9 +3,10 @@
  * The end of docs/start.md says what cannot be followed.
  */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { stepsOfPage } from '../../lab/trial/page.ts';
 import { policyOf } from '../../src/cli/wiring/iam-policy.ts';
 import { parseBundle } from '../../src/providers/secrets/parse.ts';
@@ -118,6 +119,30 @@ describe('MySQL', { timeout }, () => {
       },
     ]);
   });
+
+  // By default contract/volumes.test.ts holds the policy.
+  variation(
+    'data_max_gb gives new hosts a limit, and the rights that the agent asks for',
+    async () => {
+      const applied = await changesOf(reader, 'apply -auto-approve -var data_max_gb=900');
+      expect(applied).toMatchObject({ errors: [], destroyed: [] });
+      const state = await stateOf(reader);
+      const files: { path: string; content: string }[] = parse(
+        atob(String(state('launch_template')[0]?.['user_data'])),
+      ).write_files;
+      const { path = '', content = '' } = files.find((file) => file.path.endsWith('volumes.yaml')) ?? {};
+      expect(parse(content)).toEqual({ host: { volumes: [{ path: '/var/lib/mysql', max_size: '900GiB' }] } });
+      writeFileSync(join(reader.host, path), content);
+      const { Statement } = await policyOf(join(reader.host, 'etc/hostkeel/agent.yaml'), {});
+      rmSync(join(reader.host, path));
+      const given = state('iam_role_policy').find((one) => one['name'] === 'volumes');
+      expect(JSON.parse(String(given?.['policy'])).Statement).toEqual(
+        Statement.filter(({ Sid }) => Sid.endsWith('Volumes')),
+      );
+      await reader.type('terraform apply -auto-approve');
+    },
+    timeout,
+  );
 
   it('the hosts outlast a night, and ordinary edits that are applied meanwhile', async () => {
     const { secrets } = clientsOf(reader);

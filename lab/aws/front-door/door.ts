@@ -14,6 +14,7 @@ import { describeRefreshes } from './refreshes.ts';
 import { type Answer, type AwsRequest, readRequest, withParams } from './request.ts';
 import { route53Action } from './route53.ts';
 import { resume, shapeJson } from './shape.ts';
+import { modificationRefusal } from './volumes.ts';
 import { disruption } from './zones.ts';
 
 function unknown(door: Door, request: AwsRequest, because: string): Answer {
@@ -64,7 +65,7 @@ async function goodAnswer(door: Door, original: AwsRequest): Promise<Answer> {
   if (request.host !== bed && !(await isAllowed(door, request))) return errorAnswer(request, denied(request));
   if (request.host !== bed && !mayDecrypt(door, request))
     return errorAnswer(request, invalid('AccessDeniedException', 'Access to KMS is not allowed'));
-  const refused = refusal(request, door.state);
+  const refused = refusal(request, door.state) ?? (await modificationRefusal(door, request));
   if (refused) return errorAnswer(request, refused);
   const own = ownAnswer(door, request);
   if (own) return own;

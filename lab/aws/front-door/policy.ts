@@ -39,13 +39,13 @@ const leadingKey = ({ params }: AwsRequest): string => {
 const tagKeys = ({ params }: AwsRequest): readonly string[] =>
   Object.entries(params).flatMap(([name, value]) => (/^Tag\.\d+\.Key$/.test(name) ? [String(value)] : []));
 
-/** Of an instance: what the call sets, and what it has. */
+/** Of an instance or a volume: what the call sets, and what it has. */
 const tagging = async (door: Door, request: AwsRequest): Promise<Context> => {
-  const [id = ''] = listParam(request, 'ResourceId');
+  const [id = param(request, 'VolumeId') ?? ''] = listParam(request, 'ResourceId');
   const tags = await presentTags(door)({ id, tags: {} });
   const present = Object.entries(tags).map(([key, value]) => [`aws:ResourceTag/${key}`, [value]] as const);
   const keys = { 'aws:TagKeys': tagKeys(request), ...Object.fromEntries(present) };
-  return { resource: arn('ec2', `instance/${id}`), keys };
+  return { resource: arn('ec2', `${id.startsWith('vol-') ? 'volume' : 'instance'}/${id}`), keys };
 };
 
 const inZone = (request: AwsRequest): Context => {
@@ -78,7 +78,9 @@ const contextOf = async (door: Door, request: AwsRequest): Promise<Context> => {
     const group = `autoScalingGroup:a1b2:autoScalingGroupName/${param(request, 'AutoScalingGroupName')}`;
     return { resource: arn(service, group), keys: {} };
   }
-  return action === 'CreateTags' ? tagging(door, request) : { resource: '*', keys: {} };
+  return action === 'CreateTags' || action === 'ModifyVolume'
+    ? tagging(door, request)
+    : { resource: '*', keys: {} };
 };
 
 const like = (pattern: string, value: string): boolean => {

@@ -9,6 +9,7 @@ import type { Assembly } from '../../daemon/wiring/assembly.ts';
 import { guardOf } from '../../daemon/wiring/guard.ts';
 import { openAgent, peerKeyOf } from '../../daemon/wiring/open.ts';
 import { restartOf } from '../../daemon/wiring/renewal.ts';
+import { volumeWatchOf } from '../../daemon/wiring/volumes.ts';
 import { fenceUnitCheck } from '../../failover/guard/fence-unit-check.ts';
 import { afterRenewal } from '../../failover/guard/restart-renewal.ts';
 import { keepVeto } from '../../failover/hooks/inbox/veto-file.ts';
@@ -85,6 +86,7 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
           const { config } = await agent.assembly(ctx.signal);
           return removeService(request, { adapters, state, paths: ctx.paths, config }, ctx.signal);
         },
+        volumes: volumeWatchOf(opened, log),
         sentence: cycleSentence,
         ended: ({ facts }) => keepVeto(adapters, facts),
         onHangup: (reload) => {

@@ -14,6 +14,7 @@ import { type DnsName, normalName } from '../../model/dns.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Json } from '../../model/json.ts';
 import { repositoryFolderOf } from '../../model/repository.ts';
+import { volumeTag } from '../../model/volume.ts';
 import {
   type Bucket,
   compactionPolicyFor,
@@ -117,6 +118,11 @@ const notesOn = (
     : `tags and hooks reach only the Auto Scaling group "${ownGroup ?? cluster.name}"; if yours has another name, add --group NAME`;
   return [
     ...(isAssumed ? [assumed] : []),
+    ...(has('GrowVolumes')
+      ? [
+          `a volume grows only with the tag ${volumeTag} that GrowVolumes names; the policy does not limit its size`,
+        ]
+      : []),
     ...(has('StoreBackups')
       ? ['a host can overwrite backups: give the bucket versioning or Object Lock']
       : []),
@@ -160,6 +166,7 @@ const namesOf = (
     roles: { ...config.roles, path, table: tableOf(path) },
     tags: bound.flatMap(({ tags }) => tags),
     topic: config.notify?.sns && named('notify', 'sns', config.notify.sns),
+    growsVolumes: (config.host.volumes ?? []).length > 0,
     dnsName: dnsNameOf(bound, value),
     buckets: bound.flatMap((service) => [
       ...bucketOf(service, value, cluster.name),

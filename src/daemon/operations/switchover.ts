@@ -111,6 +111,11 @@ export class Switchover implements SwitchoverControl {
     return this.#ask(to, { go: true, force, takesBacklog: true, onlyFromHere: true });
   }
 
+  /** Starts a switchover so that this host's server can restart. That can wait, so it yields to locks and to a backlog. */
+  forRestart(): Promise<SwitchoverReport> {
+    return this.#ask(undefined, { go: true, force: false, takesBacklog: false, onlyFromHere: true });
+  }
+
   async #ask(target: string | undefined, how: SwitchoverFlags): Promise<SwitchoverReport> {
     const { go, force } = how;
     const { facts } = await this.#deps.cycle();

@@ -9,7 +9,7 @@ import type { Clock } from '../../host/clock/port.ts';
 import type { Units } from '../../host/units/port.ts';
 import type { LeaseView } from '../../model/lease.ts';
 import type { HealthSummary, Reasons } from '../../model/peer.ts';
-import { type StageResult, waitingStages } from '../../model/plan.ts';
+import { type StageResult, scheduledRestarts, waitingStages } from '../../model/plan.ts';
 import type { Instant } from '../../model/time.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { RunningAgent } from '../agent.ts';
@@ -47,6 +47,7 @@ export const aboutOf = ({ hostname, board, now, lease, switchesTo }: AboutInput)
   const pending = (latest?.outcome.stages ?? [])
     .flatMap((stage) => stage.pending.map(({ subject }) => subject))
     .filter((subject) => /^[\w-]+\.service$/.test(subject));
+  const scheduled = scheduledRestarts(latest?.outcome.stages ?? []);
   return {
     hostname,
     ...(latest && { checkedMs: Math.max(0, Math.round(now.mono - latest.at.mono - latest.durationMs)) }),
@@ -61,6 +62,7 @@ export const aboutOf = ({ hostname, board, now, lease, switchesTo }: AboutInput)
         ...(parts && { parts: parts.slice(0, maxPublishedParts) }),
       })),
     ...(pending.length === 0 ? {} : { pending }),
+    ...(scheduled.length === 0 ? {} : { scheduled }),
     stages: stagesOf(latest?.outcome.stages ?? []),
     ...(board.isFailing ? { failing: true } : {}),
     ...(board.unfenced === undefined ? {} : { unfenced: true }),

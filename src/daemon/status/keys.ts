@@ -13,7 +13,8 @@ const isBehind = ({ keysPending, logins }: JsonObject): boolean =>
 const appliedIn = ({ facts, outcome }: Snapshot): KeysStatus | undefined => {
   const bundle = lastKnown(facts.secrets)?.value;
   const stages = outcome.stages.filter(
-    ({ result, pending }) => result === 'failed' || result === 'waiting' || pending.length > 0,
+    ({ result, pending }) =>
+      result === 'failed' || result === 'waiting' || pending.some(({ window }) => window === undefined),
   );
   const services = Object.entries(facts.published ?? {}).filter(([, status]) => isBehind(status));
   const unfinished = [...new Set([...stages.map(({ name }) => name), ...services.map(([name]) => name)])];

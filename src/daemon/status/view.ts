@@ -15,6 +15,7 @@ import type { RunningAgent } from '../agent.ts';
 import type { OwnView, PeerKey } from '../http/view-port.ts';
 import { Admission } from '../operations/admission.ts';
 import type { Notices } from '../operations/notices.ts';
+import type { VolumeWatch } from '../volumes/watch.ts';
 import { ArbiterProbe, aboutOf, RestartProbe, reasonsOf } from './health-summary.ts';
 import { appliedKeys } from './keys.ts';
 import { daemonSamples, imageSamples, roleSamples } from './metrics.ts';
@@ -39,6 +40,7 @@ export interface ViewDeps {
     Partial<Pick<Guard, 'view'>>;
   /** Lets peers see a shutdown at once, without waiting for the next pass. */
   readonly notices?: Pick<Notices, 'current'>;
+  readonly volumes?: Pick<VolumeWatch, 'statuses'>;
   /** The instance that this agent's switchover is making the primary. */
   readonly switchesTo?: () => string | undefined;
 }
@@ -126,6 +128,7 @@ export const viewOf = (deps: ViewDeps): OwnView => {
         peerStatus && {
           ...peerStatus,
           ...(deps.notices?.current && { notice: deps.notices.current }),
+          ...(deps.volumes?.statuses && { volumes: deps.volumes.statuses }),
           ...appliedKeys(deps.board),
           ageMs: ageOf(deps),
           lastProofMs: sinceLastRenewal(deps, peerStatus),

@@ -9,7 +9,7 @@ import {
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { GovernorStatus } from '../../model/peer.ts';
-import type { Outcome, Plan, StageResult } from '../../model/plan.ts';
+import { type Outcome, type Plan, type StageResult, scheduledRestarts } from '../../model/plan.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { BoundService } from '../profile/bind.ts';
 import { type RestartGrants, Tickets } from './tickets.ts';
@@ -33,7 +33,7 @@ const idleIn = ({ stages }: Plan): ReadonlySet<string> => {
 
 export class Governor {
   #memory: GovernorMemory | undefined;
-  #own: Pick<GovernorStatus, 'well' | 'wants'> | undefined;
+  #own: Omit<GovernorStatus, 'ticket'> | undefined;
   readonly #services: readonly BoundService[];
   readonly #intervalMs: number;
   readonly #tickets: Tickets | undefined;
@@ -75,6 +75,7 @@ export class Governor {
     this.#own = {
       well: !outcome.changed && outcome.stages.every(isWell),
       wants: [...new Set(plan.stages.flatMap((s) => s.awaitsTurn ?? []))],
+      ...(scheduledRestarts(plan.stages).length > 0 && { scheduled: true }),
     };
   }
 

@@ -75,7 +75,9 @@ const statusLacks = (answer: Answer | undefined): readonly Lack[] => {
     ...(unapplied === undefined ? [] : [{ level: 'converged', what: unapplied } as const]),
     ...stuck.map(({ name, reason }) => ({ ...lack(`stage ${name} failed: ${reason}`), isFinal })),
     ...(status.converged || stuck.length > 0 || unapplied !== undefined ? [] : [lack(status.sentence)]),
-    ...status.pending.map(({ subject }) => lack(`pending: ${subject}`)),
+    ...status.pending
+      .filter(({ window }) => window === undefined)
+      .map(({ subject }) => lack(`pending: ${subject}`)),
     ...(status.refusedConfiguration === undefined
       ? []
       : [lack(`refused configuration: ${status.refusedConfiguration}`)]),

@@ -53,7 +53,7 @@ const status = z.object({
   sentence: text,
   members: z.object({ group: text.exactOptional(), incarnation: text.exactOptional() }),
   stages: z.array(z.object({ name: text, required: z.boolean(), result: text, reason: text, exit: text })),
-  pending: z.array(z.object({ subject: text })),
+  pending: z.array(z.object({ subject: text, window: z.object({}).optional() })),
   paused: pause,
   clusterPause: pause,
   refusedConfiguration: text.exactOptional(),

@@ -31,6 +31,9 @@ export const iamActions = {
   notify: {
     sns: ['sns:Publish'],
   },
+  volumes: {
+    ebs: ['ec2:DescribeVolumes', 'ec2:ModifyVolume'],
+  },
   hooks: {
     'aws-asg': ['autoscaling:CompleteLifecycleAction', 'autoscaling:RecordLifecycleActionHeartbeat'],
   },
@@ -115,6 +118,7 @@ export interface Providers {
   readonly dnsName?: DnsName | undefined;
   /** The ARN of the topic for notifications. */
   readonly topic?: string | undefined;
+  readonly growsVolumes?: boolean;
 }
 
 /** The lifecycle hooks that a configuration names. */
@@ -137,5 +141,6 @@ export const actionsFor = (config: Providers): readonly IamAction[] =>
     ...((config.tags ?? []).length > 0 ? iamActions.tags['aws-asg'] : []),
     ...(config.dnsName === undefined ? [] : iamActions.dns.route53),
     ...(config.topic === undefined ? [] : iamActions.notify.sns),
+    ...(config.growsVolumes ? iamActions.volumes.ebs : []),
     ...(hooksOf(config.cluster).length > 0 ? iamActions.hooks['aws-asg'] : []),
   ].sort();

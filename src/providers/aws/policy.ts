@@ -1,5 +1,6 @@
 /** Builds the least-privilege policy for a host's instance profile, with each action limited to its resources. Pure. */
 import type { ClusterConfig } from '../../model/config.ts';
+import { volumeTag } from '../../model/volume.ts';
 import { removableKinds } from '../role-store/removable.ts';
 import {
   actionsFor,
@@ -170,6 +171,12 @@ const scopes: { readonly [A in IamAction]: (names: PolicyNames) => Scope } = {
         StringLike: { 'aws:ResourceTag/aws:autoscaling:groupName': groupsOf(names) },
       }),
     },
+  }),
+  'ec2:DescribeVolumes': () => ({ Sid: 'ReadVolumes', Resource: '*' }),
+  'ec2:ModifyVolume': (names) => ({
+    Sid: 'GrowVolumes',
+    Resource: arn(names, 'ec2', 'volume/*'),
+    Condition: { StringLike: { [`aws:ResourceTag/${volumeTag}`]: groupsOf(names) } },
   }),
   'route53:ListResourceRecordSets': (names) => ({ Sid: 'ReadZone', Resource: hostedZone(names) }),
   // Without UPSERT, no host can replace a value that it has not read.

@@ -29,6 +29,18 @@ const hasTexts = (v: unknown, ...names: readonly string[]): boolean =>
 
 const areNames = isAbsentOr((v) => Array.isArray(v) && v.every(isText));
 
+const isTime: Check = (v) => isCount(v) && !Number.isNaN(new Date(Number(v)).getTime());
+const areScheduled = isAbsentOr(
+  (v) =>
+    Array.isArray(v) && v.every((one) => hasTexts(one, 'unit') && isTime(one.opens) && isTime(one.closes)),
+);
+
+const isVolume: Check = (v) =>
+  isFields(v) &&
+  isText(v.path) &&
+  isCount(v.usedBytes) &&
+  (v.obstacle === undefined || hasTexts(v.obstacle, 'because', 'remedy'));
+
 /** Fields that are only displayed. An invalid one is dropped, and the rest of the answer still counts. */
 const shown: { readonly [K in 'about' | 'reasons' | 'serving']: Check } = {
   about: (v) =>
@@ -42,6 +54,7 @@ const shown: { readonly [K in 'about' | 'reasons' | 'serving']: Check } = {
     ) &&
     areNames(v.ended) &&
     areNames(v.pending) &&
+    areScheduled(v.scheduled) &&
     Array.isArray(v.stages) &&
     v.stages.every((stage) => hasTexts(stage, 'name', 'result') && isAbsentOr(isText)(stage.waitsFor)),
   reasons: (v) =>
@@ -93,6 +106,7 @@ const fields: { readonly [K in Exclude<keyof PeerStatus, keyof typeof shown>]-?:
     (v) => isFields(v) && isFields(v.ids) && Array.isArray(v.unfinished) && areNames(v.unfinished),
   ),
   alerts: () => true,
+  volumes: isAbsentOr((v) => Array.isArray(v) && v.every(isVolume)),
   effects: (v) => v === undefined || isEffects(v),
   governor: (v) => v === undefined || isGovernor(v),
   services: (v) => isFields(v) && Object.values(v).every(isFields),

@@ -1,4 +1,5 @@
 /** Finds the directories that a process cannot write to because of how they are mounted (mountinfo in proc(5)). Pure. */
+import { deviceName } from '../../lib/device.ts';
 
 interface Mount {
   /** major:minor. */
@@ -17,13 +18,6 @@ const mountsIn = (mountinfo: string): readonly Mount[] =>
     if (device === undefined || point === undefined) return [];
     return [{ device, point, isReadOnly: isReadOnly(options) || isReadOnly(shared.split(' ')[2]) }];
   });
-
-/** Unpacks a device number from makedev(3) into major:minor. */
-const deviceName = (device: number): string => {
-  const dev = BigInt(device);
-  const major = ((dev >> 8n) & 0xfffn) | ((dev >> 32n) & 0xfffff000n);
-  return `${major}:${(dev & 0xffn) | ((dev >> 12n) & 0xffffff00n)}`;
-};
 
 /** Whether `path` is on a read-only mount. A symlink's target is found by its device, if all mounts of that are read-only. */
 export const isMountedReadOnly = (

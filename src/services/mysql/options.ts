@@ -12,6 +12,7 @@ import { tlsOption } from '../common/tls-option.ts';
 import { requirements } from './accounts/requirement.ts';
 import { backupProblems, backupSchema } from './backup/options.ts';
 import { declaredOptions } from './declared/options.ts';
+import { windowOption } from './maintenance-option.ts';
 import { route53Schema } from './replication/route53.ts';
 import { misreadProblem } from './settings/misread.ts';
 import { reservedBecause, variableName } from './settings/reserved.ts';
@@ -122,6 +123,7 @@ export const optionsSchema = z.strictObject({
   source: sourceSchema
     .optional()
     .describe(`a new cluster follows this server, read-only until agent cutover (${docPage('source')})`),
+  maintenance_window: windowOption,
   restart_replicas: z
     .boolean()
     .default(true)

@@ -21,6 +21,7 @@ import {
   problemOf,
 } from './input.ts';
 import { leftBehind } from './leftovers.ts';
+import { maintenanceOf, maintenanceRemark } from './maintenance.ts';
 import { type HostProblem, hostProblemsOf, quorumProblems, stateOf } from './problems.ts';
 import { evaluatePulsar } from './pulsar/index.ts';
 import { pulsarProfiles } from './pulsar/servers.ts';
@@ -44,6 +45,20 @@ const hostWarnings = ({ member, name, status }: Host): readonly Warning[] => {
       : []),
   ];
 };
+
+const volumeWarnings = ({ member, name, status }: Host): readonly Warning[] =>
+  (status?.volumes ?? []).flatMap(({ path, obstacle }): readonly Warning[] =>
+    obstacle === undefined
+      ? []
+      : [
+          {
+            kind: 'limits',
+            instance: member.id,
+            because: `${name} cannot grow the volume of ${path}: ${obstacle.because}`,
+            remedy: obstacle.remedy,
+          },
+        ],
+  );
 
 const keyWarnings = ({ facts }: OverviewInput): readonly Warning[] => {
   const bundle = lastKnown(facts.secrets)?.value;
@@ -225,7 +240,10 @@ export const overviewOf = (input: OverviewInput): Overview => {
   const hosts = hostsOf(input);
   const services = input.here === undefined ? [] : evaluateServices({ ...input.here, ...input.details });
   const self = hosts.find((host) => host.self);
-  const warned = input.details.verdicts.flatMap(({ warning }) => warning ?? []);
+  const warned = [
+    ...input.details.verdicts.flatMap(({ warning }) => warning ?? []),
+    ...hosts.flatMap(volumeWarnings),
+  ];
   if (input.here?.alone === true && self !== undefined)
     return { ...aloneOverview(input, self, services), ...(warned.length === 0 ? {} : { warnings: warned }) };
   const { problems: left, remarks: kept = [] } = leftBehind(input.records, input.profiles);
@@ -250,7 +268,12 @@ export const overviewOf = (input: OverviewInput): Overview => {
     remedy: withNames(problem.remedy, names),
   }));
   const { epoch, survives, moving, durability } = evaluation;
-  const remarks = [...(evaluation.remarks ?? []).map((remark) => withNames(remark, names)), ...kept];
+  const maintenance = maintenanceOf(input, hosts);
+  const remarks = [
+    ...maintenance.map((restart) => withNames(maintenanceRemark(input, restart), names)),
+    ...(evaluation.remarks ?? []).map((remark) => withNames(remark, names)),
+    ...kept,
+  ];
   const warnings = [
     ...zoneWarnings(evaluation.zoneRisks),
     ...hosts.flatMap(hostWarnings),
@@ -277,6 +300,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ),
     ...(services.length === 0 ? {} : { services: services.map(({ row }) => row) }),
     problems,
+    ...(maintenance.length === 0 ? {} : { maintenance }),
     ...(remarks.length === 0 ? {} : { remarks }),
   };
 };

@@ -93,7 +93,9 @@ const remarks = ({ pending, image, stages }: StatusReport): readonly string[] =>
   ...waitingStages(stages).flatMap(({ name, required, reason }) =>
     required ? [] : [`here, ${name} ${reason}`],
   ),
-  ...pending.map(({ subject, because }) => `pending here: ${subject}: ${because}`),
+  ...pending
+    .filter(({ window }) => window === undefined)
+    .map(({ subject, because }) => `pending here: ${subject}: ${because}`),
   ...(image?.findings ?? []).map(
     ({ subject, found }) => `differs from the image ${image?.image}: ${subject}: ${found}`,
   ),

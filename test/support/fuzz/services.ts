@@ -8,6 +8,7 @@ import { checksIn, statusIn, stepsIn, versionIn } from '../../../src/fleet/readi
 import { parseJobSummary } from '../../../src/fleet/remote/job.ts';
 import { formatSet, parseGtidSet } from '../../../src/lib/gtid-set.ts';
 import { parseJson } from '../../../src/lib/json.ts';
+import { parseWindow, showWindow, windowAt } from '../../../src/model/maintenance.ts';
 import { parseJsonPath, valueAtPath } from '../../../src/services/described/checks/json-path.ts';
 import { parseGrantee } from '../../../src/services/mysql/contents/privileges.ts';
 import { parseBinlogState } from '../../../src/services/mysql/gtid/mariadb-state.ts';
@@ -81,6 +82,13 @@ export const serviceTargets: Targets = {
       const files = parseListing(String(input), '/var/log', '/into');
       for (const { local } of files ?? []) assert.match(local, /^\/into\/log(\/|$)/);
       return files;
+    },
+  },
+  'a maintenance window': {
+    samples: ['sun:23:00-mon:01:00', '03:00-04:00'],
+    read: (input) => {
+      const window = parseWindow(String(input));
+      return window && showWindow(windowAt(window, 0));
     },
   },
   'fleet: answers of a probe': {

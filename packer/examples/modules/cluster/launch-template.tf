@@ -10,7 +10,7 @@ locals {
       [for letter, volume in var.volumes : ["sh", "-c", file("${path.module}/mount-volume.sh"), "mount-volume", volume.path, "/dev/sd${letter}", "/dev/xvd${letter}"]],
       try(local.given.bootcmd, []),
     )
-    write_files = concat(local.given.write_files, [for path, content in var.files : { path = path, permissions = "0644", content = content }])
+    write_files = concat(local.given.write_files, [for path, content in merge(var.files, local.growth_files) : { path = path, permissions = "0644", content = content }])
   })
 }
 

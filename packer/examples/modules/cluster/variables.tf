@@ -63,12 +63,17 @@ variable "secret" {
 }
 
 variable "volumes" {
-  type        = map(object({ path = string, gb = number }))
+  type        = map(object({ path = string, gb = number, max_gb = optional(number) }))
   description = "Each host's data volumes, by the last letter of the device: f to p."
 
   validation {
     condition     = alltrue([for letter, volume in var.volumes : can(regex("^[f-p] (/[\\w.-]+)+ [1-9]\\d*$", "${letter} ${volume.path} ${volume.gb}"))])
     error_message = "A volume needs a letter from f to p, an absolute path and a whole number of GiB: f = { path = \"/var/lib/mysql\", gb = 200 }."
+  }
+
+  validation {
+    condition     = alltrue([for volume in var.volumes : volume.max_gb == null ? true : volume.max_gb >= volume.gb && volume.max_gb <= 65536])
+    error_message = "The limit of a volume must be between its size and 65536 GiB."
   }
 }
 

@@ -12,7 +12,7 @@ module "cluster" {
   policy        = replace(local.policy_with_alerts, "company-backups", aws_s3_bucket.backups.bucket)
   secret        = { name = "${var.name}/mysql", keys = ["monitor", "orchestrator", "peer", "replication", "tls"] }
   member_ports  = { mysql = 3306, orchestrator = 3000, raft = 10008, agent = 8701 }
-  volumes       = { f = { path = "/var/lib/mysql", gb = var.data_gb } }
+  volumes       = { f = { path = "/var/lib/mysql", gb = var.data_gb, max_gb = var.data_max_gb } }
 
   # Backups are verified, and tables restored, in /var/tmp.
   root_gb = var.data_gb + 16

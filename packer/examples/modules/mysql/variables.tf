@@ -21,6 +21,12 @@ variable "data_gb" {
   description = "The size of each host's data volume, in GiB."
 }
 
+variable "data_max_gb" {
+  type        = number
+  default     = null
+  description = "The size up to which a data volume grows as it fills, in GiB. Without it, none grows."
+}
+
 variable "routers" {
   type        = bool
   default     = true

@@ -1,7 +1,10 @@
 /** Plans the start, stop, restart or reload of a unit. */
+
+import { showWindow } from '../../../model/maintenance.ts';
 import type { Step } from '../../../model/step.ts';
 import { isStarting, type UnitState } from '../../../model/units.ts';
 import type { UnitWant } from '../../../model/want.ts';
+import { rolledBack } from '../rejected.ts';
 import { type PlanContext, refused, skipped, stepId, type WantPlan } from '../want-plan.ts';
 import { compareLoaded, hotMeanwhile } from './loaded.ts';
 
@@ -72,6 +75,30 @@ const restart = (
   };
 };
 
+/** A maintenance window holds neither an operator's request, nor a rollback, nor the restart of a unit that is down. */
+const restartForSettings = (
+  want: UnitWant,
+  unit: UnitState,
+  context: PlanContext,
+  because: string,
+): WantPlan => {
+  const { window, name, cold } = want;
+  const isAsked = want.restart !== 'held' && context.state.restartRequests?.[name] === unit.invocation;
+  if (window === undefined || isAsked || cold === rolledBack.cold || unit.active !== 'active')
+    return restart(want, unit, context, because);
+  const restartBecause = window.isOpen
+    ? 'the agent switches over first'
+    : `it waits for the maintenance window, ${showWindow(window.times)}`;
+  const rule = window.isOpen ? want.restart : 'held';
+  const { pending = [], ...plan } = restart(
+    { ...want, restart: rule, restartBecause },
+    unit,
+    context,
+    because,
+  );
+  return { ...plan, pending: pending.map((one) => ({ ...one, window: window.times })) };
+};
+
 /**
  * Restarts a unit that hangs although it has loaded what is wanted. Any turn of this host will do: two hung processes keep
  * each other unhealthy, and a turn lasts until all are healthy.
@@ -93,7 +120,7 @@ const running = (want: UnitWant, unit: UnitState, context: PlanContext): WantPla
     case 'reload':
       return { steps: [stepFor('unit.reload', want, context, loaded.because, loaded.cold)] };
     case 'restart':
-      return restart(want, unit, context, loaded.because);
+      return restartForSettings(want, unit, context, loaded.because);
     case 'adopt':
       return { steps: [loadedStep(want, unit, context, loaded.because)] };
   }

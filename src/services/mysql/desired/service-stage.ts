@@ -26,6 +26,7 @@ import { certificateWants } from '../tls/desired.ts';
 import { tlsStateOf } from '../tls/state.ts';
 import { bootWants } from './boot-files.ts';
 import { type ConfigInput, coldOf, settingsFiles } from './config-file.ts';
+import { withWindow } from './maintenance.ts';
 import { beforePackage, distributionWants, maskWants, serverPackage, versionWants } from './package.ts';
 import { waitFor } from './steps.ts';
 
@@ -230,7 +231,10 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
     ...data,
     ...(data.some((w) => w.kind === 'wait')
       ? []
-      : started(unitWant(config, files, observed, servedBefore(input, facts)), observed)),
+      : started(
+          withWindow(unitWant(config, files, observed, servedBefore(input, facts)), config, facts, observed),
+          observed,
+        )),
     ...(isMember(observed) ? [] : versionWants(input.config, observed)),
   ];
 };

@@ -40,6 +40,7 @@ describe('the AWS clients', () => {
       [
         'auto-scaling',
         'dynamodb',
+        'ebs',
         'ec2',
         'fleet',
         'presigner',

@@ -1,0 +1,47 @@
+/** Decides whether the primary may switch over for its own restart. It goes last, so that the writes move once. Pure. */
+import { clusterPause } from '../../cluster/pause.ts';
+import { highestClaim } from '../../cluster/record/epochs.ts';
+import { newestVoters } from '../../cluster/voters/listed.ts';
+import type { Facts } from '../../model/facts.ts';
+import type { PeerStatus } from '../../model/peer.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { seriesOf } from '../election/candidates.ts';
+import { publishedIn, serviceOf } from '../role/voters.ts';
+import { upgradeIn } from '../upgrade/order.ts';
+import { statusesOf } from './snapshot.ts';
+
+const votersIn = ({ roles }: Facts): readonly string[] => {
+  const record = lastKnown(roles)?.value;
+  return (record && newestVoters(record))?.members.map(({ instance }) => instance) ?? [];
+};
+
+/** Whether this instance is the primary, and has other voters to hand over to. */
+export const needsSwitchover = (facts: Facts, instance: string): boolean => {
+  const record = lastKnown(facts.roles)?.value;
+  return (record && highestClaim(record))?.holder.instance === instance && votersIn(facts).length > 1;
+};
+
+/** What the switchover waits for, besides the conditions of every switchover. Any host can tell. */
+export const maintenanceObstacle = (facts: Facts, own: PeerStatus): string | undefined => {
+  if (clusterPause(facts.roles, facts.at) !== undefined) return 'the cluster is paused';
+  const [voters, statuses] = [votersIn(facts), statusesOf({ facts, own })];
+  for (const voter of voters) {
+    const { paused, governor } = statuses.get(voter) ?? {};
+    if (paused) return `${voter} is paused`;
+    if (governor?.well !== true) return `${voter} is not known to be healthy`;
+    if (governor.wants.length > 0 || (governor.scheduled === true && !needsSwitchover(facts, voter)))
+      return `${voter} has a restart to do first`;
+  }
+  const servers = voters
+    .flatMap((voter) => statuses.get(voter) ?? [])
+    .map((status) => status.services[serviceOf(status) ?? '']);
+  const versions = servers.map((server) => publishedIn(server).version);
+  const isUpgrading = servers
+    .flatMap((server) => upgradeIn(server) ?? [])
+    .some(
+      ({ state, order }) => state !== 'settled' || (order.goal === 'upgrade' && new Set(versions).size > 1),
+    );
+  return isUpgrading || new Set(versions.map(seriesOf)).size > 1
+    ? 'an upgrade of the servers is not finished'
+    : undefined;
+};
