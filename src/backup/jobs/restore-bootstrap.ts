@@ -142,7 +142,7 @@ const fromBackups =
       throw new OperatorError(
         'unavailable',
         `there is no backup of ${other.cluster} in ${catalog.store.where}`,
-        'correct source.backups, or run agent backup on the source',
+        'correct source.backups, or make one there: agent backup now',
       );
     if (start === undefined) return { phase: 'none' };
     // A standby gets the rest from its source.

@@ -140,6 +140,10 @@ export const beginningOf = (input: Input, facts: Facts, observed: Observed): Beg
       statusOf,
     );
   const { restoring } = statusOf(first);
-  const because = typeof restoring === 'string' ? restoring : 'that host restores the backup first';
-  return waitBecause('the cluster begins with its backup, and has a primary', [nameOfVoter(first)], because);
+  const [what, how] =
+    which === sourceBegin
+      ? ["its source's data", 'copies the source']
+      : ['its backup', 'restores the backup'];
+  const because = typeof restoring === 'string' ? restoring : `that host ${how} first`;
+  return waitBecause(`the cluster begins with ${what}, and has a primary`, [nameOfVoter(first)], because);
 };

@@ -9,6 +9,7 @@ import { describeBegin } from '../../../../model/backup.ts';
 import type { CopyProgress } from '../../../../model/copy.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { JsonObject } from '../../../../model/json.ts';
+import { sourceBegin } from '../../../../model/source.ts';
 import type { Want } from '../../../../model/want.ts';
 import { stopUnit } from '../../../common/wants.ts';
 import { backoffLeft, type Failures } from '../../desired/backoff.ts';
@@ -63,6 +64,9 @@ export const describeCopy = (progress: CopyProgress): string => {
 
 const isOfBackup = ({ state: { init } }: DatadirInput): boolean =>
   init.kind === 'ok' && init.value.restored !== undefined;
+
+const isOfSource = ({ beginning }: DatadirInput): boolean =>
+  beginning?.kind === 'restore' && beginning.which === sourceBegin;
 
 /** Notes that this server has just joined. The note is cleared once it has caught up. */
 const noteJoined = (input: DatadirInput, because: string): Want => {
@@ -126,7 +130,8 @@ const watch = (input: DatadirInput, copy: CopyState): readonly Want[] => {
       ),
     ];
   const isBackup = isOfBackup(input);
-  const from = progress?.from ?? (isBackup ? 'a backup' : 'another server');
+  const from =
+    progress?.from ?? (isOfSource(input) ? 'the source' : isBackup ? 'a backup' : 'another server');
   const what = `the copy from ${from}`;
   if (runs) {
     const how = progress === undefined ? 'starting' : describeCopy(progress);
@@ -231,7 +236,10 @@ const fillingWants = (input: DatadirInput): readonly Want[] | undefined => {
   const left = outdated(input) === undefined ? backoffLeft(failures, facts) : 0;
   if (left === 0) return begin(input, source);
   const again = `${failures.because}; it is tried again in ${showDuration(left)}`;
-  const until = beginning === undefined ? 'another server can provide a copy' : 'the backup is fetched';
+  const until =
+    beginning === undefined
+      ? 'another server can provide a copy'
+      : `the ${isOfSource(input) ? 'data' : 'backup'} is fetched`;
   const wait = waitFor('barrier', until, [source.from], again);
   return [{ ...wait, due: facts.at.mono + left }];
 };
