@@ -66,9 +66,11 @@ export interface ServerKind {
   readonly needs: { readonly programs: readonly string[]; readonly remedy: string };
   /** Returns the data stream. Refuses first if the server cannot be backed up. */
   readonly open: (input: ReadInput) => Promise<Source>;
+  /** The version of this host's server. */
+  readonly version: (signal: AbortSignal) => Promise<string>;
   /** Refuses a backup that this host's server could not open, before anything is fetched. */
   readonly accept: (manifest: Manifest, signal: AbortSignal) => Promise<void>;
-  /** Turns an empty directory into a data directory, as its owner. Fails unless all data arrived. */
+  /** Turns an empty directory into a data directory, as its owner, and upgrades data of an earlier series. Fails unless all data arrived. */
   readonly fill: (directory: string, data: Readable, input: FillInput) => Promise<void>;
   /** Starts a server there: read-only, no network, no replication. Fails if its position differs from the manifest's. */
   readonly start: (
@@ -83,8 +85,6 @@ export interface ServerKind {
   /** The commands that dump rows as statements, and that run them. */
   readonly clients: { readonly dump: readonly string[]; readonly load: readonly string[] };
   readonly logs: LogKind;
-  /** Refuses a backup that this host's server could not use as its cluster's data, before anything is fetched. */
-  readonly acceptFirst: (manifest: Manifest, signal: AbortSignal) => Promise<void>;
   /** Prepares the data for a server that does not replicate yet and does not keep the old server's identity. */
   readonly settle: (input: SettleInput) => Promise<void>;
 }

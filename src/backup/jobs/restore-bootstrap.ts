@@ -85,7 +85,7 @@ const restoreHere = async (
   const logs = steps.map(({ log }) => log);
   const data = join(into, 'data');
   const kind = serverKinds[manifest.dialect];
-  await kind.acceptFirst(manifest, signal);
+  await kind.accept(manifest, signal);
   const room = roomIn(into);
   const dataBytes = logs.reduce((sum, log) => sum + log.dataBytes, manifest.dataBytes);
   await checkRoom({ id: manifest.id, dataBytes }, room);

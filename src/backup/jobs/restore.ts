@@ -25,6 +25,7 @@ import { type VerifyOptions, verifyBackup } from '../full/verify.ts';
 import { verifyCatalog, writeLastVerified } from '../full/verify-election.ts';
 import { type BackupReport, rangesText, type Until } from '../report/backup.ts';
 import { planText } from '../report/restore-plan.ts';
+import { isLaterSeries, onOwnSeries } from '../servers/series.ts';
 import { restorable } from './backup-now.ts';
 import { planAhead } from './restore-plan.ts';
 import {
@@ -233,7 +234,7 @@ interface Replaying {
 }
 
 /** If a log cannot be replayed, no retry gets further. So the remedy names the last point that can be restored. */
-const orBefore = async <T>(done: Replaying, run: () => Promise<T>): Promise<T> => {
+const orBefore = async <T>(done: Replaying, restore: RestoreOptions, run: () => Promise<T>): Promise<T> => {
   try {
     return await run();
   } catch (error) {
@@ -241,7 +242,13 @@ const orBefore = async <T>(done: Replaying, run: () => Promise<T>): Promise<T> =
     done.stop = error;
     const second = showMoment(error.at).replace(' UTC', '');
     const instead = `restore up to the failure: --to '${second}', or without --to the backup alone`;
-    throw new OperatorError(error.exit, error.message, instead);
+    const { serverVersion } = restore.manifest;
+    const isUpgraded = isLaterSeries(await kindOf(restore).version(restore.signal), serverVersion);
+    throw new OperatorError(
+      error.exit,
+      error.message,
+      isUpgraded ? `${instead}; or ${onOwnSeries(serverVersion)}` : instead,
+    );
   }
 };
 
@@ -256,7 +263,7 @@ export const replayed = (
     const catalog = binlogCatalog(restore.catalog.store, restore.manifest);
     const logs = { ...restore, ...limitsOf(to), kind: kindOf(restore).logs, catalog, steps, room, sql };
     done.hasBegun = true;
-    done.now = await orBefore(done, () => replayLogs(directory, logs));
+    done.now = await orBefore(done, restore, () => replayLogs(directory, logs));
   };
   return { done, finish: { bytes, run } };
 };

@@ -89,7 +89,6 @@ export const planFor = async (options: RewindOptions): Promise<RewindReport> => 
   refuseArchiveGap(manifest, plan);
   await needTools(manifest.dialect);
   await accept({ manifest, signal });
-  await kind.acceptFirst(manifest, signal);
   const logs = steps.map(({ log }) => log);
   const plain = logs.filter(({ encryption }) => encryption === undefined);
   for (const one of [manifest, ...logs.slice(0, 1), ...logs.slice(-1), ...plain])

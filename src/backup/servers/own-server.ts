@@ -22,6 +22,8 @@ export interface OwnServerInput {
   readonly socket: string;
   readonly sql: Sql;
   readonly signal: AbortSignal;
+  /** Default: `startMs`. */
+  readonly limitMs?: number | undefined;
   /** Builds the error that the operator sees when the server does not start. */
   readonly failed?: (why: string) => OperatorError;
 }
@@ -70,7 +72,7 @@ export const startOwnServer = async (input: OwnServerInput): Promise<OwnServer> 
       () => true,
       () => false,
     );
-  const until = performance.now() + startMs;
+  const until = performance.now() + (input.limitMs ?? startMs);
   while (!(await answers())) {
     if (!signal.aborted && end === undefined && performance.now() < until) {
       await sleep(pollMs);

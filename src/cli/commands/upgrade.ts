@@ -83,6 +83,8 @@ const conflicts = [
 ] as const;
 
 const run = async (ctx: CommandContext): Promise<Exit> => {
+  if (ctx.options['check'] || ctx.options['scratch'])
+    return (await import('./upgrade-check.ts')).runCheck(ctx);
   const both = conflicts.find((names) => names.every((name) => ctx.options[name]));
   if (both !== undefined) throw new UsageError(`--${both[0]} and --${both[1]} exclude each other`);
   (await packages()).checkVersion(optionText(ctx.options, 'to'));
@@ -117,6 +119,7 @@ const run = async (ctx: CommandContext): Promise<Exit> => {
 export const command: Command = {
   usage: [
     '[--to VERSION] [--finish] [--yes] [--no-backup] [--timeout DURATION]',
+    '--check [--to VERSION] [--scratch DIR]',
     '--rollback [--yes] [--timeout DURATION]',
   ],
   about:
@@ -131,6 +134,8 @@ export const command: Command = {
       'VERSION',
       'a series or a release, such as 11.8; default the newest release of the installed series',
     ),
+    flag('check', 'rehearse on a restored backup, and name what would break; exits 1 if something would'),
+    valued('scratch', 'DIR', 'with --check: a directory with room for all data'),
     flag('yes', 'start, or go on watching'),
     flag('finish', 'upgrade the old primary too, which ends the way back'),
     flag('rollback', 'switch back to the old version, and rebuild the upgraded hosts with it'),

@@ -1,6 +1,8 @@
 /** The MariaDB programs that copy data, and their version check. All but the server come from Debian's package mariadb-backup. */
 import { runChild } from '../../../host/processes/child.ts';
 import { OperatorError } from '../../../model/errors.ts';
+import { seriesOf } from '../series.ts';
+
 export interface MariadbPrograms {
   readonly backup: string;
   readonly stream: string;
@@ -15,12 +17,14 @@ export const mariadbPrograms: MariadbPrograms = {
 
 export const pluginDirectory = '/usr/lib/mysql/plugin';
 
-const seriesOf = (version: string): string => /\d+\.\d+/.exec(version)?.[0] ?? version;
+export const versionOf = async ({ server }: MariadbPrograms, signal: AbortSignal): Promise<string> => {
+  const { stdout } = await runChild([server, '--version'], { signal, deadlineMs: 30_000 });
+  return stdout.replace(/^.*?Ver /, '');
+};
 
 /** Refuses data from another release series. A server uses only data of its own series, and upgrades data only on request. */
-export const assertSameSeries = async (theirs: string, { server }: MariadbPrograms, signal: AbortSignal) => {
-  const { stdout } = await runChild([server, '--version'], { signal, deadlineMs: 30_000 });
-  const own = seriesOf(stdout.replace(/^.*?Ver /, ''));
+export const assertSameSeries = async (theirs: string, programs: MariadbPrograms, signal: AbortSignal) => {
+  const own = seriesOf(await versionOf(programs, signal));
   if (own === seriesOf(theirs)) return;
   throw new OperatorError(
     'refused',

@@ -38,15 +38,17 @@ export const mariadbApplier: Applier = {
   isReached: (position, last) => position === showPoint(last),
 };
 
-export const replay: LogKind['replay'] = async (directory, { count, last }, options) => {
-  const { sql, signal } = options;
-  await layRelayLogs(directory, count);
-  const all = [...settings, ...poolSetting(options)];
-  const server = await startScratch(directory, { sql, signal, settings: all });
-  const restart = async () => {
-    // RESET removes all other replication state.
-    await rm(join(directory, 'multi-master.info'), { force: true });
-    return startScratch(directory, { sql, signal });
+export const replayUnder =
+  (prefix: readonly string[]): LogKind['replay'] =>
+  async (directory, { count, last }, options) => {
+    const { sql, signal } = options;
+    await layRelayLogs(directory, count);
+    const all = [...settings, ...poolSetting(options)];
+    const server = await startScratch(directory, { sql, signal, prefix, settings: all });
+    const restart = async () => {
+      // RESET removes all other replication state.
+      await rm(join(directory, 'multi-master.info'), { force: true });
+      return startScratch(directory, { sql, signal, prefix });
+    };
+    await applyAndCheck(mariadbApplier, server, restart, last, options);
   };
-  await applyAndCheck(mariadbApplier, server, restart, last, options);
-};

@@ -14,12 +14,16 @@ export const startScratch = async (
     readonly sql: Sql;
     readonly signal: AbortSignal;
     readonly settings?: readonly string[];
+    /** A command prefix under which the programs are those of another version. */
+    readonly prefix?: readonly string[];
+    readonly limitMs?: number;
   },
 ): Promise<OwnServer> => {
-  const { sql, signal, settings = ['--skip-grant-tables'] } = options;
+  const { sql, signal, prefix = [], limitMs, settings = ['--skip-grant-tables'] } = options;
   const socket = join(directory, 's.sock');
   const { uid } = await stat(directory);
   const argv = [
+    ...prefix,
     ...(await confinedTo(directory)),
     mariadbPrograms.server,
     `--defaults-file=${join(directory, settingsFile)}`,
@@ -36,5 +40,5 @@ export const startScratch = async (
     '--ignore-db-dirs=lost+found',
     ...settings,
   ];
-  return startOwnServer({ argv, socket, sql, signal });
+  return startOwnServer({ argv, socket, sql, signal, limitMs });
 };

@@ -5,13 +5,15 @@ import type { LogKind } from '../../binlogs/kind.ts';
 import { listBinlogs } from '../../binlogs/local.ts';
 import type { ServerKind } from '../../full/kind.ts';
 import { unpackConfined } from '../confined.ts';
+import { isLaterSeries, seriesOf } from '../series.ts';
 import { adoptSettings } from '../server-settings.ts';
+import { fromEarlierSeries } from '../upgrade.ts';
 import { backUpMysql } from './back-up.ts';
 import { MysqlScan } from './binlog-scan.ts';
 import { parseExecuted } from './executed.ts';
 import { type MysqlPrograms, mysqlPrograms, versionOf } from './programs.ts';
 import { replayOf } from './replay.ts';
-import { startMysqlScratch } from './scratch-server.ts';
+import { startMysqlScratch, upgradeMysql } from './scratch-server.ts';
 import { settleMysql } from './settle.ts';
 import { openRefusal } from './versions.ts';
 
@@ -41,15 +43,20 @@ export const mysqlKind = (programs: MysqlPrograms = mysqlPrograms): ServerKind =
     remedy: 'install a MySQL server of the same release series as the data',
   },
   open: (input) => backUpMysql(input, programs),
+  version: (signal) => versionOf(programs, signal),
   accept: async ({ serverVersion }, signal) => {
     const refusal = openRefusal(serverVersion, await versionOf(programs, signal));
     if (refusal !== undefined) throw refusal;
   },
-  fill: async (directory, data, { manifest, signal }) => {
+  fill: async (directory, data, { manifest, signal, doing }) => {
     // tar must read past the archive's end: the last volume is checked against the manifest only when fully read.
     const unpack = ['tar', '--extract', '--ignore-zeros', '--strip-components=1', '--no-same-owner'];
     await unpackConfined(directory, unpack, data, signal);
     await adoptSettings(directory, manifest.server);
+    const { serverVersion } = manifest;
+    if (!isLaterSeries(await versionOf(programs, signal), serverVersion)) return;
+    doing(`upgrading it from ${seriesOf(serverVersion)}`);
+    await fromEarlierSeries(serverVersion, () => upgradeMysql(directory, signal, programs));
   },
   start: async (directory, { manifest, sql, signal }) => {
     const server = await startMysqlScratch(directory, { sql, signal, programs });
@@ -81,8 +88,6 @@ export const mysqlKind = (programs: MysqlPrograms = mysqlPrograms): ServerKind =
     ],
     load: ['mysql', '--no-defaults'],
   },
-  // The check in `accept` is enough.
-  acceptFirst: async () => undefined,
   settle: (input) => settleMysql(input, programs),
   logs: {
     read: readBinlogState,

@@ -5,6 +5,8 @@ import { runChild } from '../../../host/processes/child.ts';
 export interface MysqlPrograms {
   /** The command line for these mysqld arguments. The first argument says which option files are read. */
   readonly server: (args: readonly string[]) => readonly string[];
+  /** A command prefix for private servers, under which the programs are those of another version. */
+  readonly prefix?: readonly string[];
   /** Where the server has to see restored data, if it may not work everywhere. */
   readonly dataPlace?: () => string | undefined;
 }

@@ -24,6 +24,8 @@ const settings = [
   // With parallel workers, an error could leave gaps before the last applied transaction. MySQL 9 still has one.
   ...['--replicate-same-server-id', '--loose-replica-parallel-workers=0'],
   ...lenientSettings,
+  // 8.0 allows a foreign key to any index.
+  '--loose-restrict-fk-on-non-standard-key=OFF',
   // The server cannot create or alter an account whose authentication plugin it lacks, and backups of release 0.2.0 name no
   // plugins. A plugin whose library is missing is skipped.
   ...['--loose-mysql-native-password=ON', '--plugin-load-add=auth_socket.so'],

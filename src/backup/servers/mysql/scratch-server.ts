@@ -1,10 +1,11 @@
 /** Starts a private MySQL server on restored data: no network, read-only, no replication, its socket in that directory. */
 import { join } from 'node:path';
-import { stat } from '../../../host/files/guarded.ts';
+import { rm, stat } from '../../../host/files/guarded.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import { confinedTo } from '../confined.ts';
 import { type OwnServer, startOwnServer } from '../own-server.ts';
 import { settingsFile } from '../server-settings.ts';
+import { upgradeWith } from '../upgrade.ts';
 import { withOwnKeyring } from './keyring.ts';
 import type { MysqlPrograms } from './programs.ts';
 
@@ -15,6 +16,7 @@ export interface ScratchInput {
   readonly settings?: readonly string[];
   /** Without grant tables the server asks for no password, and has no loadable functions. */
   readonly readsGrantTables?: true;
+  readonly limitMs?: number;
 }
 
 export const startMysqlScratch = async (directory: string, input: ScratchInput): Promise<OwnServer> => {
@@ -41,9 +43,20 @@ export const startMysqlScratch = async (directory: string, input: ScratchInput):
     ...settings,
   ];
   const argv = [
+    ...(programs.prefix ?? []),
     ...(await withOwnKeyring(directory, seen)),
     ...(await confinedTo(directory, place)),
     ...programs.server(args),
   ];
-  return startOwnServer({ argv, socket: join(directory, socket), sql, signal });
+  return startOwnServer({ argv, socket: join(directory, socket), sql, signal, limitMs: input.limitMs });
+};
+
+/** The server upgrades the data when it starts. Its UUID must not pass to the next one. */
+export const upgradeMysql = async (
+  directory: string,
+  signal: AbortSignal,
+  programs: MysqlPrograms,
+): Promise<void> => {
+  await upgradeWith(directory, signal, (input) => startMysqlScratch(directory, { ...input, programs }));
+  await rm(join(directory, 'auto.cnf'), { force: true });
 };

@@ -40,6 +40,8 @@ export const openRefusal = (theirs: string, own: string): OperatorError | undefi
       `the source server was MySQL ${series}.${from}, and this host has ${/mariadb/i.test(own) ? 'MariaDB' : 'MySQL'} ${here}: ${rule}`,
       `use a host with MySQL ${wanted}`,
     );
+  // A backup is data that was shut down cleanly, which the next long-term series upgrades.
+  if (series === '8.0' && here.startsWith('8.4.')) return undefined;
   if (/mariadb/i.test(own) || major !== ownMajor || minor !== ownMinor)
     return refused('only a server of the same series opens it', series);
   return series === '8.0' && from > to

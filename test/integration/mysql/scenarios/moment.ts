@@ -139,7 +139,6 @@ export const momentSuite = (servers: Servers): void => {
     const [directory, kind] = [at(name), kinds[dialect]];
     const room = { directory: top, remedy: '' };
     mkdirSync(directory);
-    await kind.acceptFirst(manifest, signal);
     await restoreInto(directory, room, { ...common, catalog, manifest, kinds, like: writer.datadir });
     const logs = { ...common, catalog: binlogCatalog(catalog.store, manifest), steps, moment, sql, room };
     const replayed = await replayLogs(directory, { ...logs, kind: kind.logs });

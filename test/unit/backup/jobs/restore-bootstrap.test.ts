@@ -28,7 +28,6 @@ it.each([beginHere, joinHere])('has an empty directory to be unpacked into (%#)'
   };
   vi.spyOn(targets, 'openTarget').mockResolvedValue(target as unknown as targets.Target);
   vi.spyOn(targets, 'needTools').mockResolvedValue();
-  vi.spyOn(serverKinds.mariadb, 'acceptFirst').mockResolvedValue();
   vi.spyOn(serverKinds.mariadb, 'accept').mockResolvedValue();
   vi.spyOn(serverKinds.mariadb, 'fill').mockImplementation(async (directory) => {
     throw new Error(`unpacked among ${readdirSync(directory).length} files`);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { markOf } from '../../../../src/backup/full/id.ts';
+import { serverKinds } from '../../../../src/backup/full/kinds.ts';
 import { verifyCatalog, writeLastVerified } from '../../../../src/backup/full/verify-election.ts';
 import { firstVerifyNotes } from '../../../../src/backup/full/verify-notes.ts';
 import type { Target } from '../../../../src/backup/jobs/target.ts';
@@ -66,6 +67,15 @@ it('verifies the newest backup once per interval', async () => {
   expect(run.notes.now).toMatchObject({ proved: { id } });
   expect(run.notes.now.proving).toBeUndefined();
   expect(await verifyInTurn(run)).toBeUndefined();
+});
+
+it('leaves a backup of a later series to an upgraded host, and notes no failure', async () => {
+  await take();
+  const run = runOf();
+  vi.spyOn(serverKinds.mariadb, 'version').mockResolvedValueOnce('10.6.20-MariaDB');
+  expect(await verifyInTurn(run)).toBeUndefined();
+  expect(run.notes.now.failed).toBeUndefined();
+  expect(await verifyInTurn(run)).toBeDefined();
 });
 
 it('never runs on the primary, unless it is alone in its cluster', async () => {

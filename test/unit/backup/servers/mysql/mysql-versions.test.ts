@@ -32,6 +32,7 @@ describe('a copy of MySQL', () => {
 describe('a backup of MySQL', () => {
   it.each([
     ['8.0.26', '8.0.42'],
+    ['8.0.42', '8.4.2'],
     ['8.4.5', '8.4.2 for Linux on x86_64'],
     ['9.7.1-1', '9.7.1'],
   ])('of %s is opened by %s', (theirs, own) => {
@@ -40,9 +41,9 @@ describe('a backup of MySQL', () => {
 
   it.each([
     [
-      '8.0.42',
       '8.4.2',
-      'the source server was MySQL 8.0.42, and this host has MySQL 8.4.2: only a server of the same',
+      '8.0.42',
+      'the source server was MySQL 8.4.2, and this host has MySQL 8.0.42: only a server of the same',
     ],
     ['8.0.42', '8.0.41', '8.0 does not open data of a later release'],
     ['10.11.2', '10.11.19-MariaDB', 'this host has MariaDB 10.11.19'],
