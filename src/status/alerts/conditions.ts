@@ -22,7 +22,7 @@ export interface HostView {
 }
 
 export interface Condition extends Pick<Alert, 'key' | 'summary' | 'remedy' | 'service' | 'instance'> {
-  readonly kind: 'failover' | 'down' | 'quorum' | 'redundancy' | 'durability' | 'backup' | 'disk';
+  readonly kind: 'failover' | 'down' | 'quorum' | 'redundancy' | 'durability' | 'source' | 'backup' | 'disk';
   readonly severity: 'warning' | 'critical';
   /** Undefined: an alert may neither fire nor end. */
   readonly holds: boolean | undefined;
@@ -158,6 +158,10 @@ const ofVerdict = (view: HostView, verdict: Verdict): readonly Condition[] => {
         holds: holds || (health === 'unknown' ? undefined : holds),
       },
     ];
+  }
+  if (check === 'source') {
+    const summary = `The cluster does not keep up with its source (${found}).`;
+    return [{ ...common, kind: 'source', severity: 'warning', summary, holds: ifKnown(outcome !== 'pass') }];
   }
   if (!Object.hasOwn(backupChecks, check)) return [];
   const summary = verdict.backupFailed

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { Verdict } from '../../../../src/model/verdict.ts';
 import { checkDisk } from '../../../../src/services/postgresql/check-disk.ts';
 import { conditionsOf, type HostView } from '../../../../src/status/alerts/conditions.ts';
 import { overviewIn, overviews, recordIn } from '../../../support/overview/states.ts';
@@ -41,6 +42,15 @@ it('a cluster that forms is not down, and a single server has no redundancy to l
   expect(
     holding({ record, answering: [], overview: { ...overview, outcome: 'degraded', survives: false } }),
   ).toEqual([]);
+});
+
+it.each([
+  ['source', ['source warning']],
+  ['durability', ['durability critical']],
+  ['backup-proof', ['backup warning']],
+  ['tables', []],
+])('a degraded check %s gives %j', (check, expected) => {
+  expect(holding({ verdicts: [{ service: 'db', check, outcome: 'degraded' } as Verdict] })).toEqual(expected);
 });
 
 it('the last host reports the loss of the majority', () => {
