@@ -6,14 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
-import {
-  agentYaml,
-  hurried,
-  layCluster,
-  secretName,
-  secrets,
-  withoutOrchestrator,
-} from '../../../lab/cluster/cluster.ts';
+import { agentYaml, hurried, layCluster, secretName, secrets } from '../../../lab/cluster/cluster.ts';
 import { agent, sql, untilAnswered, untilConverged, writableHostsOf } from '../../../lab/cluster/look.ts';
 import { allowRotation } from '../../../lab/cluster/policy.ts';
 import { wordsOf } from '../../../lab/cluster/server.ts';
@@ -25,14 +18,15 @@ const urlFile = '/var/lib/web-url';
 /** The application shows the URL that it was started with. */
 const program = `printf %s "$DATABASE_URL" >${urlFile}.new && mv ${urlFile}.new ${urlFile} && exec sleep infinity\n`;
 
-const fragment = (router: boolean): string => `services:
+const fragment = `services:
   mysql:
     options:
       databases: [shop]
       users:
         shop: { database: shop }
   web: { profile: service, depends_on: [mysql], options: { command: [/bin/sh, /opt/web.sh], user: root } }
-${router ? '  router: { profile: router }\n' : ''}`;
+  router: { profile: router }
+`;
 
 const patiently = { timeout: 180_000, interval: 500 };
 const urlOn = async (host: Host): Promise<URL> => new URL(await host.readFile(urlFile));
@@ -82,11 +76,8 @@ const admitting = async ({ password }: URL): Promise<number> => {
   return (await Promise.all(tried)).filter(({ code }) => code === 0).length;
 };
 
-describe.each([
-  { server: 'mariadb', yaml: agentYaml, router: true },
-  { server: 'mysql', yaml: withoutOrchestrator(agentYaml), router: false },
-] as const)('a declared user on $server', ({ server, yaml, router }) => {
-  shareCluster(() => layCluster({ name: `users-${server}`, server, yaml: hurried(yaml, 'discovery: 5s') }));
+describe('a declared user', () => {
+  shareCluster(() => layCluster({ name: 'users', yaml: hurried(agentYaml, 'discovery: 5s') }));
 
   it('is created after a reload, once its password is in the secret', async () => {
     const { aws, bed, hosts } = cluster;
@@ -94,7 +85,7 @@ describe.each([
     await untilConverged(hosts, 300_000);
     for (const host of hosts) {
       await host.writeFile('/opt/web.sh', program);
-      await host.writeFile('/etc/hostkeel/conf.d/shop.yaml', fragment(router));
+      await host.writeFile('/etc/hostkeel/conf.d/shop.yaml', fragment);
       await host.run(['systemctl', 'reload', 'hostkeel']);
     }
     const primary = await primaryHostOf(hosts);
@@ -103,7 +94,7 @@ describe.each([
     for (const host of hosts)
       await expect
         .poll(() => host.readFile(urlFile), patiently)
-        .toBe(`mysql://shop:S3cret-shop@127.0.0.1:${router ? 6446 : 3306}/shop`);
+        .toBe('mysql://shop:S3cret-shop@127.0.0.1:6446/shop');
     expect(await admitting(await urlOn(primary))).toBe(3);
     await sql(primary, 'CREATE USER shop@localhost ACCOUNT LOCK');
     await untilAnswered(primary, ['status'], 0, 'DROP USER `shop`@`localhost`');

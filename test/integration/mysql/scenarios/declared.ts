@@ -1,6 +1,7 @@
 /** Declared databases and users on three real servers, judged by what their clients can do. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { binder } from '../../../../src/engine/profile/bind.ts';
@@ -187,6 +188,32 @@ export const describeDeclared = (name: 'MariaDB' | 'MySQL', programs: () => Prom
       expect(await shop()).not.toBe('ok');
       await declare({ users });
     });
+
+    // MySQL caches logins. MariaDB has its pool in e2e/trouble/users.variation.test.ts.
+    if (!isMariadb)
+      it('refuses a pool no login through two rotations', async () => {
+        const outcomes: string[] = [];
+        for (const [used, other] of [
+          [password, 'Clear-1'],
+          ['Clear-1'],
+          ['Clear-1', password],
+          [password],
+        ] as const) {
+          let isOver = false;
+          const pool = living.map(async (host) => {
+            for (let after = 0; after < 10; after += Number(isOver)) {
+              outcomes.push(await client({ ...at(host, 'shop', used), ssl: false }));
+              await sleep(10);
+            }
+          });
+          await store(used, other).finally(() => {
+            isOver = true;
+          });
+          await Promise.all(pool);
+        }
+        expect([...new Set(outcomes)]).toEqual(['ok']);
+        expect(await client(at(primary, 'shop', 'Clear-1'))).toBe('ER_ACCESS_DENIED_ERROR');
+      });
 
     it('keeps the password in use valid, after whichever statement a primary stops', async () => {
       /** Runs only the next ALTER USER, and so records nothing. */
