@@ -17,6 +17,7 @@ import {
   onLink,
   removeLink,
   type ServerState,
+  type SourceSurvey,
   setLead,
   setReadOnly,
   standbyTable,
@@ -31,6 +32,12 @@ const pollMs = 100;
 /** How long a standby may take to catch up with a read-only source, unless the operator waits longer, ms. */
 const catchUpMs = 30_000;
 
+/** A source cluster's primary speaks for all of it. Waiting for a dead member would prolong the time without writes. */
+const worthAsking = ({ endpoints }: Sides, { servers }: SourceSurvey): Sides['endpoints'] =>
+  servers.some(({ readOnly, leads }) => leads || !readOnly)
+    ? endpoints.filter(({ host }) => servers.some((one) => one.host === host))
+    : endpoints;
+
 /** Empty once the source is read-only, and this server has exactly its transactions. */
 export const untilArrived = async (
   sides: Sides,
@@ -38,11 +45,12 @@ export const untilArrived = async (
   doing: (line: string) => void,
 ): Promise<readonly Objection[]> => {
   const began = performance.now();
-  let [said, before] = ['', ''];
+  let [said, before, asked] = ['', '', sides.endpoints];
   for (;;) {
     const own = await sides.server();
     if (!own.leads) return [{ because: 'this server is no longer the primary', remedy: 'agent status' }];
-    const survey = await sides.survey();
+    const survey = await sides.survey(asked);
+    asked = own.standby?.ownAccounts ? asked : worthAsking(sides, survey);
     const writes = [...stallObjections(own), ...writeObjections(own, survey)];
     const found = writes.length > 0 ? writes : positionObjections(sides.dialect, own, survey);
     // read_only does not stop privileged accounts, so the position has to stand still as well.
