@@ -76,7 +76,7 @@ const isIdle = (
   if (status[runs] !== 'Yes')
     throw new ReplayEnded(
       String(position),
-      `the binary logs cannot be replayed beyond ${position}: ${withoutStatement(String(cause || status[error]))}`,
+      `the binary logs cannot be replayed beyond ${position || 'the backup'}: ${withoutStatement(String(cause || status[error]))}`,
     );
   return String(status[state]).includes('has read all relay log') && !(Number(busy) > 0);
 };
