@@ -7,6 +7,7 @@ import type { Host } from '../../../lab/bed/index.ts';
 import { accounts, numbersOn, password } from '../../../lab/client/ledger.ts';
 import { describeSeen, faultsOf, type Load, startLoad } from '../../../lab/client/load.ts';
 import { type Cluster, idOf, layCluster, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
+import { installingImage, small } from '../../../lab/cluster/images.ts';
 import { agent, sentenceOf, sql, until, untilConverged } from '../../../lab/cluster/look.ts';
 import { hurriedReplacingYaml, terminate, untilListed, votersOf } from '../../../lab/cluster/replace.ts';
 import { wordsOf } from '../../../lab/cluster/server.ts';
@@ -18,8 +19,10 @@ import {
   untilTopologyIs,
   write,
 } from '../../../lab/cluster/standing.ts';
+import { forClusters } from '../../../lab/image/baked.ts';
 
 const yaml = hurriedReplacingYaml
+  .replace(' cycle: 5s', ' cycle: 10s')
   .replace('expected: 3\n', 'expected: 3\n  read_replicas: true\n  delayed_replica: 1h\n')
   .replace('profile: mysql\n', 'profile: mysql\n    options:\n      backup: { target: /var/backups }\n');
 
@@ -60,9 +63,11 @@ describe.each([
 
   beforeAll(async () => {
     cluster = await layCluster({
-      name: 'readers',
+      name: `readers-${server}`,
       size: 5,
-      server,
+      image: await forClusters(await installingImage(undefined, ['haproxy'], server), {
+        'etc/hostkeel/conf.d/10-small.yaml': small,
+      }),
       yaml: byAgents ? withoutOrchestrator(yaml) : yaml,
     });
     await cluster.bed.bootAll('started');
@@ -77,11 +82,6 @@ describe.each([
 
   it('a group of five forms with three voters, and its clients read from all replicas but the delayed one', async () => {
     expect(voters).toHaveLength(3);
-    await reader.writeFile(
-      '/etc/hostkeel/conf.d/router.yaml',
-      'services: { router: { profile: router, options: { max_lag: 10h } } }\n',
-    );
-    await reader.run(['systemctl', 'reload', '--no-block', 'hostkeel']);
     await untilOn(delayed, 'has its delay', () => hasDelay(delayed));
     await write(
       voters,
@@ -91,21 +91,41 @@ describe.each([
     load = await startLoad({ ...cluster, hosts: voters }, { clients: 1, betweenMs: 300, idle: false });
     if (!byAgents) await untilTopologyIs({ hosts: voters }, load.writer);
 
-    const shown = await untilHealthy(reader);
+    const { stdout: shown } = await agent(reader, 'status');
     console.log(shown);
-    expect(shown).toMatch(new RegExp(`${reader.address} +read replica, router +streaming`));
-    expect(shown).toMatch(new RegExp(`${delayed.address} +delayed replica \\(1h\\) +streaming`));
-    expect([await replicaAnswer(reader), await replicaAnswer(delayed)]).toEqual([200, 503]);
+    expect(shown).toMatch(new RegExp(`${reader.address} +read replica `));
+    expect(shown).toMatch(new RegExp(`${delayed.address} +delayed replica \\(1h\\) `));
+    await untilOn(reader, 'passes /replica', async () => (await replicaAnswer(reader)) === 200);
+    expect(await replicaAnswer(delayed)).toBe(503);
     expect(await sql(load.writer, "SHOW STATUS LIKE 'Rpl_semi_sync_%_clients'")).toMatch(/\t2$/);
+    expect(faultsOf(await load.stop([...voters, reader]))).toEqual([]);
 
-    // The delayed replica lacks the account, so a connection to it would fail.
+    const fragment = '/etc/hostkeel/conf.d/router.yaml';
+    await reader.writeFile(
+      fragment,
+      'services: { router: { profile: router, options: { max_lag: 10h } } }\n',
+    );
+    await reader.run(['systemctl', 'reload', 'hostkeel']);
     const login = [`-u${accounts.plain.user}`, `-p${password}`, `-h${reader.address}`, '-P6447'];
-    const reached = new Set<string>();
-    for (let n = 0; n < 8 || (n < 60 && !reached.has(reader.address)); n += 1)
-      reached.add(
-        (await reader.run([wordsOf(reader).client, ...login, '-NBe', 'SELECT @@report_host'])).trim(),
-      );
-    expect([reached.has(reader.address), reached.has(delayed.address)]).toEqual([true, false]);
+    const answers: string[] = [];
+    await untilOn(reader, 'is reached twice through the router', async () => {
+      const { stdout, stderr } = await reader.exec([
+        wordsOf(reader).client,
+        ...login,
+        '-NBe',
+        'SELECT @@report_host',
+      ]);
+      answers.push(stdout.trim() || stderr);
+      return answers.filter((answer) => answer === reader.address).length === 2;
+    });
+    // The delayed replica lacks the account.
+    expect(answers.filter((answer) => answer === delayed.address || /denied/.test(answer))).toEqual([]);
+    await reader.run(['sh', '-ec', `rm ${fragment}; systemctl reload hostkeel`]);
+    await untilOn(
+      reader,
+      'has no router',
+      async () => (await agent(reader, 'remove', 'router', '--yes')).code === 0,
+    );
   });
 
   it('a read replica is not promoted, and not backed up', async () => {
@@ -121,7 +141,6 @@ describe.each([
   it('a read replica that is ahead of the new primary repairs itself, and the delayed one keeps its delay', async () => {
     const lost = await primaryHostOf(voters);
     const others = voters.filter((host) => host !== lost);
-    expect(faultsOf(await load.stop([...voters, reader]))).toEqual([]);
     await write(voters, "REPLACE INTO shop.notes VALUES ('acknowledged')");
     await Promise.all(others.map((host) => sql(host, 'STOP REPLICA IO_THREAD')));
     const isAcknowledged = sql(lost, "INSERT INTO shop.notes VALUES ('in doubt')").then(

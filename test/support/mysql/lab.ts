@@ -7,7 +7,7 @@ import type { JsonObject } from '../../../src/model/json.ts';
 import type { MemberList } from '../../../src/model/membership.ts';
 import type { SecretBundle } from '../../../src/model/secret.ts';
 import type { Want } from '../../../src/model/want.ts';
-import { bundle, config, ids } from '../builders/mysql.ts';
+import { bundle, config, ids as three } from '../builders/mysql.ts';
 import { LabHost, type World } from './host.ts';
 import { findPlace } from './place.ts';
 import type { Programs } from './programs.ts';
@@ -24,14 +24,18 @@ export interface Lab {
 /** ms in which three servers are made and formed, also where much else runs. */
 export const formingMs = 240_000;
 
-export const startLab = async (programs: Programs, options: JsonObject = {}): Promise<Lab> => {
+export const startLab = async (
+  programs: Programs,
+  options: JsonObject = {},
+  ids: readonly string[] = three,
+): Promise<Lab> => {
   const place = await findPlace();
   const top = folderInMemory('hk-');
   const address = (id: string): string => place.address(id.slice(2));
   const members: MemberList = {
     group: 'orders',
     incarnation: 'inc-1',
-    desired: 3,
+    desired: ids.length,
     members: ids.map((id) => ({
       id,
       address: address(id),
