@@ -7,7 +7,6 @@ import type { Host } from '../../../lab/bed/index.ts';
 import { describeSeen, faultsOf, type Load, startLoad } from '../../../lab/client/load.ts';
 import {
   agentYaml,
-  agentYamlFor,
   type Cluster,
   hurried,
   layCluster,
@@ -135,24 +134,3 @@ describe.each([
     expect(await restarted(others)).toHaveLength(2);
   }, 400_000);
 });
-
-it('restarts a single server in place', async () => {
-  const cluster = await layCluster({
-    name: 'window-one',
-    size: 1,
-    yaml: hurried(agentYamlFor(1), ...timing),
-  });
-  const { hosts } = cluster;
-  try {
-    await cluster.bed.bootAll();
-    await untilConverged(hosts, 300_000);
-    await configure(hosts, Date.now() + 48 * hourMs);
-    await untilScheduled(hosts);
-    expect(await restarted(hosts)).toEqual([]);
-    await configure(hosts, Date.now());
-    await untilRestarted(hosts);
-    await write(hosts, 'CREATE DATABASE IF NOT EXISTS afterwards');
-  } finally {
-    await cluster.down();
-  }
-}, 900_000);

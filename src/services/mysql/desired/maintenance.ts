@@ -40,8 +40,8 @@ export const withWindow = (
     return unit;
   const times = windowAt(options.maintenance_window, at.wall);
   const window = { times, isOpen: isOpen(times, at.wall) };
-  if (record !== undefined && newestVoters(record)?.members.length === 1)
-    return { ...unit, window, restart: 'governed', restartBecause: 'no other server can take the writes' };
+  // A single server has no successor, so its restart is left to a person.
+  if (record !== undefined && newestVoters(record)?.members.length === 1) return unit;
   const waits = unit.restart === 'governed' && isMoving(record, lastKnown(identity)?.value.instance);
   return { ...unit, window: waits ? { times, isOpen: false } : window };
 };
