@@ -44,19 +44,3 @@ export const loadSakila = async (host: Host): Promise<void> => {
   const input = `${schema?.replaceAll('MyISAM', 'InnoDB')}\n${data}`;
   await host.run(['mysql'], { input, timeoutMs: 300_000 });
 };
-
-/** The rows and column types of all tables, in a form that is the same in each series. */
-export const tablesOn = async (host: Host): Promise<readonly string[]> => {
-  const ask = askOn(host);
-  const own = "table_schema IN ('shop', 'sakila', 'app')";
-  const [tables = []] = await ask(
-    `SELECT CONCAT(table_schema, '.\`', table_name, '\`') AS name FROM information_schema.tables WHERE ${own} AND table_type NOT IN ('VIEW', 'SEQUENCE')`,
-  );
-  const questions = [
-    `SELECT table_name, column_name, data_type, collation_name FROM information_schema.columns WHERE ${own}`,
-    ...tables.map(({ name }) => `SELECT * FROM ${name}`),
-  ];
-  return (await ask(...questions)).flatMap((rows, at) =>
-    rows.map((row) => `${questions[at]?.slice(0, 50)}: ${JSON.stringify(row)}`),
-  );
-};
