@@ -214,7 +214,8 @@ const formAndSave = async (options: ClusterOptions, key: string): Promise<Cluste
   return first;
 };
 
-const restoreCluster = async (options: ClusterOptions, key: string): Promise<Cluster | undefined> => {
+/** Boots the cluster that was saved under this key; undefined if there is none for this image. */
+export const restoreCluster = async (options: ClusterOptions, key: string): Promise<Cluster | undefined> => {
   let found = true;
   const cluster = await started(options, async (bed, aws) => {
     const saved = await bed.restore(key);

@@ -17,7 +17,7 @@ import {
   upgradeFile,
   upgradeUnit,
 } from '../model/upgrade.ts';
-import { findRelease } from './packages.ts';
+import { findRelease, usesDpkg } from './packages.ts';
 
 interface StepInput extends UpgradeJob, Adapters {
   readonly options: BackupOptions;
@@ -93,8 +93,8 @@ const install = async (input: StepInput): Promise<void> => {
     await files.remove(path);
   }
   await units.daemonReload(ctx);
-  // The result must not reach the disk before the packages do.
-  await execute(input, 'sync', '--file-system', '/usr', '/etc', '/var/lib');
+  // The result must not reach the disk before the packages do. Unlike dpkg, rpm does not flush them.
+  if (!usesDpkg()) await execute(input, 'sync', '--file-system', '/usr', '/etc', '/var/lib');
 };
 
 /** MySQL has upgraded its tables at its start. MariaDB reads some system tables only at a start, so it needs another. */

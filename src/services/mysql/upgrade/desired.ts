@@ -5,6 +5,7 @@ import type { Facts } from '../../../model/facts.ts';
 import { type UpgradeJob, type UpgradeOrder, type UpgradeStep, upgradeUnit } from '../../../model/upgrade.ts';
 import type { DesiredStage, WaitWant, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
+import { roleStage } from '../../common/replication/role-stages.ts';
 import { rollbackAsideWants } from '../datadir/desired/aside.ts';
 import { command, evenPaused, note, sql, waitFor } from '../desired/steps.ts';
 import { dialects } from '../dialect/index.ts';
@@ -16,7 +17,7 @@ import { activityOf, mustStopAcknowledging, stepText, type UpgradeState, upgrade
 type Input = ProfileInput<MysqlOptions>;
 
 /** Time between two cycles while this host has a step, and while it waits for others; ms. */
-const pollMs = { own: 2_000, others: 4_000 };
+const pollMs = { own: 2_000, others: 8_000 };
 
 const stageOf = (service: string): string => `${service}/upgrade`;
 
@@ -123,11 +124,16 @@ export const withUpgrade = (
       : undefined;
   const own = stageWith(saving ?? (aside ? [] : stepWants(input, facts, observed, order, state)));
   if (!state.holdsServer) return [...stages, ...own];
-  const held = aside ?? [waitOf(input, facts, order, state)];
+  const wait = [waitOf(input, facts, order, state)];
+  // The role would poll for the server, and time out.
+  const held = {
+    [service]: aside ?? wait,
+    [roleStage(service)]: observed.server.kind === 'unknown' ? wait : undefined,
+  };
   return [
     ...stages
       .filter(({ name }) => name !== `${service}/copies` && name !== `${service}/package`)
-      .map((stage) => (stage.name === service ? { ...stage, wants: held } : stage)),
+      .map((stage) => ({ ...stage, wants: held[stage.name] ?? stage.wants })),
     ...own,
   ];
 };
