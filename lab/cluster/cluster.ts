@@ -214,8 +214,7 @@ const formAndSave = async (options: ClusterOptions, key: string): Promise<Cluste
   return first;
 };
 
-/** Boots the cluster that was saved under this key; undefined if there is none for this image. */
-export const restoreCluster = async (options: ClusterOptions, key: string): Promise<Cluster | undefined> => {
+const restoreCluster = async (options: ClusterOptions, key: string): Promise<Cluster | undefined> => {
   let found = true;
   const cluster = await started(options, async (bed, aws) => {
     const saved = await bed.restore(key);

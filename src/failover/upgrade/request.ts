@@ -20,7 +20,7 @@ export interface RequestInput {
 const refused = (because: string, remedy: string): OperatorError =>
   new OperatorError('refused', because, remedy);
 
-/** The changes of series that were tested, in both directions of replication. */
+/** The changes of series that are supported. */
 const nextSeries: { readonly [series: string]: string } = { '10.11': '11.8', '8.0': '8.4' };
 
 export const seriesName = (version: string): string => version.split('.', 2).join('.');
