@@ -183,6 +183,7 @@ describe('agent config schema', () => {
       'roles',
       'api',
       'timing',
+      'notify',
       'host',
       'services',
     ]);
