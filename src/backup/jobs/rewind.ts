@@ -6,6 +6,7 @@ import { openAgent } from '../../daemon/wiring/open.ts';
 import { createIfOurs } from '../../engine/apply/create-entry.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { reloadAgent } from '../../model/remedies.ts';
 import { nextIncarnation, rewindIn } from '../../model/rewind.ts';
 import { pauseInForce } from '../../model/state.ts';
 import { nameOf } from '../binlogs/kind.ts';
@@ -35,7 +36,13 @@ const never = '9999-12-31T00:00:00.000Z';
 /** The cluster as it is now. Throws unless every member can take part, because the next incarnation waits for all. */
 const checkClusterCanRewind = async ({ paths, env, signal }: BackupOptions) => {
   const { agent, state } = await openAgent({ paths, env });
-  const { collector, ports, services } = await agent.assembly(signal);
+  const { collector, ports, services, config } = await agent.assembly(signal);
+  if (Object.values(config.services).some(({ profile, options }) => profile === 'mysql' && options['source']))
+    throw new OperatorError(
+      'refused',
+      'the option source is set: a rewind would make this cluster writable beside its source',
+      `once the source takes no more writes, remove that option on all hosts, and run ${reloadAgent}`,
+    );
   const ctx = { signal, deadlineMs: askMs };
   const facts = await collector.base(state.now(), { membersMs: 0, secretsMs: 0, rolesMs: 0 }, false, ctx);
   const { members, roles, peers } = facts;
