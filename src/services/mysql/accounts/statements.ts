@@ -62,6 +62,12 @@ const setPasswords = (
   return [by(kept), by(added, ` RETAIN CURRENT PASSWORD${ending}`)];
 };
 
+/**
+ * A well-formed hash that no password has. For an account that exists, MySQL 8.0 logs the password of CREATE USER IF NOT EXISTS
+ * in the clear. An account with no password at all would be refused by validate_password.
+ */
+const noPassword = `$A$005$${'0'.repeat(63)}`;
+
 export const userStatements = (
   dialect: Dialect,
   server: ServerState,
@@ -73,14 +79,12 @@ export const userStatements = (
   // A requirement that the operator has set stays, unless the agent has one of its own.
   const isOurs = requires !== 'none' || (row !== undefined && (row.requires !== 'none' || !row.complete));
   const ending = `${isOurs ? ` REQUIRE ${requires.toUpperCase()}` : ''} ACCOUNT UNLOCK`;
+  const create = `CREATE USER IF NOT EXISTS ${who}`;
   return [
     // Locked until all is granted: a session keeps the privileges of its login, and Orchestrator keeps its sessions.
-    identified(
-      `CREATE USER IF NOT EXISTS ${who}`,
-      passwords[0],
-      ' ACCOUNT LOCK',
-      sendsHashes(dialect, server),
-    ),
+    dialect.name === 'mysql'
+      ? [`${create} IDENTIFIED WITH caching_sha2_password AS '${noPassword}' ACCOUNT LOCK`]
+      : identified(create, passwords[0], ' ACCOUNT LOCK', sendsHashes(dialect, server)),
     ...dialect.grants(purpose).map(({ on, what }): Text => [`GRANT ${what} ON ${on} TO ${who}`]),
     ...setPasswords(dialect, server, account, ending),
   ];

@@ -134,6 +134,12 @@ describe('the statements of the accounts', () => {
     );
   });
 
+  it("give MySQL's CREATE USER no password, which 8.0 would log for an existing account", () => {
+    const creating = texts(mysql).filter((text) => text.startsWith('CREATE USER'));
+    expect(creating).not.toEqual([]);
+    expect(creating.join('\n')).not.toContain('[secret');
+  });
+
   it('show no password to anybody who prints them', () => {
     expect(texts(mysql).join('\n')).not.toMatch(/r-pass|m-pass|o'pass/);
     expect(texts(mysql).join('\n')).toContain("IDENTIFIED BY '[secret orders/replication 1]'");
