@@ -220,3 +220,20 @@ it.each([
   const found = checkRules({ cluster: section, services: { one: { profile } } }, {}, true);
   expect(found.map((finding) => finding.message).join()).toMatch(message);
 });
+
+it('a read replica stops acknowledging, also with durability: semi-sync', () => {
+  const semiSync = {
+    active: false,
+    waitsForever: false,
+    acks: 1,
+    replicas: 0,
+    unacknowledged: 0,
+    replica: true,
+    acknowledges: true,
+    relayMarks: [],
+  };
+  const server = by.server('i-5', { blank: false, executed: current, replication: replicating(), semiSync });
+  const { options } = inputOf({ durability: 'semi-sync' });
+  const list = roleWants({ ...input, options }, factsOf({ other: 'silent' }), by.observed('i-5', { server }));
+  expect(statementsOf(list, 'acknowledge').join()).toMatch(/rpl_semi_sync_slave_enabled ?= ?(OFF|0)/);
+});

@@ -316,3 +316,10 @@ describe('the DNS name', () => {
     expect(stages({ options, observed: closed })[1]).toMatchObject({ name: 'mysql/route53', wants: [] });
   });
 });
+
+it("sends no clients to a standby's primary", () => {
+  const standby = { table: 't', ownAccounts: true, takesWrites: false };
+  const leading = observed('i-2', { server: server('i-2', { readOnly: false, leads: true, standby }) });
+  expect(tags()).toContain('i-2 writer');
+  expect(stages({ observed: leading }).flatMap(stepsOf)).toEqual([]);
+});
