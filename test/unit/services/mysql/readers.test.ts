@@ -234,6 +234,7 @@ it('a read replica stops acknowledging, also with durability: semi-sync', () => 
   };
   const server = by.server('i-5', { blank: false, executed: current, replication: replicating(), semiSync });
   const { options } = inputOf({ durability: 'semi-sync' });
-  const list = roleWants({ ...input, options }, factsOf({ other: 'silent' }), by.observed('i-5', { server }));
+  const record = { ...failedOver(), writers: failedOver().writers.map(({ lossless: _, ...claim }) => claim) };
+  const list = roleWants({ ...input, options }, factsOf({ record }), by.observed('i-5', { server }));
   expect(statementsOf(list, 'acknowledge').join()).toMatch(/rpl_semi_sync_slave_enabled ?= ?(OFF|0)/);
 });
