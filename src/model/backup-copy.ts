@@ -10,7 +10,13 @@ export interface CopyNote {
   /** The process that makes the copy, and the host's boot in which it runs. */
   readonly pid: number;
   readonly boot: string;
+  /** When that process started. Notes of earlier releases lack it. */
+  readonly started?: string | undefined;
 }
+
+/** Field 22 of /proc/PID/stat: clock ticks since the boot. */
+export const startTimeIn = (stat: string): string | undefined =>
+  stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
 
 export const copyNoteFile = 'backup-copy.json';
 

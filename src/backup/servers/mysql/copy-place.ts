@@ -9,7 +9,7 @@ import { replaceFile } from '../../../host/files/atomic.ts';
 import { lchown, mkdir, readFile, rm, stat } from '../../../host/files/guarded.ts';
 import { runChild } from '../../../host/processes/child.ts';
 import type { Sql } from '../../../host/sql/port.ts';
-import { type CopyNote, decodeCopyNote } from '../../../model/backup-copy.ts';
+import { type CopyNote, decodeCopyNote, startTimeIn } from '../../../model/backup-copy.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { leftoversIn } from '../scratch.ts';
 import { endClone } from './clone-local.ts';
@@ -67,7 +67,8 @@ export async function* withCopy(
 ): AsyncGenerator<Buffer> {
   const directory = join(place.top, `${prefixOf(place)}${randomBytes(6).toString('hex')}`);
   const boot = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim();
-  const about: CopyNote = { v: 1, directory, pid: process.pid, boot };
+  const started = startTimeIn(await readFile(`/proc/${process.pid}/stat`, 'utf8'));
+  const about: CopyNote = { v: 1, directory, pid: process.pid, boot, started };
   await replaceFile(place.note, `${JSON.stringify(about)}\n`, { mode: 0o600, uid: 0, gid: 0 });
   try {
     await mkdir(directory, { mode: 0o700 });

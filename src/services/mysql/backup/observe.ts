@@ -1,7 +1,13 @@
 /** Observes this host's backup state: purgeable binary logs, installed timers, and leftovers of a killed backup. */
 import type { ServicePorts } from '../../../engine/profile/profile.ts';
 import type { Files } from '../../../host/files/port.ts';
-import { copiesNothing, copyingTo, copyNoteFile, decodeCopyNote } from '../../../model/backup-copy.ts';
+import {
+  copiesNothing,
+  copyingTo,
+  copyNoteFile,
+  decodeCopyNote,
+  startTimeIn,
+} from '../../../model/backup-copy.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { stateDirectory } from '../../../model/places.ts';
 import type { Reading } from '../../../model/reading.ts';
@@ -51,7 +57,11 @@ export const observeLeftCopy = async (
   const text = await files.read(`${stateDirectory}/${copyNoteFile}`).catch(() => undefined);
   const note = decodeCopyNote(text);
   if (note === undefined) return undefined;
-  const isMade = note.boot === bootId && (await files.exists(`/proc/${note.pid}`).catch(() => true));
+  // In a container, a sandboxed unit reads another boot id than a command does.
+  const isOwner = (stat: string | undefined): boolean =>
+    stat !== undefined &&
+    (note.started === undefined ? note.boot === bootId : note.started === startTimeIn(stat));
+  const isMade = await files.read(`/proc/${note.pid}/stat`).then(isOwner, () => true);
   if (isMade) return undefined;
   const { directory } = note;
   try {

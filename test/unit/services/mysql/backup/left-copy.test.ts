@@ -23,7 +23,7 @@ const look = (
 ) => {
   const files = new FakeFiles(new FakeClock());
   if (note !== undefined) files.put(notePath, note);
-  if (alive) files.put('/proc/77', '');
+  if (alive) files.put('/proc/77/stat', '77 (a) b) S 1 77 77 0 -1 0 9 0 0 0 1 1 0 0 20 0 7 0 4711 1000 9\n');
   const sql = new AnsweringSql().on(directory, said);
   return observeLeftCopy({ files, sql }, '/s', boot, ctx);
 };
@@ -36,6 +36,13 @@ describe('a copy that was begun for a backup', () => {
     const left = { directory, filledBy: 5 };
     expect(await look(note, 'now', false)).toEqual(left);
     expect(await look(note, 'later')).toEqual(left);
+  });
+
+  it('knows its process by the start time, since boot ids differ within a container and pids are reused', async () => {
+    const startedAt = (started: string) => JSON.stringify({ ...JSON.parse(note), started });
+    expect(await look(startedAt('4711'), 'of the sandbox')).toBeUndefined();
+    expect(await look(startedAt('4000'))).toBeDefined();
+    expect(await look(startedAt('4711'), 'now', false)).toBeDefined();
   });
 
   it('stays while the server may still write it', async () => {
