@@ -77,6 +77,8 @@ export interface UnitWant {
   /** `free`: at once. `governed`: one host of the cluster at a time. `held`: not now; it is shown as pending. */
   readonly restart: 'free' | 'governed' | 'held';
   readonly restartBecause: string;
+  /** What frees a held restart, if a switchover does not. */
+  readonly restartRemedy?: string;
   /** A restart for changed settings waits until this maintenance window is open. */
   readonly window?: { readonly times: WindowTimes; readonly isOpen: boolean };
   /** The unit restarts freely but has users, so files that it failed to start with are not retried. */

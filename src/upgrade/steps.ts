@@ -17,6 +17,7 @@ import {
   upgradeFile,
   upgradeUnit,
 } from '../model/upgrade.ts';
+import { checkLogins } from './logins.ts';
 import { findRelease, usesDpkg } from './packages.ts';
 
 interface StepInput extends UpgradeJob, Adapters {
@@ -100,7 +101,10 @@ const install = async (input: StepInput): Promise<void> => {
 /** MySQL has upgraded its tables at its start. MariaDB reads some system tables only at a start, so it needs another. */
 const tables = async (input: StepInput): Promise<void> => {
   const { dialect, order, socket, unit } = input;
-  if (dialect !== 'mariadb') return;
+  if (dialect === 'mysql') {
+    if (changesSeries(order)) await checkLogins((statement) => query(input, statement));
+    return;
+  }
   await execute(
     input,
     'mariadb-upgrade',

@@ -97,7 +97,8 @@ const restart = async (deps: Deps, name: string): Promise<ServiceReport> => {
   if (want.restart === 'held')
     throw refusal(
       want.restartBecause,
-      service.guards ? `agent switchover --yes && agent restart ${name}` : `agent explain ${name}`,
+      want.restartRemedy ??
+        (service.guards ? `agent switchover --yes && agent restart ${name}` : `agent explain ${name}`),
     );
   await deps.state.update((before) => withRestartRequest(before, unit, state.invocation));
   deps.wakeups.wake('agent restart');

@@ -120,8 +120,7 @@ const heldReadOnly = (epoch: number, why: string): RoleDecision => ({
   kind: 'refuse',
   exit: 'refused',
   because: `this server holds epoch ${epoch} and was writable, but somebody set read_only afterwards: ${why}`,
-  remedy:
-    'if that was not intended, set read_only to OFF; the agent does not undo what an operator or Orchestrator decided',
+  remedy: 'during a switchover, wait for its end; otherwise, if that was not intended, set read_only to OFF',
 });
 
 const whyNow = (input: RoleInput, top: ClaimEntry, phase: string | undefined): string => {

@@ -94,7 +94,10 @@ const atTheEnd = ({ order, cluster, self, done }: Turn): NextStep => {
   const { hosts, primary } = cluster;
   const hasArrived = ({ version }: UpgradeHost): boolean => version !== undefined && isAtGoal(order, version);
   const backsUp = hosts.find((host) => host.votes && host !== primary && hasArrived(host)) === self;
-  if (backsUp && order.backups && changesSeries(order) && !done.includes('backup-after'))
+  const isTaken = [done, ...hosts.map((host) => (hasOrder(order, host) ? host.status?.done : []))].some(
+    (steps) => steps?.includes('backup-after'),
+  );
+  if (backsUp && order.backups && changesSeries(order) && !isTaken)
     return wait(cluster.hindrance ?? self.problem) ?? run('backup-after');
   const isSettled = (host: UpgradeHost): boolean =>
     host === self || host.status === undefined || (hasOrder(order, host) && host.status.state === 'settled');

@@ -28,7 +28,7 @@ type Column = readonly [title: string, cell: (member: OverviewMember, overview: 
 
 /** Without a database, which comes first, the numbers need names. */
 const versionsOf = ({ parts }: OverviewMember, { writerless }: Overview): string => {
-  const versioned = parts.filter(({ version }) => version !== undefined);
+  const versioned = parts.filter(({ version }) => version);
   return versioned.map(({ service, version }) => (writerless ? `${service} ${version}` : version)).join(', ');
 };
 

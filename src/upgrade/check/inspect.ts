@@ -2,7 +2,9 @@
  * Tries what the live server has on a private server of the new version. The two servers are the judges, so there is no list of
  * words or plugins for each release. The live server is only read.
  */
+
 import { literal, quoted } from '../../backup/table/definition.ts';
+import { nativePasswordRemedy } from '../logins.ts';
 import type { Asked } from './ask.ts';
 import type { Finding } from './report.ts';
 
@@ -43,7 +45,7 @@ const plugins: Inspection = async ({ live, next, hasLibrary }) => {
         because: `it logs in with ${name}, which the new server does not load`,
         remedy:
           name === 'mysql_native_password'
-            ? `ALTER USER … IDENTIFIED WITH caching_sha2_password BY …; or for 8.4, add loose_mysql_native_password: "ON" to the settings`
+            ? nativePasswordRemedy
             : 'give it another authentication plugin with ALTER USER',
       });
   }

@@ -34,6 +34,13 @@ describe('an upgrade whose steps are killed at random', () => {
     },
   );
 
+  it('takes no second closing backup after a failover', () => {
+    const world = kept();
+    stepsOf(world);
+    world.promote(world.hosts[2]);
+    expect(stepsOf(world.run())).toBe('i-3 primary');
+  });
+
   it('is rolled back from any point, and no old server opens upgraded data', () => {
     for (let turns = 0; turns < 120; turns += 5) {
       const world = new World(turns).order('upgrade', next).run(turns);

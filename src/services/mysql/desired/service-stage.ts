@@ -24,6 +24,7 @@ import { noteKeys } from '../replication/desired/role-input.ts';
 import { validationWant } from '../settings/server-validation.ts';
 import { certificateWants } from '../tls/desired.ts';
 import { tlsStateOf } from '../tls/state.ts';
+import { heldForCommits } from '../upgrade/restarts.ts';
 import { bootWants } from './boot-files.ts';
 import { type ConfigInput, coldOf, settingsFiles } from './config-file.ts';
 import { withWindow } from './maintenance.ts';
@@ -225,6 +226,7 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
       waitFor('local', 'the server is installed', [config.dialect.binary], 'it was not there'),
     ];
   }
+  const unit = unitWant(config, files, observed, servedBefore(input, facts));
   return [
     ...settings,
     ...ownDirectory(input.options.datadir, datadir.value),
@@ -232,7 +234,7 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
     ...(data.some((w) => w.kind === 'wait')
       ? []
       : started(
-          withWindow(unitWant(config, files, observed, servedBefore(input, facts)), config, facts, observed),
+          heldForCommits(unit, input.service, facts, observed) ?? withWindow(unit, config, facts, observed),
           observed,
         )),
     ...(isMember(observed) ? [] : versionWants(input.config, observed)),

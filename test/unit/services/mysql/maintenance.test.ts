@@ -6,6 +6,7 @@ import { planRunning } from '../../../../src/engine/plan/wants/running.ts';
 import { known } from '../../../../src/model/reading.ts';
 import type { UnitState } from '../../../../src/model/units.ts';
 import type { ServerState } from '../../../../src/services/mysql/observed.ts';
+import { lossless } from '../../../support/builders/lossless.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { replicating, stagesOf } from '../../../support/builders/mysql-stages.ts';
 
@@ -17,21 +18,39 @@ interface Case {
   readonly cold?: string;
   /** The holder of each epoch. Only the first is active. */
   readonly holders?: readonly string[];
+  readonly claim?: typeof lossless;
+  /** The host that an upgrade has left on the old series. */
+  readonly passive?: string;
 }
 
 const name = 'mariadb.service';
 
 /** The settings have changed, and it is this host's turn. */
-const planOf = ({ time = '12:00', server = {}, unit, asked, cold, holders = ['i-2'] }: Case) => {
+const planOf = ({
+  time = '12:00',
+  server = {},
+  unit,
+  asked,
+  cold,
+  holders = ['i-2'],
+  claim,
+  passive,
+}: Case) => {
   const state = {
     ...by.facts().state,
     notes: { 'mysql.following': { epoch: 1 } },
     loaded: { [name]: { invocation: 'one', cold: 'old', hot: '' } },
     ...(asked && { restartRequests: { [name]: 'one' } }),
   };
-  const writers = holders.map((holder, at) => by.writerEntry(at + 1, holder));
+  const writers = holders.map((holder, at) => by.writerEntry(at + 1, holder, claim));
   const roles = known(by.record({ writers, opened: [by.openedEntry(1)] }), by.now);
-  const facts = by.facts('i-1', { state, roles, at: { ...by.now, wall: Date.parse(`2027-01-03T${time}Z`) } });
+  const peers = passive && [by.peer(passive, { services: { mysql: { passive: 'it runs 10.11' } } })];
+  const facts = by.facts('i-1', {
+    ...(peers && { peers }),
+    state,
+    roles,
+    at: { ...by.now, wall: Date.parse(`2027-01-03T${time}Z`) },
+  });
   const observed = by.observed('i-1', {
     server: typeof server === 'string' ? server : by.server('i-1', server),
   });
@@ -88,4 +107,20 @@ it('does not restart a writable primary in the window', () => {
 
 it.each([[['i-1']], [['i-1', 'i-2']]])('does not restart in the middle of a switchover: %j', (holders) => {
   expect(planOf({ time: '03:00', holders }).steps).toEqual([]);
+});
+
+it('does not restart the only replica that acknowledges beside an older series', () => {
+  const streaming = { time: '03:00', server: { replication: replicating() } };
+  const kept = { ...streaming, claim: lossless, passive: 'i-3' };
+  expect(planOf(kept)).toMatchObject({
+    steps: [],
+    pending: [{ because: expect.stringContaining('commits would wait') }],
+  });
+  for (const harmless of [
+    { ...streaming, claim: lossless },
+    { ...streaming, passive: 'i-3' },
+    { ...kept, passive: 'i-9' },
+    { ...kept, server: { replication: replicating({ io: 'stopped' }) } },
+  ])
+    expect(planOf(harmless).steps).toMatchObject([{ kind: 'unit.restart' }]);
 });

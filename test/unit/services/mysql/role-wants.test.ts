@@ -91,7 +91,7 @@ describe('the recorded primary', () => {
       because:
         'this server holds epoch 1 and was writable, but somebody set read_only afterwards: it is not known when',
       remedy:
-        'if that was not intended, set read_only to OFF; the agent does not undo what an operator or Orchestrator decided',
+        'during a switchover, wait for its end; otherwise, if that was not intended, set read_only to OFF',
     });
   });
 
