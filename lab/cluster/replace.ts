@@ -1,6 +1,6 @@
 /** Instances that a group replaces by its lifecycle hooks, as in an instance refresh. */
 import type { VotersEntry } from '../../src/model/roles.ts';
-import type { Host } from '../bed/index.ts';
+import type { Host, Image } from '../bed/index.ts';
 import { agentYaml, type Cluster, hurried, idOf, prepareHost } from './cluster.ts';
 import { sentenceOf, until } from './look.ts';
 import { raftGroupState } from './standing.ts';
@@ -28,10 +28,11 @@ export const layNewcomer = async (
   { bed, aws }: Group,
   number: number,
   yaml = replacingYaml,
+  image?: Image,
 ): Promise<Host> => {
   const [name, address] = [`orders-${number}`, `10.77.0.1${number}`];
   const { id } = await aws.world.runInstance({ address });
-  const host = await bed.addHost({ name, address, instanceId: id });
+  const host = await bed.addHost({ name, address, instanceId: id, ...(image && { image }) });
   await prepareHost(host, aws, yaml);
   return host;
 };

@@ -8,7 +8,13 @@ import { must, run } from '../bed/run.ts';
 import { environmentOf } from './cluster.ts';
 
 /** The units that read and write backups find AWS where the agent does. */
-const units = ['hostkeel-backup', 'hostkeel-logs', 'hostkeel-proof', 'hostkeel-take-mysql'];
+const units = [
+  'hostkeel-backup',
+  'hostkeel-upgrade',
+  'hostkeel-logs',
+  'hostkeel-proof',
+  'hostkeel-take-mysql',
+];
 
 export const sharedDisk = (target: string) => {
   const disk = mkdtempSync(join(tmpdir(), 'hostkeel-shared-'));

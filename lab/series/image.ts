@@ -46,7 +46,7 @@ const oldMysql = async (): Promise<Image> => {
 /** Without the agent. apt has no lists until `apt-get update`. */
 export const upgradableServer = async (server: ServerName): Promise<Image> =>
   server === 'mysql'
-    ? onTop(await oldMysql(), await mysqlLayer('8.4.2'))
+    ? onTop(await oldMysql(), await mysqlLayer('8.4.0'), await mysqlLayer('8.4.2'))
     : onTop(await mariadbImage(), await mariadbLayer('11.8'), await mariadbLayer('10.11'));
 
 /** For `ClusterOptions.image`. The agent installs Orchestrator, if it is configured. */

@@ -66,11 +66,24 @@ const waitingOf = (input: DurabilityInput, acknowledgers: Acknowledgers, acks: n
   const waits = enough === false || isStalled || (!soon && failsCheck(host, service, 'durability'));
   const waiting = tooFew(acknowledgers, acks, waits ? 'acknowledges' : 'is known to acknowledge');
   const first = input.replicas.find((server) => server.host.member.id === idle[0]?.voter.instance);
+  const awaitsUpgrade =
+    waits &&
+    !soon &&
+    input.replicas.some(
+      ({ host }) =>
+        idle.some(({ voter }) => voter.instance === host.member.id) &&
+        publishedByHost(host, service).passive !== undefined,
+    );
   const problem: Finding = {
     severity: waits ? 'fail' : soon ? 'unknown' : 'degraded',
     because: `commits ${waits ? 'wait' : 'may wait'}: ${waiting}`,
     remedy: soon ? 'agent status --watch # it takes seconds' : onHost('agent explain', first?.host ?? host),
     after: afterReplicas(acknowledgers),
+    ...(awaitsUpgrade && {
+      remedy:
+        'agent upgrade --finish --yes # the host with the older series acknowledges once it is upgraded',
+      after: [],
+    }),
   };
   return { waits: waits || undefined, waiting, problems: [problem] };
 };

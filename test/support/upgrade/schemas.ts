@@ -19,6 +19,9 @@ export const askOn =
       { signal: new AbortController().signal, deadlineMs: 120_000 },
     );
 
+/** MySQL 8.0.33 logs this in a form that 8.4 refuses (docs/upgrade-check.md). */
+const stopsApplier = /^CREATE USER IF NOT EXISTS .* IDENTIFIED BY/;
+
 /** Random steps in the database `shop`. Many of them fail, which is part of a history. */
 export const playOdd = async (
   host: Host,
@@ -28,8 +31,11 @@ export const playOdd = async (
 ): Promise<void> => {
   const [ask, dice] = [askOn(host), diceOf(seed)];
   await ask(...firstStep.map((statement) => statement.replace(/^CREATE \w+/, '$& IF NOT EXISTS')));
-  for (let left = steps; left > 0; left--)
-    await ask('USE shop', ...nextStep(await worldOf(ask, dice, dialect, '/tmp'))).catch(() => undefined);
+  for (let left = steps; left > 0; left--) {
+    const step = nextStep(await worldOf(ask, dice, dialect, '/tmp'));
+    if (!step.some((statement) => stopsApplier.test(statement)))
+      await ask('USE shop', ...step).catch(() => undefined);
+  }
 };
 
 /** The folder with sakila's two .sql files, which are not part of this project. */

@@ -254,3 +254,14 @@ describe('a problem', () => {
     ]);
   });
 });
+
+it('names the end of the upgrade when commits wait beside a replica of the old series', () => {
+  const remedies = (replica: forced.Forced) =>
+    overviewIn({ hosts: { 'i-2': forced.serverDown, 'i-3': replica } })
+      .problems.map(({ remedy }) => remedy)
+      .join();
+  expect(remedies({ ...mute, server: { passive: 'it runs 10.11' } })).toContain(
+    'agent upgrade --finish --yes',
+  );
+  expect(remedies(mute)).not.toContain('agent upgrade');
+});

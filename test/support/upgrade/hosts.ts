@@ -1,0 +1,119 @@
+/** A cluster on the old series with odd data, and what its operator and its clients see of an upgrade. */
+import { createHash } from 'node:crypto';
+import { expect } from 'vitest';
+import type { Host } from '../../../lab/bed/index.ts';
+import { describeSeen, faultsOf, type Load, type Seen } from '../../../lab/client/load.ts';
+import { isAcknowledged } from '../../../lab/client/row.ts';
+import { type Cluster, layCluster } from '../../../lab/cluster/cluster.ts';
+import type { ServerName } from '../../../lab/cluster/images.ts';
+import {
+  sentenceOf,
+  sql,
+  until,
+  untilAnswered,
+  untilConverged,
+  writableHostsOf,
+} from '../../../lab/cluster/look.ts';
+import { sharedDisk } from '../../../lab/cluster/shared-disk.ts';
+import { primaryHostOf } from '../../../lab/cluster/standing.ts';
+import { upgradableImage } from '../../../lab/series/image.ts';
+import { loadSakila, playOdd } from './schemas.ts';
+
+const target = '/srv/backups';
+
+export interface OldCluster extends Cluster {
+  /** Gives a host that is off the backups' disk and option. */
+  withBackups(host: Host): Promise<void>;
+}
+
+export const layOldCluster = async (name: string, server: ServerName, yaml: string): Promise<OldCluster> => {
+  const cluster = await layCluster({ name, yaml, image: await upgradableImage(server), memoryMb: 2048 });
+  const disk = sharedDisk(target);
+  return {
+    ...cluster,
+    withBackups: async (host) => {
+      await disk.mountOn(host, cluster.aws);
+      const services = { mysql: { options: { backup: { target } } } };
+      await host.writeFile('/etc/hostkeel/conf.d/backups.yaml', JSON.stringify({ services }));
+    },
+    down: () => disk.remove().finally(cluster.down),
+  };
+};
+
+export const formAndFill = async ({ bed, hosts, withBackups }: OldCluster, server: ServerName) => {
+  for (const host of hosts) await withBackups(host);
+  await bed.bootAll();
+  await untilConverged(hosts, 400_000);
+  const primary = await primaryHostOf(hosts);
+  await loadSakila(primary);
+  await playOdd(primary, server, 1, 80);
+};
+
+/** Runs `agent …`, which has to exit with `code`. Returns all that it printed. */
+export const operate = async (host: Host, line: string, code = 0): Promise<string> => {
+  const result = await host.exec(['agent', ...line.split(' ')], { timeoutMs: 900_000 });
+  const printed = result.stderr + result.stdout;
+  console.log(`${host.name}# agent ${line}\n${printed}`);
+  expect(result.code, printed).toBe(code);
+  return printed;
+};
+
+export const versionsOf = (hosts: readonly Host[], parts = 2): Promise<readonly string[]> =>
+  Promise.all(
+    hosts.map(async (host) => (await sql(host, 'SELECT @@version')).split(/[.-]/, parts).join('.')),
+  );
+
+const tables = `SELECT CONCAT(table_schema, '.\`', table_name, '\`') FROM information_schema.tables
+  WHERE table_schema IN ('shop', 'sakila') AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND engine <> 'MEMORY'`;
+
+/** A digest of each table's rows as a client reads them. CHECKSUM TABLE may differ between series. */
+export const rowsOn = async (host: Host): Promise<{ readonly [table: string]: string }> => {
+  const digests: { [table: string]: string } = {};
+  for (const table of (await sql(host, tables)).split('\n')) {
+    const rows = (await sql(host, `SELECT * FROM ${table}`)).split('\n').toSorted();
+    digests[table] = createHash('sha256').update(rows.join('\n')).digest('hex');
+  }
+  return digests;
+};
+
+/** Ends the load, and expects every acknowledged row and the primary's other data on all these hosts. */
+export const expectNothingLost = async (what: string, load: Load, hosts: readonly Host[]): Promise<Seen> => {
+  await load.untilAcknowledged(Date.now(), hosts, 180_000);
+  const seen = await load.stop(hosts);
+  console.log(describeSeen(what, seen));
+  expect(faultsOf(seen)).toEqual([]);
+  const rows = await rowsOn(seen.writer);
+  for (const host of hosts) expect(await rowsOn(host), host.name).toEqual(rows);
+  return seen;
+};
+
+/** The writes moved once, and no attempt failed but between the old primary's last row and the new one's first. */
+export const expectOneSwitchover = ({ rows, writer }: Seen, former: Host): void => {
+  const acknowledged = rows.filter(isAcknowledged);
+  expect([...new Set(acknowledged.map(({ host }) => host))]).toEqual([former.address, writer.address]);
+  const from = acknowledged.findLast(({ host }) => host === former.address)?.sent ?? 0;
+  const to = acknowledged.find(({ host }) => host === writer.address)?.at ?? 0;
+  // The end of the load cuts off the statements that are under way.
+  const failed = rows.filter((row) => !isAcknowledged(row) && row.because !== 'no answer until the end');
+  expect(failed.filter(({ at, sent }) => at < from || sent > to)).toEqual([]);
+};
+
+/** Cuts the upgraded primary's power. The other upgraded host has to succeed it, and its commits to wait although `old` follows. */
+export const failOverBeside = async (old: Host, load: Load, hosts: readonly Host[]): Promise<Host> => {
+  const [successor = old] = hosts.filter((host) => host !== old && host !== load.writer);
+  expect(await operate(successor, 'restart mysql', 4)).toContain('commits would wait');
+  await load.writer.pullPlug();
+  const lost = Date.now();
+  const writable = () => writableHostsOf([old, successor]);
+  await until(
+    'a server is promoted',
+    async () => (await writable()).length > 0,
+    () => sentenceOf(successor),
+    180_000,
+  );
+  expect(await writable()).toEqual([successor.name]);
+  await untilAnswered(successor, ['upgrade'], 0, 'the way back is open');
+  await untilAnswered(successor, ['status'], 1, 'agent upgrade --finish --yes');
+  expect(load.rows().filter((row) => isAcknowledged(row) && row.sent > lost)).toEqual([]);
+  return successor;
+};
