@@ -10,7 +10,7 @@ from moto.server import DomainDispatcherApplication, MotoRequestHandler, create_
 from werkzeug.serving import run_simple
 from werkzeug.test import Client
 
-exec(open(os.path.join(os.path.dirname(__file__), "secure-transport.py")).read())
+exec(open(os.path.join(os.path.dirname(__file__), "corrections.py")).read())
 
 app = DomainDispatcherApplication(create_backend_app)
 app.debug = True

@@ -23,7 +23,7 @@ const program = [
   // Its start makes millions of objects that stay, and the collector would go through them again and again.
   'gc.set_threshold(200_000, 50, 100)',
   'from moto.server import main',
-  readFileSync(join(here, 'secure-transport.py'), 'utf8'),
+  readFileSync(join(here, 'corrections.py'), 'utf8'),
   'main(sys.argv[1:])',
 ].join('\n');
 

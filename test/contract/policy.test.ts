@@ -194,4 +194,6 @@ it('lets an operator write the secret, but no host, and nobody over a change tha
   await expect(editor.write(first, text('late'))).rejects.toThrow('somebody else has just changed');
   const { credentials } = await portsOf(config).secrets.bundle(within(5_000));
   expect(reveal([credentials['peer']?.password ?? ''])).toBe('fourth');
+  await bench.emulator.world.rotateSecret('orders/mysql', { peer: 'by hand' });
+  expect(reveal([await editor.read()])).toContain('by hand');
 });
