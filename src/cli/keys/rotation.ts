@@ -68,6 +68,19 @@ const behind = (
   });
 };
 
+const valueIn = (text: Secret, key: string, name = key): string =>
+  reveal([bundleOf(text, key).credentials[name]?.password ?? '']);
+
+/** A tool that writes an earlier content of the secret ends the rotation too, but with the old value. */
+const checkNotUndone = (text: Secret, key: string, old: string | undefined): void => {
+  if (old !== valueIn(text, key)) return;
+  throw new OperatorError(
+    'failed',
+    `"${key}" is not rotated: somebody has put its old value back into the secret ${text.name}`,
+    'find what else writes the secret, such as Terraform, and then rotate again',
+  );
+};
+
 export const rotate = async (request: RotationRequest, ports: RotationPorts): Promise<Rotation> => {
   const { key, kind, signal } = request;
   const { editor, clock } = ports;
@@ -75,6 +88,7 @@ export const rotate = async (request: RotationRequest, ports: RotationPorts): Pr
   const steps: Step[] = [];
   let { begins } = request;
   let replaced: Secret | undefined;
+  let old: string | undefined;
   let exposed: string | undefined;
   for (;;) {
     signal.throwIfAborted();
@@ -94,10 +108,14 @@ export const rotate = async (request: RotationRequest, ports: RotationPorts): Pr
       await clock.sleep(pollMs, signal);
       continue;
     }
-    if (after === undefined) return { state: 'done', ...result };
+    if (after === undefined) {
+      checkNotUndone(text, key, old);
+      return { state: 'done', ...result };
+    }
     if (step === (kind.taskBefore ?? 'swap') && kind.task !== undefined && !request.ready)
       return { state: 'paused', ...result };
     if (step === 'remove') exposed = exposedBy(key, bundleOf(text, key));
+    old = valueIn(text, key, step === 'remove' ? otherOf(key) : key);
     await editor.write(text, after);
     [replaced, begins] = [text, false];
     steps.push(step);

@@ -169,3 +169,12 @@ it("pauses while a declared user has both passwords, and the user's key has the 
   expect(stored()['shop-other']).toBe('old');
   expect(await run('shop', { kind, begins: false })).toMatchObject({ state: 'done', steps: ['remove'] });
 });
+
+it.each([1, 2, 3])('fails if somebody puts the old password back after step %i', async (step) => {
+  const { run, versions } = cluster({ peer: 'p', monitor: 'old' });
+  const overwrite = (member: MemberKeys): MemberKeys => {
+    if (versions.length === step + 1) versions.push(secretOf('{"peer":"p","monitor":"old","more":"x"}'));
+    return member;
+  };
+  await expect(run('monitor', {}, overwrite)).rejects.toThrow('"monitor" is not rotated');
+});
