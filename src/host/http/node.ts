@@ -62,8 +62,14 @@ const readAnswer = (answer: IncomingMessage, maxBytes: number): Promise<HttpAnsw
     });
   });
 
-const trustOf = async ({ trust }: HttpRequest): Promise<https.RequestOptions> => {
-  if (trust === undefined) return {};
+const withDefaultAuthorities = async (files: readonly string[]): Promise<https.RequestOptions> => {
+  const { getCACertificates } = await import('node:tls');
+  const texts = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => [])));
+  return { ca: [...getCACertificates(), ...texts.flat()] };
+};
+
+const trustOf = async ({ trust, alsoTrusts = [] }: HttpRequest): Promise<https.RequestOptions> => {
+  if (trust === undefined) return withDefaultAuthorities(alsoTrusts);
   if (trust === 'anyone') return { rejectUnauthorized: false };
   const ca = await readFile(trust.file, 'utf8').catch(codeOf);
   const named = trust.anyName === true ? { checkServerIdentity: () => undefined } : {};
@@ -108,7 +114,7 @@ const exchange = async (
   pools: Pools | false,
   signal: AbortSignal,
 ): Promise<HttpAnswer> => {
-  const trust = request.trust === undefined ? {} : await trustOf(request);
+  const trust = (request.trust ?? request.alsoTrusts) === undefined ? {} : await trustOf(request);
   const isPlain = url.protocol === 'http:';
   const send = isPlain ? http.request : (await import('node:https')).request;
   const kept = pools && (await pools(isPlain ? undefined : trust));

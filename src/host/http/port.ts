@@ -18,6 +18,8 @@ export interface HttpRequest {
   readonly secretHeaders?: { readonly [name: string]: Text };
   /** For https: the certificates of this PEM file instead of Node's, for the URL's name or any; or no verification. */
   readonly trust?: { readonly file: string; readonly anyName?: boolean } | 'anyone';
+  /** For https without `trust`: PEM files whose certificates count beside Node's. Missing ones are skipped. */
+  readonly alsoTrusts?: readonly string[];
   /** `user:password` for HTTP basic. */
   readonly auth?: Text;
   /** A bearer token, instead of `auth`. */

@@ -10,6 +10,9 @@ import { agentsFor } from '../aws/proxy.ts';
 
 const checkUrl = `check the URL in the key "${webhookKey}" of the secret`;
 
+/** The authorities that Debian's and Red Hat's systems trust. */
+const hostAuthorities = ['/etc/ssl/certs/ca-certificates.crt', '/etc/pki/tls/certs/ca-bundle.crt'];
+
 /** The URL, or why there is none. */
 export const webhookUrl = (bundle: SecretBundle | undefined): URL | ProviderError => {
   if (bundle === undefined)
@@ -54,13 +57,20 @@ export const post = async (
       'idempotency-key': `${notification.id}-${notification.status}`,
     },
     body: JSON.stringify(notification),
+    ...(url.protocol === 'https:' && {
+      alsoTrusts: env['SSL_CERT_FILE'] ? [env['SSL_CERT_FILE']] : hostAuthorities,
+    }),
     ...(proxy && { proxy }),
   } as const;
   const { status } = await http
     .request(request, ctx)
     .catch((error: unknown) => {
       if (!(error instanceof ProviderError)) throw error;
-      throw new ProviderError(error.fault, error.message, `${checkUrl}, and that this host may reach it`);
+      throw new ProviderError(
+        error.fault,
+        error.message,
+        `${checkUrl}, and that this host may reach it and trusts its certificate`,
+      );
     })
     .finally(() => proxy?.destroy());
   if (status >= 300) throw refusal(status);

@@ -1,7 +1,11 @@
 /** What the webhook's and SNS's clients put on the wire. */
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
+import { createServer as createHttps } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { inspect } from 'node:util';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -46,6 +50,21 @@ it('a webhook gets the JSON, with the login and the query of a pasted URL', asyn
       body: JSON.stringify(message),
     },
   ]);
+});
+
+it("a webhook's certificate is verified by the host's authorities too", async () => {
+  const cwd = mkdtempSync(`${tmpdir()}/webhook-`);
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const make =
+    'req -x509 -newkey ed25519 -nodes -keyout key -out cert -subj /CN=hook -addext subjectAltName=IP:127.0.0.1';
+  execFileSync('openssl', make.split(' '), { cwd, stdio: 'ignore' });
+  const [key, cert] = ['key', 'cert'].map((name) => readFileSync(`${cwd}/${name}`));
+  const server = createHttps({ key, cert }, (_, response) => response.end()).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  onTestFinished(() => void server.close());
+  const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await expect(send(url)).rejects.toThrow('not trusted');
+  await expect(send(url, { SSL_CERT_FILE: `${cwd}/cert` })).resolves.toBeUndefined();
 });
 
 it('a webhook is reached through the proxy', async () => {
