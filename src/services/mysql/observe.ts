@@ -36,7 +36,7 @@ import { readServerState } from './server-state.ts';
 import { observeSettings } from './settings/observe-settings.ts';
 import { observeSourceServers } from './source/observe.ts';
 import { observeTls } from './tls/observe.ts';
-import { observeUpgrade } from './upgrade/observe.ts';
+import { observeNewerSeries, observeUpgrade } from './upgrade/observe.ts';
 
 /** The timeout in ms, shorter than the profile's own: a hung server must not hide the other readings. */
 const callMs = 1_500;
@@ -109,7 +109,7 @@ const copiesSeen = async (
   dialect: Dialect,
   datadir: Observed['datadir'],
   ctx: CallContext,
-): Promise<Pick<Observed, 'hasCopyTool' | 'source' | 'copy' | 'reach'>> => {
+): Promise<Pick<Observed, 'hasCopyTool' | 'source' | 'copy' | 'reach' | 'hasNewerSeries'>> => {
   const tool = dialect.name === 'mariadb' ? { hasCopyTool: await isThere(ports, copyTool) } : {};
   // A server that is to be rebuilt needs a source for its data.
   const isAsked = base.rebuild?.kind === 'look' || base.rebuild?.kind === 'go';
@@ -128,7 +128,10 @@ const copiesSeen = async (
     return { ...tool, source: unknown('its agent does not answer') };
   const source = await attempt(base.at, () => observeSource(ports, base, dialect, options.port, ctx));
   if (source.kind === 'unknown') return { ...tool, source: unknown(source.because) };
-  return source.value === undefined ? tool : { ...tool, source: known(source.value, base.at) };
+  if (source.value === undefined) return tool;
+  const hasChoice = source.value === 'whole' && options.backup !== undefined;
+  const series = hasChoice && (await observeNewerSeries(service, base, ports.processes, dialect.binary, ctx));
+  return { ...tool, ...series, source: known(source.value, base.at) };
 };
 
 const watch = (

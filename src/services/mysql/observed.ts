@@ -285,6 +285,8 @@ export interface Observed {
   readonly hasLogTimer?: true;
   /** Only where an empty data directory is to be filled in a cluster that has data. */
   readonly source?: Reading<PrimaryLogs>;
+  /** Than another member. Only where the choice is between replaying all logs and a backup. */
+  readonly hasNewerSeries?: true;
   /** The servers of the option source. */
   readonly outside?: ObservedSource;
   /** Only when a copy was started. */

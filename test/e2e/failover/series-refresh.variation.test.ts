@@ -25,6 +25,8 @@ it('replaces each host by one of the new series, the primary first, and loses no
     [4, 5, 6].map((n) => layNewcomer(cluster, n, hurriedReplacingYaml, image)),
   );
   const load = await startLoad({ ...cluster, hosts: [...cluster.hosts, ...launched] }, { idle: false });
+  // A new host takes no backup from the first minute in which the primary's agent watched its server.
+  await load.untilAcknowledged(Date.now() + 60_000, [primary], 120_000);
   await operate(primary, 'backup now --here');
   const leaving = [primary, ...cluster.hosts.filter((host) => host !== primary)];
   for (const [at, host] of launched.entries()) {

@@ -1,11 +1,15 @@
-/** Reads how far this host has come in an upgrade. Without an order it reads nothing. */
+/** Reads how far this host has come in an upgrade, and whether its image has a newer series than the cluster. */
+
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
+import { seriesOf } from '../../../failover/election/candidates.ts';
+import { publishedBy } from '../../../failover/role/voters.ts';
 import { orderInForce, parseProgress } from '../../../failover/upgrade/order.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { upgradeFile, upgradeUnit } from '../../../model/upgrade.ts';
 import { attempt, unitOf } from '../../common/observe.ts';
 import type { Observed } from '../observed.ts';
 
+/** Without an order it reads nothing. */
 export const observeUpgrade = async (
   service: string,
   base: BaseFacts,
@@ -23,4 +27,19 @@ export const observeUpgrade = async (
     };
   });
   return { upgrade };
+};
+
+/** A host without data has no server to ask, so this asks the program. */
+export const observeNewerSeries = async (
+  service: string,
+  { peers }: BaseFacts,
+  processes: Pick<ServicePorts['processes'], 'run'>,
+  program: string,
+  ctx: CallContext,
+): Promise<Pick<Observed, 'hasNewerSeries'>> => {
+  const result = await processes.run([program, '--no-defaults', '--version'], {}, ctx).catch(() => undefined);
+  const own = seriesOf(/ Ver (\S+)/.exec(result?.stdout ?? '')?.[1]) ?? 0;
+  return peers.some((peer) => (seriesOf(publishedBy(peer, service).version) ?? own) < own)
+    ? { hasNewerSeries: true }
+    : {};
 };

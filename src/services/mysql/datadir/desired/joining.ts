@@ -56,20 +56,21 @@ export const noteRefusal = (
 export const orBackup = (
   { service, options }: Pick<ProfileInput<MysqlOptions>, 'service' | 'options'>,
   facts: Facts,
-  { source }: Observed,
+  { source, hasNewerSeries }: Observed,
   seed: Seed,
 ): Seed => {
   const logs = source?.kind === 'known' ? source.value : 'whole';
   const isRebuilt = typeof facts.state.notes[noteKeys.rebuild(service)]?.['of'] === 'string';
-  if (logs === 'whole' || isRebuilt || options.backup === undefined) return seed;
+  if ((logs === 'whole' && !hasNewerSeries) || isRebuilt || options.backup === undefined) return seed;
   const isRefused = refusedBackup(facts, service) !== undefined;
   if (isRefused && (seed.kind !== 'wait' || backoffLeft(attemptsOf(facts, service), facts) > 0)) return seed;
   return {
     kind: 'backup',
-    because:
-      logs === 'long'
-        ? longLogs
-        : 'the binary logs of the primary no longer reach back to the first transaction',
+    because: {
+      whole: 'a newer series may refuse statements in the binary logs of the primary',
+      long: longLogs,
+      cut: 'the binary logs of the primary no longer reach back to the first transaction',
+    }[logs],
   };
 };
 

@@ -1,5 +1,6 @@
 /** A new member of a living cluster begins with the newest backup, or says why it does not. */
 import { describe, expect, it } from 'vitest';
+import type { RunResult } from '../../../../../src/host/processes/port.ts';
 import type { CopyProgress, JoiningBackup } from '../../../../../src/model/copy.ts';
 import type { JsonObject } from '../../../../../src/model/json.ts';
 import { known, type Reading, unknown } from '../../../../../src/model/reading.ts';
@@ -11,6 +12,7 @@ import { mysql } from '../../../../../src/services/mysql/dialect/mysql.ts';
 import { mysqlProfile } from '../../../../../src/services/mysql/index.ts';
 import type { CopyState, LogReach, PrimaryLogs } from '../../../../../src/services/mysql/observed.ts';
 import { optionsSchema } from '../../../../../src/services/mysql/options.ts';
+import { observeNewerSeries } from '../../../../../src/services/mysql/upgrade/observe.ts';
 import * as by from '../../../../support/builders/mysql.ts';
 
 const day = 86_400_000;
@@ -69,6 +71,26 @@ describe('where binary logs are gone, a new member', () => {
     expect(seedOf(known('whole', by.now))).toBe('copy');
     expect(seedOf(unknown('no route'))).toBe('copy');
   });
+});
+
+it.each([
+  ['mariadbd  Ver 11.8.9-MariaDB-0+deb13u1 for debian-linux-gnu', 'backup'],
+  ['mariadbd  Ver 10.11.18-MariaDB-0+deb12u1 for debian-linux-gnu', 'blank'],
+  ['', 'blank'],
+])('beside 10.11 with complete logs, a host with "%s" begins: %s', async (stdout, kind) => {
+  const facts = by.facts('i-1', { peers: [by.peer('i-2', { services: { mysql: { version: '10.11.6' } } })] });
+  const ctx = { signal: new AbortController().signal, deadlineMs: 1_000 };
+  const series = await observeNewerSeries(
+    'mysql',
+    facts,
+    { run: async () => ({ stdout }) as RunResult },
+    mariadb.binary,
+    ctx,
+  );
+  const observed = { ...by.observed('i-1'), source: known('whole' as const, by.now), ...series };
+  expect(orBackup({ service: 'mysql', options: withBackup }, facts, observed, { kind: 'blank' }).kind).toBe(
+    kind,
+  );
 });
 
 describe('a replica can catch up from a backup', () => {
