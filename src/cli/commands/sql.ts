@@ -28,8 +28,12 @@ const candidatesOf = async (ctx: CommandContext): Promise<readonly Candidate[]> 
   );
 };
 
+const hint = ", or none; a statement goes after -e, and the client's options, such as the database, after --";
+
 const clientAmong = (all: readonly Candidate[], name: string | undefined): SqlClient => {
-  const found = (name === undefined ? all : [serviceNamed(name, all)]).filter(({ sqlClient }) => sqlClient);
+  const found = (name === undefined ? all : [serviceNamed(name, all, hint)]).filter(
+    ({ sqlClient }) => sqlClient,
+  );
   const [first] = found;
   if (first?.sqlClient === undefined)
     throw new OperatorError(
