@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import { backUpNow } from '../backup/jobs/backup-now.ts';
 import type { BackupOptions } from '../backup/jobs/target.ts';
+import { mariadbPrograms } from '../backup/servers/mariadb/programs.ts';
 import { type Adapters, createAdapters } from '../engine/wiring/adapters.ts';
 import { changesSeries, parseProgress, wantedRelease } from '../failover/upgrade/order.ts';
 import { seriesName } from '../failover/upgrade/request.ts';
@@ -17,6 +18,8 @@ import {
   upgradeFile,
   upgradeUnit,
 } from '../model/upgrade.ts';
+import { readOptionFiles } from './check/settings.ts';
+import { changedCollations, keepsCollations } from './collations.ts';
 import { checkLogins } from './logins.ts';
 import { findRelease, usesDpkg } from './packages.ts';
 
@@ -46,7 +49,17 @@ const query = async ({ sql, socket, ctx }: StepInput, statement: string) =>
 const isWritable = async (input: StepInput): Promise<boolean> =>
   ['0', 'OFF'].includes(String((await query(input, 'SELECT @@global.read_only AS value'))[0]?.['value']));
 
-const download = async ({ packages, order, ctx, save }: StepInput): Promise<void> => {
+/** Only before a host's first download: commits may be waiting for a later `--finish`. */
+const checkCollations = async ({ dialect, order, progress, ctx }: StepInput): Promise<void> => {
+  const isFirst = order.goal !== 'rollback' && progress.done['download'] === undefined;
+  if (dialect !== 'mariadb' || !changesSeries(order) || !isFirst) return;
+  if (!keepsCollations(await readOptionFiles(mariadbPrograms.server, ctx.signal)))
+    throw new OperatorError('refused', changedCollations.because, changedCollations.remedy);
+};
+
+const download = async (input: StepInput): Promise<void> => {
+  const { packages, order, ctx, save } = input;
+  await checkCollations(input);
   await packages.refresh(ctx);
   const found = await findRelease(wantedRelease(order), ctx.signal).catch((error: unknown) => {
     // Distributions keep only the newest release of a series.

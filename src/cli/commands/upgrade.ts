@@ -61,8 +61,10 @@ const watch = async (
   for (;;) {
     const elapsedMs = Date.now() - began;
     for (const { instance, activity } of report.hosts) {
-      if (activity !== '' && shown.get(instance) !== activity)
-        ctx.stderr.write(`${(elapsedMs / 1_000).toFixed(0).padStart(5)} s  ${instance}: ${activity}\n`);
+      if ((shown.get(instance) ?? '') !== activity)
+        ctx.stderr.write(
+          `${(elapsedMs / 1_000).toFixed(0).padStart(5)} s  ${instance}: ${activity || 'has no step left'}\n`,
+        );
       shown.set(instance, activity);
     }
     awaitsRetry &&= hasFailed(report) && elapsedMs < deadlineMs;

@@ -126,7 +126,7 @@ export const planOf = (order: UpgradeOrder, { hosts, primary }: UpgradeCluster):
           `one at a time, each upgraded host moves its data aside, installs ${from} and is rebuilt${left.length === 0 ? '' : `: ${names(left)}`}`,
         ]
       : [
-          `the packages of ${to} are downloaded`,
+          `the packages of ${to} are downloaded${moves && changesSeries(order) ? ` (to see first what would break: agent upgrade --check --to ${to})` : ''}`,
           moves && backups && 'a replica takes a backup',
           replicas.length > 0 &&
             `one at a time, these replicas stop, install ${to} and catch up: ${names(replicas)}`,
@@ -135,7 +135,7 @@ export const planOf = (order: UpgradeOrder, { hosts, primary }: UpgradeCluster):
             `${primary.instance} keeps ${from} and replicates, until agent upgrade --finish or --rollback`,
           keeps &&
             changesSeries(order) &&
-            'meanwhile it neither acknowledges commits nor is promoted, so the cluster has one replica less',
+            'meanwhile it neither acknowledges commits nor is promoted: with three voters, lossless commits wait while either other host is down or reboots',
           moves && !keeps && `${primary.instance} installs ${to} too`,
           !keeps && 'no way back is left',
         ];

@@ -5,6 +5,7 @@ import { complaint, succeeded } from '../../host/processes/failed.ts';
 import type { RunResult } from '../../host/processes/port.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { reloadAgent } from '../../model/remedies.ts';
+import { changedCollations, collationsVariable, keepsCollations } from '../collations.ts';
 import type { Asked } from './ask.ts';
 import type { ChangedDefault, Finding } from './report.ts';
 import type { Version } from './servers.ts';
@@ -35,21 +36,25 @@ const output = (program: string, result: RunResult): string => {
 const home = '/etc/mysql/hostkeel';
 const env = { MARIADB_HOME: home, MYSQL_HOME: home, HOME: '/nonexistent' };
 
+export const readOptionFiles = async (program: string, signal: AbortSignal): Promise<readonly Setting[]> => {
+  const limits = { env, signal, deadlineMs: 60_000 };
+  const files = output(program, await runChild([program, '--print-defaults'], limits));
+  return settingsIn(files.split(/\s(?=--\w)/), 'file');
+};
+
 /** The option files, and the live server's arguments and persisted variables. */
 export const readSettings = async (
   { program }: Version,
   live: Asked,
   signal: AbortSignal,
 ): Promise<readonly Setting[]> => {
-  const limits = { env, signal, deadlineMs: 60_000 };
-  const files = output(program, await runChild([program, '--print-defaults'], limits));
   const [{ path } = {}] = await live.rows('SELECT @@global.pid_file AS path');
   const pid = Number.parseInt(await readFile(String(path), 'utf8'), 10);
   const persisted = await live.rowsIfAny(
     "SELECT CONCAT('--', variable_name, '=', variable_value) AS arg FROM performance_schema.persisted_variables",
   );
   return [
-    ...settingsIn(files.split(/\s(?=--\w)/), 'file'),
+    ...(await readOptionFiles(program, signal)),
     ...settingsIn((await readFile(`/proc/${pid}/cmdline`, 'utf8')).split('\0'), 'argument'),
     ...settingsIn(
       persisted.map(({ arg }) => String(arg)),
@@ -121,7 +126,16 @@ export const compareSettings = async (
   });
   // The agent's file is read twice.
   const distinct = new Map(settings.map((one) => [`${one.from} ${lineOf(one)}`, one]));
-  return { findings: await refused([...distinct.values()]), defaults };
+  const changesCollations =
+    after.has(collationsVariable) && !before.has(collationsVariable) && !keepsCollations(settings);
+  const findings = await refused([...distinct.values()]);
+  const collations: Finding = {
+    kind: 'setting',
+    severity: 'error',
+    subject: 'default collations',
+    ...changedCollations,
+  };
+  return { findings: changesCollations ? [...findings, collations] : findings, defaults };
 };
 
 /** Of a list such as optimizer_switch, only the entries that differ. */

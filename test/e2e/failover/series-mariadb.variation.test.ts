@@ -18,6 +18,19 @@ import {
 } from '../../support/upgrade/hosts.ts';
 import { sakila } from '../../support/upgrade/schemas.ts';
 
+/** As docs/upgrades.md advises. */
+const collations = `services:
+  mysql:
+    options:
+      settings:
+        loose_character_set_collations: ""
+        character_set_server: utf8mb4
+        collation_server: utf8mb4_general_ci`;
+
+/** The new default collation would take these rows for duplicates. */
+const withTwins = (name: string): string =>
+  `CREATE TABLE shop.${name} (k CHAR(9) KEY) CHARSET utf8mb4; INSERT INTO shop.${name} VALUES ('ß'), ('ss')`;
+
 describe(`MariaDB with Orchestrator, ${sakila ? 'with' : 'without'} sakila`, { timeout: 1_200_000 }, () => {
   let cluster: OldCluster;
   let old: Host;
@@ -40,10 +53,31 @@ describe(`MariaDB with Orchestrator, ${sakila ? 'with' : 'without'} sakila`, { t
     return printed;
   };
 
+  it('waits until the default collations are kept', async () => {
+    const { hosts } = cluster;
+    expect(await operate(old, 'upgrade --to 11.8 --yes', 1)).toContain('loose_character_set_collations');
+    expect(await versionsOf(hosts)).toEqual(['10.11', '10.11', '10.11']);
+    for (const host of hosts) {
+      await host.writeFile('/etc/hostkeel/conf.d/collations.yaml', collations);
+      await host.run(['systemctl', 'reload', 'hostkeel']);
+    }
+  });
+
   it('is upgraded with one switchover, and the old primary follows', async () => {
     const { hosts } = cluster;
     expect(await underLoad('upgrade --to 11.8 --yes')).toContain('the way back is open');
     expect(await versionsOf(hosts)).toEqual(hosts.map((host) => (host === old ? '10.11' : '11.8')));
+  });
+
+  it('gives new tables the collation of the old ones, on both series', async () => {
+    const create =
+      'CREATE DATABASE later; USE later; CREATE TABLE a (k CHAR(9) KEY); CREATE TABLE b (k CHAR(9) KEY) CHARSET utf8mb4';
+    await sql(await primaryHostOf(cluster.hosts), create);
+    const ask = "SELECT table_collation FROM information_schema.tables WHERE table_schema = 'later'";
+    for (const host of cluster.hosts)
+      await expect
+        .poll(() => sql(host, ask), { timeout: 30_000 })
+        .toBe('utf8mb4_general_ci\nutf8mb4_general_ci');
   });
 
   it('fails over past the old series', async () => {
@@ -66,7 +100,9 @@ describe(`MariaDB with Orchestrator, ${sakila ? 'with' : 'without'} sakila`, { t
     const { hosts } = cluster;
     const load = await startLoad(cluster, { idle: false });
     const oldBackup = /backup (\S+) is in/.exec(await operate(old, 'backup now --here'))?.[1];
+    await sql(old, withTwins('by_old'));
     await operate(old, 'upgrade --to 11.8 --yes');
+    await sql(await primaryHostOf(hosts), withTwins('by_new'));
     await sql(await primaryHostOf(hosts), 'CREATE TABLE shop.vectors (id INT PRIMARY KEY, v VECTOR(2))');
     await untilAnswered(old, ['upgrade'], 0, 'NO way back');
     expect(await operate(old, 'upgrade --rollback --yes', 4)).toContain('there is no way back');

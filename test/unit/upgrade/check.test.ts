@@ -62,3 +62,12 @@ it.each([
 ])('%s is of a later series than %j: %s', (version, than, is) => {
   expect(isLaterSeries(version, than)).toBe(is);
 });
+
+it("objects to MariaDB's new default collations, until the host keeps the old ones", async () => {
+  const next = lacking([], 'character-set-collations  utf8mb4=uca1400_ai_ci\n');
+  const found = async (old: Version, ...args: string[]) =>
+    (await compareSettings(settingsIn(args, 'file'), old, next, signal)).findings;
+  expect(await found(lacking([]))).toMatchObject([{ severity: 'error', subject: 'default collations' }]);
+  expect(await found(lacking([]), '--loose_character_set_collations=')).toEqual([]);
+  expect(await found(next)).toEqual([]);
+});
