@@ -5,12 +5,12 @@ import { readFile, rm } from '../../host/files/guarded.ts';
 import { parseJson } from '../../lib/json.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Overview } from '../../model/overview.ts';
-import { docPage, reloadAgent } from '../../model/remedies.ts';
+import { reloadAgent } from '../../model/remedies.ts';
 import type { Objection } from '../../model/switchover.ts';
 import type { ServerState } from '../../services/standby.ts';
 import type { Comparison, CutoverReport } from '../report/cutover.ts';
 import { compare } from '../source/compare.ts';
-import { cutOver, demote, untilArrived } from '../source/cutover.ts';
+import { cutOver, demote, untilArrived, untilSuccessorReady } from '../source/cutover.ts';
 import { goneObjections, stallObjections } from '../source/objections.ts';
 import { openSides, reachSource, type Sides } from '../source/open.ts';
 import { wayBackTo } from '../source/way-back.ts';
@@ -98,18 +98,9 @@ const fromLostSource: Job = async ({ goes, overview: { source } }, sides, own) =
 
 const toStandby: Job = async ({ goes, overview }, sides, own) => {
   if (own.standby !== undefined || own.identity === undefined) return { result: 'unchanged' };
-  const { servers, failures } = await sides.survey();
-  const remedy = `see ${docPage('source')}`;
   const reasons = [
     ...stallObjections(own),
-    ...(servers.some(({ leads, readOnly }) => leads && readOnly)
-      ? []
-      : [
-          {
-            because: 'none of source.hosts is the primary of a standby',
-            remedy: failures[0]?.because ?? remedy,
-          },
-        ]),
+    ...(await untilSuccessorReady(sides, own.executed)),
     // An older agent would make its server writable after a failover, and so would Orchestrator.
     ...(overview.withoutSource ?? ['this host']).map((name) => ({
       because: `the agent of ${name} does not report the option source`,

@@ -24,7 +24,13 @@ import {
   texts,
   when,
 } from '../../services/standby.ts';
-import { positionObjections, positionOf, stallObjections, writeObjections } from './objections.ts';
+import {
+  positionObjections,
+  positionOf,
+  stallObjections,
+  successorObjections,
+  writeObjections,
+} from './objections.ts';
 import type { Sides } from './open.ts';
 
 const pollMs = 100;
@@ -106,6 +112,25 @@ export const cutOver = (sides: Sides, table: string, isGone: boolean): Promise<s
     );
     return position;
   });
+
+/** How far the other cluster may be behind at a demotion, ms. */
+const successorLagMs = 5_000;
+
+/** Empty once the other cluster has `before`, this server's position. A demotion for one that cannot cut over leaves no writable cluster. */
+export const untilSuccessorReady = async (sides: Sides, before: string): Promise<readonly Objection[]> => {
+  const end = performance.now() + successorLagMs;
+  for (;;) {
+    const isLast = performance.now() >= end;
+    const survey = await sides.survey();
+    const found = successorObjections(
+      sides.dialect,
+      { before, after: (await sides.server()).executed },
+      survey,
+    );
+    if (found.length === 0 || isLast) return found;
+    await sleep(pollMs, undefined, { signal: sides.ctx.signal });
+  }
+};
 
 /** The table comes first, so that the other cluster sees no demoted primary before its last transaction. */
 export const demote = async (

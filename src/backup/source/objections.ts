@@ -74,6 +74,29 @@ export const positionObjections = (
     : [{ because: `${behind} transactions have not arrived yet`, remedy: 'agent status' }];
 };
 
+/** Why the other cluster could not take over at once. `before` and `after`: this server's positions around the survey. */
+export const successorObjections = (
+  dialect: Dialect,
+  { before, after }: { readonly before: string; readonly after: string },
+  { servers, failures }: SourceSurvey,
+): readonly Objection[] => {
+  const successor = servers.find(({ leads, readOnly }) => leads && readOnly);
+  const see = `see ${docPage('source')}`;
+  if (successor === undefined)
+    return [
+      { because: 'none of source.hosts is the primary of a standby', remedy: failures[0]?.because ?? see },
+    ];
+  const { host, follows, executed } = successor;
+  const remedy = `run agent status on ${host}`;
+  if (!follows) return [{ because: `${host} does not replicate from its source`, remedy }];
+  const [more = [executed], behind] = [dialect.errant(executed, after), dialect.behind(executed, before)];
+  if (more.length > 0)
+    return [{ because: `${host} has ${more.join(', ')}, which this cluster lacks`, remedy: see }];
+  return behind === 0
+    ? []
+    : [{ because: `${host} lacks ${behind} transactions, and writes would wait for them`, remedy }];
+};
+
 /** A replica that has outlived its cluster is no objection. */
 export const goneObjections = ({ servers, failures }: SourceSurvey): readonly Objection[] =>
   [

@@ -109,6 +109,8 @@ export interface SemiSyncState {
   readonly replicas: number;
   /** The age of the oldest client's statement that waits for an acknowledgement, s; absent if none waits. */
   readonly waitingSeconds?: number;
+  /** An applier waits for an acknowledgement. The server tells only the age of its transaction, not of the wait. */
+  readonly applierWaits?: true;
   /** Commits since the server's start that were answered without an acknowledgement although the source's side was on. */
   readonly unacknowledged: number;
   /** `max_connections` are in use, so no further replica can connect. */

@@ -87,6 +87,7 @@ export const semiSyncQueries: readonly Text[] = [
   ],
   [
     "SELECT MAX(IF(state LIKE 'Waiting for semi-sync ACK%' AND user <> 'system user', time, NULL)) AS waiting,",
+    " SUM(state LIKE 'Waiting for semi-sync ACK%' AND user = 'system user') AS waiting_appliers,",
     " MAX(IF(command = 'Killed' AND state = 'Waiting to finalize termination', time, NULL)) AS ending,",
     " MAX(IF(command = 'Slave_SQL', id, NULL)) AS applier, @@global.max_connections AS most",
     ' FROM information_schema.processlist',
@@ -145,6 +146,7 @@ export const readSemiSync = (
     acks: Number(value(`${source}_wait_for_replica_count`) || 1),
     replicas: Number(value(`${source}_clients`)),
     ...(waiting === '' ? {} : { waitingSeconds: Number(waiting) }),
+    ...(number(threads, 'waiting_appliers') > 0 ? { applierWaits: true } : {}),
     unacknowledged: Number(value(`${source}_no_tx`)),
     // The connection that asks is counted too.
     ...(Number(value('threads_connected')) > number(threads, 'most') ? { connectionsFull: true } : {}),

@@ -5,13 +5,14 @@ import type { SourceServer } from './observed.ts';
 const rank = ({ readOnly, streams, leads }: SourceServer): number =>
   readOnly && streams ? 0 : !readOnly || leads ? 1 : 2;
 
-/** `current` is kept unless another is better. `refusing` has turned the receiver away, and comes last. */
+/** `current` is kept unless another is better. `refusing` has turned the receiver away, and the next in order gets its turn. */
 export const chooseSource = (
   servers: readonly SourceServer[],
   current?: string,
   refusing?: string,
 ): SourceServer | undefined => {
-  const cost = (one: SourceServer): number =>
-    one.host === refusing ? 3 : rank(one) - (one.host === current ? 0.5 : 0);
-  return servers.toSorted((a, b) => cost(a) - cost(b))[0];
+  const kept = refusing === undefined ? current : undefined;
+  const cost = (one: SourceServer): number => rank(one) - (one.host === kept ? 0.5 : 0);
+  const ranked = servers.toSorted((a, b) => cost(a) - cost(b));
+  return ranked[ranked.findIndex(({ host }) => host === refusing) + 1] ?? ranked[0];
 };

@@ -14,12 +14,14 @@ import { isWritable } from '../contents/desired/steps.ts';
 import { hadPrimary } from '../datadir/desired/adoption.ts';
 import { evenPaused, notAfter, note, sql, waitFor } from '../desired/steps.ts';
 import { acknowledge } from '../dialect/semi-sync.ts';
-import type { Observed } from '../observed.ts';
+import type { Observed, ReplicationState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { originStatements } from '../replication/desired/accounts.ts';
 import { type RoleContext, roleContextOf } from '../replication/desired/context.ts';
+import { holders } from '../replication/desired/lost-ack.ts';
 import { chooseSource } from './choice.ts';
 import { primaryFollows } from './dialect.ts';
+import type { SourceServer } from './observed.ts';
 import { sourceKey } from './options.ts';
 import {
   createLink,
@@ -38,6 +40,20 @@ import { linkProblem } from './verdict.ts';
 
 /** Between two attempts to start replication from the source, ms. */
 const retryMs = 5_000;
+
+/** A change of server drops the relay log. With more lag than this, a server that sends is kept, s. */
+const backlogSeconds = 5;
+
+/** After this long, an acknowledgement of a commit that the replicas have counts as lost, ms. */
+const lostAckMs = 5_000;
+
+const serverToFollow = (servers: readonly SourceServer[], link: ReplicationState | undefined) => {
+  const catchesUp = link?.io === 'running' && (link.lagSeconds ?? 0) > backlogSeconds;
+  return (
+    servers.find(({ host }) => catchesUp && host === link.host) ??
+    chooseSource(servers, link?.host, link?.io === 'stopped' ? link.host : undefined)
+  );
+};
 
 const isStandby = ({ present }: RoleContext): string => hasTable(standbyTable(present.role));
 
@@ -62,7 +78,7 @@ const linkWants = (context: RoleContext, observed: Observed): readonly Want[] =>
   const fit = (survey?.servers ?? []).filter(
     (one) => one.dialect === dialect.name && source.hosts.includes(one.host),
   );
-  const chosen = chooseSource(fit, link?.host, link?.io === 'stopped' ? link.host : undefined);
+  const chosen = serverToFollow(fit, link);
   if (chosen === undefined || credential === undefined) return waiting;
   const key = `${input.service}.source`;
   const noted = facts.state.notes[key];
@@ -75,6 +91,8 @@ const linkWants = (context: RoleContext, observed: Observed): readonly Want[] =>
   ]);
   const isSetUp = link?.host === chosen.host && noted?.['setUp'] === setUp;
   if (isSetUp && link.io !== 'stopped' && link.sql !== 'stopped') return waiting;
+  // An applier that waits for a replica cannot be stopped, and the attempt would hold up the pass.
+  if (!isSetUp && semiSync?.applierWaits) return waiting;
   if (link !== undefined && Math.abs(facts.at.wall - Number(noted?.['at'] ?? 0)) < retryMs) return waiting;
   const statements = [
     ...exclusively(`${isLeading(dialect.name)} AND ${isStandby(context)}`),
@@ -92,6 +110,21 @@ const linkWants = (context: RoleContext, observed: Observed): readonly Want[] =>
   ];
 };
 
+/**
+ * A standby may not write to get another acknowledgement. So the primary drops its mark: `unlinkWants` then frees the applier, and
+ * the next activation restores semi-sync before a cutover can commit. The source has to send the relay log again.
+ */
+const freeApplierWants = (context: RoleContext, { outside }: Observed): readonly Want[] | undefined => {
+  const { stage, input, dialect, present } = context;
+  const { semiSync, standby } = present.server;
+  const isStuck = semiSync !== undefined && (outside?.applierWaitedMs ?? 0) >= lostAckMs;
+  if (!isStuck || standby?.link?.io !== 'running' || holders(context) < semiSync.acks) return undefined;
+  const statements = [...exclusively(isStandby(context)), [setLead(dialect.name, false)]];
+  const because =
+    'the applier waits for a commit that already reached the replicas: its acknowledgement was lost';
+  return [sql(stage, 'lost-ack', input.options.socket, statements, because)];
+};
+
 const primaryWants = (context: RoleContext, observed: Observed): readonly Want[] => {
   const { stage, input, facts, dialect, present } = context;
   const [{ socket }, { name }, { standby, superReadOnly }] = [input.options, dialect, present.server];
@@ -104,7 +137,8 @@ const primaryWants = (context: RoleContext, observed: Observed): readonly Want[]
     const open = sql(stage, 'open', socket, statements, 'the cluster has cut over from its source');
     return facts.lease?.kind === 'held' ? [notAfter(open, facts.lease.end)] : [];
   }
-  if (!standby.takesWrites && superReadOnly !== false) return linkWants(context, observed);
+  if (!standby.takesWrites && superReadOnly !== false)
+    return freeApplierWants(context, observed) ?? linkWants(context, observed);
   const statements = [
     ...exclusively(`(${isLeading(name)} OR ${isWritable}) AND ${isStandby(context)}`),
     ...texts(setLead(name, true), setReadOnly(name)),

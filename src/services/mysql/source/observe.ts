@@ -28,6 +28,8 @@ interface Memory {
   dialect?: DialectName;
   isAsking?: boolean;
   seen?: ObservedSource;
+  /** The position at which the applier waits for a replica, and since when, ms since boot. */
+  wait?: { readonly executed: string; readonly since: number } | undefined;
 }
 
 const memoryOf = perServer<Memory>(() => ({}));
@@ -130,6 +132,9 @@ const askSource = async (sql: Sql, endpoint: SourceEndpoint, ctx: CallContext): 
     readOnly: !reportsWritable(row, 'closed'),
     offersTls: text(cipher, 'Value') !== '',
     leads: inits.some((one) => one['Value'] === leadValue),
+    follows: channels
+      .flat()
+      .some((one) => isLink(one) && ['IO', 'SQL'].every((name) => thread(one, name) === 'Yes')),
     ...(upstream && { upstream: text(upstream, 'Master_Host') || text(upstream, 'Source_Host') }),
     streams:
       upstream !== undefined && thread(upstream, 'IO') === 'Yes' && number(upstream, 'SQL_Delay') === 0,
@@ -165,7 +170,7 @@ export const observeSourceServers = (
   { source, socket }: MysqlOptions,
   { secrets, at }: BaseFacts,
   ports: ServicePorts,
-  { standby, leads, executed }: ServerState,
+  { standby, leads, executed, semiSync }: ServerState,
 ): Pick<Observed, 'outside'> => {
   if (source === undefined || standby === undefined) return {};
   const memory = memoryOf(ports.sql, socket);
@@ -184,5 +189,9 @@ export const observeSourceServers = (
         memory.isAsking = false;
       });
   }
-  return { outside: memory.seen ?? {} };
+  if (!semiSync?.applierWaits) memory.wait = undefined;
+  else if (memory.wait?.executed !== executed) memory.wait = { executed, since: at.mono };
+  return {
+    outside: { ...memory.seen, ...(memory.wait && { applierWaitedMs: at.mono - memory.wait.since }) },
+  };
 };

@@ -20,6 +20,8 @@ export interface SourceServer {
   readonly offersTls: boolean;
   /** It is the primary of a standby cluster. */
   readonly leads: boolean;
+  /** With `leads`: replication from its own source runs. */
+  readonly follows?: boolean;
   /** The server that it replicates from, unless that is stopped. */
   readonly upstream?: string;
   readonly streams: boolean;
@@ -43,4 +45,6 @@ export interface ObservedSource {
   readonly survey?: SourceSurvey & { readonly before: string };
   /** The last survey in which a server answered. */
   readonly lastContact?: SourceSurvey;
+  /** For how long the applier has been seen waiting for the acknowledgement of one commit. */
+  readonly applierWaitedMs?: number;
 }

@@ -53,7 +53,7 @@ END`,
 };
 
 /** How many replicas have the commit that waits, and should have acknowledged it. */
-const holders = (context: RoleContext): number => {
+export const holders = (context: RoleContext): number => {
   const { role } = context.present;
   return role.peers.filter(({ instance }) => {
     const peer = peerOf(role, instance);
