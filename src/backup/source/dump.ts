@@ -8,6 +8,7 @@ import { isAtLeast } from '../../lib/version.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { column, executedIn, executedQuery, qualified } from '../../services/standby.ts';
 import { serverKinds } from '../full/kinds.ts';
+import { withoutStraySemicolons } from './bodies.ts';
 import { databasesOn, tablesOn } from './catalog.ts';
 import type { Reached } from './open.ts';
 
@@ -54,9 +55,9 @@ const transfer = async (
   }
   // In binary mode the client runs none of its own commands, such as \!, whatever the dump has.
   const into = ['--binary-mode', '--comments', '--user=root', `--socket=${socket}`, '--database=mysql'];
-  await consume([...clients.load, ...common, ...into], Readable.from(watched()), { signal }).finally(
-    rows.end,
-  );
+  await consume([...clients.load, ...common, ...into], Readable.from(withoutStraySemicolons(watched())), {
+    signal,
+  }).finally(rows.end);
 };
 
 const noPosition = (why: string) =>

@@ -1,0 +1,37 @@
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { expect, it, vi } from 'vitest';
+import { loadDump } from '../../../../src/backup/source/dump.ts';
+import { consume, produce } from '../../../../src/host/processes/stream.ts';
+import { withSession } from '../../../../src/host/sql/mysql2.ts';
+
+vi.mock('../../../../src/host/processes/stream.ts');
+vi.mock('../../../../src/host/sql/mysql2.ts');
+
+const dumpWith = (end: string): string => `
+CREATE DATABASE shop;
+INSERT INTO t VALUES ('é; */;;\\nDELIMITER ;');
+/*!50003 CREATE*/ /*!50003 TRIGGER one BEFORE INSERT ON t FOR EACH ROW SET @a = 1${end} */;;
+DELIMITER ;
+/*!50106 CREATE*/ /*!50106 EVENT two ON SCHEDULE EVERY 5 SECOND DO DELETE FROM t${end} */ ;;
+/*!50003 SET time_zone = @saved_time_zone */ ;;
+`;
+
+it.each([1, 7, 1_000])(
+  'drops the semicolon that ends a trigger or an event, in pieces of %i bytes',
+  async (size) => {
+    const bytes = Buffer.from(dumpWith(';'));
+    const pieces = Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) =>
+      bytes.subarray(i * size, (i + 1) * size),
+    );
+    vi.mocked(withSession).mockImplementation((_to, _signal, use) => use({ ask: async () => [] }));
+    vi.mocked(produce).mockImplementation(() => ({ output: Readable.from(pieces) }) as never);
+    vi.mocked(consume).mockImplementation((_argv, input) => text(input) as never);
+    await loadDump({
+      server: { dialect: 'mysql' },
+      endpoint: { credential: { password: '' } },
+      onBytes: vi.fn(),
+    } as never);
+    expect(consume).toHaveLastResolvedWith(dumpWith(' '));
+  },
+);
