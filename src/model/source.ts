@@ -3,6 +3,9 @@
 /** Stands in the place of a backup's id when the cluster begins with the data of its source. */
 export const sourceBegin = 'source';
 
+/** The secret's key for the login at the source. */
+export const sourceKey = 'source';
+
 export interface SourceStatus {
   readonly host: string;
   /** Absent while replication from the source does not run. */

@@ -27,6 +27,7 @@ import type { OrchestratorOptions } from './options.ts';
 import { livesOn } from './orphans.ts';
 import { raftLeader } from './raft-leader.ts';
 import { readerAddresses } from './readers.ts';
+import { ownAddresses } from './standby.ts';
 
 /** Raft's answer when the change was already made (recorded). */
 const done = { add: 'peer already known', remove: 'peer is unknown' } as const;
@@ -219,6 +220,19 @@ const readers = (
     );
 };
 
+/** It may have discovered a standby before the secret said that there is one. A dead server may be a member that awaits its recovery. */
+const outsiders = (own: readonly string[], { instances }: Observed, caller: Caller): readonly Want[] =>
+  (instances.kind === 'known' ? instances.value : [])
+    .filter(({ Key, IsLastCheckValid }) => IsLastCheckValid && !own.includes(Key.Hostname))
+    .map(({ Key: { Hostname, Port } }) =>
+      call(
+        caller,
+        `forget/${Hostname}`,
+        `forget/${Hostname}/${Port}`,
+        "it is no member, and may be a standby's",
+      ),
+    );
+
 /** Pure. No stages without raft: a single server has no failover. */
 export const leaderStages = (
   input: Input,
@@ -230,6 +244,7 @@ export const leaderStages = (
     return [];
   const { service } = input;
   const elsewhere = notLeading(facts, observed);
+  const own = ownAddresses(facts);
   type Wants = (caller: Caller) => readonly Want[];
   const pause: Wants = (caller) => pauseWants(caller, facts, observed);
   const lead: Wants = (caller) => placement(input, facts, observed, caller);
@@ -256,6 +271,7 @@ export const leaderStages = (
     ...(input.config.cluster.readReplicas
       ? [stage('readers', (caller) => readers(input, facts, observed, caller))]
       : []),
+    ...(own ? [stage('outsiders', (caller) => outsiders(own, observed, caller))] : []),
     // Followers do this too, because the leader's agent may be dead.
     stage('pause', pause, pause),
   ];

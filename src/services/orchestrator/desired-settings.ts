@@ -12,6 +12,7 @@ import type { OrchestratorOptions } from './options.ts';
 import { paths } from './paths.ts';
 import { portedHook } from './ported-hooks.ts';
 import { fitsType, type SettingType, settingsTable } from './settings-table.ts';
+import { allExcept } from './standby.ts';
 
 /** Settings that follow from the host, the cluster and the options; they cannot be overridden. */
 const reserved: ReadonlyMap<string, string> = new Map([
@@ -160,6 +161,8 @@ export interface SettingsInput {
   readonly tls?: Tls | undefined;
   /** Addresses of the replicas that it is not to discover. */
   readonly ignored?: readonly string[];
+  /** If set, it discovers no replica at another address. */
+  readonly only?: readonly string[] | undefined;
 }
 
 const hotFallbacks: JsonObject = Object.fromEntries(
@@ -214,10 +217,11 @@ const managed = ({ options, cluster, address, voters, raft, tls }: SettingsInput
 });
 
 /** Orchestrator matches these patterns against `host:port`. */
-const ignoring = ({ options, ignored = [] }: SettingsInput): JsonObject => ({
+const ignoring = ({ options, ignored = [], only }: SettingsInput): JsonObject => ({
   DiscoveryIgnoreReplicaHostnameFilters: [
     options.settings['DiscoveryIgnoreReplicaHostnameFilters'] ?? [],
     ignored.map((address) => `^${address.replaceAll('.', '[.]')}(:|$)`),
+    only === undefined ? [] : allExcept(only),
   ].flat(),
 });
 

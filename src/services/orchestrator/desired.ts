@@ -32,7 +32,7 @@ import { firewallStages } from './desired-firewall.ts';
 import { leaderStages } from './desired-leader.ts';
 import { afterStart } from './desired-ready.ts';
 import { listOnDisk, startWithExistingFiles } from './desired-remembered.ts';
-import { renderSettings } from './desired-settings.ts';
+import { renderSettings, type SettingsInput } from './desired-settings.ts';
 import { leavingUnitLines, tlsFiles, tlsToRender, tlsUnitLines } from './desired-tls.ts';
 import { unitWant } from './desired-unit.ts';
 import type { Observed } from './observe.ts';
@@ -40,6 +40,7 @@ import type { Tls } from './observe-tls.ts';
 import type { OrchestratorOptions } from './options.ts';
 import { paths } from './paths.ts';
 import { readerAddresses } from './readers.ts';
+import { ownAddresses } from './standby.ts';
 
 type Input = ProfileInput<OrchestratorOptions>;
 
@@ -85,7 +86,7 @@ const renderFiles = (
   secrets: OrchestratorSecrets,
   tls?: Tls,
   hadTls = false,
-  ignored: readonly string[] = [],
+  discovery: Pick<SettingsInput, 'ignored' | 'only'> = {},
 ): { readonly settings: JsonObject; readonly files: readonly FileWant[] } => {
   const settings = renderSettings({
     options,
@@ -94,7 +95,7 @@ const renderFiles = (
     voters: entry.members,
     raft: config.cluster.expected !== 1,
     tls,
-    ignored,
+    ...discovery,
   });
   const because = `raft of ${entry.members.length} as voters/${entry.number} says, fencing ${options.fencing}`;
   const settingsFile: FileWant = {
@@ -149,15 +150,10 @@ const configured = (
       waitFor('barrier', "this host's server has its certificate", ['the database'], problem),
     ];
   const tls = tlsToRender(observed);
-  const { settings, files } = renderFiles(
-    input,
-    self.address,
-    entry,
-    secrets,
-    tls,
-    loaded !== undefined,
-    readerAddresses(input.config, facts),
-  );
+  const { settings, files } = renderFiles(input, self.address, entry, secrets, tls, loaded !== undefined, {
+    ignored: readerAddresses(input.config, facts),
+    only: ownAddresses(facts),
+  });
   const isLockedOut = tls === undefined && loaded?.logins === true && hasPlainPrimary(facts);
   const hasExpired = loaded !== undefined && facts.at.wall >= loaded.certificate.valid[1];
   return [

@@ -5,6 +5,7 @@ import { decideRole } from '../../../failover/role/decide.ts';
 import { publishedBy } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { sourceKey } from '../../../model/source.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { accountRules } from '../accounts/rules.ts';
@@ -22,7 +23,6 @@ import { holders } from '../replication/desired/lost-ack.ts';
 import { chooseSource } from './choice.ts';
 import { primaryFollows } from './dialect.ts';
 import type { SourceServer } from './observed.ts';
-import { sourceKey } from './options.ts';
 import {
   createLink,
   exclusively,

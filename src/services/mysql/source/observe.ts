@@ -6,13 +6,14 @@ import type { CallContext } from '../../../model/call.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { SecretBundle } from '../../../model/secret.ts';
+import { sourceKey } from '../../../model/source.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { flag, number, reportsWritable, text } from '../dialect/rows.ts';
 import type { DialectName, Observed, ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { perServer } from '../per-server.ts';
 import type { ObservedSource, SourceServer, SourceSurvey } from './observed.ts';
-import { type SourceOptions, sourceKey } from './options.ts';
+import type { SourceOptions } from './options.ts';
 import {
   accountsTable,
   channel,

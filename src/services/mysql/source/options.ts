@@ -31,9 +31,6 @@ export const sourceSchema = z.strictObject({
 
 export type SourceOptions = z.output<typeof sourceSchema>;
 
-/** The secret's key for the login at the source. */
-export const sourceKey = 'source';
-
 interface Options {
   readonly source?: SourceOptions | undefined;
   readonly durability?: string | undefined;
