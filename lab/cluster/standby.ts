@@ -1,11 +1,14 @@
 /** A standby cluster and its source on hosts. */
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
 import type { CutoverReport } from '../../src/backup/report/cutover.ts';
 import { isLeading } from '../../src/services/mysql/source/statements.ts';
 import type { Host } from '../bed/index.ts';
+import type { Notes } from '../client/books.ts';
 import type { Ledger } from '../client/ledger.ts';
 import { isAcknowledged } from '../client/row.ts';
 import type { ServerName } from './images.ts';
-import { agent, sentenceOf, sql, until } from './look.ts';
+import { agent, sentenceOf, sql, until, untilAnswered } from './look.ts';
 
 export const sourceLogin = { username: 'mover', password: 'S3cret-source-\'"\\-77' } as const;
 
@@ -82,4 +85,26 @@ export const cutover = async (
   const answer = await agent(host, 'cutover', '--format', 'json', ...args);
   if (answer.code !== code) throw new Error(`agent cutover ${args.join(' ')}: ${JSON.stringify(answer)}`);
   return JSON.parse(answer.stdout) as CutoverReport;
+};
+
+/** Starts `agent cutover --wait`, and resolves once it says what it waits for. */
+export const awaitingCutover = async (host: Host) => {
+  const { stdout, stderr } = host.spawn(['agent', 'cutover', '--wait', '2m', '--yes']);
+  if (stdout === null || stderr === null) throw new Error('the command has no output');
+  const printed = text(stdout);
+  const waiting = String(await once(stderr, 'data'));
+  return { waiting, printing: Promise.all([text(stderr), printed]).then((both) => both.join('')) };
+};
+
+/** The address that a standby's primary replicates from. */
+export const followedBy = async (primary: Host): Promise<string | undefined> => {
+  const status = await untilAnswered(primary, ['status'], 0, 'is read-only and follows');
+  return /is read-only and follows (\S+)/.exec(status)?.[1];
+};
+
+/** From the last row that another server acknowledged to the first of this host. */
+export const standstillMs = ({ rows }: Notes, { address }: Host): number => {
+  const acknowledged = rows.filter(isAcknowledged);
+  const last = acknowledged.findLast(({ host }) => host !== address);
+  return Number(acknowledged.find(({ host }) => host === address)?.at) - Number(last?.at);
 };

@@ -2,13 +2,10 @@
  * A plain server under load, with the restrictions of RDS, moves into a cluster. By default integration/mysql/standby.test.ts
  * holds the dump, the comparison and the cutover.
  */
-import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { faultsIn } from '../../../lab/client/books.ts';
 import { closeBooks, type Ledger, openLedger } from '../../../lab/client/ledger.ts';
-import { isAcknowledged } from '../../../lab/client/row.ts';
 import {
   agentYaml,
   type Cluster,
@@ -28,14 +25,18 @@ import {
   writableHostsOf,
 } from '../../../lab/cluster/look.ts';
 import {
+  awaitingCutover,
   cutover,
   sourceAccount,
   sourceLogin,
   standbyPrimaryOf,
+  standstillMs,
   startPlainServer,
   untilFollowed,
 } from '../../../lab/cluster/standby.ts';
 import { untilTopologyIs } from '../../../lab/cluster/standing.ts';
+import { describeText } from '../../../src/model/secret.ts';
+import { acknowledge, reconnect } from '../../../src/services/mysql/dialect/semi-sync.ts';
 
 const address = '10.77.0.30';
 const yaml = hurried(
@@ -47,13 +48,14 @@ const contents = `CREATE DATABASE shop; USE shop;
   INSERT INTO \`odd \`\`one\` VALUES (1, 'é', 0x00ff27, '{"a": 1}', POINT(1, 2), 1.5, NOW(), 5), (2, NULL, '', NULL, NULL, NULL, NULL, NULL);
   CREATE TABLE ticks (id INT AUTO_INCREMENT PRIMARY KEY);
   CREATE VIEW few AS SELECT id FROM ticks;
+  CREATE TRIGGER ticked BEFORE INSERT ON ticks FOR EACH ROW SET @ticked = 1;
   CREATE FUNCTION two() RETURNS INT DETERMINISTIC RETURN 2;
   CREATE EVENT tick ON SCHEDULE EVERY 5 SECOND DO INSERT INTO ticks VALUES ();
   SET GLOBAL event_scheduler = OFF;
   CREATE ROLE reading; GRANT SELECT ON shop.* TO reading; CREATE USER ann IDENTIFIED BY 'x'; GRANT reading TO ann;
   CREATE TABLE mysql.rds_heartbeat2 (id INT PRIMARY KEY, value BIGINT); INSERT INTO mysql.rds_heartbeat2 VALUES (1, 0)`;
 
-describe.each<ServerName>(['mariadb'])('moving in from %s', (server) => {
+describe.each<ServerName>(['mariadb', 'mysql'])('moving in from %s', (server) => {
   let [cluster, plain, ledger, primary] = [] as unknown as [Cluster, Host, Ledger, Host];
   const others = () => cluster.hosts.filter((host) => host !== primary);
 
@@ -106,6 +108,26 @@ describe.each<ServerName>(['mariadb'])('moving in from %s', (server) => {
     expect(await standbyPrimaryOf(cluster.hosts, server)).toBe(lost);
   }, 600_000);
 
+  it('follows again after an acknowledgement was lost', async () => {
+    // The replicas get a commit without acknowledging it. Their agents then turn acknowledgements back on.
+    const mute = reconnect(server, acknowledge(server, false)).map(describeText).join('; ');
+    const journal = () => primary.journal('hostkeel.service');
+    const before = (await journal()).length;
+    await Promise.all(others().map((host) => sql(host, mute)));
+    const isFreed = async () => (await journal()).slice(before).includes('the agent had fenced this server');
+    await until(
+      'the agent frees the applier',
+      isFreed,
+      () => sql(primary, 'SHOW PROCESSLIST'),
+      150_000,
+      2_000,
+    );
+    await untilFollowed(ledger, cluster.hosts);
+    await untilConverged(cluster.hosts);
+    primary = await standbyPrimaryOf(cluster.hosts, server);
+    await untilAnswered(primary, ['status'], 0, 'is read-only and follows');
+  }, 500_000);
+
   it('compares the tables under load, and refuses while the source is writable', async () => {
     const change = (to: string) =>
       sql(plain, `SET sql_log_bin = 0; UPDATE shop.\`odd \`\`one\` SET t = ${to} WHERE id = 2`);
@@ -129,10 +151,8 @@ describe.each<ServerName>(['mariadb'])('moving in from %s', (server) => {
       { asksServers: true, idle: false },
     );
     await untilFollowed(ledger, [primary]);
-    const { stdout, stderr } = primary.spawn(['agent', 'cutover', '--wait', '2m', '--yes']);
-    if (stdout === null || stderr === null) throw new Error('the command has no output');
-    const printing = text(stdout);
-    expect(String(await once(stderr, 'data'))).toContain(`waiting: ${address} is writable`);
+    const { waiting, printing } = await awaitingCutover(primary);
+    expect(waiting).toContain(`waiting: ${address} is writable`);
     await sql(plain, 'SET GLOBAL read_only = 1');
     const printed = await printing;
     expect(printed).toContain('The cluster is writable.');
@@ -142,12 +162,8 @@ describe.each<ServerName>(['mariadb'])('moving in from %s', (server) => {
     const notes = await ledger.stop();
     for (const some of [earlier, notes])
       expect(faultsIn(await closeBooks(some, primary, [plain, ...others()]))).toEqual([]);
-    const rows = notes.rows.filter(isAcknowledged);
-    const [last, first] = [
-      rows.findLast(({ host }) => host === address),
-      rows.find(({ host }) => host !== address),
-    ];
-    console.log(`${printed}writes stood still for ${Number(first?.at) - Number(last?.at)} ms`);
+    console.log(`${printed}writes stood still for ${standstillMs(notes, primary)} ms`);
+    expect(standstillMs(notes, primary)).toBeLessThan(5_000);
     expect((await cutover(primary, 0, '--yes')).result).toBe('unchanged');
     const scheduler = () => sql(primary, 'SELECT @@event_scheduler');
     if (server === 'mysql') await until('events run', async () => (await scheduler()) === 'ON', scheduler);
