@@ -64,7 +64,9 @@ const linkWants = (context: RoleContext, observed: Observed): readonly Want[] =>
   if (source === undefined) return [];
   const [link, survey] = [standby?.link, observed.outside?.survey];
   const problem = linkProblem(input.options, observed);
-  const soon = link === undefined && (survey?.servers.length ?? 1) > 0 && { due: facts.at.mono + 500 };
+  // A pass goes by the previous survey, so a change of server takes another pass.
+  const due = facts.at.mono + (link === undefined ? 500 : retryMs);
+  const soon = link?.io !== 'running' && (survey?.servers.length ?? 1) > 0 && { due };
   const waiting: readonly Want[] =
     problem === undefined
       ? []

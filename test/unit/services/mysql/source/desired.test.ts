@@ -6,7 +6,13 @@ import type { ReplicationState } from '../../../../../src/services/mysql/observe
 import { sourceStages } from '../../../../../src/services/mysql/source/desired.ts';
 import { observeSourceServers } from '../../../../../src/services/mysql/source/observe.ts';
 import * as by from '../../../../support/builders/mysql.ts';
-import { inputOf, living, replicating, stateWith } from '../../../../support/builders/mysql-stages.ts';
+import {
+  inputOf,
+  living,
+  replicating,
+  stateWith,
+  waitOf,
+} from '../../../../support/builders/mysql-stages.ts';
 
 const input = inputOf({ source: { hosts: ['primary', 'b', 'c'] }, failover: 'agents' });
 const servers = ['primary', 'b', 'c'].map((host) => ({
@@ -29,7 +35,7 @@ const leading = (link: Partial<ReplicationState>, waits: boolean, executed = '0-
     },
   });
 
-const statements = (link: Partial<ReplicationState>, waitedMs?: number, executed = '0-1-9'): string => {
+const wantsOf = (link: Partial<ReplicationState>, waitedMs?: number, executed = '0-1-9') => {
   const durability = {
     wanted: 'lossless',
     capable: true,
@@ -45,18 +51,24 @@ const statements = (link: Partial<ReplicationState>, waitedMs?: number, executed
   });
   const outside = { survey: { at: 0, servers, failures: [], before: '' }, applierWaitedMs: waitedMs ?? 0 };
   const observed = { ...by.observed('i-1', { server: leading(link, waitedMs !== undefined) }), outside };
-  return sourceStages(input, facts, observed)
-    .flatMap(({ wants }) => wants)
+  return sourceStages(input, facts, observed).flatMap(({ wants }) => wants);
+};
+
+const statements = (...seen: Parameters<typeof wantsOf>): string =>
+  wantsOf(...seen)
     .flatMap((want) => (want.kind === 'do' && want.step.kind === 'sql.run' ? want.step.statements : []))
     .map(describeText)
     .join('\n');
-};
 
 describe('the server to follow', () => {
   const next = (link: Partial<ReplicationState>) => /MASTER_HOST='(\w+)'/.exec(statements(link))?.[1];
 
   it('is each in turn while they refuse, the primary too', () => {
     expect(['b', 'c', 'primary'].map((host) => next({ host, io: 'stopped' }))).toEqual(['c', 'primary', 'b']);
+  });
+
+  it('is chosen again before the next cycle while nothing arrives', () => {
+    expect(waitOf(wantsOf({ io: 'connecting' })).due).toBe(by.now.mono + 5_000);
   });
 
   it('changes to a better one only once the backlog is applied', () => {
