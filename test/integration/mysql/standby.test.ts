@@ -2,6 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { ensureMariadbPlugins } from '../../../lab/apt.ts';
 import { sourceAccount, sourceLogin } from '../../../lab/cluster/standby.ts';
 import { folderInMemory } from '../../../lab/in-memory.ts';
 import { withProgressFile } from '../../../src/backup/seed/progress.ts';
@@ -67,6 +68,7 @@ let host: LabHost;
 let west: LabHost | undefined;
 
 beforeAll(async () => {
+  await ensureMariadbPlugins();
   const network = [
     '--skip-networking=0',
     `--bind-address=${endpoint.host}`,
