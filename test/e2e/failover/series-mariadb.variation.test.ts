@@ -6,8 +6,10 @@ import { agentYaml, hurried } from '../../../lab/cluster/cluster.ts';
 import { sql, untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import {
+  beginArchive,
   expectNothingLost,
   expectOneSwitchover,
+  expectRestorable,
   failOverBeside,
   formAndFill,
   layOldCluster,
@@ -99,7 +101,7 @@ describe(`MariaDB with Orchestrator, ${sakila ? 'with' : 'without'} sakila`, { t
   it('says when the way back has ended, and finishes all the same', async () => {
     const { hosts } = cluster;
     const load = await startLoad(cluster, { idle: false });
-    const oldBackup = /backup (\S+) is in/.exec(await operate(old, 'backup now --here'))?.[1];
+    const oldBackup = await beginArchive(old);
     await sql(old, withTwins('by_old'));
     await operate(old, 'upgrade --to 11.8 --yes');
     await sql(await primaryHostOf(hosts), withTwins('by_new'));
@@ -110,8 +112,6 @@ describe(`MariaDB with Orchestrator, ${sakila ? 'with' : 'without'} sakila`, { t
     expectOneSwitchover(await expectNothingLost('finished', load, hosts), old);
     expect(await versionsOf(hosts)).toEqual(['11.8', '11.8', '11.8']);
     await untilConverged(hosts);
-    await operate(await primaryHostOf(hosts), 'backup logs');
-    await operate(old, `backup verify ${oldBackup} --logs`);
-    await operate(old, 'backup verify --logs');
+    await expectRestorable(await primaryHostOf(cluster.hosts), oldBackup);
   });
 });

@@ -9,8 +9,10 @@ import { agent, sql, untilAnswered } from '../../../lab/cluster/look.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { upgradeSteps, upgradeUnit } from '../../../src/model/upgrade.ts';
 import {
+  beginArchive,
   expectNothingLost,
   expectOneSwitchover,
+  expectRestorable,
   failOverBeside,
   formAndFill,
   layOldCluster,
@@ -34,7 +36,7 @@ const isInStep = async (host: Host, step: string): Promise<boolean> => {
 describe(`MySQL with the election, ${sakila ? 'with' : 'without'} sakila`, { timeout: 1_500_000 }, () => {
   let cluster: OldCluster;
   let old: Host;
-  let oldBackup: string | undefined;
+  let oldBackup: string;
   let others: readonly Host[];
 
   beforeAll(async () => {
@@ -71,7 +73,7 @@ describe(`MySQL with the election, ${sakila ? 'with' : 'without'} sakila`, { tim
     await sql(old, "CREATE USER legacy IDENTIFIED WITH mysql_native_password BY 'a-Secret-1'");
     await sql(old, 'CREATE TABLE shop.words (id INT PRIMARY KEY, qualify INT)');
     await replica.writeFile('/etc/mysql/mysql.conf.d/own.cnf', '[mysqld]\nskip-host-cache\n');
-    oldBackup = /backup (\S+) is in/.exec(await operate(replica, 'backup now'))?.[1];
+    oldBackup = await beginArchive(old);
     const printed = await operate(replica, 'upgrade --check --to 8.4', 1);
     for (const finding of ['legacy', 'shop.words.qualify', 'host_cache']) expect(printed).toContain(finding);
     await replica.run(['rm', '/etc/mysql/mysql.conf.d/own.cnf']);
@@ -119,7 +121,6 @@ describe(`MySQL with the election, ${sakila ? 'with' : 'without'} sakila`, { tim
   });
 
   it('restores a backup of either series, with the logs of both', async () => {
-    await operate(old, 'backup verify --logs');
-    await operate(old, `backup verify ${oldBackup} --logs`);
+    await expectRestorable(await primaryHostOf(cluster.hosts), oldBackup);
   });
 });

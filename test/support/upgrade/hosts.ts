@@ -117,3 +117,18 @@ export const failOverBeside = async (old: Host, load: Load, hosts: readonly Host
   expect(load.rows().filter((row) => isAcknowledged(row) && row.sent > lost)).toEqual([]);
   return successor;
 };
+
+/** Returns the id of a new backup, at which the archive of binary logs begins. */
+export const beginArchive = async (primary: Host): Promise<string> => {
+  const [, id = ''] = /backup (\S+) is in/.exec(await operate(primary, 'backup now --here')) ?? [];
+  await sql(primary, 'CREATE DATABASE archived');
+  await operate(primary, 'backup logs');
+  return id;
+};
+
+/** The newest backup and `oldBackup` both lead to the primary's last transaction. */
+export const expectRestorable = async (primary: Host, oldBackup: string): Promise<void> => {
+  const [, last] = /up to (.+) now/.exec(await operate(primary, 'backup logs')) ?? [];
+  for (const line of ['backup verify --logs', `backup verify ${oldBackup} --logs`])
+    expect(await operate(primary, line)).toContain(`up to ${last}`);
+};
