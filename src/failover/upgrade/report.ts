@@ -28,7 +28,7 @@ const activityOf = (order: UpgradeOrder | undefined, host: UpgradeHost) => {
   const problem = (host.votes && host.problem) || '';
   if (order?.ended !== false || !host.answers) return { activity: problem };
   if (!hasOrder(order, host)) return { activity: 'has not taken the order yet' };
-  return { activity: host.status?.activity ?? '', failure: host.status?.failure };
+  return { activity: host.status?.activity || problem, failure: host.status?.failure };
 };
 
 export const upgradeReport = (order: UpgradeOrder | undefined, cluster: UpgradeCluster): UpgradeReport => {

@@ -116,7 +116,10 @@ export const observeSource = async (
   const logs = dialect.readLogs(oldest);
   if (logs === undefined)
     throw new Error(`the binary log of ${primary.instance} does not list the GTIDs that precede it`);
-  if (logs === 'cut' || beganWithData(lastKnown(base.roles)?.value)) return 'cut';
+  const record = lastKnown(base.roles)?.value;
+  // One version may refuse statements that another has logged. Claims name a version from the first upgrade on.
+  const wasUpgraded = record?.writers.some(({ version }) => version !== undefined);
+  if (logs === 'cut' || beganWithData(record) || wasUpgraded) return 'cut';
   const transactions = dialect.behind('', text(has, 'executed')) ?? 0;
   return bytesOfLogs(files) > shortLogs.bytes || transactions > shortLogs.transactions ? 'long' : 'whole';
 };
