@@ -129,6 +129,12 @@ describe('the primary’s binary logs', () => {
     expect(await ask(sql, {}, mysql)).toBe(logs);
   });
 
+  it('are not replayed from their start once the servers were upgraded', async () => {
+    const sql = having('').on('SHOW BINLOG EVENTS', events('[]')).on('SHOW BINARY LOGS', []);
+    const writers = [writerEntry(1, 'i-3'), writerEntry(2, 'i-2', { version: '11.8.9' })];
+    expect(await ask(sql, { roles: wrote('i-2', { writers }) })).toBe('cut');
+  });
+
   const complete = (...sizes: readonly number[]) =>
     having('')
       .on('SHOW BINLOG EVENTS', events('[]'))
