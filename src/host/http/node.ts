@@ -5,6 +5,7 @@ import type https from 'node:https';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { reveal } from '../reveal.ts';
+import { withDefaultAuthorities } from '../tcp/authorities.ts';
 import type { Http, HttpAnswer, HttpRequest } from './port.ts';
 
 const defaultMaxBytes = 1024 * 1024;
@@ -62,14 +63,8 @@ const readAnswer = (answer: IncomingMessage, maxBytes: number): Promise<HttpAnsw
     });
   });
 
-const withDefaultAuthorities = async (files: readonly string[]): Promise<https.RequestOptions> => {
-  const { getCACertificates } = await import('node:tls');
-  const texts = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => [])));
-  return { ca: [...getCACertificates(), ...texts.flat()] };
-};
-
 const trustOf = async ({ trust, alsoTrusts = [] }: HttpRequest): Promise<https.RequestOptions> => {
-  if (trust === undefined) return withDefaultAuthorities(alsoTrusts);
+  if (trust === undefined) return { ca: await withDefaultAuthorities(alsoTrusts) };
   if (trust === 'anyone') return { rejectUnauthorized: false };
   const ca = await readFile(trust.file, 'utf8').catch(codeOf);
   const named = trust.anyName === true ? { checkServerIdentity: () => undefined } : {};
