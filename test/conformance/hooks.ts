@@ -69,7 +69,11 @@ export const onStage = async (
 export const expectSameHooks = (runs: readonly HookRun[], made: Recording): void => {
   const wanted = withoutChance(made.events);
   const got = withoutChance(runs);
-  expect(got.map((r) => r.hook)).toEqual(wanted.map((e) => e.hook));
+  const types = got.map(({ env }) => env['ORC_FAILURE_TYPE']).join(', ');
+  expect(
+    got.map((r) => r.hook),
+    types,
+  ).toEqual(wanted.map((e) => e.hook));
   const [castGot, castWanted] = [castOf(got), castOf(wanted)];
   got.forEach((run, i) => {
     const event = wanted[i];
