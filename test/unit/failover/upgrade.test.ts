@@ -41,6 +41,12 @@ describe('an upgrade whose steps are killed at random', () => {
     expect(stepsOf(world.run())).toBe('i-3 primary');
   });
 
+  it('names the problem of a host that has no step left', () => {
+    const world = kept();
+    world.hosts[2].applies = false;
+    expect(world.run().report.hosts[2]?.activity).toBe('it does not replicate from the primary');
+  });
+
   it('is rolled back from any point, and no old server opens upgraded data', () => {
     for (let turns = 0; turns < 120; turns += 5) {
       const world = new World(turns).order('upgrade', next).run(turns);
