@@ -11,6 +11,10 @@ import type { AgentState, EffectRef, RejectedRecord, Renamed } from './state.ts'
 /** Where a SQL step connects. Changes are made only as root, over the local socket. */
 export interface SqlTarget {
   readonly socket: string;
+  /** For a server whose connections belong to one database. */
+  readonly database?: string;
+  /** Connects as a replica would, and so outside the limit on clients' connections. */
+  readonly replication?: true;
 }
 
 export interface StepKinds {

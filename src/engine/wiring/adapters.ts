@@ -1,4 +1,5 @@
 /** Builds the real adapters to this machine, once per process. This is the only place that names them all. */
+
 import { readFileSync } from 'node:fs';
 import { systemClock } from '../../host/clock/system.ts';
 import { diskFiles } from '../../host/files/disk.ts';
@@ -8,6 +9,7 @@ import { linuxMachine } from '../../host/machine/linux.ts';
 import { systemPackages } from '../../host/packages/index.ts';
 import { systemProcesses } from '../../host/processes/system.ts';
 import { mysql2Sql } from '../../host/sql/mysql2.ts';
+import { withPostgres } from '../../host/sql/postgres.ts';
 import { tcpLines } from '../../host/tcp/tcp.ts';
 import { systemdBus } from '../../host/units/bus.ts';
 import { offlineUnits } from '../../host/units/offline.ts';
@@ -37,7 +39,7 @@ export const createAdapters = (paths: Paths, env: { readonly [name: string]: str
     packages: systemPackages(paths.root, processes),
     users: localUsers(paths.root, processes),
     machine: linuxMachine(paths.root),
-    sql: mysql2Sql(clock),
+    sql: withPostgres(mysql2Sql(clock)),
     http: createHttp(),
     // Only images need it.
     download: (async (wanted, ctx) =>

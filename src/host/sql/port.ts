@@ -1,5 +1,6 @@
 import type { CallContext } from '../../model/call.ts';
 import type { Credential, Secret, Text } from '../../model/secret.ts';
+import type { SqlTarget } from '../../model/step.ts';
 
 /** In PEM: the authorities by which the server is verified, and the client's own certificate. */
 export interface SqlTls {
@@ -12,7 +13,7 @@ export interface SqlTls {
 
 /** With `tls`, nothing is sent to a server that is not verified. */
 export type SqlEndpoint =
-  | { readonly socket: string; readonly user?: string }
+  | (SqlTarget & { readonly user?: string })
   | {
       readonly host: string;
       readonly port: number;

@@ -1,0 +1,86 @@
+/** The `Sql` adapter for a local PostgreSQL server. It logs in as the superuser, and returns every value as text. */
+
+import { basename, dirname } from 'node:path';
+import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
+import { messageOf } from '../../lib/message.ts';
+import { ProviderError } from '../../model/errors.ts';
+import { Secret, type Text, withoutSecrets } from '../../model/secret.ts';
+import { reveal } from '../reveal.ts';
+import type { Row, Sql, SqlEndpoint } from './port.ts';
+
+type Local = Extract<SqlEndpoint, { readonly socket: string }>;
+
+/** PostgreSQL names its socket by its port. */
+const portOf = (socket: string): number => Number(/^\.s\.PGSQL\.(\d+)$/.exec(basename(socket))?.[1]);
+
+/** They override what people have set for the server, a database or the role. Statements may hold a password's verifier. */
+const session = [
+  'search_path=pg_catalog',
+  'standard_conforming_strings=on',
+  'default_transaction_read_only=off',
+  String.raw`default_transaction_isolation=read\ committed`,
+  'statement_timeout=0',
+  'log_statement=none',
+  'log_min_error_statement=panic',
+  'log_min_duration_statement=-1',
+  'log_min_duration_sample=-1',
+  'log_transaction_sample_rate=0',
+];
+
+const talk = async (
+  { socket, user = 'postgres', database = 'postgres', replication }: Local,
+  statements: readonly Text[],
+  signal: AbortSignal,
+): Promise<readonly (readonly Row[])[]> => {
+  const { default: pg } = await import('pg');
+  signal.throwIfAborted();
+  const client = new pg.Client({
+    host: dirname(socket),
+    port: portOf(socket),
+    user,
+    database,
+    password: () => Promise.reject(new Error('pg_hba.conf demands a password')),
+    ssl: false,
+    application_name: 'hostkeel',
+    options: session.map((setting) => `-c ${setting}`).join(' '),
+    types: { getTypeParser: () => String },
+    ...(replication && { replication: 'database' }),
+  });
+  // An error between two statements must fail the next statement, not crash the process.
+  client.on('error', () => undefined);
+  const destroy = (): void => void client.connection.stream.destroy();
+  signal.addEventListener('abort', destroy, { once: true });
+  try {
+    await client.connect();
+    const answers: (readonly Row[])[] = [];
+    for (const statement of statements)
+      answers.push([await client.query<Row>(reveal(statement))].flat().at(-1)?.rows ?? []);
+    await client.end();
+    return answers;
+  } finally {
+    destroy();
+  }
+};
+
+/** By SQLSTATE. An error without one is the socket's. */
+const faultOf = (error: unknown): ProviderError['fault'] => {
+  if (error instanceof DeadlineExceeded) return 'timeout';
+  const { code = '', severity } = error as { readonly code?: string; readonly severity?: string };
+  if (severity === undefined || code.startsWith('57P')) return 'unreachable';
+  if (code === '53300') return 'throttled';
+  return code.startsWith('28') ? 'denied' : 'invalid';
+};
+
+/** Answers for PostgreSQL's sockets, and leaves all other endpoints to `other`. */
+export const withPostgres = (other: Sql): Sql => ({
+  async query(endpoint, statements, ctx, harmless) {
+    if (!('socket' in endpoint) || Number.isNaN(portOf(endpoint.socket)))
+      return other.query(endpoint, statements, ctx, harmless);
+    return withDeadline(ctx, (signal) => talk(endpoint, statements, signal)).catch((error: unknown) => {
+      if (ctx.signal.aborted) throw error;
+      const secrets = statements.flat().filter((part) => part instanceof Secret);
+      const message = `PostgreSQL: ${withoutSecrets(messageOf(error), secrets)}`;
+      throw new ProviderError(faultOf(error), message, "read the server's log: agent logs");
+    });
+  },
+});
