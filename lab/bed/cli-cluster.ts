@@ -4,7 +4,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { Live } from '../demo/screen.ts';
 import { form } from '../demo/steps.ts';
 
-export { agentYamlFor, layCluster } from '../cluster/cluster.ts';
+export { agentYamlFor, layCluster, withPostgresql } from '../cluster/cluster.ts';
 export { installingImage } from '../cluster/images.ts';
 
 /** Powers the cluster on and shows what its agents say; answers the ms until it was formed. */

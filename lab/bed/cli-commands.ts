@@ -80,7 +80,7 @@ const clean = async (args: readonly string[]): Promise<number> => {
 
 export const commands: Readonly<Record<string, Command>> = {
   up: {
-    usage: 'up [--hosts N] [--memory MiB] [--image base|mariadb | --cluster]',
+    usage: 'up [--hosts N] [--memory MiB] [--image base|mariadb | --cluster [--server mariadb|postgresql]]',
     about:
       'boot a bed and leave it running (default 3 hosts, 1024 MiB, mariadb): blank, or a formed cluster with AWS',
     run: up,

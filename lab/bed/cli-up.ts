@@ -51,21 +51,27 @@ const upBlank = async ({ name, hosts, memoryMb }: UpOptions, imageName: string):
 /** Even ones are refused by the agent, and one alone is no cluster to look at. */
 const clusterSizes = [3, 5, 7];
 
-const upCluster = async ({ name, hosts, memoryMb }: UpOptions): Promise<number> => {
+const upCluster = async ({ name, hosts, memoryMb }: UpOptions, server: string): Promise<number> => {
+  if (server !== 'mariadb' && server !== 'postgresql')
+    throw new UsageError(`--server ${server}: there are mariadb and postgresql`);
   if (!clusterSizes.includes(hosts))
     throw new UsageError(`--cluster --hosts ${hosts}: a cluster has ${clusterSizes.join(', ')} hosts`);
-  const { formInSight, layCluster, agentYamlFor, installingImage } = await import('./cli-cluster.ts');
+  const { formInSight, layCluster, agentYamlFor, installingImage, withPostgresql } = await import(
+    './cli-cluster.ts'
+  );
   const cluster = await layCluster({
     ...{ name, size: hosts, memoryMb, detached: true },
-    yaml: agentYamlFor(hosts),
-    image: await installingImage(undefined, ['nftables']),
+    ...(server === 'postgresql'
+      ? { server, yaml: withPostgresql(agentYamlFor(hosts)) }
+      : { yaml: agentYamlFor(hosts), image: await installingImage(undefined, ['nftables']) }),
   });
   const look = hints(name, `${cluster.hosts[0]?.name ?? ''} -- agent status`);
   try {
     const ms = await formInSight(cluster);
     const orchestrator = process.env['ORCHESTRATOR_BIN'] || 'a stand-in for Orchestrator';
+    const beside = server === 'postgresql' ? '' : ` and ${orchestrator}`;
     console.log(showHosts(cluster.bed));
-    console.log(`formed in ${(ms / 1000).toFixed(1)} s, with an emulated AWS and ${orchestrator}`);
+    console.log(`formed in ${(ms / 1000).toFixed(1)} s, with an emulated AWS${beside}`);
     console.log(look);
   } catch (error) {
     // Leave the hosts running for debugging.
@@ -83,6 +89,7 @@ export const up = async (args: readonly string[]): Promise<number> => {
       hosts: { type: 'string', default: '3' },
       image: { type: 'string' },
       memory: { type: 'string', default: '1024' },
+      server: { type: 'string' },
       cluster: { type: 'boolean', default: false },
     },
     0,
@@ -92,7 +99,8 @@ export const up = async (args: readonly string[]): Promise<number> => {
     hosts: countOf(values.hosts, 'hosts'),
     memoryMb: countOf(values.memory, 'memory'),
   };
+  if (!values.cluster && values.server !== undefined) throw new UsageError('--server needs --cluster');
   if (!values.cluster) return upBlank(options, values.image ?? 'mariadb');
   if (values.image !== undefined) throw new UsageError('--cluster has its own image: leave --image out');
-  return upCluster(options);
+  return upCluster(options, values.server ?? 'mariadb');
 };

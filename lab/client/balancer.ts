@@ -1,7 +1,7 @@
 /** Where a new connection goes: to the host that answers `/primary` with 200, as behind a load balancer. */
 import { get } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import mysql2, { type RowDataPacket } from 'mysql2/promise';
+import { type Connection, drivers, writableQuery } from '../database/index.ts';
 import type { Plan } from './row.ts';
 
 /** Not by fetch, which takes several times the processor's time. Rejects unless it is the primary. */
@@ -31,15 +31,19 @@ export const balancerOf = (hosts: readonly string[]): (() => Promise<string | un
 };
 
 /** The same from the servers themselves, each of which is asked every 20 ms for as long as the process lives. */
-export const writableOf = ({ hosts, user, password }: Plan): (() => Promise<string | undefined>) => {
+export const writableOf = ({ driver, hosts, user, password }: Plan): (() => Promise<string | undefined>) => {
   let newest: { readonly host: string; readonly at: number } | undefined;
   const watch = async (host: string): Promise<never> => {
-    const pool = mysql2.createPool({ host, user, password, connectionLimit: 1, connectTimeout: 1_000 });
+    let connection: Connection | undefined;
     for (; ; await sleep(20)) {
-      const [rows] = await pool
-        .query<RowDataPacket[]>('SELECT 1 FROM DUAL WHERE @@global.read_only = 0')
-        .catch(() => []);
-      if (rows?.length === 1) newest = { host, at: Date.now() };
+      try {
+        connection ??= await drivers[driver].connect({ to: { host }, user, password, timeoutMs: 1_000 });
+        const rows = await connection.query(writableQuery(drivers[driver]));
+        if (rows.length === 1) newest = { host, at: Date.now() };
+      } catch {
+        connection?.destroy();
+        connection = undefined;
+      }
     }
   };
   for (const host of hosts) void watch(host);

@@ -7,12 +7,13 @@ import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { sql } from '../cluster/look.ts';
 import { primaryHostOf, write } from '../cluster/standing.ts';
+import { type Driver, driverOf } from '../database/index.ts';
 import { type Books, booksOf, type Notes, type Stock, unequalOf } from './books.ts';
 import { type Entry, type Idle, numbers, type Plan, type Read, type Row } from './row.ts';
 
 export const accounts = {
-  plain: { user: 'client', grant: 'INSERT, SELECT ON client.*' },
-  'all privileges': { user: 'owner', grant: 'ALL PRIVILEGES ON *.*' },
+  plain: { user: 'client', schema: 'client' },
+  'all privileges': { user: 'owner', schema: undefined },
 } as const;
 
 export const password = 'client-of-the-test';
@@ -46,14 +47,13 @@ export interface Ledger {
 }
 
 /** Table and account come to the other servers by replication. */
-const welcome = (hosts: readonly Host[], account: keyof typeof accounts): Promise<void> => {
-  const { user, grant } = accounts[account];
+const welcome = (hosts: readonly Host[], driver: Driver, account: keyof typeof accounts): Promise<void> => {
+  const { user, schema } = accounts[account];
   return write(
     hosts,
-    'CREATE DATABASE IF NOT EXISTS client',
+    'CREATE SCHEMA IF NOT EXISTS client',
     'CREATE TABLE IF NOT EXISTS client.numbers (n BIGINT PRIMARY KEY)',
-    `CREATE USER IF NOT EXISTS '${user}'@'%' IDENTIFIED BY '${password}'`,
-    `GRANT ${grant} TO '${user}'@'%'`,
+    ...driver.account(user, password, schema),
   );
 };
 
@@ -73,12 +73,14 @@ export const openLedger = async (
     authority,
   }: LedgerOptions = {},
 ): Promise<Ledger> => {
-  await welcome(hosts, account);
+  const driver = driverOf(hosts[0] as Host);
+  await welcome(hosts, driver, account);
   const writer = await primaryHostOf(hosts);
   const pid = writer.leaderPid();
   if (pid === undefined) throw new Error(`${writer.name} is off`);
   const plan: Plan = {
     ...{ hosts: hosts.map((h) => h.address), home: { address: writer.address, pid } },
+    driver: driver.name,
     asksServers,
     authority,
     router: router?.address,

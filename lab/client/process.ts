@@ -5,19 +5,20 @@
 import { existsSync, openSync, readFileSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
-import mysql2, { type Connection, type RowDataPacket } from 'mysql2/promise';
+import { type Connection, drivers } from '../database/index.ts';
 import { balancerOf, writableOf } from './balancer.ts';
 import { type Entry, numbers, type Outcome, type Plan, type Row } from './row.ts';
 
 const plan = JSON.parse(process.argv[2] ?? '') as Plan;
 const { user, password, first, home, betweenMs, router } = plan;
+const driver = drivers[plan.driver];
 const primary = plan.asksServers ? writableOf(plan) : balancerOf(plan.hosts);
 
 const say = (entry: Entry): void => void process.stdout.write(`${JSON.stringify(entry)}\n`);
 const clientErrorText = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** No cut in the network comes between. By a descriptor: another process may get the PID once the host is off. */
-const socketPath = `/proc/self/fd/${openSync(`/proc/${home.pid}`, 'r')}/root/run/mysqld/mysqld.sock`;
+const root = `/proc/self/fd/${openSync(`/proc/${home.pid}`, 'r')}/root`;
 
 interface Session {
   readonly id: number;
@@ -32,9 +33,9 @@ let next = first;
 type Reached = Pick<Session, 'host' | 'to'>;
 
 const byRouter = async (host: string): Promise<Reached> => {
-  const to = await mysql2.createConnection({ host, port: 6446, user, password, connectTimeout: 120_000 });
-  const [[row]] = await to.query<RowDataPacket[]>('SELECT @@global.report_host AS host');
-  return { host: String(row?.['host']), to };
+  const to = await driver.connect({ to: { host, port: 6446 }, user, password, timeoutMs: 120_000 });
+  const [row] = await to.query(`SELECT ${driver.ownAddress}`);
+  return { host: String(row?.[0]), to };
 };
 
 const trusted = (): Buffer | undefined =>
@@ -43,28 +44,19 @@ const trusted = (): Buffer | undefined =>
 const directly = async (isLocal: boolean, again?: string): Promise<Reached> => {
   const host = isLocal ? home.address : (again ?? (await primary()));
   if (host === undefined) throw new Error('no primary');
-  const ca = trusted();
-  const where = isLocal ? { socketPath } : { host, enableKeepAlive: false, ...(ca && { ssl: { ca } }) };
-  const to = await mysql2.createConnection({
-    ...where,
-    user,
-    password,
-    connectTimeout: again ? patienceMs : 1_000,
-  });
+  const where = isLocal ? { root } : { host, ca: trusted() };
+  const to = await driver.connect({ to: where, user, password, timeoutMs: again ? patienceMs : 1_000 });
   return { host, to };
 };
 
 const connect = async (isLocal: boolean, again?: string): Promise<Session> => {
   const { host, to } = await (isLocal || router === undefined ? directly(isLocal, again) : byRouter(router));
   const session = { id: ++sessions, host, to, isOpen: true };
-  to.on('error', () => {
+  to.onLost(() => {
     session.isOpen = false;
   });
   return session;
 };
-
-/** Read-only, or no privilege. Any other error may come after the commit. */
-const refusals: readonly unknown[] = [1290, 1836, 1142];
 
 /** Rows that are sent and have no answer yet. */
 const waiting = new Map<number, Omit<Row, 'outcome' | 'at'>>();
@@ -74,11 +66,11 @@ const write = async ({ id, host, to }: Session): Promise<boolean> => {
   const row = { n: next++, host, connection: id, sent: Date.now() };
   waiting.set(row.n, row);
   try {
-    await to.query('INSERT INTO client.numbers (n) VALUES (?)', [row.n]);
+    await to.query(`INSERT INTO client.numbers (n) VALUES (${row.n})`);
     say({ row: { ...row, outcome: 'acknowledged', at: Date.now() } });
     return true;
   } catch (error) {
-    const outcome: Outcome = refusals.includes((error as { errno?: number }).errno) ? 'refused' : 'in doubt';
+    const outcome: Outcome = driver.refusals.includes(driver.codeOf(error)) ? 'refused' : 'in doubt';
     say({ row: { ...row, outcome, at: Date.now(), because: clientErrorText(error) } });
     return false;
   } finally {
@@ -87,12 +79,12 @@ const write = async ({ id, host, to }: Session): Promise<boolean> => {
 };
 
 const newest = `SELECT n FROM client.numbers WHERE n BETWEEN ${first} AND ${first + numbers - 1}
-  AND @@global.read_only = 0 ORDER BY n DESC LIMIT ${4 * (plan.clients + plan.local)}`;
+  AND ${driver.isWritable} ORDER BY n DESC LIMIT ${4 * (plan.clients + plan.local)}`;
 
 const read = ({ host, to }: Session): Promise<boolean> =>
-  to.query<RowDataPacket[]>(newest).then(
-    ([found]) => {
-      say({ read: { host, rows: found.map((row) => Number(row['n'])) } });
+  to.query(newest).then(
+    (found) => {
+      say({ read: { host, rows: found.map(([n]) => Number(n)) } });
       return true;
     },
     () => false,
@@ -150,7 +142,7 @@ const client = async (isLocal: boolean, afterMs: number): Promise<never> => {
 if (plan.idle) {
   const { to, host } = await connect(true);
   say({ idle: { host } });
-  to.once('error', () => say({ idle: { host, disconnectedAt: Date.now() } }));
+  to.onLost(() => say({ idle: { host, disconnectedAt: Date.now() } }));
 }
 
 process.once('SIGTERM', () => {

@@ -1,6 +1,8 @@
 /** What the clients' process and the test share. Times are of the wall clock, ms. */
+import type { Driver } from '../database/index.ts';
 
 export interface Plan {
+  readonly driver: Driver['name'];
   /** Addresses, any of which may be the primary. */
   readonly hosts: readonly string[];
   /** The address of a router, by which all connect that are not local. */

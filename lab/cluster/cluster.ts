@@ -5,6 +5,7 @@ import type { Aws, Group } from '../aws/index.ts';
 import { type Bed, createBed, type Host, type Image, shortHash } from '../bed/index.ts';
 import { withLock } from '../bed/lock.ts';
 import { cacheRoot } from '../bed/paths.ts';
+import { driverOf } from '../database/index.ts';
 import { clusterImage, type Installation } from './images.ts';
 import { untilConverged } from './look.ts';
 import { allowOwn } from './policy.ts';
@@ -17,6 +18,15 @@ export const secrets = {
   replication: 'S3cret-replication-51ad',
   monitor: 'S3cret-monitor-c07e',
   peer: 'S3cret-peer-key-8b31d6f04a7c92e5d1',
+} as const;
+
+export const postgresqlSecretName = 'orders/postgresql';
+
+/** `db`: the password of the user `shop`. */
+export const postgresqlSecrets = {
+  replication: secrets.replication,
+  peer: secrets.peer,
+  db: 'S3cret-shop-3e7a',
 } as const;
 
 /** The whole configuration of a host of a cluster of so many members. */
@@ -52,6 +62,22 @@ export const withoutOrchestrator = (yaml: string): string =>
   yaml
     .replace(/^ {2}orchestrator:\n( {4}.*\n)+/m, '')
     .replace(/profile: mysql\n( {4}options:\n)?/, 'profile: mysql\n    options:\n      failover: agents\n');
+
+/** The same file with PostgreSQL as its one service. It needs `memory`, because a host of the bed sees that of the whole machine. */
+export const withPostgresql = (yaml: string): string =>
+  yaml.replace(secretName, postgresqlSecretName).replace(
+    /^services:\n( .*\n)+/m,
+    `services:
+  db:
+    profile: postgresql
+    options:
+      replication: true
+      database: shop
+      memory: 512MiB
+`,
+  );
+
+export const postgresqlYaml: string = withPostgresql(agentYaml);
 
 export interface Cluster {
   readonly bed: Bed;
@@ -95,6 +121,12 @@ export const environmentOf = (aws: Aws): string =>
     .map(([name, value]) => `Environment=${name}=${value}`)
     .join('\n');
 
+const showAwsToAllUnits = (host: Host, aws: Aws): Promise<void> =>
+  host.writeFile(
+    '/etc/systemd/system.conf.d/aws.conf',
+    `[Manager]\n${environmentOf(aws).replaceAll(/^/gm, 'Default')}\n`,
+  );
+
 /** The agent's file, and where AWS is: all that distinguishes one host of an image from another is its metadata. */
 export const prepareHost = async (host: Host, aws: Aws, yaml: string): Promise<void> => {
   await host.writeFile('/etc/hostkeel/agent.yaml', yaml);
@@ -102,10 +134,14 @@ export const prepareHost = async (host: Host, aws: Aws, yaml: string): Promise<v
     '/etc/systemd/system/hostkeel.service.d/aws.conf',
     `[Service]\n${environmentOf(aws)}\n`,
   );
+  if (driverOf(host).name === 'postgresql') await showAwsToAllUnits(host, aws);
   // For commands at a shell of the host, as pam_env reads it for a login.
   const lines = Object.entries(aws.environment).map(([name, value]) => `${name}=${value}\n`);
   await host.writeFile('/etc/environment', lines.join(''));
 };
+
+const yamlOf = ({ yaml, server }: ClusterOptions): string =>
+  yaml ?? (server === 'postgresql' ? postgresqlYaml : agentYaml);
 
 const addresses = (size: number): readonly string[] =>
   Array.from({ length: size }, (_, i) => `10.77.0.${11 + i}`);
@@ -123,13 +159,9 @@ const layHosts = async (
       memoryMb: options.memoryMb ?? 1024,
       ...(id === undefined ? {} : { instanceId: id }),
     });
-    await prepareHost(host, aws, options.yaml ?? agentYaml);
-    // A person who experiments may configure backups, whose units need the emulator too.
-    if (options.detached)
-      await host.writeFile(
-        '/etc/systemd/system.conf.d/aws.conf',
-        `[Manager]\n${environmentOf(aws).replaceAll(/^/gm, 'Default')}\n`,
-      );
+    await prepareHost(host, aws, yamlOf(options));
+    // A person who experiments may configure backups.
+    if (options.detached) await showAwsToAllUnits(host, aws);
     hosts.push(host);
   }
   return hosts;
@@ -162,7 +194,8 @@ const started = async (
 /** Blank hosts, laid out and not booted. */
 export const layCluster = (options: ClusterOptions): Promise<Cluster> =>
   started(options, async (bed, aws) => {
-    await aws.world.putSecret(secretName, secrets);
+    if (options.server === 'postgresql') await aws.world.putSecret(postgresqlSecretName, postgresqlSecrets);
+    else await aws.world.putSecret(secretName, secrets);
     const listed = addresses(options.size ?? 3).slice(0, options.listed ?? options.size ?? 3);
     const group = await aws.world.createGroup({
       name: 'orders',
@@ -191,7 +224,7 @@ const bootFormed = async (
  * from then on restored. Wait with `untilConverged`.
  */
 export const formedCluster = async (options: ClusterOptions): Promise<Cluster> => {
-  const key = `formed-${shortHash([options.yaml ?? agentYaml, options.size ?? 3])}`;
+  const key = `formed-${shortHash([yamlOf(options), options.size ?? 3])}`;
   const restored = await restoreCluster(options, key);
   if (restored !== undefined) return restored;
   // Other callers wait while the cluster forms, and then reuse it. Callers with another image do not wait.

@@ -1,5 +1,6 @@
-/** What the hosts of a cluster with MySQL and Orchestrator are made from. */
+/** What the hosts of a cluster are made from. */
 import {
+  baseImage,
   type Distribution,
   type Image,
   mariadbImage,
@@ -18,7 +19,7 @@ import { perconaImage } from '../percona/image.ts';
 export type ServerName = 'mariadb' | 'mysql';
 
 /** `percona`: MySQL in packages like Percona's, none of which is installed. */
-export type Installation = ServerName | 'percona';
+export type Installation = ServerName | 'percona' | 'postgresql';
 
 /**
  * As hosts are without an image of their own: the server is there and disabled, and the agent installs Orchestrator from a
@@ -52,11 +53,32 @@ export const small = `services:
       settings: { innodb_buffer_pool_size: 64M }
 `;
 
+/** Debian 13's PostgreSQL 17 without its cluster `main`. It has pgBackRest, so that all tests share one layer. */
+export const postgresqlPackages = async (): Promise<Image> =>
+  withPackages(
+    await baseImage('debian-13'),
+    'pgbackrest',
+    ['postgresql-17', 'perl', 'pgbackrest'],
+    'pg_dropcluster 17 main',
+  );
+
+/** With HAProxy, for a router. */
+const postgresqlClusterImage = async (dist?: string): Promise<Image> => {
+  const packages = await withPackages(
+    await postgresqlPackages(),
+    'haproxy',
+    ['haproxy'],
+    'systemctl disable haproxy',
+  );
+  return withAgent(packages, dist);
+};
+
 /**
  * MariaDB's is the image that Packer makes; hosts with MySQL have none, and install. `dist` names a folder of programs that
  * they run instead of the package's.
  */
 export const clusterImage = async (dist?: string, server?: Installation): Promise<Image> => {
+  if (server === 'postgresql') return postgresqlClusterImage(dist);
   if (server === 'percona')
     return forClusters(await perconaImage(dist), {
       'etc/hostkeel/conf.d/10-small.yaml': `${small}      dialect: mysql\n`,

@@ -3,6 +3,7 @@
 import { createHttp } from '../../src/host/http/node.ts';
 import type { StatusReport } from '../../src/status/reports/status.ts';
 import type { ExecResult, Host } from '../bed/index.ts';
+import { driverOf, writableQuery } from '../database/index.ts';
 import { sql } from './sql.ts';
 
 export { sql };
@@ -95,7 +96,9 @@ export const untilSettled = (hosts: readonly Host[], timeoutMs = 120_000): Promi
 /** Hosts whose server takes writes: exactly one in a healthy cluster. */
 export const writableHostsOf = async (hosts: readonly Host[]): Promise<readonly string[]> => {
   const open = await Promise.all(
-    hosts.map(async (h) => ((await sql(h, 'SELECT @@read_only').catch(() => '1')) === '0' ? [h.name] : [])),
+    hosts.map(async (h) =>
+      (await sql(h, writableQuery(driverOf(h))).catch(() => '')) === '1' ? [h.name] : [],
+    ),
   );
   return open.flat();
 };

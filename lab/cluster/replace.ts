@@ -1,7 +1,8 @@
 /** Instances that a group replaces by its lifecycle hooks, as in an instance refresh. */
 import type { VotersEntry } from '../../src/model/roles.ts';
 import type { Host, Image } from '../bed/index.ts';
-import { agentYaml, type Cluster, hurried, idOf, prepareHost } from './cluster.ts';
+import { driverOf } from '../database/index.ts';
+import { agentYaml, type Cluster, hurried, idOf, prepareHost, withPostgresql } from './cluster.ts';
 import { sentenceOf, until } from './look.ts';
 import { raftGroupState } from './standing.ts';
 
@@ -27,13 +28,14 @@ type Group = Pick<Cluster, 'bed' | 'aws' | 'group'>;
 export const layNewcomer = async (
   { bed, aws }: Group,
   number: number,
-  yaml = replacingYaml,
+  yaml?: string,
   image?: Image,
 ): Promise<Host> => {
   const [name, address] = [`orders-${number}`, `10.77.0.1${number}`];
   const { id } = await aws.world.runInstance({ address });
   const host = await bed.addHost({ name, address, instanceId: id, ...(image && { image }) });
-  await prepareHost(host, aws, yaml);
+  const preset = driverOf(host).name === 'postgresql' ? withPostgresql(replacingYaml) : replacingYaml;
+  await prepareHost(host, aws, yaml ?? preset);
   return host;
 };
 

@@ -1,7 +1,8 @@
-/** Statements to a host's own server as root, from this process: one for each of them would take more of the machine than it. */
-import mysql2, { type Connection } from 'mysql2/promise';
+/** Statements to a host's own server as its superuser, from this process: one for each of them would take more of the machine than it. */
+
 import { withDeadline } from '../../src/lib/deadline.ts';
 import type { Host } from '../bed/index.ts';
+import { type Connection, driverOf } from '../database/index.ts';
 
 /** ms for one statement, however long. */
 const longestMs = 120_000;
@@ -12,41 +13,21 @@ const cellOf = (value: string | null): string =>
     ? 'NULL'
     : value.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\t', '\\t').replaceAll('\0', '\\0');
 
-type Rows = readonly (readonly (string | null)[])[];
-
-/** Of several statements each has its own answer; one that reads nothing has no columns. */
-const tablesOf = (answer: unknown, columns: unknown): readonly Rows[] => {
-  if (!Array.isArray(columns)) return [];
-  const isSeveral = columns.every((of) => of === undefined || Array.isArray(of));
-  if (!isSeveral) return [answer as Rows];
-  return (answer as readonly unknown[]).filter((_, index) => columns[index] !== undefined) as readonly Rows[];
-};
-
 const ask = async (connection: Connection, host: Host, statement: string): Promise<string> => {
   try {
-    const [answer, columns] = await connection.query({ sql: statement, rowsAsArray: true });
-    const rows = tablesOf(answer, columns).flat();
+    const rows = await connection.query(statement);
     return rows.map((row) => row.map(cellOf).join('\t')).join('\n');
   } catch (error) {
-    const { errno, message } = error as { readonly errno?: number; readonly message: string };
-    throw new Error(`${host.name}: ${statement}: ERROR ${errno}: ${message}`);
+    const code = driverOf(host).codeOf(error);
+    throw new Error(`${host.name}: ${statement}: ERROR ${code}: ${(error as Error).message}`);
   }
 };
 
-const connect = (pid: number): Promise<Connection> =>
-  mysql2.createConnection({
-    socketPath: `/proc/${pid}/root/run/mysqld/mysqld.sock`,
-    user: 'root',
-    multipleStatements: true,
-    typeCast: (field) => field.string('utf8'),
-    connectTimeout: 10_000,
-  });
-
 /** Fencing kills connections, including one that is just being made. No statement was sent on that connection yet. */
-const connectAgain = async (pid: number): Promise<Connection> => {
+const connectAgain = async (connect: () => Promise<Connection>): Promise<Connection> => {
   for (let left = 20; ; left -= 1) {
     try {
-      return await connect(pid);
+      return await connect();
     } catch (error) {
       if (left === 0 || (error as { readonly code?: string }).code !== 'PROTOCOL_CONNECTION_LOST')
         throw error;
@@ -56,12 +37,11 @@ const connectAgain = async (pid: number): Promise<Connection> => {
 };
 
 /** Rows as tab-separated text. Rejects when the host is off, its server does not answer, or refuses. */
-export const sql = async (host: Host, statement: string): Promise<string> => {
+export const sql = async (host: Host, statement: string, database?: string): Promise<string> => {
   const pid = host.leaderPid();
   if (pid === undefined) throw new Error(`${host.name} is off: ${statement}`);
-  const connection = await connectAgain(pid);
-  // An error beside a statement belongs to the next one.
-  connection.on('error', () => undefined);
+  const login = { to: { root: `/proc/${pid}/root` }, database, timeoutMs: 10_000 };
+  const connection = await connectAgain(() => driverOf(host).connect(login));
   const limits = { signal: new AbortController().signal, deadlineMs: longestMs };
   try {
     return (await withDeadline(limits, () => ask(connection, host, statement))).trim();

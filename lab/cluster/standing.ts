@@ -1,6 +1,7 @@
 /** The state of a formed cluster, read from the services themselves and not from the agent. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Host } from '../bed/index.ts';
+import { driverOf } from '../database/index.ts';
 import { apiLogin } from '../watch/watch.ts';
 import { type Cluster, type ClusterOptions, formedCluster } from './cluster.ts';
 import { sql, until, untilConverged, writableHostsOf } from './look.ts';
@@ -110,8 +111,12 @@ export const replicationOf = async (host: Host): Promise<string> => {
   return host.run([client, '--vertical', '-e', status]);
 };
 
-/** The source that the host's server replicates from; undefined unless both threads run. */
+const walSender = `SELECT sender_host FROM pg_stat_wal_receiver
+  WHERE CASE WHEN status = 'streaming' THEN NOT pg_is_wal_replay_paused() END`;
+
+/** The source that the host's server replicates from; undefined unless it receives and applies. */
 export const streamsFrom = async (host: Host): Promise<string | undefined> => {
+  if (driverOf(host).name === 'postgresql') return (await sql(host, walSender)) || undefined;
   const { source, receiver, applier } = wordsOf(host);
   const text = await replicationOf(host);
   const of = (name: string): string | undefined => text.match(new RegExp(`^ *${name}: (.*)$`, 'm'))?.[1];
@@ -130,7 +135,8 @@ export const primaryHostOf = async (hosts: readonly Host[]): Promise<Host> => {
 };
 
 /** The errors of a statement just after the primary has changed, or during the second of a reactivation. */
-const moving = /ERROR 1290\b|ECONNREFUSED|ENOENT|Connection lost|no server takes writes/;
+const moving =
+  /ERROR (1290|25006|57P0\d)\b|ECONNREFUSED|ENOENT|Connection (lost|terminated)|the database system is|no server takes writes/;
 
 /**
  * Runs idempotent statements on the current primary, and retries as a client would (the reactivation and lease rules in
@@ -155,9 +161,10 @@ export const untilStreamed = async (
 ): Promise<void> => {
   await write(
     hosts,
-    'CREATE DATABASE IF NOT EXISTS proof',
+    'CREATE SCHEMA IF NOT EXISTS proof',
     'CREATE TABLE IF NOT EXISTS proof.proof (v VARCHAR(64) PRIMARY KEY)',
-    `REPLACE INTO proof.proof VALUES ('${value}')`,
+    `DELETE FROM proof.proof WHERE v = '${value}'`,
+    `INSERT INTO proof.proof VALUES ('${value}')`,
   );
   const read = (h: Host): Promise<string> => sql(h, `SELECT COUNT(*) FROM proof.proof WHERE v = '${value}'`);
   await until(
@@ -169,12 +176,16 @@ export const untilStreamed = async (
   );
 };
 
-/** Complete on every host's Orchestrator: the primary without a master, all others below it, whatever is `outside`. */
+/**
+ * Complete on every host's Orchestrator: the primary without a master, all others below it, whatever is `outside`. PostgreSQL has
+ * no Orchestrator to wait for.
+ */
 export const untilTopologyIs = async (
   { hosts }: Pick<Cluster, 'hosts'>,
   writer: Host,
   outside?: Host,
 ): Promise<void> => {
+  if (driverOf(writer).name === 'postgresql') return;
   const wanted = hosts
     .filter((h) => h !== outside)
     .map((h) => `${h.address}<${h === writer ? '' : writer.address}`)

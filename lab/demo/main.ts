@@ -4,7 +4,7 @@ import { styled } from '../../src/lib/style.ts';
 import { alone, ensureBedTools, sweepBed } from '../bed/index.ts';
 import { readRecord } from '../bed/record.ts';
 import { type Cluster, layCluster } from '../cluster/cluster.ts';
-import { installingImage } from '../cluster/images.ts';
+import { type Edition, mariadb, postgresql } from './editions.ts';
 import { showFailover } from './failover.ts';
 import { exitOf, type Finding, summary } from './findings.ts';
 import { Interrupt } from './interrupt.ts';
@@ -21,16 +21,18 @@ import {
   type Tour,
 } from './tour.ts';
 
-const help = `npm run demo [-- failover] [-- --keep] [-- --name BED]
+const help = `npm run demo [-- failover | postgresql] [-- --keep] [-- --name BED]
 
 Boots three blank Debian hosts in a network of their own, with an emulated AWS beside them, and shows how their
 agents make a cluster of them. Needs root and Debian 12 or 13; missing packages are installed, images are built once.
 
   failover      then, while clients write, cut the primary's network and the next one's power, and count their rows
+  postgresql    the same failovers with PostgreSQL instead of MariaDB and Orchestrator
   --keep        leave the cluster running; npm run bed -- down removes it
   --name BED    the name of the test bed; default dev, as for npm run bed`;
 
 interface Options {
+  readonly edition: Edition;
   readonly failover: boolean;
   readonly keep: boolean;
   readonly name: string;
@@ -41,18 +43,18 @@ const style = styled(process.stdout.isTTY === true && process.env['NO_COLOR'] ==
 const since = performance.now();
 const clock = (): string => `${((performance.now() - since) / 1000).toFixed(1)} s`;
 
-const setUp = async ({ name, keep }: Options, interrupt: Interrupt): Promise<Cluster> => {
-  say(
-    style.strong('── setting up: Debian image, MariaDB, Orchestrator stand-in, the agent (each built once)'),
-  );
+const setUp = async ({ name, keep, edition }: Options, interrupt: Interrupt): Promise<Cluster> => {
+  say(style.strong(`── setting up: Debian image, ${edition.installed}, the agent (each built once)`));
   const image = await interrupt.whileBuilding(async () => {
     await ensureBedTools();
-    return installingImage(undefined, ['nftables']);
+    return edition.image();
   });
   interrupt.signal.throwIfAborted();
   say(`  images ready after ${clock()}`);
-  const cluster = await layCluster({ name, image, detached: keep });
-  say(`  AWS emulator with group orders of three and secret orders/mysql, hosts laid out after ${clock()}`);
+  const cluster = await layCluster({ name, image, server: edition.server, detached: keep });
+  say(
+    `  AWS emulator with group orders of three and secret ${edition.secret}, hosts laid out after ${clock()}`,
+  );
   return cluster;
 };
 
@@ -63,7 +65,6 @@ const namesOf = (cluster: Cluster): ReadonlyMap<string, string> =>
 
 /** What a formed cluster shows of itself at rest. */
 const lookAround = async (tour: Tour, moments: Moments): Promise<void> => {
-  await showStatus(tour);
   await showChecks(tour);
   await showFiles(tour);
   await showHook(tour, moments);
@@ -99,6 +100,7 @@ const playDemo = async (
   live.settle();
   showRoles(tour, moments);
   await showData(tour, moments);
+  await showStatus(tour);
   await (failover ? showFailover(tour) : lookAround(tour, moments));
   const unknown = await cluster.aws.unknownActions();
   const found = unknown.length === 0 ? 'none unknown' : unknown.map((u) => u.action).join(', ');
@@ -106,30 +108,17 @@ const playDemo = async (
   findings.unshift({ what: 'AWS calls that the emulator knows', ok: unknown.length === 0, found });
 };
 
-const around = (name: string): string => {
+const around = ({ name, edition }: Options): string => {
   const option = name === 'dev' ? '' : ` --name ${name}`;
   return `
 The cluster keeps running. Look around:
   npm run bed -- exec${option} orders-1 -- agent status
-  npm run bed -- exec${option} orders-2 -- mariadb -e 'SHOW SLAVE STATUS\\G'
+  npm run bed -- exec${option} orders-2 -- ${edition.replication}
   npm run bed -- exec${option} orders-3              a shell in the host
   npm run bed -- logs${option} orders-1 hostkeel.service
 End it:
   npm run bed -- down${option}`;
 };
-
-const orchestrator = process.env['ORCHESTRATOR_BIN'];
-
-const honest = `
-Real here: Debian hosts with systemd, MariaDB 10.11, replication, raft, the agent as it is installed${
-  orchestrator ? `, and ${orchestrator}` : ''
-}.
-Not real: AWS is emulated${
-  orchestrator
-    ? '.'
-    : `, and Orchestrator is a stand-in written for this project, which answers as recordings of
-Orchestrator 3.2.6 do (test/conformance).`
-}`;
 
 /** The whole run without its end; throws what went wrong. */
 const run = async (options: Options, interrupt: Interrupt): Promise<number> => {
@@ -144,7 +133,7 @@ const run = async (options: Options, interrupt: Interrupt): Promise<number> => {
   }
   say(`\n${style.strong(`── what was seen (${clock()} in all)`)}`);
   for (const line of summary(findings, style)) say(line);
-  say(honest);
+  say(`\n${options.edition.limits}`);
   return exitOf(findings);
 };
 
@@ -165,11 +154,15 @@ const main = async (): Promise<number> => {
     return 0;
   }
   const [act] = positionals;
-  if (act !== undefined && (act !== 'failover' || positionals.length > 1)) {
+  if (act !== undefined && (!['failover', 'postgresql'].includes(act) || positionals.length > 1)) {
     console.error(`demo: there is no "${positionals.join(' ')}"; npm run demo -- --help`);
     return 64;
   }
-  const options: Options = { ...values, failover: act === 'failover' };
+  const options: Options = {
+    ...values,
+    failover: act !== undefined,
+    edition: act === 'postgresql' ? postgresql : mariadb,
+  };
   const interrupt = new Interrupt();
   let code = 1;
   try {
@@ -179,7 +172,7 @@ const main = async (): Promise<number> => {
     code = 130;
   }
   if (!isOurs(values.name)) return code;
-  if (values.keep && code !== 130) say(around(values.name));
+  if (values.keep && code !== 130) say(around(options));
   else await alone(() => sweepBed(values.name));
   return code;
 };

@@ -5,7 +5,7 @@ import { type HostView, isConverged } from './view.ts';
 
 export const serverLabels = { down: '', closed: 'read-only', writer: 'primary', replica: 'replica' } as const;
 
-const raftLabel = (raft: string): string => (raft === '' ? '' : `raft ${raft.toLowerCase()}`);
+export const raftLabel = (raft = ''): string => (raft === '' ? '' : `raft ${raft.toLowerCase()}`);
 
 /** What the host says of itself. */
 const hostStatusText = (view: HostView): string => {

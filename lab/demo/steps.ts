@@ -69,7 +69,7 @@ export const writeThrough = async (
   replicas: readonly Host[],
   signal: AbortSignal,
 ): Promise<number> => {
-  await sql(writer, 'CREATE DATABASE IF NOT EXISTS demo');
+  await sql(writer, 'CREATE SCHEMA IF NOT EXISTS demo');
   await sql(writer, 'CREATE TABLE IF NOT EXISTS demo.t (word VARCHAR(40) PRIMARY KEY)');
   const word = `row-${Date.now()}`;
   const since = performance.now();

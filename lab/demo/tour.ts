@@ -4,7 +4,7 @@ import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { excerptOfJson, excerptOfLines, lastLine } from './excerpt.ts';
 import type { Finding } from './findings.ts';
-import { type Live, serverLabels, withNames } from './screen.ts';
+import { type Live, raftLabel, serverLabels, withNames } from './screen.ts';
 import {
   callHook,
   type Moments,
@@ -42,10 +42,13 @@ const hostOf = (tour: Tour, views: readonly HostView[], is: (view: HostView) => 
 };
 
 export const showRoles = (tour: Tour, { views, leader, writer, converged }: Moments): void => {
-  heading(tour, 'one raft leader, one primary, replicas that stream from it');
+  heading(
+    tour,
+    `${leader === undefined ? '' : 'one raft leader, '}one primary, replicas that stream from it`,
+  );
   for (const view of views)
     tour.say(
-      `  ${view.name}  ${serverLabels[view.server].padEnd(8)} raft ${view.raft.toLowerCase().padEnd(9)} ${view.follows === '' ? '' : `replicates from ${view.follows}`}`.trimEnd(),
+      `  ${view.name}  ${serverLabels[view.server].padEnd(8)} ${raftLabel(view.raft).padEnd(view.raft ? 14 : 0)} ${view.follows === '' ? '' : `replicates from ${view.follows}`}`.trimEnd(),
     );
   const names = (is: (view: HostView) => boolean): string =>
     views
@@ -54,11 +57,12 @@ export const showRoles = (tour: Tour, { views, leader, writer, converged }: Mome
       .join(', ');
   const note = (what: string, found: string, tookMs?: number): void =>
     tour.find({ what, ok: true, found, ...(tookMs === undefined ? {} : { tookMs }) });
-  note(
-    'a raft leader',
-    names((view) => view.raft === 'Leader'),
-    leader,
-  );
+  if (leader !== undefined)
+    note(
+      'a raft leader',
+      names((view) => view.raft === 'Leader'),
+      leader,
+    );
   note(
     'one primary',
     names((view) => view.server === 'writer'),

@@ -13,16 +13,18 @@ export interface HostView {
   /** The agent's own STATUS; empty until it reports one. */
   readonly sentence: string;
   readonly server: Server;
-  /** Raft's state of this host's Orchestrator; empty while it does not answer. */
-  readonly raft: string;
+  /** Raft's state of this host's Orchestrator; empty while it does not answer, undefined if it has none. */
+  readonly raft: string | undefined;
   /** Rows of replication as SHOW SLAVE STATUS has them: whom it follows, and its two threads. */
   readonly follows: string;
 }
 
+export const agentScript = 'systemctl show --property=ActiveState,StatusText hostkeel.service';
+
 /** One command in the host tells all; what is not there yet is an empty line. Its input is the API's `user:password`. */
 export const probeScript = `
 IFS= read -r auth
-systemctl show --property=ActiveState,StatusText hostkeel.service
+${agentScript}
 echo "ReadOnly=$(mariadb -N -B -e 'SELECT @@read_only' 2>/dev/null)"
 mariadb -e 'SHOW SLAVE STATUS\\G' 2>/dev/null | sed -n -E 's/^ +(Master_Host|Slave_(IO|SQL)_Running): /\\1=/p'
 ask() { printf 'GET /api/raft-status HTTP/1.0\\r\\nAuthorization: Basic %s\\r\\n\\r\\n' "$auth"; }
@@ -82,6 +84,13 @@ export const faultsOf = (views: readonly HostView[]): readonly string[] => {
   const waiting = names((view) => !isConverged(view));
   const idle = names((view) => view.server !== 'writer' && view.server !== 'replica');
   const lone = names((view) => view.raft !== 'Leader' && view.raft !== 'Follower');
+  const ofRaft = [
+    ...exactlyOne(
+      'raft leader',
+      names((view) => view.raft === 'Leader'),
+    ),
+    ...(lone.length === 0 ? [] : [`not in raft: ${lone.join(', ')}`]),
+  ];
   return [
     ...(waiting.length === 0 ? [] : [`not converged: ${waiting.join(', ')}`]),
     ...exactlyOne(
@@ -89,10 +98,6 @@ export const faultsOf = (views: readonly HostView[]): readonly string[] => {
       names((view) => view.server === 'writer'),
     ),
     ...(idle.length === 0 ? [] : [`neither primary nor streaming replica: ${idle.join(', ')}`]),
-    ...exactlyOne(
-      'raft leader',
-      names((view) => view.raft === 'Leader'),
-    ),
-    ...(lone.length === 0 ? [] : [`not in raft: ${lone.join(', ')}`]),
+    ...(views.some((view) => view.raft === undefined) ? [] : ofRaft),
   ];
 };

@@ -1,7 +1,10 @@
 /** Polls all hosts from outside, in parallel. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Host } from '../bed/index.ts';
-import { type HostView, notThere, parseProbe, probeScript } from './view.ts';
+import { sql } from '../cluster/sql.ts';
+import { streamsFrom } from '../cluster/standing.ts';
+import { driverOf, writableQuery } from '../database/index.ts';
+import { agentScript, type HostView, notThere, parseProbe, probeScript } from './view.ts';
 
 /** `user:password` of Orchestrator's API in base64, from the file that only root may read; undefined while there is none. */
 const apiLogin = async (host: Host): Promise<string | undefined> => {
@@ -11,6 +14,18 @@ const apiLogin = async (host: Host): Promise<string | undefined> => {
   const { HTTPAuthUser, HTTPAuthPassword } = JSON.parse(stdout) as Record<string, string>;
   return Buffer.from(`${HTTPAuthUser}:${HTTPAuthPassword}`).toString('base64');
 };
+
+const serverOf = async (host: Host): Promise<Pick<HostView, 'server' | 'follows'>> => {
+  if (await sql(host, writableQuery(driverOf(host)))) return { server: 'writer', follows: '' };
+  const follows = (await streamsFrom(host)) ?? '';
+  return { server: follows === '' ? 'closed' : 'replica', follows };
+};
+
+const viewWithoutRaft = async (host: Host): Promise<HostView> => ({
+  ...parseProbe(host, await host.run(['sh', '-c', agentScript], { timeoutMs: 10_000 })),
+  ...(await serverOf(host).catch(() => undefined)),
+  raft: undefined,
+});
 
 /** Sees what can be seen: a host that cannot be entered yet is a view too. */
 export class Watcher {
@@ -28,6 +43,7 @@ export class Watcher {
   async #lookAt(host: Host): Promise<HostView> {
     if (host.leaderPid() === undefined) return notThere(host, 'off');
     try {
+      if (driverOf(host).name === 'postgresql') return await viewWithoutRaft(host);
       this.#login ??= await apiLogin(host);
       const input = `${this.#login ?? ''}\n`;
       const { code, stdout } = await host.exec(['bash', '-c', probeScript], { input, timeoutMs: 10_000 });

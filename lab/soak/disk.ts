@@ -3,6 +3,7 @@ import { appendFileSync, mkdirSync, rmSync, statfsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Host } from '../bed/index.ts';
 import { must, run } from '../bed/run.ts';
+import { driverOf } from '../database/index.ts';
 
 /** Beside the host's root, where the bed unmounts and removes all at its end. */
 const diskOf = ({ root }: Host): string => join(dirname(root), 'data');
@@ -15,8 +16,9 @@ export const giveDisk = async (host: Host): Promise<void> => {
   await must(['mkfs.ext4', '-q', '-m', '0', '-E', 'nodiscard,lazy_itable_init=1,lazy_journal_init=1', image]);
   mkdirSync(disk);
   await must(['mount', '-o', 'loop,noinit_itable', image, disk]);
-  for (const name of ['mysql', 'hostkeel']) {
+  for (const name of [driverOf(host).folder, 'hostkeel']) {
     const place = join(host.root, 'var/lib', name);
+    mkdirSync(place, { recursive: true });
     await must(['cp', '-a', place, disk]);
     await must(['mount', '--bind', join(disk, name), place]);
   }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { wordsOf } from '../cluster/server.ts';
+import { unitOf } from '../cluster/server.ts';
 import { fillDisk, freeDisk } from './disk.ts';
 
 type End = () => Promise<unknown>;
@@ -26,7 +26,7 @@ const signal = async (host: Host, name: string, unit: string): Promise<void> => 
 };
 
 const units = {
-  server: (host: Host): string => wordsOf(host).unit,
+  server: unitOf,
   agent: (): string => 'hostkeel',
   Orchestrator: (): string => 'orchestrator',
 } as const;

@@ -5,17 +5,18 @@ import {
   type Cluster,
   type ClusterOptions,
   formedCluster,
+  postgresqlYaml,
   withoutOrchestrator,
 } from '../cluster/cluster.ts';
 import type { ServerName } from '../cluster/images.ts';
 import { untilConverged } from '../cluster/look.ts';
 import { primaryHostOf, untilTopologyIs } from '../cluster/standing.ts';
 
-export const sharedUsage = '[--seed N] [--server mariadb|mysql] [--failover orchestrator|agents]';
+export const sharedUsage = '[--seed N] [--server mariadb|mysql|postgresql] [--failover orchestrator|agents]';
 
 export interface Shared {
   readonly seed: number;
-  readonly server: ServerName;
+  readonly server: ServerName | 'postgresql';
   readonly byAgents: boolean;
 }
 
@@ -25,15 +26,19 @@ export const optionsOf = <Name extends string>(
   own: Readonly<Record<Name, string>>,
   usage: string,
 ): Shared & Readonly<Record<Name, string>> => {
-  const presets = Object.entries<string>({ seed: '1', server: 'mariadb', failover: 'orchestrator', ...own });
+  const presets = Object.entries<string>({ seed: '1', server: 'mariadb', failover: '', ...own });
   const options = Object.fromEntries(
     presets.map(([name, text]) => [name, { type: 'string', default: text } as const]),
   );
   const { values } = parseArgs({ args: [...args], options });
-  const { seed, server, failover } = values;
-  if (server !== 'mariadb' && server !== 'mysql') throw new Error(`--server ${server} is unknown; ${usage}`);
+  const { seed, server } = values;
+  const failover = values['failover'] || (server === 'postgresql' ? 'agents' : 'orchestrator');
+  if (server !== 'mariadb' && server !== 'mysql' && server !== 'postgresql')
+    throw new Error(`--server ${server} is unknown; ${usage}`);
   if (failover !== 'orchestrator' && failover !== 'agents')
     throw new Error(`--failover ${failover} is unknown; ${usage}`);
+  if (server === 'postgresql' && failover !== 'agents')
+    throw new Error('Orchestrator does not manage PostgreSQL');
   if (!Number.isSafeInteger(Number(seed))) throw new Error(`--seed ${seed} is no whole number; ${usage}`);
   return { ...(values as Record<Name, string>), seed: Number(seed), server, byAgents: failover === 'agents' };
 };
@@ -44,7 +49,8 @@ export const clusterOf = (
   { server, byAgents }: Shared,
   more: Pick<ClusterOptions, 'prepare'> = {},
 ): Promise<Cluster> => {
-  const yaml = byAgents ? withoutOrchestrator(agentYaml) : agentYaml;
+  const mysqlYaml = byAgents ? withoutOrchestrator(agentYaml) : agentYaml;
+  const yaml = server === 'postgresql' ? postgresqlYaml : mysqlYaml;
   return formedCluster({ name: `soak-${what}-${process.pid}`, yaml, server, ...more });
 };
 

@@ -7,6 +7,7 @@ const usage = 'usage: npm run soak -- restores [--count N] [--seed N] [--server 
 /** Goes on after a history that fails, and prints its statements. */
 export const playRestores = async (args: readonly string[]): Promise<boolean> => {
   const { seed: first, server, count } = optionsOf(args, { count: '200' }, usage);
+  if (server === 'postgresql') throw new Error(`the histories are in MySQL's dialect; ${usage}`);
   if (!(Number(count) >= 1)) throw new Error(`--count ${count}: must be at least 1; ${usage}`);
   const [offered, used, failed] = [new Set<string>(), new Set<string>(), [] as number[]];
   for (let seed = first; seed < first + Number(count); seed++) {

@@ -2,6 +2,7 @@
 import { flushCompileCache } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { attachBed, type Host } from '../bed/index.ts';
+import { driverOf } from '../database/index.ts';
 import { primaryProbe } from './primary-probe.ts';
 import { raftProbe } from './raft-probe.ts';
 import {
@@ -82,7 +83,7 @@ setInterval(() => {
 flushCompileCache();
 
 const watched = attachBed(name).hosts.flatMap((host) => [
-  follow(host, 'sql', new SqlProbe(), intervalMs),
+  follow(host, 'sql', new SqlProbe(driverOf(host)), intervalMs),
   ...(raft
     ? [follow(host, 'raft', raftProbe(host.address, auth), Math.max(intervalMs, raftIntervalMs))]
     : []),

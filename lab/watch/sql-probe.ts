@@ -1,5 +1,5 @@
 /** Looks at one host's server through its socket, over one connection that stays open as long as it can. */
-import mysql2, { type Connection } from 'mysql2/promise';
+import { type Connection, type Driver, writableQuery } from '../database/index.ts';
 import { closed, late, type SampleResult, sampleTimeoutMs } from './sample.ts';
 
 const codeOf = (error: unknown): string =>
@@ -22,17 +22,23 @@ const inTime = async <T>(work: Promise<T>, end: number): Promise<T> => {
 export class SqlProbe {
   #connection: { readonly pid: number; readonly to: Connection } | undefined;
 
+  readonly #driver: Driver;
+
+  constructor(driver: Driver) {
+    this.#driver = driver;
+  }
+
   /** `pid`: the host's PID 1, in whose root the socket lies. Never throws. */
   async look(pid: number): Promise<SampleResult> {
     const end = performance.now() + sampleTimeoutMs;
     try {
       const connection = await this.#open(pid, end);
-      const [rows] = await inTime(connection.query('SELECT @@global.read_only AS closed'), end);
-      const [row] = rows as readonly { readonly closed?: unknown }[];
-      return { state: 'answer', readOnly: Number(row?.closed) !== 0 };
+      const rows = await inTime(connection.query(writableQuery(this.#driver)), end);
+      return { state: 'answer', readOnly: rows.length === 0 };
     } catch (error) {
       this.drop();
-      return error === late ? late : closed(codeOf(error));
+      // The driver's own timeout may come first.
+      return error === late || /timeout expired/.test(String(error)) ? late : closed(codeOf(error));
     }
   }
 
@@ -44,16 +50,14 @@ export class SqlProbe {
   async #open(pid: number, end: number): Promise<Connection> {
     if (this.#connection?.pid === pid) return this.#connection.to;
     this.drop();
-    const connecting = mysql2.createConnection({
-      socketPath: `/proc/${pid}/root/run/mysqld/mysqld.sock`,
-      user: 'root',
-      connectTimeout: sampleTimeoutMs,
+    const connecting = this.#driver.connect({
+      to: { root: `/proc/${pid}/root` },
+      timeoutMs: sampleTimeoutMs,
     });
     // One that comes too late must not stay open beside the next.
     let given = true;
     connecting.then(
       (late) => {
-        late.on('error', () => undefined);
         if (!given) late.destroy();
       },
       () => undefined,

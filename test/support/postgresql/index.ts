@@ -9,21 +9,13 @@ import {
   withPackages,
   withRepository,
 } from '../../../lab/bed/index.ts';
+import { postgresqlPackages } from '../../../lab/cluster/images.ts';
 
 /** What PostgreSQL's package needs takes longer to unpack than the package itself. */
 const withLibraries = async (): Promise<Image> =>
   withPackages(await baseImage(), 'libraries', ['libllvm14', 'libxslt1.1', 'libpq5', 'locales', 'perl']);
 
-/** The agent, and Debian 13's PostgreSQL 17 without its cluster `main`. It has pgBackRest, so that all tests share one layer. */
-export const postgresqlImage = async (): Promise<Image> =>
-  withAgent(
-    await withPackages(
-      await baseImage('debian-13'),
-      'pgbackrest',
-      ['postgresql-17', 'perl', 'pgbackrest'],
-      'pg_dropcluster 17 main',
-    ),
-  );
+export const postgresqlImage = async (): Promise<Image> => withAgent(await postgresqlPackages());
 
 /** The agent, and a repository from which it can install Debian 12's PostgreSQL 15 and `more`. Installing takes some seconds. */
 export const blankImage = async (more: readonly string[] = []): Promise<Image> => {
