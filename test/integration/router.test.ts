@@ -1,5 +1,6 @@
 /** Where the real HAProxy leads a client, whatever the members' agents answer. */
 import mysql2 from 'mysql2/promise';
+import pg from 'pg';
 import { expect, it } from 'vitest';
 import { startMember, startRouter } from '../support/router/loopback.ts';
 
@@ -80,4 +81,16 @@ it('tells a MySQL client why it gets no server, and the load balancer that it ha
     errno: 1053,
     message: expect.stringContaining('no primary'),
   });
+});
+
+it('tells a PostgreSQL client why it gets no server', async () => {
+  const { host } = await startRouter([], { hold: '1s', protocol: 'postgresql' });
+  const connect = (ssl: boolean) => new pg.Client({ host, port: 6446, user: 'shop', ssl }).connect();
+  await Promise.all([
+    expect(connect(false)).rejects.toMatchObject({
+      code: '57P03',
+      message: expect.stringContaining('no primary within 1 s'),
+    }),
+    expect(connect(true)).rejects.toThrow('does not support SSL'),
+  ]);
 });

@@ -10,6 +10,7 @@ import { didYouMean } from '../../lib/suggest.ts';
 import { commandStartupMs } from '../../model/call.ts';
 import { hasPeers } from '../../model/config.ts';
 import { type Exit, OperatorError, withoutCluster } from '../../model/errors.ts';
+import { replicatedIn } from '../../model/replicated.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { profiles } from '../../services/index.ts';
 import { failoverVerdict } from '../../status/overview/health.ts';
@@ -98,7 +99,7 @@ export const command: Command = {
   usage: ['[--as FORMAT] [SERVICE…]', '--cluster [--as FORMAT] [SERVICE…]'],
   about:
     'Runs the checks of the named services, or of all services on this host.\n\n' +
-    'With --cluster, MySQL passes if there is a primary, all replicas replicate from it, and the cluster\n' +
+    'With --cluster, a database passes if it has a primary, all replicas replicate from it, and the cluster\n' +
     "would survive its loss. The primary's host always runs that check. Pulsar passes if a client can\n" +
     'write a message, have it stored in the configured number of copies, and read it back. An unreachable\n' +
     'host counts as unknown, not as down.\n\n' +
@@ -125,7 +126,7 @@ export const command: Command = {
     const call = { signal: ctx.signal, deadlineMs, startupMs: commandStartupMs };
     const base = await collector.base(state.now(), fresh, false, call);
     const asked = services.filter((s) => ctx.args.length === 0 || ctx.args.includes(s.name));
-    const database = asked.find(({ profile }) => profile === 'mysql');
+    const database = asked.find(({ name }) => name === replicatedIn(agent.config.services)?.service);
     const verdicts = await Promise.all([
       runChecks(asked, base, ports.service, call),
       database === undefined ? [] : checkFailover(ctx, database.name, optionFlag(ctx.options, 'cluster')),

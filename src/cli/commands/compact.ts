@@ -23,7 +23,7 @@ export const command: Command = {
   usage: ['[--region REGION]', '--yes [--region REGION]'],
   about:
     "Lists the cluster's role records in SSM, one for each incarnation, with the entries that can be\n" +
-    'removed and why the rest stays. With --yes it removes them. It clears the record of a MySQL cluster\n' +
+    'removed and why the rest stays. With --yes it removes them. It clears the record of a database\n' +
     'whose voters are all terminated. From any other record it removes only entries that no agent needs.\n' +
     'It is safe while the cluster runs, and may be interrupted and run again.\n\n' +
     "Run it on any machine that has the configuration and an operator's credentials.\n" +

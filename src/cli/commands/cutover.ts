@@ -4,6 +4,7 @@ import type { OverviewReport } from '../../model/overview.ts';
 import { type Command, emit, flag, needsYes, optionFlag, optionMs, valued } from '../command.ts';
 import { UsageError } from '../usage-error.ts';
 import { needDaemon, tryDaemon } from './daemon-client.ts';
+import { refuseOnPostgresql } from './mysql-only.ts';
 
 export const command: Command = {
   usage: ['--check', '[--wait DURATION] [--skip-check] [--yes]', '--source-gone [--yes]', '--demote [--yes]'],
@@ -35,6 +36,11 @@ export const command: Command = {
         'cutover: --check stands alone; --demote and --source-gone take only --yes',
         'cutover',
       );
+    await refuseOnPostgresql(
+      ctx,
+      'agent cutover is for MySQL and MariaDB: PostgreSQL has no option source',
+      'to move the writes within the cluster: agent switchover',
+    );
     const { runCutover } = await import('../../backup/jobs/cutover.ts');
     const report = await runCutover({
       ...ctx,

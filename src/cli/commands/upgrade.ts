@@ -15,6 +15,7 @@ import {
 } from '../command.ts';
 import { UsageError } from '../usage-error.ts';
 import { needDaemon } from './daemon-client.ts';
+import { refuseOnPostgresql } from './mysql-only.ts';
 import { naming } from './naming.ts';
 
 // zod loads only here: help and completion must not wait for it.
@@ -85,6 +86,11 @@ const conflicts = [
 ] as const;
 
 const run = async (ctx: CommandContext): Promise<Exit> => {
+  await refuseOnPostgresql(
+    ctx,
+    'agent upgrade is for MySQL and MariaDB: PostgreSQL does not stream between major versions, and a minor upgrade needs no command',
+    'for a minor upgrade, install the package on each host or refresh the instances; the agent restarts the replicas in turn, then asks for a switchover',
+  );
   if (ctx.options['check'] || ctx.options['scratch'])
     return (await import('./upgrade-check.ts')).runCheck(ctx);
   const both = conflicts.find((names) => names.every((name) => ctx.options[name]));

@@ -16,6 +16,7 @@ import type { Facts } from '../../model/facts.ts';
 import type { Overview } from '../../model/overview.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { replicatedIn } from '../../model/replicated.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Serving } from '../../model/verdict.ts';
 import type { Peers } from '../../providers/peers/port.ts';
@@ -150,6 +151,7 @@ export class OverviewReader {
       profiles: Object.fromEntries(
         Object.entries(agent.config.services).map(([name, s]) => [name, s.profile]),
       ),
+      database: replicatedIn(config.services),
       configured: Object.values(agent.config.services),
       here: { services: this.units.services, now, alone, foreground: config.foreground !== undefined },
       failover: { errant: errantOf(services, known.facts), settings: drillSettings(services, known.facts) },

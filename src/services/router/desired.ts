@@ -6,10 +6,9 @@ import { textFile } from '../common/desired-files.ts';
 import { ownStage, runningUnit } from '../common/desired-stage.ts';
 import { fingerprintOf } from '../common/fingerprint.ts';
 import { refuse, waitFor } from '../common/wants.ts';
-import { configText, placesOf, settingsDigest, unitText } from './haproxy.ts';
+import { configText, placesOf, scriptText, settingsDigest, unitText } from './haproxy.ts';
 import type { Observed } from './observe.ts';
 import { type Input, maxMembers } from './options.ts';
-import { script } from './script.ts';
 
 export const filesOf = (input: Input): readonly [unit: FileWant, ...settings: FileWant[]] => {
   const places = placesOf(input);
@@ -18,7 +17,7 @@ export const filesOf = (input: Input): readonly [unit: FileWant, ...settings: Fi
     textFile(places.config, configText(input), "HAProxy's settings"),
     {
       ...textFile(places.script, '', 'the script with which HAProxy holds and closes connections'),
-      content: [script],
+      content: [scriptText(input)],
     },
   ];
 };

@@ -4,7 +4,7 @@ import { routerCheckMs } from '../../model/verdict.ts';
 import { serviceFolders, unitPlaces } from '../common/places.ts';
 import { sandbox } from '../common/sandbox.ts';
 import { bindOf, type Input, maxMembers, upstreamOf } from './options.ts';
-import { script } from './script.ts';
+import { scriptFor } from './script.ts';
 
 export const placesOf = ({ service, config }: Input) => {
   const folder = serviceFolders(service, config).settings;
@@ -98,9 +98,11 @@ frontend hold_${name}
   return [defaults, ...routes, health].join('\n');
 };
 
+export const scriptText = (input: Input): string => scriptFor(upstreamOf(input).protocol);
+
 /** HAProxy repeats it at /ready, which proves that a reload has worked. */
 export const settingsDigest = (input: Input, places = placesOf(input)): string =>
-  sha256(proxiesOf(input, places) + script).slice(0, 16);
+  sha256(proxiesOf(input, places) + scriptText(input)).slice(0, 16);
 
 export const configText = (input: Input, places = placesOf(input)): string => `global
   log stdout format short daemon notice

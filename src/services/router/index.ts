@@ -10,7 +10,7 @@ import { verdictsOf } from './verdicts.ts';
 
 export const routerProfile: Profile<RouterOptions, Observed> = {
   name: 'router',
-  summary: 'HAProxy, with one port for the primary of a MySQL cluster and one for its replicas',
+  summary: 'HAProxy, with one port for the primary of a database cluster and one for its replicas',
   options: optionsSchema,
   alone: true,
   validate: problemsOf,

@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { duration, ipv4, parseEndpoint, text } from '../../config/values.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
+import { defaultPorts, replicatedIn, type WireProtocol } from '../../model/replicated.ts';
 import { portProblems } from '../common/options.ts';
 
 /** HAProxy has this many server slots, so that a change of members needs no reload. */
@@ -29,7 +30,11 @@ export const optionsSchema = z.strictObject({
     .boolean()
     .default(true)
     .describe('replica_port routes to the primary while no replica is available'),
-  server_port: remotePort.describe("the database's port: that of this file's service, else 3306"),
+  protocol: z
+    .enum(['mysql', 'postgresql'])
+    .optional()
+    .describe("what the database speaks: that of this file's service, else mysql"),
+  server_port: remotePort.describe("the database's port: that of this file's service, else 3306 or 5432"),
   agent_port: remotePort.describe("the port of the members' api.peer_listen: this cluster's, else 8701"),
 });
 
@@ -38,13 +43,11 @@ export type Input = ProfileInput<RouterOptions>;
 
 export const isOutside = ({ group, members }: RouterOptions): boolean => (group ?? members) !== undefined;
 
-const databaseOf = ({ config }: Input) =>
-  Object.values(config.services).find(({ profile }) => profile === 'mysql');
-
 export const bindOf = (options: RouterOptions): string =>
   options.bind ?? (isOutside(options) ? '127.0.0.1' : '0.0.0.0');
 
 export interface Upstream {
+  readonly protocol: WireProtocol;
   readonly serverPort: number;
   readonly agentPort: number;
   /** Query parameters by which an agent knows that it is meant. A lost member's address may go to another cluster. */
@@ -54,14 +57,17 @@ export interface Upstream {
 export const upstreamOf = (input: Input): Upstream => {
   const { options, config } = input;
   const { server_port, agent_port, group } = options;
+  const own = isOutside(options) ? undefined : replicatedIn(config.services);
+  const protocol = options.protocol ?? own?.protocol ?? 'mysql';
+  const server = { protocol, serverPort: server_port ?? own?.port ?? defaultPorts[protocol] };
   if (isOutside(options))
     return {
-      serverPort: server_port ?? 3306,
+      ...server,
       agentPort: agent_port ?? 8701,
       names: group === undefined ? {} : { group },
     };
   return {
-    serverPort: server_port ?? Number(databaseOf(input)?.options['port'] ?? 3306),
+    ...server,
     agentPort: agent_port ?? parseEndpoint(config.api.peerListen, ['auto'])?.port ?? 8701,
     names: { cluster: config.cluster.name },
   };
@@ -78,8 +84,8 @@ export const problemsOf = (input: Input): readonly string[] => {
       members !== undefined &&
       'members: group names the cluster already; remove one of them',
     isOwn &&
-      databaseOf(input) === undefined &&
-      'this file has no service with profile mysql: name the cluster by the option group (its Auto Scaling group) or members (its addresses)',
+      replicatedIn(config.services) === undefined &&
+      'this file has no service with profile mysql, or postgresql with replication: name the cluster by the option group (its Auto Scaling group) or members (its addresses)',
     hold > 3_600_000 && 'hold: at most 1h',
     ...portProblems({ primary_port, replica_port, health_port, ...server }),
   ].filter((problem) => problem !== false);

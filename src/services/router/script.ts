@@ -4,7 +4,35 @@
  * or restarting agent disconnects no client.
  */
 
-export const script = String.raw`-- Written by hostkeel; changes are undone.
+import type { WireProtocol } from '../../model/replicated.ts';
+
+/** How a client is told `text`. */
+const refusals = {
+  mysql: {
+    comment:
+      "An error packet in place of the server's greeting. 1053 is the error of a server that shuts down, after which clients retry.",
+    code: 'applet:send(string.pack("<I3BBI2", #text + 3, 0, 255, 1053) .. text)',
+  },
+  postgresql: {
+    comment:
+      'Declines encryption, then answers the startup message with 57P03, the error of a server that is starting.',
+    code: `for _ = 1, 3 do
+      local head = applet:receive(8)
+      if not head or #head < 8 then return end
+      local length = string.unpack(">I4", head)
+      if length > 8 then
+        applet:receive(math.min(length - 8, 10000))
+        local fields = string.pack("zzzzx", "SFATAL", "VFATAL", "C57P03", "M" .. text)
+        return applet:send(string.pack(">c1I4", "E", #fields + 4) .. fields)
+      end
+      applet:send("N")
+    end`,
+  },
+} as const;
+
+export const scriptFor = (
+  protocol: WireProtocol,
+): string => String.raw`-- Written by hostkeel; changes are undone.
 local membersPath, holdSeconds = os.getenv("ROUTER_MEMBERS"), tonumber(os.getenv("ROUTER_HOLD"))
 local tickMs = 50
 
@@ -105,11 +133,11 @@ core.register_action("hold", { "tcp-req" }, function(txn, wanted)
   until now() >= deadline
 end, 1)
 
--- An error packet in place of the server's greeting. 1053 is the error of a server that shuts down, after which clients retry.
+-- ${refusals[protocol].comment}
 for _, role in ipairs({ "primary", "replica" }) do
   core.register_service("no_" .. role, "tcp", function(applet)
     local text = string.format("hostkeel router: no %s within %g s; run agent status on a database host", role, holdSeconds)
-    applet:send(string.pack("<I3BBI2", #text + 3, 0, 255, 1053) .. text)
+    ${refusals[protocol].code}
   end)
 end
 

@@ -113,7 +113,9 @@ const evaluateLossless = (input: DurabilityInput, acks: number): DurabilityEvalu
     return { ...quiet, summary: { ...summary, commitsWait: true }, awaitsReplica: true };
   }
   if (inForce !== 'lossless') {
-    const because = 'semi-sync was switched off on this primary, although the epoch is lossless';
+    const { dialect } = publishedByHost(primary.host, reports.service);
+    const what = dialect === 'postgresql' ? 'synchronous replication' : 'semi-sync';
+    const because = `${what} was switched off on this primary, although the epoch is lossless`;
     const remedy = `${onHost('agent explain', primary.host)} # its agent switches it on again`;
     const problem = problemOf(primary.host, 'fail', because, remedy);
     return {

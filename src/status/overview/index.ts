@@ -76,10 +76,10 @@ const keyWarnings = ({ facts }: OverviewInput): readonly Warning[] => {
 };
 
 const evaluateCluster = (input: OverviewInput, hosts: readonly Host[]): ClusterEvaluation => {
-  const profiles = Object.entries(input.profiles);
-  const database = profiles.find(([, profile]) => profile === 'mysql');
-  if (database !== undefined) return evaluateReplicated(input, hosts, database[0]);
-  if (profiles.some(([, profile]) => pulsarProfiles.includes(profile))) return evaluatePulsar(input, hosts);
+  const { database, profiles } = input;
+  if (database !== undefined) return evaluateReplicated(input, hosts, database.service);
+  if (Object.values(profiles).some((profile) => pulsarProfiles.includes(profile)))
+    return evaluatePulsar(input, hosts);
   const reachable = hosts.filter(({ status }) => status !== undefined).length;
   return {
     serves: true,

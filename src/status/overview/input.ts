@@ -13,6 +13,7 @@ import type { Overview, OverviewMember, OverviewPart, Problem } from '../../mode
 import type { PeerStatus, Reasons } from '../../model/peer.ts';
 import type { StageResult } from '../../model/plan.ts';
 import { lastKnown } from '../../model/reading.ts';
+import type { ReplicatedDatabase } from '../../model/replicated.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { Finding } from './causes.ts';
 import type { ServicesInput } from './services.ts';
@@ -30,6 +31,8 @@ export interface OverviewInput {
   readonly details: OwnDetails;
   /** The profile of each service of the configuration, whichever host runs it. */
   readonly profiles: { readonly [service: string]: string };
+  /** The one among them that has a primary and replicas. */
+  readonly database?: Pick<ReplicatedDatabase, 'service' | 'protocol'> | undefined;
   /** The services of the configuration, with their options. */
   readonly configured?: readonly Pick<AgentConfig['services'][string], 'profile' | 'options'>[];
   /** Each peer's last status, however old, so that an unreachable host keeps its name and its services. */

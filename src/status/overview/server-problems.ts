@@ -119,12 +119,17 @@ export const errant = (host: Host, service: string, { details }: OverviewInput):
 };
 
 /** The agent leaves alone what a person has stopped. Agents of earlier releases do not tell why replication stands still. */
-const restartOf = (host: Host, service: string, { failover }: OverviewInput): string => {
+const restartOf = (host: Host, service: string, { failover, database }: OverviewInput): string => {
   // The poll of the server is current, while the published status may be a cycle old.
   const halted = host.status?.serving?.halted ?? host.services[service]?.halted;
   const { client } = failover.settings;
   if (halted === 'broken')
     return `${onHost('agent rebuild --yes', host)} # agent explain shows the error, if you would rather fix that`;
+  if (database?.protocol === 'postgresql')
+    return onHost(
+      halted === 'stopped' ? "agent sql -e 'SELECT pg_wal_replay_resume()'" : 'agent explain',
+      host,
+    );
   if (halted === 'stopped' && client !== undefined) return onHost(`${client} 'START REPLICA'`, host);
   return `${onHost('agent explain', host)} # if a person stopped it, run START REPLICA in SQL there`;
 };

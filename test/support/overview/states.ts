@@ -10,6 +10,7 @@ import type { Overview } from '../../../src/model/overview.ts';
 import type { FailingCheck, HealthSummary, PeerStatus } from '../../../src/model/peer.ts';
 import type { StageResult } from '../../../src/model/plan.ts';
 import { known, unknown } from '../../../src/model/reading.ts';
+import { replicatedIn } from '../../../src/model/replicated.ts';
 import { overviewOf } from '../../../src/status/overview/index.ts';
 import type { OverviewInput, OwnDetails } from '../../../src/status/overview/input.ts';
 import * as by from '../builders/mysql.ts';
@@ -135,6 +136,9 @@ export const inputIn = (state: State = {}): OverviewInput => {
     own,
     details: { stages: [], verdicts: [], ...state.details },
     profiles,
+    database: replicatedIn(
+      Object.fromEntries(Object.entries(profiles).map(([name, profile]) => [name, { profile, options: {} }])),
+    ),
     remembered: new Map(others.map((id) => [id, told(id) ?? statusIn(id)])),
     failover: {
       errant: (_, has, writers) => lacks(writers, has),

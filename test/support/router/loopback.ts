@@ -11,9 +11,8 @@ import { peerRoutes } from '../../../src/daemon/http/peer-routes.ts';
 import { close, listenerFor } from '../../../src/daemon/http/server.ts';
 import type { OwnView } from '../../../src/daemon/http/view-port.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
-import { configText, placesOf } from '../../../src/services/router/haproxy.ts';
+import { configText, placesOf, scriptText } from '../../../src/services/router/haproxy.ts';
 import { optionsSchema } from '../../../src/services/router/options.ts';
-import { script } from '../../../src/services/router/script.ts';
 import { portOf } from '../contract/serve.ts';
 
 /** Each process has addresses of its own, so that the ports can be fixed. */
@@ -72,7 +71,7 @@ export const startRouter = async (members: readonly Member[], more: object = {})
     renameSync(at('draft'), places.members);
   };
   list(members);
-  writeFileSync(places.script, script);
+  writeFileSync(places.script, scriptText(input));
   writeFileSync(at('cfg'), configText(input, places));
   const child = spawn('/usr/sbin/haproxy', ['-db', '-f', at('cfg')], { stdio: ['ignore', 'ignore', 'pipe'] });
   const [exited, said] = [once(child, 'exit'), [] as string[]];

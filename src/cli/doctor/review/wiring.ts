@@ -5,6 +5,7 @@ import { budget } from '../../../lib/deadline.ts';
 import { folderOf, logFolderOf } from '../../../model/backup.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import type { Identity } from '../../../model/membership.ts';
+import { replicatedIn } from '../../../model/replicated.ts';
 import { readBalancers } from '../../../providers/aws/balancer-setup.ts';
 import type { Aws } from '../../../providers/aws/client.ts';
 import type { Environment } from '../../../providers/aws/endpoint.ts';
@@ -58,9 +59,9 @@ const ofGroup = ({ aws, config, services, identity, signal }: ReviewOptions): Pe
     part('scaling', reviewScaling),
   ];
   if (config.roles.provider === 'none') return ofAnyHost;
-  const mysql = services.find(({ profile }) => profile === 'mysql');
+  const database = replicatedIn(config.services);
   const ports = {
-    server: mysql && Number(config.services[mysql.name]?.options['port'] ?? 3306),
+    server: services.some(({ name }) => name === database?.service) ? database?.port : undefined,
     agent: Number(config.api.peerListen.split(':').at(-1)),
   };
   return [

@@ -53,7 +53,7 @@ const daemon = async (first: RebuildReport, ...then: readonly RebuildReport[]) =
 const planText = `this server would be rebuilt with the data of the cluster:
   1. the server is stopped: its clients have to go elsewhere until it replicates again
   2. i-1 (10.0.0.1) lacks, and will not get: 0-2-10, seen since 2026-01-01T00:00:00.000Z; look at them first: mariadb-binlog --stop-position=0-2-10 /data/binlog.*[0-9]
-  3. the old data (40 GiB) is kept in /data/lost+found, with its binary logs, until agent rebuild --forget removes it
+  3. the old data (40 GiB) is kept in /data/lost+found, with its logs, until agent rebuild --forget removes it
   4. it gets a copy from i-3 (10.0.0.3): at 100 MiB/s about 6m50s, and replicates from i-1 (10.0.0.1)
 `;
 

@@ -1,0 +1,21 @@
+/** The commands that do not apply to PostgreSQL. */
+import { writeFileSync } from 'node:fs';
+import { expect, it, onTestFinished } from 'vitest';
+import { testHost } from '../../../support/builders/host.ts';
+
+it.for([
+  ['upgrade --yes', 'install the package on each host'],
+  ['upgrade --check', 'install the package on each host'],
+  ['cutover', 'agent switchover'],
+] as const)('refuses agent %s, and says what to do instead', async ([line, remedy]) => {
+  const host = testHost();
+  onTestFinished(() => host.remove());
+  writeFileSync(
+    host.config,
+    'secrets: { provider: file, credentials: /secret.json }\nservices: { db: { profile: postgresql } }\n',
+  );
+  expect(await host.agent(line.split(' '))).toMatchObject({
+    code: 4,
+    stderr: expect.stringContaining(remedy),
+  });
+});
