@@ -16,6 +16,8 @@ export interface Repository {
   readonly verify?: number;
   readonly keep?: Retention;
   readonly scratch: string;
+  /** The servers of a cluster share it. */
+  readonly isShared?: boolean;
   readonly server: {
     /** The account that runs the server, which is also its superuser. */
     readonly user: string;

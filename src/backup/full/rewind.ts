@@ -1,4 +1,5 @@
 /** Plans the data that a rewound cluster begins with. The backups from before earlier rewinds count, so that a rewind can be undone. */
+import { beginText } from '../../config/begin.ts';
 import { showMoment } from '../../lib/moment.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { descendsFrom, lineageOf } from '../../model/rewind.ts';
@@ -62,13 +63,7 @@ export const planRewind = async (
     id === undefined ? incarnationToRestore(listing, request) : pick(listing, id, catalog.store.where);
   const plan = await planTo(catalog, listing, { id, to, incarnationId }, signal);
   refuseFailed(listing, plan);
-  return {
-    ...plan,
-    begin:
-      to === 'latest'
-        ? plan.manifest.id
-        : `${plan.manifest.id} to ${showMoment(to.moment).replace(' UTC', '')}`,
-  };
+  return { ...plan, begin: beginText(plan.manifest.id, to) };
 };
 
 export interface GivenUp {

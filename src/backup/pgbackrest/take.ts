@@ -12,6 +12,7 @@ import {
   type Stored,
   timelineOf,
 } from './catalog.ts';
+import { historyName, lastRestoredIn, leadsTo, parseHistory } from './timelines.ts';
 import { ask, pgbackrest, type Work } from './tool.ts';
 
 export type Kind = 'full' | 'incr';
@@ -22,15 +23,20 @@ const slackMs = 300_000;
 const isDue = ({ every, cron }: Schedule, { began }: Stored, now: number): boolean =>
   (cron === undefined ? began + every - slackMs : nextAfter(cron, began)) <= now;
 
-/** A time that was missed stays due. A server that began from a backup is on a new timeline, which needs its own. */
+/**
+ * A time that was missed stays due. A server that began from a backup is on a new timeline, which needs its own.
+ * `first`: an earlier timeline that only failovers separate from this one.
+ */
 export const dueNow = (
   { full, incremental }: Pick<Repository, 'full' | 'incremental'>,
   { backups }: RepositoryCatalog,
   timeline: number,
   now: number,
+  first = timeline,
 ): Kind | undefined => {
   const [newest, newestFull] = [backups.at(-1), backups.findLast(({ isFull }) => isFull)];
-  if (newest === undefined || newestFull?.timeline !== timeline || isDue(full, newestFull, now))
+  if (newest === undefined || newestFull === undefined) return 'full';
+  if (newestFull.timeline < first || newestFull.timeline > timeline || isDue(full, newestFull, now))
     return 'full';
   return incremental !== undefined && isDue(incremental, newest, now) ? 'incr' : undefined;
 };
@@ -50,6 +56,24 @@ const askServer = async (work: Work, sql: string): Promise<string> => {
 
 export const timelineNow = async (work: Work): Promise<number> =>
   timelineOf(await askServer(work, 'SELECT pg_walfile_name(pg_current_wal_lsn())'));
+
+/** Whether the server runs and is no standby. */
+export const isPrimary = (work: Work): Promise<boolean> =>
+  askServer(work, 'SELECT pg_is_in_recovery()').then(
+    (answer) => answer === 'f',
+    () => false,
+  );
+
+/** Which backup is due on this server. A failover makes none due, unless it has left the last full one behind. */
+export const dueHere = async (work: Work, catalog: RepositoryCatalog): Promise<Kind | undefined> => {
+  const { repository } = work;
+  const id = await timelineNow(work);
+  const full = catalog.backups.findLast(({ isFull }) => isFull);
+  const path = `${repository.server.datadir}/pg_wal/${historyName(id)}`;
+  const history = repository.isShared ? await readFile(path, 'utf8').catch(() => '') : '';
+  const isContinued = full !== undefined && leadsTo(full, parseHistory(id, history, 0));
+  return dueNow(repository, catalog, id, Date.now(), isContinued ? lastRestoredIn(history) : id);
+};
 
 export const openRepositoryCatalog = async (work: Work): Promise<RepositoryCatalog> => {
   await ownFolder(work);

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { showMoment } from '../../lib/moment.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { pick, type RepositoryCatalog, type Stored } from './catalog.ts';
+import { pick, type RepositoryCatalog, type Stored, timelineOf } from './catalog.ts';
 import { outputOf, pgbackrest, type Work } from './tool.ts';
 
 /** Undefined: the backup alone. A moment, in ms since 1970: what was committed before it. */
@@ -19,6 +19,8 @@ export interface Timeline {
   readonly began: number;
   /** For each ancestor, the position at which this one has left it. */
   readonly left: ReadonlyMap<number, bigint>;
+  /** It began by a standby's promotion, which gave up nothing that a client was promised. */
+  readonly isFailover?: boolean;
 }
 
 const positionOf = (text: string): bigint | undefined => {
@@ -27,6 +29,13 @@ const positionOf = (text: string): bigint | undefined => {
 };
 
 const beganLine = (id: number): string => `# hostkeel: timeline ${id} began at `;
+
+export const historyName = (id: number): string =>
+  `${id.toString(16).toUpperCase().padStart(8, '0')}.history`;
+
+/** The newest timeline of a history file that began with a restore; else 1. A file has the lines of all its ancestors. */
+export const lastRestoredIn = (history: string): number =>
+  Number([...history.matchAll(/^# hostkeel: timeline (\d+) began at /gm)].at(-1)?.[1] ?? 1);
 
 /** Reads a history file. `storedAt` stands in where no agent has written the time into it. */
 export const parseHistory = (id: number, text: string, storedAt: number): Timeline => {
@@ -39,7 +48,9 @@ export const parseHistory = (id: number, text: string, storedAt: number): Timeli
     const at = positionOf(position);
     return at === undefined ? [] : [[Number(parent), at] as const];
   });
-  return { id, began: Number.isNaN(noted) ? storedAt : noted, left: new Map(left) };
+  const reason = lines.findLast((line) => /^\s*\d+\t/.test(line)) ?? '';
+  const isFailover = Number.isNaN(noted) && reason.endsWith('no recovery target specified');
+  return { id, began: Number.isNaN(noted) ? storedAt : noted, left: new Map(left), isFailover };
 };
 
 /** A copy of the repository has new file times, so the time goes into the history file, as a comment, before that is archived. */
@@ -96,13 +107,31 @@ export interface Route {
   readonly timeline: number;
 }
 
+/**
+ * After a failover, the old primary's last commits are archived only on the new timeline. So that stands for its parent's
+ * moments too, once the archive has a segment of it.
+ */
+const acrossFailovers = (
+  { backups }: RepositoryCatalog,
+  timelines: readonly Timeline[],
+): readonly Timeline[] => {
+  const { lastSegment } = backups.at(-1) ?? {};
+  return timelines.flatMap((one) => {
+    if (!one.isFailover) return [one];
+    if (lastSegment !== undefined && one.id > timelineOf(lastSegment)) return [];
+    const origin = timelines.findLast(({ id, isFailover }) => !isFailover && one.left.has(id));
+    return [{ ...one, began: origin?.began ?? 0 }];
+  });
+};
+
 /** A moment means the timeline that the server was on then. A named backup is followed as far as any timeline goes on from it. */
 export const routeAmong = (
   work: Pick<Work, 'repository'>,
   catalog: RepositoryCatalog,
-  timelines: readonly Timeline[],
+  stored: readonly Timeline[],
   { id, to }: { readonly id: string | undefined; readonly to: End },
 ): Route => {
+  const timelines = acrossFailovers(catalog, stored);
   const moment = typeof to === 'object' ? to.moment : Number.POSITIVE_INFINITY;
   const named = pick(work, catalog, id, moment);
   if (id !== undefined && typeof to !== 'object')

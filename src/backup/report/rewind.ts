@@ -28,11 +28,14 @@ export interface RewindReport {
   readonly result?: 'done' | 'running';
 }
 
-/** For PostgreSQL, which is one server. */
+/** For a single server of PostgreSQL. */
 export interface ServiceRewindReport
   extends Pick<RewindReport, 'schema' | 'cluster' | 'backup' | 'to' | 'kept' | 'result'> {
   readonly service: string;
 }
+
+/** For a cluster of PostgreSQL. */
+export type ClusterRewindReport = ServiceRewindReport & Pick<RewindReport, 'incarnation' | 'begin'>;
 
 const at = (iso: string): string => showMoment(Date.parse(iso));
 
@@ -67,4 +70,13 @@ export const serviceRewindText = ({ service, to, backup, kept }: ServiceRewindRe
     'the WAL is archived first, so another rewind can bring that back',
     `backup ${backup} and its WAL are restored beside the server, which runs meanwhile`,
     `the server restarts on that data, and the present data is kept in ${kept}`,
+  ]);
+
+export const clusterRewindText = ({ cluster, to, backup, kept }: ClusterRewindReport): string =>
+  planText(cluster, to, [
+    `given up: all that is committed from ${to === undefined ? 'then' : at(to)} until the primary stops`,
+    'the primary archives its WAL first, so another rewind can bring that back',
+    `backup ${backup} and its WAL are restored here on trial, while the cluster runs`,
+    `all servers stop, and each host keeps its data in ${kept}`,
+    'one host restores again, and the others copy it; there is no database meanwhile',
   ]);

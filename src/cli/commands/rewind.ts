@@ -2,6 +2,7 @@
 
 import type { RewindOptions } from '../../backup/jobs/rewind.ts';
 import {
+  clusterRewindText,
   type RewindReport,
   rewindText,
   type ServiceRewindReport,
@@ -32,7 +33,10 @@ interface RewindProgress {
 }
 
 /** Reads the progress of a rewind. The agent restarts during it, and does not answer then. */
-const poll = async (ctx: CommandContext, { incarnation }: RewindReport): Promise<RewindProgress> => {
+const poll = async (
+  ctx: CommandContext,
+  { incarnation }: Pick<RewindReport, 'incarnation'>,
+): Promise<RewindProgress> => {
   const own = await tryDaemon(ctx, 'GET', '/status');
   if (own?.status !== 200 || (own.body as Partial<StatusReport>).members?.incarnation !== incarnation)
     return { steps: [], isDone: false };
@@ -64,15 +68,18 @@ const watchRewind = (ctx: CommandContext, poll: () => Promise<RewindProgress>): 
   );
 };
 
-/** What differs between a cluster of MySQL and a server of PostgreSQL. */
+/** What differs between MySQL, and a cluster or a single server of PostgreSQL. */
 interface Rewinding {
   readonly plan: RewindReport | ServiceRewindReport;
   readonly text: string;
   readonly order: () => Promise<void>;
   readonly poll: () => Promise<RewindProgress>;
-  readonly backUp: () => Promise<unknown>;
+  /** Absent: the new primary's agent starts the first backup. */
+  readonly backUp?: () => Promise<unknown>;
   readonly doneText: string;
 }
+
+const userOf = ({ env }: CommandContext): string => env['SUDO_USER'] ?? env['USER'] ?? 'root';
 
 const ofCluster = async (ctx: CommandContext, wanted: Wanted): Promise<Rewinding> => {
   const { backUpUnlessDone, orderRewind, planFor } = await import('../../backup/jobs/rewind.ts');
@@ -81,7 +88,7 @@ const ofCluster = async (ctx: CommandContext, wanted: Wanted): Promise<Rewinding
   return {
     plan,
     text: rewindText(plan),
-    order: () => orderRewind(options, plan, ctx.env['SUDO_USER'] ?? ctx.env['USER'] ?? 'root'),
+    order: () => orderRewind(options, plan, userOf(ctx)),
     poll: () => poll(ctx, plan),
     backUp: () => backUpUnlessDone(options),
     doneText: `${plan.cluster} is rewound; once you no longer need the old data, run agent rebuild --forget on each host`,
@@ -97,6 +104,17 @@ const ofService = async (ctx: CommandContext, wanted: Wanted): Promise<Rewinding
   if (open === undefined) return undefined;
   const { isRewound, orderRewind, planRewind } = await import('../../backup/pgbackrest/jobs/rewind.ts');
   const { backUp } = await import('../../backup/pgbackrest/jobs/backup.ts');
+  if (open.repository.isShared) {
+    const cluster = await import('../../backup/pgbackrest/jobs/rewind-cluster.ts');
+    const plan = await cluster.planClusterRewind(ctx, open, wanted);
+    return {
+      plan,
+      text: clusterRewindText(plan),
+      order: () => cluster.orderClusterRewind(ctx, open, { ...wanted, plan, by: userOf(ctx) }),
+      poll: () => poll(ctx, plan),
+      doneText: `${plan.cluster} is rewound; once you no longer need the old data, run rm -r ${plan.kept} on each host`,
+    };
+  }
   const plan = await planRewind(open, wanted);
   return {
     plan,
@@ -114,7 +132,7 @@ export const command: Command = {
     'Restores the data of all hosts to a point in time, from a backup and the archived binary logs. It\n' +
     'shows which transactions would be discarded. With --yes it archives those, stops all servers, keeps\n' +
     'their data in lost+found, and restores. After the loss of all hosts, --to latest restores the\n' +
-    'cluster in the same group. PostgreSQL is restored beside its running server, which then restarts.\n\n' +
+    'cluster in the same group. A single PostgreSQL server runs during its restore, and then restarts.\n\n' +
     'Exits 0 when all servers have the data, 4 if it is refused, 75 after the timeout. Without --yes it\n' +
     'exits 2 if it could start.',
   options: [
@@ -157,7 +175,7 @@ export const command: Command = {
     });
     if (isDone)
       await rewinding
-        .backUp()
+        .backUp?.()
         .catch((error: unknown) => doing(`no backup was made: ${messageOf(error)}; run agent backup now`));
     const report = { ...plan, result: isDone ? 'done' : 'running' };
     emit(ctx, report, () =>

@@ -26,7 +26,7 @@ const reasonOf = (
   if (problem !== undefined)
     return `the last run here failed ${ago(problem.at)}: ${problem.because}: ${more}`;
   if (now - at > timerStaleMs) return `the timer last ran here ${ago(at)}: systemctl status ${unit}.timer`;
-  if (unit !== shared) return `no run failed: ${more}`;
+  if (unit !== shared && idle === undefined) return `no run failed: ${more}`;
   return `${idle === undefined ? 'no run failed here' : `not made here: ${idle}`}; see agent check on the other hosts`;
 };
 

@@ -25,7 +25,7 @@ const reasonOf = (
   if (failed !== undefined)
     return `${failed.id} could not be verified here ${ago(failed.at)}: ${failed.because}: ${more}`;
   if (now - at > timerStaleMs) return `the timer last ran here ${ago(at)}: systemctl status ${unit}.timer`;
-  if (unit !== shared) return `no run failed: ${more}`;
+  if (unit !== shared && idle === undefined) return `no run failed: ${more}`;
   return `${idle === undefined ? 'none failed here' : `not verified here: ${idle}`}; see agent check on the other hosts`;
 };
 

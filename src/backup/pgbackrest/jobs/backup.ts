@@ -1,4 +1,5 @@
 /** `agent backup now | logs | list` with pgBackRest. Each backup leaves a note for the agent's check. */
+
 import { join } from 'node:path';
 import { messageOf } from '../../../lib/message.ts';
 import { counted } from '../../../lib/style.ts';
@@ -9,7 +10,8 @@ import { firstNotes } from '../../full/notes.ts';
 import type { BackupOptions } from '../../jobs/target.ts';
 import type { BackupReport } from '../../report/backup.ts';
 import { type RepositoryCatalog, readRepositoryCatalog } from '../catalog.ts';
-import { archiveNow, dueNow, type Kind, openRepositoryCatalog, takeBackup, timelineNow } from '../take.ts';
+import { notPrimary } from '../members.ts';
+import { archiveNow, dueHere, isPrimary, type Kind, openRepositoryCatalog, takeBackup } from '../take.ts';
 import { leadsTo, readTimelines } from '../timelines.ts';
 import { whereOf } from '../tool.ts';
 import {
@@ -30,17 +32,26 @@ const seen = ({ since }: BackupJobStatus, { backups }: RepositoryCatalog): Backu
 export const causeOf = (error: unknown): string =>
   error instanceof OperatorError ? `${error.message} (${error.remedy})` : messageOf(error);
 
+const isIdle = async (open: OpenRepository): Promise<boolean> =>
+  open.repository.isShared === true && !(await isPrimary(open));
+
 /** Makes a backup. Undefined if `wanted` is `due` and no backup is due. */
 export const backUp = (open: OpenRepository, wanted: Kind | 'due'): Promise<BackupReport | undefined> =>
   withServiceLock(open, 'backup', async () => {
     const path = join(open.paths.state, notesOf(open.service).backups);
     const { making: _, ...noted } = decodeBackupStatus(await readNote(path)) ?? firstNotes(Date.now());
     let status: BackupJobStatus = noted;
+    const onlyLooks = await isIdle(open);
+    if (onlyLooks && wanted !== 'due') throw notPrimary(await open.members(), 'makes backups');
     try {
+      if (onlyLooks) {
+        const idle = 'the primary makes the backups';
+        await writeNote(path, { ...seen(status, await readRepositoryCatalog(open)), idle });
+        return undefined;
+      }
       const before = await openRepositoryCatalog(open);
       status = seen(status, before);
-      const kind =
-        wanted === 'due' ? dueNow(open.repository, before, await timelineNow(open), Date.now()) : wanted;
+      const kind = wanted === 'due' ? await dueHere(open, before) : wanted;
       await writeNote(path, kind === undefined ? status : { ...status, making: Date.now() });
       if (kind === undefined) return undefined;
       const after = await takeBackup(open, before, kind, (await readVerifyNotes(open)).proved?.id);
@@ -77,6 +88,7 @@ export const listStored = async (open: OpenRepository): Promise<BackupReport> =>
 };
 
 export const archive = async (open: OpenRepository): Promise<BackupReport> => {
+  if (await isIdle(open)) throw notPrimary(await open.members(), 'archives WAL');
   await archiveNow(open);
   return open.report([]);
 };

@@ -1,6 +1,8 @@
 /** Chooses the service that a backup command is about, and opens its pgBackRest repository if it has one. */
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { withPeersProofs } from '../../../cluster/backup-peers.ts';
 import { openAgent } from '../../../daemon/wiring/open.ts';
 import type { BoundService } from '../../../engine/profile/bind.ts';
 import { replaceFile } from '../../../host/files/atomic.ts';
@@ -8,17 +10,21 @@ import { acquireLock } from '../../../host/lock/agent.ts';
 import { didYouMean } from '../../../lib/suggest.ts';
 import type { Paths } from '../../../model/config.ts';
 import { OperatorError } from '../../../model/errors.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import { notesOf } from '../../../model/repository.ts';
 import { decodeVerificationStatus, type VerificationJobStatus } from '../../../model/verification-status.ts';
 import type { BackupOptions } from '../../jobs/target.ts';
 import type { BackupReport } from '../../report/backup.ts';
 import type { Stored } from '../catalog.ts';
+import type { Members } from '../members.ts';
 import { type Work, whereOf } from '../tool.ts';
 
 export interface OpenRepository extends Work {
   readonly service: string;
   readonly paths: Paths;
   readonly report: (backups: readonly Stored[]) => BackupReport;
+  /** Asks the other agents, once. A single server has no peers. */
+  readonly members: () => Promise<Members>;
 }
 
 type Candidate = Pick<BoundService, 'name' | 'backup' | 'repository'>;
@@ -54,11 +60,11 @@ export const findRepository = async (
   { paths, env, signal }: BackupOptions,
   wanted: string | undefined,
 ): Promise<OpenRepository | undefined> => {
-  const { agent } = await openAgent({ paths, env });
+  const { agent, state } = await openAgent({ paths, env });
   // An assembly may ask the cloud, and MySQL's commands make their own.
   const hasPostgresql = Object.values(agent.config.services).some(({ profile }) => profile === 'postgresql');
   if (wanted === undefined && !hasPostgresql) return undefined;
-  const { services, config } = await agent.assembly(signal);
+  const { services, config, collector } = await agent.assembly(signal);
   const { name: service = '', repository } = chooseService(services, wanted) ?? {};
   if (repository === undefined) return undefined;
   const report = (backups: readonly Stored[]): BackupReport => ({
@@ -68,7 +74,20 @@ export const findRepository = async (
     service,
     backups: backups.map(({ line }) => line),
   });
-  return { service, repository, paths, signal, report };
+  const ask = async (): Promise<Members> => {
+    if (!repository.isShared) return { self: '', peers: new Map() };
+    const ages = { membersMs: 0, secretsMs: 0, rolesMs: 0 };
+    const { identity, peers } = await collector.base(state.now(), ages, false, {
+      signal,
+      deadlineMs: 15_000,
+    });
+    return {
+      self: lastKnown(identity)?.value.instance ?? '',
+      peers: new Map(peers.map(({ instance, status }) => [instance, status?.services[service] ?? {}])),
+    };
+  };
+  let asked: Promise<Members> | undefined;
+  return { service, repository, paths, signal, report, members: () => (asked ??= ask()) };
 };
 
 /** Allows one run of a kind for a service. */
@@ -101,5 +120,6 @@ export const readVerifyNotes = async (open: OpenRepository): Promise<Verificatio
     proved,
     failed,
   } = decodeVerificationStatus(await readNote(verifyNotesPath(open))) ?? {};
-  return { v: 1, since, at: Date.now(), ...(proved && { proved }), ...(failed && { failed }) };
+  const own = { v: 1, since, at: Date.now(), ...(proved && { proved }), ...(failed && { failed }) } as const;
+  return withPeersProofs(own, [...(await open.members()).peers.values()]);
 };

@@ -1,4 +1,5 @@
 /** `agent backup verify` and `agent restore --into` with pgBackRest: a restore beside whatever runs here. */
+
 import { dirname, join, resolve } from 'node:path';
 import { rename, rmdir } from '../../../host/files/guarded.ts';
 import { OperatorError } from '../../../model/errors.ts';
@@ -7,8 +8,10 @@ import { planText } from '../../report/restore-plan.ts';
 import { isAccessible } from '../../servers/tool.ts';
 import { freeBytes } from '../../store/room.ts';
 import { readRepositoryCatalog, type Stored } from '../catalog.ts';
+import { verifierAmong } from '../members.ts';
 import { discard, needRoom, type Restore, readAll, restoreWith } from '../restore.ts';
 import { preloadedIn } from '../scratch-server.ts';
+import { isPrimary } from '../take.ts';
 import { type End, routeTo } from '../timelines.ts';
 import { programOf, runAsServer, writeAsServer } from '../tool.ts';
 import { causeOf } from './backup.ts';
@@ -80,7 +83,14 @@ export const verifyIfDue = async (
   const { verify } = open.repository;
   if (verify === undefined) return undefined;
   const status = await readVerifyNotes(open);
-  await writeNote(verifyNotesPath(open), status);
+  const members = await open.members();
+  const verifier = verifierAmong(members, {
+    isPrimary: await isPrimary(open),
+    failedAt: status.failed?.at ?? 0,
+  });
+  const idle = verifier === members.self ? undefined : `it is the turn of ${verifier}`;
+  await writeNote(verifyNotesPath(open), { ...status, idle });
+  if (idle !== undefined) return undefined;
   const isWithin = (then: { readonly at: number } | undefined, ms: number): boolean =>
     then !== undefined && then.at <= status.at && status.at - then.at < ms;
   if (

@@ -15,33 +15,27 @@ import { isAccessible } from '../../servers/tool.ts';
 import { readRepositoryCatalog } from '../catalog.ts';
 import { needRoom, type Restore, restoreWith } from '../restore.ts';
 import { tablespacesOf } from '../tablespaces.ts';
-import { archiveNow, timelineNow } from '../take.ts';
+import { archiveNow, isPrimary } from '../take.ts';
 import { type End, routeTo } from '../timelines.ts';
 import { claim } from './begin.ts';
 import { type OpenRepository, withServiceLock } from './open.ts';
 import { type RestoreRequest, runtimeOf } from './restore.ts';
 
-type Wanted = RestoreRequest & { readonly to: End & {} };
+export type Wanted = RestoreRequest & { readonly to: End & {} };
 
 const beside = ({ repository }: OpenRepository, name: string): string =>
   join(dirname(repository.server.datadir), name);
 
-const isUp = (open: OpenRepository): Promise<boolean> =>
-  timelineNow(open).then(
-    () => true,
-    () => false,
-  );
-
 /** A server that is down cannot archive, and may be the reason for the rewind. One that is up has to. */
 const archiveIfUp = async (open: OpenRepository): Promise<void> => {
-  if (await isUp(open)) await archiveNow(open);
+  if (await isPrimary(open)) await archiveNow(open);
 };
 
-const restoreFor = async (open: OpenRepository, wanted: Wanted): Promise<Restore> => {
+export const restoreFor = async (open: OpenRepository, wanted: Wanted): Promise<Restore> => {
   const { service, repository } = open;
   if (await isAccessible(beside(open, rewindNames.ready)))
     throw new OperatorError('refused', `a rewind of ${service} waits for its agent`, 'agent status');
-  if ((await readdir(repository.server.datadir).catch(() => [])).length === 0)
+  if (!repository.isShared && (await readdir(repository.server.datadir).catch(() => [])).length === 0)
     throw new OperatorError(
       'refused',
       `${service} has no data to rewind`,
@@ -96,4 +90,4 @@ export const orderRewind = (open: OpenRepository, wanted: Wanted): Promise<void>
 
 /** Whether the server runs on the restored data. */
 export const isRewound = async (open: OpenRepository): Promise<boolean> =>
-  !(await isAccessible(beside(open, rewindNames.ready))) && isUp(open);
+  !(await isAccessible(beside(open, rewindNames.ready))) && isPrimary(open);

@@ -34,6 +34,24 @@ export const note = (
   step: { id: `${stage}/state.note/${subject}`, kind: 'state.note', patch: {}, ...content, because },
 });
 
+export const command = (
+  stage: string,
+  subject: string,
+  argv: readonly string[],
+  because: string,
+  user?: string,
+): DoWant => ({
+  kind: 'do',
+  step: {
+    id: `${stage}/command.run/${subject}`,
+    kind: 'command.run',
+    argv,
+    ...(user === undefined ? {} : { user }),
+    timeoutMs: 120_000,
+    because,
+  },
+});
+
 /** Has the step's result noted for the failover timeline (the follow-up rule in docs/internals/protocol.md). */
 export const effected = (want: DoWant, effect: EffectRef): DoWant => ({
   ...want,

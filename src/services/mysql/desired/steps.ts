@@ -2,7 +2,7 @@
 import type { Text } from '../../../model/secret.ts';
 import type { DoWant } from '../../../model/want.ts';
 
-export { create, effected, note } from '../../common/replication/steps.ts';
+export { command, create, effected, note } from '../../common/replication/steps.ts';
 export { evenFull, evenPaused, refuse, waitFor } from '../../common/wants.ts';
 
 export const sql = (
@@ -19,24 +19,6 @@ export const sql = (
 /** Sets a deadline, in ms since boot, after which the statements are not started. */
 export const notAfter = (want: DoWant, at: number): DoWant =>
   want.step.kind === 'sql.run' ? { ...want, step: { ...want.step, notAfter: at } } : want;
-
-export const command = (
-  stage: string,
-  subject: string,
-  argv: readonly string[],
-  because: string,
-  user?: string,
-): DoWant => ({
-  kind: 'do',
-  step: {
-    id: `${stage}/command.run/${subject}`,
-    kind: 'command.run',
-    argv,
-    ...(user === undefined ? {} : { user }),
-    timeoutMs: 120_000,
-    because,
-  },
-});
 
 /** Writes a file that records a fact. A rollback of the stage must not restore an older version of it. */
 export const write = (

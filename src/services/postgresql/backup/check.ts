@@ -1,18 +1,19 @@
 /** The checks of backups. They read the notes of the timers' runs and the server's own queue, never the repository. */
+
+import { withPeersBackups, withPeersProofs } from '../../../cluster/backup-peers.ts';
 import type { Files } from '../../../host/files/port.ts';
 import { messageOf } from '../../../lib/message.ts';
 import { showDuration } from '../../../lib/quantity.ts';
-import { decodeBackupStatus } from '../../../model/backup-status.ts';
-import { stateDirectory } from '../../../model/places.ts';
+import type { JsonObject } from '../../../model/json.ts';
 import { unitNameOf } from '../../../model/program.ts';
-import { backupUnitOf, notesOf } from '../../../model/repository.ts';
+import { backupUnitOf } from '../../../model/repository.ts';
 import type { Instant } from '../../../model/time.ts';
-import { decodeVerificationStatus } from '../../../model/verification-status.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import { listIf } from '../../common/observe.ts';
 import { backupAgeVerdict, noBackupRunVerdict } from '../../common/verdict-backup.ts';
 import { verificationVerdict } from '../../common/verdict-verification.ts';
 import { type Timer, timerPathOf } from './desired-timers.ts';
+import { readJobNotes } from './observe.ts';
 import { type Backed, repositoryOf } from './options.ts';
 
 /** How long a full WAL file may wait, ms. After a failure the server tries again each minute. */
@@ -36,6 +37,10 @@ const checkArchive = async (
     const found =
       since === undefined ? 'none waits' : `${waiting.length} waiting, the oldest for ${showDuration(age)}`;
     if (age < waitsMs.degraded) return { ...say('pass', found, 'the archive keeps up'), measure };
+    if (await files.exists(`${server.datadir}/standby.signal`)) {
+      const because = `this standby keeps WAL until it sees it in the repository: run agent backup logs on the primary, and agent backup list here`;
+      return { ...say('degraded', found, because), measure };
+    }
     const because = `archiving fails or is too slow, and the WAL fills the disk: agent backup logs --service ${service}; journalctl -u ${unitNameOf(service)}`;
     return { ...say(age < waitsMs.fail ? 'degraded' : 'fail', found, because), measure };
   } catch (error) {
@@ -47,16 +52,16 @@ export const checkBackups = async (
   backed: Backed,
   files: Files,
   { wall, mono }: Instant,
+  peers: readonly JsonObject[] = [],
 ): Promise<readonly CheckVerdict[]> => {
   const { service } = backed;
   const { full, incremental = full, verify } = repositoryOf(backed);
   const every = Math.min(full.every, incremental.every);
-  const noted = (name: 'backups' | 'proofs') =>
-    files.read(`${stateDirectory}/${notesOf(service)[name]}`).catch(() => undefined);
   // The earliest time at which the timer could have run. One that is not installed yet cannot have.
   const began = async (timer: Timer): Promise<number> =>
     Math.max(wall - mono, (await files.changedAt(timerPathOf(service, timer)).catch(() => 0)) ?? wall);
-  const [status, unit] = [decodeBackupStatus(await noted('backups')), backupUnitOf(service, 'backup')];
+  const notes = await readJobNotes(service, files);
+  const [status, unit] = [notes.made && withPeersBackups(notes.made, peers), backupUnitOf(service, 'backup')];
   const made =
     status === undefined
       ? noBackupRunVerdict(await began('backup'), every, wall, unit)
@@ -64,7 +69,7 @@ export const checkBackups = async (
   const found = [made, await checkArchive(backed, files, wall)];
   if (verify === undefined) return found;
   const proofs = {
-    look: decodeVerificationStatus(await noted('proofs')),
+    look: notes.proofs && withPeersProofs(notes.proofs, peers),
     verify,
     began: await began('proof'),
     now: wall,

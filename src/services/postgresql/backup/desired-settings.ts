@@ -1,14 +1,16 @@
 /** pgBackRest's configuration file, and the server's settings that send the WAL to it. Pure. */
+
 import { posix } from 'node:path';
+import { countedMembers } from '../../../cluster/members/digest.ts';
 import type { Retention } from '../../../model/backup.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { type SecretBundle, secretMatches, type Text } from '../../../model/secret.ts';
 import type { FileWant, Want } from '../../../model/want.ts';
-
 import { day } from '../../common/backup-options.ts';
-import { heading } from '../../common/desired-files.ts';
+import { heading, textFile } from '../../common/desired-files.ts';
 import { refuse, waitFor } from '../../common/wants.ts';
+import { archiveScript, archiveScriptPath } from './archive-script.ts';
 import { type Backed, encryptionKey, repositoryOf, s3KeyOf } from './options.ts';
 
 type Options = { readonly [name: string]: Text[number] | undefined };
@@ -17,12 +19,21 @@ type Credentials = SecretBundle['credentials'];
 /** The settings of the server. `archive_mode` takes effect only with a restart. */
 export const archiveSettings = (backed: Backed | undefined): { readonly [name: string]: string } => {
   if (backed === undefined) return {};
-  const { configPath, stanza } = repositoryOf(backed);
+  const repository = repositoryOf(backed);
+  const { configPath, stanza } = repository;
   return {
-    archive_mode: 'on',
-    archive_command: `pgbackrest --config=${configPath} --stanza=${stanza} archive-push "%p"`,
+    archive_mode: backed.isMember ? 'always' : 'on',
+    archive_command: backed.isMember
+      ? `exec bash ${archiveScriptPath(repository)} "%p"`
+      : `pgbackrest --config=${configPath} --stanza=${stanza} archive-push "%p"`,
     archive_timeout: `${Math.round(backed.backup.logs / 1_000)}s`,
   };
+};
+
+export const archiveScriptFile = (backed: Backed, { members }: Pick<Facts, 'members'>): FileWant => {
+  const [repository, list] = [repositoryOf(backed), lastKnown(members)?.value];
+  const script = archiveScript(repository, list !== undefined && countedMembers(list).length === 1);
+  return { ...textFile(archiveScriptPath(repository), script, 'it archives the WAL'), lasting: true };
 };
 
 /** pgBackRest counts full backups, or whole days. */
@@ -75,6 +86,8 @@ export const configFile = (backed: Backed, credentials: Credentials, home?: stri
     'start-fast': 'y',
     // After a failure the server's archiver rests for a minute, which is as long as a backup would wait for it.
     'archive-timeout': '180',
+    // It refuses archive_mode = always, for fear that standbys push WAL too.
+    'archive-mode-check': backed.isMember ? 'n' : undefined,
     'lock-path': `${server.socketDirectory}/pgbackrest-${service}`,
     'log-level-file': 'off',
     'log-level-console': 'off',

@@ -1,8 +1,10 @@
 /** The systemd timers that make a service's backups and verify them, outside the agent. Pure. */
+import type { Facts } from '../../../model/facts.ts';
 import { backupUnitOf } from '../../../model/repository.ts';
 import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
+import { command, note } from '../../common/replication/steps.ts';
 
 export type Timer = 'backup' | 'proof';
 
@@ -79,3 +81,15 @@ export const timerWants = (service: string, timer: Timer): readonly Want[] => [
   ...filesOf(service, timer),
   timerOf(service, timer),
 ];
+
+/** A member's timer starts while its server is a standby. Without this run, a new cluster would archive nothing until the next. */
+export const firstRunWants = (service: string, { state, published }: Facts): readonly Want[] => {
+  const [key, stage] = [`${service}.backupStarted`, `${service}/backups`];
+  if (published?.[service]?.['readOnly'] !== false || state.notes[key]?.['done'] === true) return [];
+  const because = 'this server has become the primary, and a backup may be due';
+  const argv = ['systemctl', '--no-block', 'restart', `${backupUnitOf(service, 'backup')}.service`];
+  return [
+    command(stage, 'first-run', argv, because),
+    note(stage, 'first-run', { notes: { [key]: { done: true } } }, because),
+  ];
+};

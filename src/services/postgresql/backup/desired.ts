@@ -1,13 +1,15 @@
 /** What backups add to a PostgreSQL service: their stages, and what comes before a new database. Pure. */
+
 import type { Facts } from '../../../model/facts.ts';
 import { backupUnitOf } from '../../../model/repository.ts';
 import type { DesiredStage, PackageWant, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
+import { beginOfRewind } from '../../common/replication/rewind.ts';
 import type { Input } from '../options.ts';
 import { backedOf } from './backed.ts';
 import { beginFiles, beginWants, begunWants } from './desired-begin.ts';
-import { settingsWant } from './desired-settings.ts';
-import { removal, timers, timerWants, unitPathOf } from './desired-timers.ts';
+import { archiveScriptFile, settingsWant } from './desired-settings.ts';
+import { firstRunWants, removal, timers, timerWants, unitPathOf } from './desired-timers.ts';
 import type { BackupsSeen } from './observe.ts';
 import { configPathOf } from './options.ts';
 
@@ -29,7 +31,8 @@ export const beforeCreating = (
   if (backed === undefined) return create;
   const settings = settingsWant(backed, facts);
   if (settings.kind !== 'file') return [settings];
-  const first = beginWants(backed, settings, seen ?? { timers: [] }, facts.at.wall);
+  const backup = { ...backed.backup, begin: beginOfRewind(facts) ?? backed.backup.begin };
+  const first = beginWants({ ...backed, backup }, settings, seen ?? { timers: [] }, facts.at.wall);
   const isHeld = first.some(({ kind }) => kind === 'wait' || kind === 'refuse');
   return [pgbackrest, settings, ...first, ...(isHeld ? [] : create)];
 };
@@ -64,7 +67,9 @@ export const backupStages = (
     ...begunWants(service),
     pgbackrest,
     settingsWant(backed, facts),
+    ...(backed.isMember ? [archiveScriptFile(backed, facts)] : []),
     ...timerWants(service, 'backup'),
+    ...(backed.isMember ? firstRunWants(service, facts) : []),
   ];
   return [...stage('backups', [service], wants), ...proofs];
 };

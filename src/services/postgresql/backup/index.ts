@@ -1,7 +1,9 @@
 /** Adds backups to the profile: their validation, stages, checks and files. */
 
+import { publishedBy } from '../../../cluster/backup-peers.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { timed } from '../../common/check-verdict.ts';
+import { publishRewind } from '../../common/replication/rewind.ts';
 import type { Observed } from '../observed.ts';
 import type { PostgresqlOptions } from '../options.ts';
 import { backedOf } from './backed.ts';
@@ -30,10 +32,19 @@ export const withBackups = (server: Postgresql): Postgresql => ({
     ...server.desired(input, facts, observed),
     ...backupStages(input, facts, observed.backups),
   ],
-  check: async (input, base, ports, ctx) => {
-    const [own, backed] = [await server.check(input, base, ports, ctx), backedOf(input)];
+  publish: (input, observed, facts) => ({
+    ...server.publish(input, observed, facts),
+    ...(backedOf(input)?.isMember && {
+      ...observed.backups?.shared,
+      ...publishRewind(facts),
+      verifies: input.options.backup?.verify !== undefined,
+    }),
+  }),
+  check: async (input, base, ports, ctx, seen) => {
+    const [own, backed] = [await server.check(input, base, ports, ctx, seen), backedOf(input)];
     if (backed === undefined) return own;
-    return [...own, ...(await timed(input.service, () => checkBackups(backed, ports.files, base.at)))];
+    const peers = backed.isMember ? publishedBy(base.peers, input.service) : [];
+    return [...own, ...(await timed(input.service, () => checkBackups(backed, ports.files, base.at, peers)))];
   },
   leaves: (input) => {
     const [own = { units: [] }, { units, files }] = [server.leaves?.(input), backupLeaves(input)];

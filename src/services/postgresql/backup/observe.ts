@@ -1,12 +1,17 @@
 /** What the host has of a service's backups: their timers, and the run that fills an empty data directory. */
 
+import { publishBackups } from '../../../cluster/backup-peers.ts';
 import type { ServicePorts } from '../../../engine/profile/profile.ts';
+import type { Files } from '../../../host/files/port.ts';
+import { decodeBackupStatus } from '../../../model/backup-status.ts';
 import type { CallContext } from '../../../model/call.ts';
-import { runtimeDirectory } from '../../../model/places.ts';
+import type { JsonObject } from '../../../model/json.ts';
+import { runtimeDirectory, stateDirectory } from '../../../model/places.ts';
 import type { Reading } from '../../../model/reading.ts';
 import { type BeginAnswer, backupUnitOf, decodeAnswer, notesOf } from '../../../model/repository.ts';
 import type { Instant } from '../../../model/time.ts';
 import type { UnitState } from '../../../model/units.ts';
+import { decodeVerificationStatus } from '../../../model/verification-status.ts';
 import { attempt, unitOf } from '../../common/observe.ts';
 import { type Timer, timerPathOf, timers } from './desired-timers.ts';
 
@@ -14,7 +19,18 @@ export interface BackupsSeen {
   readonly timers: readonly Timer[];
   /** Absent without backups. */
   readonly begin?: { readonly unit: Reading<UnitState>; readonly answer: BeginAnswer | undefined };
+  /** What other members need of the timers' notes. */
+  readonly shared?: JsonObject;
 }
+
+export const readJobNotes = async (service: string, files: Files) => {
+  const noted = (name: 'backups' | 'proofs') =>
+    files.read(`${stateDirectory}/${notesOf(service)[name]}`).catch(() => undefined);
+  return {
+    made: decodeBackupStatus(await noted('backups')),
+    proofs: decodeVerificationStatus(await noted('proofs')),
+  };
+};
 
 /** Reads the timers, and the state of the initial restore. Never rejects. */
 export const observeBackups = async (
@@ -32,5 +48,6 @@ export const observeBackups = async (
   // In this order, a run that has ended has left its answer.
   const unit = await attempt(at, () => unitOf(units, `${backupUnitOf(service, 'begin')}.service`, ctx));
   const text = await files.read(`${runtimeDirectory}/${notesOf(service).answer}`).catch(() => undefined);
-  return { ...seen, begin: { unit, answer: decodeAnswer(text) } };
+  const { made, proofs } = await readJobNotes(service, files);
+  return { ...seen, begin: { unit, answer: decodeAnswer(text) }, shared: publishBackups(made, proofs) };
 };

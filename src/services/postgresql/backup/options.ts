@@ -98,6 +98,8 @@ export interface Backed {
   readonly config: AgentConfig;
   readonly backup: Backup;
   readonly server: Repository['server'];
+  /** Whether the server is a member of a cluster. */
+  readonly isMember: boolean;
 }
 
 export const encryptionKey = 'backup-encryption';
@@ -139,7 +141,7 @@ export const backupProblems = (
 export const configPathOf = (service: string, config: AgentConfig): string =>
   `${serviceFolders(service, config).settings}/pgbackrest.conf`;
 
-export const repositoryOf = ({ service, config, backup, server }: Backed): Repository => {
+export const repositoryOf = ({ service, config, backup, server, isMember }: Backed): Repository => {
   const { target, endpoint, name: own = service, full, incremental, verify, keep, scratch } = backup;
   const elsewhere = endpoint && { endpoint: `https://${endpoint.host}:${endpoint.port}` };
   return {
@@ -152,6 +154,7 @@ export const repositoryOf = ({ service, config, backup, server }: Backed): Repos
     ...(verify === undefined ? {} : { verify }),
     ...(keep === undefined ? {} : { keep }),
     scratch,
+    ...(isMember && { isShared: true }),
     server,
   };
 };

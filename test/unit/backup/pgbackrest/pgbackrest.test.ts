@@ -6,8 +6,10 @@ import {
   type Stored,
 } from '../../../../src/backup/pgbackrest/catalog.ts';
 import { chooseService } from '../../../../src/backup/pgbackrest/jobs/open.ts';
+import { verifierAmong } from '../../../../src/backup/pgbackrest/members.ts';
 import { dueNow, sparing } from '../../../../src/backup/pgbackrest/take.ts';
 import { parseHistory, routeAmong } from '../../../../src/backup/pgbackrest/timelines.ts';
+import { withPeersProofs } from '../../../../src/cluster/backup-peers.ts';
 import type { BackupSettings } from '../../../../src/model/backup.ts';
 import type { Repository } from '../../../../src/model/repository.ts';
 
@@ -117,6 +119,46 @@ describe('after a rewind', () => {
       began: 7,
       left: { size: 2 },
     });
+  });
+});
+
+describe('in a cluster', () => {
+  const promoted = (parent: number) => `${parent}\t0/${parent}000000\tno recovery target specified\n`;
+  const rewound = '1\t0/900000\tbefore 2026\n# hostkeel: timeline 3 began at 2026-12-24T12:00:00.000Z\n';
+  const timelines = ['', promoted(1), rewound, rewound + promoted(3)].map((text, n) =>
+    parseHistory(n + 1, text, n && at('31T00:00:00')),
+  );
+
+  it.for([
+    ['24T03:00:00', 4, 2],
+    ['24T13:00:00', 4, 4],
+    ['24T13:00:00', 3, 3],
+  ] as const)('%s, with WAL up to timeline %i, follows the failovers to %i', ([time, last, wanted]) => {
+    const backup = {
+      ...stored('aF', '24T02:00:01'),
+      lastSegment: `0000000${last}`,
+      line: { id: 'aF', position: '0/100' },
+    };
+    const to = { moment: at(time) };
+    expect(
+      routeAmong({ repository }, { ...catalog, backups: [backup] }, timelines, { id: undefined, to })
+        .timeline,
+    ).toBe(wanted);
+  });
+
+  it('one replica verifies, and another after it has failed', () => {
+    const replica = { streams: true, verifies: true };
+    const among = (peers: object) =>
+      verifierAmong({ self: 'a', peers: new Map(Object.entries(peers)) }, { isPrimary: true, failedAt: 0 });
+    expect(among({ c: replica, b: replica })).toBe('b');
+    expect(among({ b: { ...replica, unprovedBackup: { id: 'aF', at: 1 } }, c: replica })).toBe('c');
+    expect(among({ b: {}, c: { streams: true } })).toBe('a');
+  });
+
+  it("only a later verification by a peer ends this host's failure", () => {
+    const own = { v: 1, since: 0, at: 5, failed: { id: 'aF', at: 5, because: 'no room' } } as const;
+    const failed = (at: number) => withPeersProofs(own, [{ provedBackup: { id: 'aF', at } }]).failed;
+    expect([failed(4), failed(6)]).toEqual([own.failed, undefined]);
   });
 });
 

@@ -19,6 +19,7 @@ import { testHost } from '../../../support/builders/host.ts';
 
 const now = { wall: 1_000_000, mono: 1_000 };
 const backed = (backup: object): Backed => ({
+  isMember: false,
   service: 'db',
   config: {} as AgentConfig,
   backup: backupSchema.parse({ target: 's3://bucket/shop', ...backup }),

@@ -14,10 +14,10 @@ import type { Facts } from '../../../../model/facts.ts';
 import type { JsonObject } from '../../../../model/json.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { docPage } from '../../../../model/remedies.ts';
-import { notedRewind } from '../../../../model/rewind.ts';
 import type { Voter } from '../../../../model/roles.ts';
 import { sourceBegin } from '../../../../model/source.ts';
 import type { Want } from '../../../../model/want.ts';
+import { beginOfRewind } from '../../../common/replication/rewind.ts';
 import { create, refuse, waitFor } from '../../desired/steps.ts';
 import type { Observed } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
@@ -34,15 +34,8 @@ const waitBecause = (until: string, whom: readonly string[], because: string): B
   waiting(waitFor('barrier', until, whom, because));
 
 /** The backup that this incarnation starts from: that of the rewind which created it, else the source, else `backup.begin`. */
-export const beginOf = (
-  { options }: Pick<Input, 'options'>,
-  { state, members }: Facts,
-): string | undefined => {
-  const rewind = notedRewind(state, 'entered');
-  return rewind !== undefined && rewind.incarnation === lastKnown(members)?.value.incarnation
-    ? rewind.begin
-    : ((options.source && sourceBegin) ?? options.backup?.begin);
-};
+export const beginOf = ({ options }: Pick<Input, 'options'>, facts: Facts): string | undefined =>
+  beginOfRewind(facts) ?? (options.source && sourceBegin) ?? options.backup?.begin;
 
 /** The data directory is empty, and stays so until the cluster has a primary or a backup is restored here. */
 export const awaitsData = (input: Pick<Input, 'options'>, facts: Facts, { datadir }: Observed): boolean => {

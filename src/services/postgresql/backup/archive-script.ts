@@ -1,0 +1,98 @@
+/** The archive_command of a cluster's members ("PostgreSQL's archive" in docs/internals/backups.md). Pure. */
+import { posix } from 'node:path';
+import type { Repository } from '../../../model/repository.ts';
+
+/** pgBackRest makes no backup unless its name is in the command. */
+export const archiveScriptPath = ({ configPath }: Repository): string =>
+  posix.join(posix.dirname(configPath), 'pgbackrest-archive.sh');
+
+/** Whether as many replicas as a commit waits for, and at least one, have the WAL up to `$position`. */
+const isReplicated = `SELECT count(*) >= coalesce(substring(current_setting('synchronous_standby_names') FROM '([0-9]+) *[(]')::int, 1)
+    FROM pg_stat_replication WHERE state = 'streaming' AND replay_lsn IS NOT NULL AND flush_lsn >= '$position'
+    AND (sync_state <> 'async' OR current_setting('synchronous_standby_names') = '')`;
+
+/** The server runs it in the data directory, with the path of a WAL file. `isAlone`: the cluster has no other member. */
+export const archiveScript = ({ configPath, stanza, server }: Repository, isAlone: boolean): string => `
+export LC_ALL=C
+path=$1 name=\${1##*/} notes=${server.socketDirectory}/.hostkeel-archive-${server.port}
+mapfile -t server <postmaster.pid
+read -r program _ <postmaster.opts
+# A note counts for one repository and one run of the server, which is promoted only once.
+run="\${server[0]} \${server[2]} $(cksum <${configPath})" || exit 1
+
+backrest() { pgbackrest --config=${configPath} --stanza=${stanza} "$@"; }
+sql() { "\${program%/*}/psql" -XAtw -h ${server.socketDirectory} -p ${server.port} -d postgres -c "$1"; }
+note() { printf '%s\\n' "$run" "$2" >"$notes.$1"; }
+recall() { { read -r of && [ "$of" = "$run" ] && read -r "$1"; } 2>/dev/null <"$notes.$1"; }
+
+# 45: the repository has that file with other bytes. For an earlier timeline, that is its own primary's copy.
+push() {
+  backrest archive-push "$1" && return
+  local code=$? file=\${1##*/}
+  [[ $code = 45 && \${file:0:8} < $timeline ]] || return $code
+}
+
+is_archived() {
+  recall newest && [[ ! $newest < \${name:0:24} ]] && return
+  [[ $(backrest info --output=json) =~ .*'"max":"'([0-9A-F]{24}) ]] || return
+  newest=\${BASH_REMATCH[1]}
+  note newest "$newest"
+  [[ ! $newest < \${name:0:24} ]]
+}
+
+is_disk_short() {
+  local waiting=(pg_wal/archive_status/*.ready)
+  (( \${#waiting[@]} * $(stat -c %s "$path") > $(stat -f -c '%a * %S' pg_wal/) ))
+}
+
+# A standby keeps a segment until the primary has archived it. Fails when this server is promoted first.
+hold() {
+  local turn=0
+  while [ -e standby.signal ]; do
+    [[ $name != *.history ]] || return 0
+    if (( turn++ % 10 == 0 )); then
+      is_archived && return 0
+      is_disk_short && echo "$name is not in the repository, but this standby has no room to keep it" && return 0
+    fi
+    sleep 1
+  done
+  return 1
+}
+
+# Until a replica has this timeline, a successor could choose the same number for another one.
+begin_timeline() {
+  local position file
+  until position=$(sql 'SELECT pg_current_wal_flush_lsn() WHERE NOT pg_is_in_recovery()') && [ -n "$position" ]; do sleep 1; done
+  timeline=$(sql "SELECT left(pg_walfile_name('$position'), 8)") || return
+  until ${isAlone} || [ "$(sql "${isReplicated}")" = t ]; do sleep 1; done
+  for file in pg_wal/*.history; do
+    [ ! -e "$file" ] || [ "pg_wal/$timeline.history" \\< "$file" ] || push "$file" || return
+  done
+  # The first segment has the last commits of the previous primary.
+  sql 'SELECT pg_switch_wal()' && note timeline "$timeline"
+} >/dev/null
+
+archive() {
+  hold && return
+  recall timeline || begin_timeline || return
+  [[ $name = *.history ]] || push "$path"
+}
+
+# A shutdown waits for this command, and a switchover for the shutdown. After a code above 128 the server does not try again.
+set -m
+# The answer is repeated, because a read that times out may drop a character.
+coproc { archive >&2 && echo 000 || echo 111; read -r; }
+set +m
+worker=$COPROC_PID
+trap 'kill -- -$worker 2>/dev/null' EXIT
+while mapfile -t server <postmaster.pid && [[ \${server[7]} != stopping* ]] && kill -0 "\${server[0]}"; do
+  read -r -t 0.05 -N 1 -u "\${COPROC[0]}" digit
+  case $?:$digit in
+    *:0) exit 0 ;;
+    142:) ;;
+    *) exit 1 ;;
+  esac
+done
+echo "the server stops, so the next primary archives $name" >&2
+exit 143
+`;

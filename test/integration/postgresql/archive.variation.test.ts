@@ -1,0 +1,99 @@
+/**
+ * The archive of a cluster, in orders of events that agents cannot be made to keep. It needs Debian's pgbackrest on this machine.
+ * test/e2e/services/postgresql-cluster-backups.variation.test.ts has the same script under agents.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { describe, expect, it, vi } from 'vitest';
+import { must } from '../../../lab/bed/run.ts';
+import { readRepositoryCatalog } from '../../../src/backup/pgbackrest/catalog.ts';
+import { restoreWith } from '../../../src/backup/pgbackrest/restore.ts';
+import {
+  archiveNow,
+  dueHere,
+  openRepositoryCatalog,
+  takeBackup,
+} from '../../../src/backup/pgbackrest/take.ts';
+import { type End, routeTo } from '../../../src/backup/pgbackrest/timelines.ts';
+import { ask } from '../../../src/backup/pgbackrest/tool.ts';
+import { type ArchivingServer, startArchivingServers } from '../../support/postgresql/archiving.ts';
+
+const patiently = { timeout: 40_000, interval: 200 };
+const query = "SELECT string_agg(n::text, ' ' ORDER BY n) FROM t";
+
+const backedUp = async () => {
+  const servers = await startArchivingServers();
+  const { work, sql } = servers.a;
+  await sql('CREATE TABLE t (n int)');
+  await takeBackup(work, await openRepositoryCatalog(work), 'full', undefined);
+  return servers;
+};
+
+const restored = async ({ work, home }: ArchivingServer, to: End): Promise<string> => {
+  const route = await routeTo(work, await readRepositoryCatalog(work), { id: undefined, to });
+  const places = { directory: join(home, 'back'), runtime: join(home, 'run') };
+  const restore = { ...work, ...route, ...places, to, service: 'db', doing: () => undefined };
+  return (await restoreWith(restore, async (at) => ({ rows: await ask(work, at, query) }))).rows;
+};
+
+const untilReplayed = (server: ArchivingServer, rows: string) =>
+  vi.waitFor(async () => expect(await server.sql(query)).toBe(rows), patiently);
+
+describe.runIf(existsSync('/usr/bin/pgbackrest'))("a cluster's archive", { timeout: 200_000 }, () => {
+  it('has what a dead primary did not archive, far beyond wal_keep_size, and each moment around the failover', async () => {
+    const { a, b, c } = await backedUp();
+    a.useRepository('unreachable');
+    for (let n = 1; n <= 8; n++) {
+      await a.sql(`INSERT INTO t VALUES (${n})`);
+      await a.sql('SELECT pg_switch_wal(); CHECKPOINT');
+      await b.sql('CHECKPOINT');
+    }
+    await a.sql('INSERT INTO t VALUES (9)');
+    const moment = Date.now();
+    await a.sql('INSERT INTO t VALUES (10)');
+    await untilReplayed(b, await a.sql(query));
+    await a.kill();
+    await b.promote();
+    await c.follow(b);
+    await b.sql('INSERT INTO t VALUES (11)');
+    await archiveNow(b.work);
+    expect(await restored(c, 'latest')).toBe('1 2 3 4 5 6 7 8 9 10 11');
+    expect(await restored(c, { moment })).toBe('1 2 3 4 5 6 7 8 9');
+    expect(await dueHere(b.work, await readRepositoryCatalog(b.work))).toBeUndefined();
+    await takeBackup(b.work, await readRepositoryCatalog(b.work), 'incr', undefined);
+    expect(await restored(c, undefined)).toBe('1 2 3 4 5 6 7 8 9 10 11');
+    await vi.waitFor(() => expect(c.waiting()).toEqual([]), patiently);
+  });
+
+  it('has nothing of a timeline that no replica has, so that a successor can take its number', async () => {
+    const { a, b, c, archived } = await backedUp();
+    await a.sql('INSERT INTO t VALUES (1)');
+    await a.run('pg_ctl', 'stop');
+    await b.promote();
+    await b.sql('SET synchronous_commit = local; INSERT INTO t VALUES (666)');
+    await b.sql('SELECT pg_switch_wal()');
+    await sleep(4_000);
+    await b.kill();
+    expect(archived().filter((name) => name.startsWith('00000003'))).toEqual([]);
+    await c.promote();
+    await a.start();
+    await a.follow(c);
+    await c.sql('INSERT INTO t VALUES (2)');
+    await archiveNow(c.work);
+    expect(archived()).toContain('00000003.history');
+    expect(await restored(a, 'latest')).toBe('1 2');
+  });
+
+  it('holds up no stop and no promotion while the repository hangs', async () => {
+    const { a, b } = await backedUp();
+    const info = join(a.home, '../repo/archive/db/archive.info');
+    await must(['sh', '-c', 'rm "$0"; mkfifo -m 666 "$0"', info]);
+    await a.sql('INSERT INTO t VALUES (1); SELECT pg_switch_wal()');
+    await sleep(2_000);
+    expect(a.waiting()).not.toEqual([]);
+    await a.run('pg_ctl', 'stop', '--timeout=5');
+    await b.run('pg_ctl', 'promote', '--timeout=5');
+    expect(await b.sql(query)).toBe('1');
+  });
+});
