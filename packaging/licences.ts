@@ -18,6 +18,9 @@ const textOf = (folder: string, licence: string): string => {
   const file = readdirSync(folder).find((name) => /^licen[cs]e/i.test(name));
   if (file !== undefined) return readFileSync(join(folder, file), 'utf8');
   if (licence === 'Apache-2.0') return apache();
+  const readme = readdirSync(folder).find((name) => /^readme/i.test(name));
+  const section = readme && readFileSync(join(folder, readme), 'utf8').split(/^#+ *licen[cs]e *$/im)[1];
+  if (section?.includes('Permission is hereby granted')) return `${section.trim()}\n`;
   throw new Error(`${folder} has no licence text (${licence}). Remedy: replace the package.`);
 };
 
