@@ -12,6 +12,7 @@ import { serverKiller } from './failover/guard/kill.ts';
 import { unrenewed } from './failover/lease/terms.ts';
 import { systemClock } from './host/clock/system.ts';
 import { sqlFence } from './host/fence/sql.ts';
+import { withStopFence } from './host/fence/stop.ts';
 import { tmpfsLease } from './host/lease/tmpfs.ts';
 import { systemProcesses } from './host/processes/system.ts';
 import { mysql2Sql } from './host/sql/mysql2.ts';
@@ -45,9 +46,9 @@ const fence = sqlFence(sql);
 
 /** Loads the SQL client in advance. On a busy machine, loading would use up the deadline, and a healthy server would be killed. */
 const warmUp = async (): Promise<void> => {
-  const socket = file.read()?.guarded.socket;
+  const { socket, stop } = file.read()?.guarded ?? {};
   const limits = { signal: new AbortController().signal, deadlineMs: fenceMs };
-  if (socket !== undefined) await sql.query({ socket }, [['SELECT 1']], limits);
+  if (socket !== undefined && stop === undefined) await sql.query({ socket }, [['SELECT 1']], limits);
 };
 
 /** Fences the server, unless its lease was renewed or removed meanwhile. */
@@ -63,7 +64,12 @@ const fenceExpired = async (): Promise<Answer> => {
   // Only an agent's renewal counts here: after that of hostkeel.renew.service, nothing else would fence the server.
   if (since.mono < end) return [0, `${service} stays writable: its lease for epoch ${epoch} was renewed`];
   const processes = systemProcesses();
-  const ports = { clock, fence, kill: serverKiller(systemdUnits(processes, clock), processes) };
+  const units = systemdUnits(processes, clock);
+  const ports = {
+    clock,
+    fence: withStopFence(fence, { clock, units, processes }),
+    kill: serverKiller(units, processes),
+  };
   const { by, because, ms, wasOpen } = await fenceServer(guarded, ports, fenceMs);
   const why = unrenewed(Math.max(0, since.mono - Math.max(end, file.renewal()?.end ?? 0)));
   if (by === 'nothing') return [1, `${service} could not be fenced: ${because}; ${why}`];

@@ -1,10 +1,12 @@
 /** The sections that a configuration may leave out when none of its services needs a cluster. */
+
 import * as z from 'zod';
 import { type ClusterConfig, unnamedCluster } from '../model/config.ts';
 import type { Json } from '../model/json.ts';
 import { isObject } from './merge.ts';
 import { valueAt } from './path.ts';
 import type { ProfileSchema } from './profiles.ts';
+import { profileOf } from './profiles.ts';
 import type { Finding, Sections } from './rules.ts';
 import { name } from './values.ts';
 
@@ -34,9 +36,9 @@ const absent = {
  */
 const needsNoCluster = (value: Json, profiles: readonly ProfileSchema[]): boolean => {
   const services = valueAt(value, ['services']);
-  const named = isObject(services) ? Object.values(services).map((one) => valueAt(one, ['profile'])) : [];
+  const named = isObject(services) ? Object.values(services).map((one) => profileOf(profiles, one)) : [];
   if (named.length === 0) return services !== undefined && valueAt(value, ['roles']) === undefined;
-  return !profiles.some((profile) => profile.alone !== true && named.includes(profile.name));
+  return named.every((profile) => profile === undefined || profile.alone === true);
 };
 
 /** Whether the host has no cluster. A `cluster` with more than a name, or a role store, is meant for one. */

@@ -1,4 +1,5 @@
 /** What the configuration needs to know of a profile; src/services fills it in. */
+
 import type { z } from 'zod';
 import type { AgentConfig } from '../model/config.ts';
 import type { Footprint } from '../model/footprint.ts';
@@ -6,6 +7,7 @@ import type { JsonObject } from '../model/json.ts';
 import type { SampleHost } from '../model/sample-host.ts';
 import type { FileWant } from '../model/want.ts';
 import type { Path } from './path.ts';
+import { valueAt } from './path.ts';
 
 /** A problem that has these words is with its key. It holds for every value, also for a reference that is not resolved yet. */
 export const managedByAgent = 'managed by the agent';
@@ -45,6 +47,8 @@ export interface ProfileSchema {
   readonly votes?: boolean;
   /** The service needs no peers and no role record. */
   readonly alone?: boolean;
+  /** The profile that takes this one's place for these options, if any. They need not be valid. */
+  variant?(options: unknown): this | undefined;
   /**
    * Problems that the schema cannot express. It is a method so that profiles with their own options type fit this interface.
    * `options` is always the output of that profile's schema.
@@ -63,3 +67,12 @@ export interface ProfileSchema {
   /** Every file that the service writes with its settings, for a sample host. Pure. Called only if all is valid. */
   render(input: Given & { readonly specimen: SampleHost }): readonly FileWant[];
 }
+
+/** The profile of an entry of `services`. */
+export const profileOf = <P extends ProfileSchema>(
+  profiles: readonly P[],
+  service: unknown,
+): P | undefined => {
+  const named = profiles.find(({ name }) => name === valueAt(service, ['profile']));
+  return named?.variant?.(valueAt(service, ['options'])) ?? named;
+};

@@ -1,4 +1,5 @@
 /** Resolves a configuration's references, validates it, and collects all errors and warnings. Pure. */
+
 import * as z from 'zod';
 import type { AgentConfig, ClusterConfig, Foreground, ServiceConfig } from '../model/config.ts';
 import type { Json, JsonObject } from '../model/json.ts';
@@ -7,7 +8,7 @@ import { absentSections, aloneCluster, isAlone, withoutSecrets } from './alone.t
 import { type Claims, findClashes } from './clashes.ts';
 import { isObject } from './merge.ts';
 import { type Path, showPath, valueAt } from './path.ts';
-import { managedByAgent, type ProfileSchema } from './profiles.ts';
+import { managedByAgent, type ProfileSchema, profileOf } from './profiles.ts';
 import { type Lookup, type Resolved, resolveWith } from './references.ts';
 import { rehearse } from './rehearse.ts';
 import { adviceOf, checkRules, type Finding, type Sections } from './rules.ts';
@@ -139,7 +140,7 @@ const validateService = (
 ): ValidatedService => {
   const base: Path = ['services', service];
   const config = validator.part(serviceSchema, own(value, ...base), base).output;
-  const profile = profiles.find((p) => p.name === valueAt(value, [...base, 'profile']));
+  const profile = profileOf(profiles, valueAt(value, base));
   const raw = own(value, ...base, 'options') ?? {};
   if (profile === undefined || !isObject(raw)) return { name: service, config };
   const typed = validator.part(profile.options, raw, [...base, 'options'], true);
@@ -184,9 +185,9 @@ export const validateConfig = (
   const parts = validateSections(validator, value, isAlone(value, profiles), absentSections(value, profiles));
   const services = validateServices(validator, value, profiles);
   const names = profiles.map((p) => p.name);
-  const named = services.map(({ name }) => own(value, 'services', name, 'profile'));
-  const used = profiles.filter((p) => named.includes(p.name));
-  const votes = used.some((p) => p.votes === true);
+  const votes = services.some(
+    ({ name }) => profileOf(profiles, own(value, 'services', name))?.votes === true,
+  );
   validator.findings.push(
     ...checkRules(value, parts, votes),
     ...checkServices(value, names),

@@ -2,7 +2,9 @@
  * The types of the lease under which this host's server takes writes, and of fencing that server (the fencing and lease
  * rules in docs/internals/protocol.md).
  */
+
 import type { JsonObject } from './json.ts';
+import type { StopSignal } from './program.ts';
 
 /** A probe that tests whether a writable server still commits. Its statements contain no secrets. */
 export interface WriteProbe {
@@ -29,6 +31,12 @@ export interface Fenceable {
    * After each step, the connections whose ids it returned in a column `disconnect` are killed.
    */
   readonly closing: readonly (readonly string[])[];
+  /** For a server that no statement makes read-only. The signal stops it, and its unit starts it again as a standby. */
+  readonly stop?: {
+    readonly signal: StopSignal;
+    /** While all of these files exist, it is a standby already. */
+    readonly unless: readonly string[];
+  };
 }
 
 /** A local server that the guard watches. It is writable, or as the recorded primary may become so at any moment. */

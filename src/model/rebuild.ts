@@ -32,6 +32,8 @@ export interface RebuildPlan {
   /** The server identity of the data that is given up. */
   readonly server: string;
   readonly datadir: string;
+  /** Where old data is kept, if not in the data directory. */
+  readonly keptIn?: string;
   readonly writer: Voter;
   /** The source of the copy. Absent if the primary's binary logs hold everything. */
   readonly from?: Voter;

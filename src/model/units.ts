@@ -37,3 +37,10 @@ export interface UnitCommands {
 /** The unit has a running process that is not ready yet, and may just be slow. False between two of systemd's attempts. */
 export const isStarting = (unit: Pick<UnitState, 'active' | 'sub'> | undefined): boolean =>
   unit?.active === 'activating' && !unit.sub.startsWith('auto-restart');
+
+/** Whether that start of the unit has no process left: it is stopped, about to be restarted, or has restarted. */
+export const hasEnded = (unit: UnitState | undefined, start: string): boolean =>
+  unit !== undefined &&
+  (['inactive', 'failed'].includes(unit.active) ||
+    unit.sub.startsWith('auto-restart') ||
+    ![start, ''].includes(unit.invocation));

@@ -1,11 +1,12 @@
 /** The registry of all service profiles. */
+import { valueAt } from '../config/path.ts';
 import { type AnyProfile, binder } from '../engine/profile/bind.ts';
 import { withMetadataRules } from './common/instance-metadata.ts';
 import { describedProfile } from './described/index.ts';
 import * as metadata from './metadata-rules.ts';
 import { mysqlProfile } from './mysql/index.ts';
 import { orchestratorProfile } from './orchestrator/index.ts';
-import { postgresqlProfile } from './postgresql/index.ts';
+import { postgresqlMemberProfile, postgresqlProfile } from './postgresql/index.ts';
 import { bookkeeperProfile } from './pulsar/bookkeeper/index.ts';
 import { placesOf as bookiePlaces, unitName as bookieUnit } from './pulsar/bookkeeper/places.ts';
 import { brokerProfile } from './pulsar/broker/index.ts';
@@ -20,11 +21,17 @@ import { zookeeperProfile } from './pulsar/zookeeper/index.ts';
 import { placesOf as zookeeperPlaces, unitName as zookeeperUnit } from './pulsar/zookeeper/places.ts';
 import { routerProfile } from './router/index.ts';
 
+const postgresqlMember = binder(withMetadataRules(postgresqlMemberProfile, metadata.postgresql));
+
 export const profiles: readonly AnyProfile[] = [
   binder(withMetadataRules(mysqlProfile, metadata.mysql)),
   binder(withMetadataRules(orchestratorProfile, metadata.orchestrator)),
   binder(withMetadataRules(routerProfile, metadata.router)),
-  binder(withMetadataRules(postgresqlProfile, metadata.postgresql)),
+  {
+    ...binder(withMetadataRules(postgresqlProfile, metadata.postgresql)),
+    variant: (options) =>
+      String(valueAt(options, ['replication'])) === 'true' ? postgresqlMember : undefined,
+  },
   binder(
     versioned(
       secured(withMetadataRules(zookeeperProfile, { unit: () => zookeeperUnit }), {

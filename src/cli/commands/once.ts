@@ -142,8 +142,8 @@ const runCycles = async (ctx: CommandContext, until: number): Promise<Exit> => {
   try {
     await files.sweep();
     // An operator who reruns this has probably removed the cause. A cluster's stages keep their backoff, which protects other hosts.
-    const own = Object.entries(agent.config.services).flatMap(([name, { profile }]) =>
-      needsNoCluster(profile) ? [name] : [],
+    const own = Object.entries(agent.config.services).flatMap(([name, service]) =>
+      needsNoCluster(service) ? [name] : [],
     );
     if (own.length > 0) await state.update((before) => dueAt(before, own, clock.now().wall));
     for (const { because, remedy } of leftBehind(state.now().services, agent.config.services).problems)

@@ -1,5 +1,7 @@
 /** Records in the state what each service leaves on this host, before the first step makes any of it. */
+
 import { isDeepStrictEqual } from 'node:util';
+import { profileOf } from '../../config/profiles.ts';
 import type { Engine } from '../../engine/cycle/cycle-deps.ts';
 import type { BoundService } from '../../engine/profile/bind.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
@@ -20,7 +22,7 @@ const readTimeoutMs = 5_000;
 /** Everything that this configuration gives a service on the host. For a clustered service, only the files are known. Pure. */
 export const footprintOf = (service: string, config: AgentConfig): Wanted => {
   const own = config.services[service];
-  const profile = profiles.find(({ name }) => name === own?.profile);
+  const profile = profileOf(profiles, own);
   if (own === undefined || profile === undefined) return nothing;
   const given = { service, config, options: profile.options.parse(own.options) };
   const rendered = profile.render({ ...given, specimen: sampleHostOf(config, profile.secretKeys?.(given)) });

@@ -10,6 +10,7 @@ import type { PolledServer } from '../../failover/guard/writable-watch.ts';
 import { Prober } from '../../failover/guard/write-probe.ts';
 import { defaultTerms } from '../../failover/lease/terms.ts';
 import { sqlFence } from '../../host/fence/sql.ts';
+import { withStopFence } from '../../host/fence/stop.ts';
 import { tmpfsLease } from '../../host/lease/tmpfs.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { FencedRecord, GuardedView } from '../../model/lease.ts';
@@ -74,7 +75,11 @@ export const guardOf = (
 ): ((hooks: Pick<GuardDeps, 'wake' | 'keeps'>) => Guard) => {
   const { adapters, state, agent, proofs } = opened;
   const { clock, sql, units, processes } = adapters;
-  const fencingPorts = { clock, fence: sqlFence(sql), kill: serverKiller(units, processes) };
+  const fencingPorts = {
+    clock,
+    fence: withStopFence(sqlFence(sql), adapters),
+    kill: serverKiller(units, processes),
+  };
   const terms = defaultTerms;
   const file = tmpfsLease(runtime);
   return (hooks) => {

@@ -2,10 +2,12 @@
  * Ties a host's state to one configuration. A second one would take over the services that have the same names, and
  * abandon the rest. Configurations with only clustered services are not compared, because their data names its cluster.
  */
+
 import { createHash } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { AgentConfig } from '../../model/config.ts';
+import { profileOf } from '../../config/profiles.ts';
+import type { AgentConfig, ServiceConfig } from '../../model/config.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { OwnerRecord } from '../../model/state.ts';
 import { profiles } from '../../services/index.ts';
@@ -19,14 +21,14 @@ export const areTwoFiles = (a: string, b: string): boolean => {
   return one !== undefined && other !== undefined && one !== other;
 };
 
-export const needsNoCluster = (profile: string): boolean =>
-  profiles.some((p) => p.alone && p.name === profile);
+export const needsNoCluster = (service: ServiceConfig): boolean =>
+  profileOf(profiles, service)?.alone === true;
 
 export const ownerFrom = (path: string, { cluster, services }: AgentConfig): OwnerRecord => ({
   config: resolve(path),
   ...(cluster.provider === 'alone' ? {} : { cluster: cluster.name }),
   services: Object.keys(services),
-  alone: Object.values(services).some(({ profile }) => needsNoCluster(profile)),
+  alone: Object.values(services).some(needsNoCluster),
   digest: createHash('sha256').update(JSON.stringify(services)).digest('hex'),
 });
 

@@ -12,14 +12,15 @@ type Configured = Pick<Assembled, 'config' | 'services'>;
 const identity = ['name', 'incarnation', 'provider'] as const;
 
 const lossOf = (
-  { name, profile }: BoundService,
+  { name, profile, guards }: BoundService,
   next: Configured,
   before: Configured,
 ): string | undefined => {
   const other = identity.find((key) => next.config.cluster[key] !== before.config.cluster[key]);
   if (other !== undefined)
     return `cluster.${other} differs in the new configuration (${next.config.cluster[other] ?? 'none'})`;
-  if (next.services.some((s) => s.profile === profile)) return undefined;
+  if (next.services.some((s) => s.profile === profile && s.guards === guards)) return undefined;
+  if (next.services.some((s) => s.name === name)) return 'it does not replicate in the new configuration';
   return next.config.services[name] === undefined
     ? 'the new configuration has no service for it'
     : `the instance tag hostkeel:services leaves out ${name}`;

@@ -4,6 +4,7 @@
 
 import type { Coordination } from '../../cluster/restarts/governor.ts';
 import type { ProfileSchema } from '../../config/profiles.ts';
+import { profileOf } from '../../config/profiles.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { BackupSettings } from '../../model/backup.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -271,7 +272,7 @@ export const errantOf = (services: readonly BoundService[], facts: Facts): FindE
 
 const offersTo = (service: string, config: AgentConfig, profiles: readonly AnyProfile[]): readonly Offer[] =>
   (config.services[service]?.dependsOn ?? []).flatMap(
-    (name) => profiles.find((p) => p.name === config.services[name]?.profile)?.offer(name, config) ?? [],
+    (name) => profileOf(profiles, config.services[name])?.offer(name, config) ?? [],
   );
 
 /** The services of a configuration, in the order in which it lists them. */
@@ -282,7 +283,7 @@ export const bindServices = (
 ): readonly BoundService[] =>
   selected.map((service) => {
     const wanted = config.services[service]?.profile ?? '';
-    const profile = profiles.find((p) => p.name === wanted);
+    const profile = profileOf(profiles, config.services[service]);
     if (profile === undefined) {
       throw new OperatorError(
         'config',

@@ -5,8 +5,10 @@ import { describeTicketHolder } from '../../cluster/restarts/tickets.ts';
 import { holdersToRemember, votersToRemember } from '../../cluster/voters/remembered.ts';
 import { serverKiller } from '../../failover/guard/kill.ts';
 import { sqlFence } from '../../host/fence/sql.ts';
+import { withStopFence } from '../../host/fence/stop.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
 import { Slots } from '../../lib/slots.ts';
+import type { ServiceConfig } from '../../model/config.ts';
 import { type AgentConfig, defaultParallelStages } from '../../model/config.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -35,7 +37,7 @@ export interface EngineOptions {
   readonly online: boolean;
   readonly env: { readonly [name: string]: string | undefined };
   /** Whether the stages of a profile count for `host.parallel_stages`. Absent: all do. */
-  readonly isLimited?: (profile: string) => boolean;
+  readonly isLimited?: (service: ServiceConfig) => boolean;
   readonly onBug?: ApplyDeps['onBug'];
   /** Called with the reason of each `logged` step that is done. */
   readonly onLogged?: ((because: string) => void) | undefined;
@@ -106,7 +108,7 @@ const limitOf = ({
 }: EngineOptions): NonNullable<ApplyDeps['limit']> => ({
   slots: new Slots(host.parallelStages ?? defaultParallelStages),
   services: new Set(
-    Object.entries(services).flatMap(([name, { profile }]) => (isLimited(profile) ? [name] : [])),
+    Object.entries(services).flatMap(([name, service]) => (isLimited(service) ? [name] : [])),
   ),
 });
 
@@ -115,7 +117,7 @@ export const createEngine = (options: EngineOptions): Engine => {
   const { clock, files, units, seenUnits, packages, users, processes } = adapters;
   const executors = makeExecutors({
     ...adapters,
-    fence: sqlFence(adapters.sql),
+    fence: withStopFence(sqlFence(adapters.sql), adapters),
     kill: serverKiller(units, processes),
     cloud: options.ports.cloud,
     store: storeOf(options),

@@ -27,10 +27,10 @@ const mayServe = (input: RoleInput, { voter: { instance, address }, readOnly }: 
   !isBlank(input, instance) &&
   !isBarred(input, address);
 
-/** Release series as a number: 10.11.6-MariaDB is 10011. */
+/** Release series as a number: 10.11.6-MariaDB is 10011, and "15 (15.8)" is 15000. */
 export const seriesOf = (version: string | undefined): number | undefined => {
-  const match = /^(\d+)\.(\d+)/.exec(version ?? '');
-  return match === null ? undefined : Number(match[1]) * 1_000 + Number(match[2]);
+  const match = /^(\d+)(?:\.(\d+)| )/.exec(version ?? '');
+  return match === null ? undefined : Number(match[1]) * 1_000 + Number(match[2] ?? 0);
 };
 
 export const compareRanks = (a: readonly number[], b: readonly number[]): number =>

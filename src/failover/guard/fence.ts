@@ -17,7 +17,7 @@ export interface FencePorts {
 
 export interface FenceResult {
   /** `nothing`: neither worked, so fencing must be tried again. */
-  readonly by: 'read_only' | 'kill' | 'nothing';
+  readonly by: 'read_only' | 'stop' | 'kill' | 'nothing';
   /**
    * The server was seen writable before the first step. Otherwise somebody else may have made it read-only on purpose, and the
    * reactivation rule applies.
@@ -52,7 +52,7 @@ export const fenceServer = async (
         wasOpen = true;
       });
     });
-    return { by: 'read_only', wasOpen, because: '', ms: ms() };
+    return { by: server.stop && wasOpen ? 'stop' : 'read_only', wasOpen, because: '', ms: ms() };
   } catch (error) {
     const because = messageOf(error);
     const last = { signal: always(), deadlineMs: killMs };

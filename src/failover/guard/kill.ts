@@ -4,6 +4,7 @@ import { complaint, succeeded } from '../../host/processes/failed.ts';
 import type { Processes } from '../../host/processes/port.ts';
 import type { Units } from '../../host/units/port.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { hasEnded } from '../../model/units.ts';
 import type { FencePorts } from './fence.ts';
 
 export const serverKiller =
@@ -12,10 +13,7 @@ export const serverKiller =
     const brief = { ...limits, deadlineMs: limits.deadlineMs / 2 };
     const [seen] = await units.states([unit], brief).catch(() => []);
     // A stopped server writes nothing. A restarted one is read-only, and may be in the middle of crash recovery.
-    if (seen?.active === 'inactive' || seen?.active === 'failed') return;
-    // Dead and about to be restarted: the signal might hit the new process.
-    if (seen?.sub.startsWith('auto-restart')) return;
-    if (seen !== undefined && seen.invocation !== '' && seen.invocation !== start) return;
+    if (hasEnded(seen, start)) return;
     const result = await processes.run(['systemctl', 'kill', '--signal=KILL', '--', unit], {}, limits);
     if (succeeded(result)) return;
     throw new OperatorError(

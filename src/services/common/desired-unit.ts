@@ -18,7 +18,7 @@ const word = (text: string): string =>
     : `"${literal(text).replaceAll(/[^ !#-[\]-~\u0080-\u{10ffff}]/gu, escaped)}"`;
 
 /** systemd does not look for a program in the unit's own PATH, nor in its working directory. `env` does both. */
-const commandOf = (argv: readonly string[]): string =>
+export const commandOf = (argv: readonly string[]): string =>
   (argv[0]?.startsWith('/') === true ? argv : ['/usr/bin/env', '--', ...argv]).map(word).join(' ');
 
 /**

@@ -5,3 +5,9 @@ import { type CheckVerdict, defineCheck, unitStateVerdict } from './check-verdic
 
 export const processVerdict = (unit: Reading<UnitState>, name: string): CheckVerdict =>
   unitStateVerdict(defineCheck('process', 'process', `${name} is active`, 'that it answers requests'), unit);
+
+export const lagMeasure = (lag: number) => ({
+  name: 'replication_lag_seconds',
+  help: 'How far this replica is behind its primary. Absent while it does not replicate.',
+  value: lag,
+});

@@ -4,15 +4,15 @@
  */
 
 import type { ProfileInput } from '../../engine/profile/profile.ts';
-import { isMoving } from '../../failover/election/outage.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { SampleHost } from '../../model/sample-host.ts';
 import type { DesiredStage, FileWant } from '../../model/want.ts';
 import { missingKeys, peerKeyUse } from '../common/desired-secret.ts';
 import { ownStage, sideStage } from '../common/desired-stage.ts';
-import { recordStage, recordWants } from '../common/replication/record-stage.ts';
-import { closeStage, resignStage, roleStage } from '../common/replication/role-stages.ts';
+import { effectStages } from '../common/replication/effects.ts';
+import { recordWants } from '../common/replication/record-stage.ts';
+import { withRoleStages } from '../common/replication/role-stages.ts';
 import { copyPackageWant } from './datadir/copies.ts';
 import { settingsFiles } from './desired/config-file.ts';
 import { maskWants, versionWants } from './desired/package.ts';
@@ -22,7 +22,7 @@ import { chooseDialect, dialects } from './dialect/index.ts';
 import type { Observed } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 import { neededPurposes } from './replication/desired/accounts.ts';
-import { effectStages } from './replication/desired/effects.ts';
+import { serverViewOf } from './replication/desired/role-input.ts';
 import { evidenceOf, fencingWants, resignStageWants, roleWants } from './replication/desired/role-stage.ts';
 import { tlsModeOf } from './tls/mode.ts';
 
@@ -63,30 +63,17 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
   const own = ownStage(input, [], serviceWants(input, facts, observed));
   const { required, timeoutMs, shouldRun } = own;
   const shared = { service, required, timeoutMs, shouldRun, dependsOn: [], prerequisites: [] };
-  const roles = {
-    ...shared,
-    movesRoles: true as const,
-    ...(isMoving(facts) ? { withoutBackoff: true as const } : {}),
-  };
-  const closing = fencingWants(input, facts, observed);
-  const resign = resignStage(service);
-  const resigning = resignStageWants(input, facts, observed);
   return [
-    ...(resigning.length === 0 ? [] : [{ ...roles, required: false, name: resign, wants: resigning }]),
-    ...(closing.length === 0 ? [] : [{ ...roles, name: closeStage(service), wants: closing }]),
-    {
-      ...roles,
-      name: recordStage(service),
-      wants: recordWants(input, facts, evidenceOf(service, facts, observed)),
-    },
-    own,
-    {
-      ...roles,
-      name: roleStage(service),
-      dependsOn: isServing(input, facts, observed, own.wants) ? [] : [service],
-      prerequisites: missingKeys(facts, neededKeys(input)),
-      wants: roleWants(input, facts, observed),
-    },
+    ...withRoleStages(own, facts, {
+      resign: resignStageWants(input, facts, observed),
+      close: fencingWants(input, facts, observed),
+      record: recordWants(input, facts, evidenceOf(service, facts, observed)),
+      role: {
+        dependsOn: isServing(input, facts, observed, own.wants) ? [] : [service],
+        prerequisites: missingKeys(facts, neededKeys(input)),
+        wants: roleWants(input, facts, observed),
+      },
+    }),
     // An optional stage: the server runs without the copy tool, also where no repository has it.
     ...(observed.installed && observed.hasCopyTool === false
       ? [
@@ -101,7 +88,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
       : []),
     ...packageStages(input, observed, timeoutMs),
     ...linkStages(input, observed, timeoutMs),
-    ...effectStages(input, facts, observed),
+    ...effectStages(input, facts, serverViewOf(observed)),
   ];
 };
 

@@ -7,9 +7,12 @@ import type { JsonObject } from '../../model/json.ts';
 import { known, lastKnown } from '../../model/reading.ts';
 import { sourceKey } from '../../model/source.ts';
 import { upgradeUnit } from '../../model/upgrade.ts';
+import { actionAdvice } from '../common/replication/actions.ts';
+import { coordinatorStages } from '../common/replication/coordinator.ts';
+import { tagsOf } from '../common/replication/follow-up-options.ts';
+import { dnsNameOf } from '../common/replication/route53.ts';
 import { tlsSecretKeys } from '../common/tls-option.ts';
 import { publishLogins } from './accounts/published.ts';
-import { actionAdvice } from './actions.ts';
 import { backupStages } from './backup/desired/backup-timer.ts';
 import { leftCopyStages } from './backup/desired/left-copy.ts';
 import { logExpiryStages } from './backup/desired/log-expiry.ts';
@@ -29,11 +32,10 @@ import type { Dialect } from './dialect/dialect.ts';
 import { dialects } from './dialect/index.ts';
 import { observe } from './observe.ts';
 import { type Observed, receivedOf, type ServerState } from './observed.ts';
-import { type MysqlOptions, optionsSchema, problemsOf, tagsOf } from './options.ts';
+import { type MysqlOptions, optionsSchema, problemsOf } from './options.ts';
 import { publishDelay } from './readers/delay.ts';
 import { publishRejoin } from './rejoin/repair.ts';
 import { haltOf } from './replication/desired/broken.ts';
-import { coordinatorStages } from './replication/desired/coordinator.ts';
 import { errantStages } from './replication/desired/errant.ts';
 import { holdStages } from './replication/desired/hold.ts';
 import { markerOf, promotion } from './replication/desired/role-input.ts';
@@ -44,7 +46,6 @@ import { publishElection } from './replication/election.ts';
 import { findErrant } from './replication/errant.ts';
 import { guarded } from './replication/guarded.ts';
 import { publishPassive } from './replication/passive.ts';
-import { dnsNameOf } from './replication/route53.ts';
 import { misreadAdvice } from './settings/misread.ts';
 import { sourceStages } from './source/desired.ts';
 import { dialectOf } from './source/dialect.ts';
@@ -149,7 +150,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
       ...tlsStages(input, facts, observed),
       ...withUpgrade(input, facts, observed, desired(input, facts, observed)),
       ...errantStages(input, facts, observed),
-      ...coordinatorStages(input, facts),
+      ...(isByAgents(input.options) ? coordinatorStages(input, facts) : []),
       ...unblockStages(input, observed),
       ...holdStages(input, facts, observed),
       ...contentStages(input, facts, observed),

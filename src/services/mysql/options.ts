@@ -7,29 +7,18 @@ import { parseSize } from '../../lib/quantity.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Elects } from '../../model/election.ts';
 import { docPage } from '../../model/remedies.ts';
-import { absolute, port, user } from '../common/options.ts';
+import { absolute, port } from '../common/options.ts';
+import { followUpFields, namedTwice } from '../common/replication/follow-up-options.ts';
+import { windowOption } from '../common/replication/maintenance-option.ts';
 import { tlsOption } from '../common/tls-option.ts';
 import { requirements } from './accounts/requirement.ts';
 import { backupProblems, backupSchema } from './backup/options.ts';
 import { declaredOptions } from './declared/options.ts';
-import { windowOption } from './maintenance-option.ts';
-import { route53Schema } from './replication/route53.ts';
 import { misreadProblem } from './settings/misread.ts';
 import { reservedBecause, variableName } from './settings/reserved.ts';
 import { sizeProblem } from './settings/sizes.ts';
 import { isByAgents, sourceProblems, sourceSchema } from './source/options.ts';
 import { tlsProblems } from './tls/mode.ts';
-
-const action = z.strictObject({
-  name: z
-    .string()
-    .regex(/^[a-z][a-z0-9-]{0,31}$/, 'lower case letters, digits and "-", a letter first, at most 32')
-    .describe("the action's name in stages and in agent failovers"),
-  argv: z.tuple([absolute], z.string()).describe('the program and its arguments, run without a shell'),
-  user: user.describe('the user that runs the action; absent: root'),
-  timeout_seconds: z.int().min(1).max(120).default(30).describe('how long one run may take'),
-  retry_seconds: z.int().min(0).max(604_800).default(3600).describe('how long a failing action is retried'),
-});
 
 const count = (least: number, most: number, preset: number) => z.int().min(least).max(most).default(preset);
 
@@ -96,17 +85,7 @@ export const optionsSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe(`take over a data directory that has no marker of this agent (${docPage('adopting')})`),
-  tags: z
-    .boolean()
-    .default(false)
-    .describe('aws-asg: the primary sets the tag hostkeel:role of every member; needs ec2:CreateTags'),
-  route53: route53Schema
-    .optional()
-    .describe(`a DNS name that each new primary points at itself (${docPage('route53')})`),
-  actions: z
-    .array(action)
-    .default([])
-    .describe('commands that run on a new primary once it is writable, at least once per epoch'),
+  ...followUpFields,
   write_probe: probe
     .optional()
     .describe('tests that the primary can commit, and fences it if it cannot; absent: no probe'),
@@ -165,18 +144,6 @@ const problemOf = (key: string, value: z.output<typeof setting>, memoryBytes: nu
   const isLoose = variableName(key).startsWith('loose_');
   return misreadProblem(variable, value, isLoose) ?? sizeProblem(variable, value, memoryBytes);
 };
-
-/** The instance tag that says whether a member is the primary. */
-export const roleTag = 'hostkeel:role';
-
-export const tagsOf = ({ options, config }: ProfileInput<MysqlOptions>): readonly string[] =>
-  options.tags && config.cluster.provider === 'aws-asg' ? [roleTag] : [];
-
-/** Names must be unique, because an action's result is noted under its name. */
-const namedTwice = (actions: MysqlOptions['actions']): readonly string[] =>
-  [...Map.groupBy(actions, ({ name }) => name)].flatMap(([name, same]) =>
-    same.length === 1 ? [] : [`actions: ${same.length} are named ${name}: give each a name of its own`],
-  );
 
 /** With fast fencing Orchestrator makes a successor writable before the replicas' received GTIDs are compared. */
 const durabilityProblems = ({ durability, fencing }: MysqlOptions): readonly string[] =>

@@ -1,22 +1,18 @@
 /** Turns observations of the server into health verdicts: expected, found, why, and what a pass does not prove. Pure. */
+
 import { isAtLeast } from '../../lib/version.ts';
 import { freeRatioMeasure, lowFreeRatio } from '../../model/disk-space.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
 import { type CheckVerdict, defineCheck, unitStateVerdict } from '../common/check-verdict.ts';
+import type { RecordedRole } from '../common/replication/recorded-role.ts';
+import { lagMeasure } from '../common/verdicts.ts';
 import { type BypassRules, evaluateBypass } from './contents/bypass.ts';
 import { bootDropIn } from './desired/boot-files.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import type { DatadirState, ReplicationState, ServerState } from './observed.ts';
 import { describeOverride } from './settings/overrides.ts';
-
-/** What is on record for this server. */
-export type RecordedRole =
-  | { readonly kind: 'writer'; readonly epoch: number }
-  | { readonly kind: 'replica'; readonly epoch: number; readonly address: string | undefined }
-  | { readonly kind: 'undecided'; readonly because: string }
-  | { readonly kind: 'unknown'; readonly because: string };
 
 export const processVerdict = (unit: Reading<UnitState>, name: string): CheckVerdict => {
   const say = defineCheck('process', 'process', `${name} is active`, 'that it accepts connections');
@@ -97,11 +93,7 @@ export const lagVerdict = (server: Reading<ServerState>, role: RecordedRole): Ch
   if (server.kind === 'unknown') return say('unknown', 'not seen', server.because);
   const lag = server.value.replication?.lagSeconds;
   if (lag === undefined) return say('unknown', 'not reported', 'replication does not run');
-  const measure = {
-    name: 'replication_lag_seconds',
-    help: 'How far this replica is behind its primary. Absent while it does not replicate.',
-    value: lag,
-  };
+  const measure = lagMeasure(lag);
   return { ...say(lag <= maxLagSeconds ? 'pass' : 'degraded', `${lag} s`, 'the server says so'), measure };
 };
 

@@ -1,13 +1,19 @@
 /** Whether a PostgreSQL server offers TLS, and its files and settings for that. Pure. */
+
 import type { Text } from '../../model/secret.ts';
 import type { FileWant, Want } from '../../model/want.ts';
 import { ownerOf } from '../common/places.ts';
 import { type TlsMode, tlsSettingsOf } from '../common/tls-option.ts';
 import { refuse, waitFor } from '../common/wants.ts';
 import { type DataMarker, isNewData, type TlsSeen } from './observed.ts';
+import type { PostgresqlOptions } from './options.ts';
 import { type Input, manualTls, tlsSettings } from './options.ts';
 import { placesOf } from './places.ts';
 import { type Lines, line } from './settings.ts';
+
+/** Members must agree, whatever data each begins with. */
+export const memberTlsMode = (options: PostgresqlOptions): TlsMode =>
+  tlsSettingsOf(options.tls).mode ?? (manualTls(options).length === 0 ? 'on' : 'off');
 
 export const tlsModeOf = ({ options }: Input, marker: DataMarker): TlsMode =>
   tlsSettingsOf(options.tls).mode ?? (isNewData(marker) && manualTls(options).length === 0 ? 'on' : 'off');

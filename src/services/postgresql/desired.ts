@@ -1,8 +1,9 @@
 /** The stages of a PostgreSQL service: programs, data, settings, the running server, and the application's login. Pure. */
+
 import type { Facts } from '../../model/facts.ts';
 import { defaultRestart, type Program } from '../../model/program.ts';
 import { lastKnown } from '../../model/reading.ts';
-import type { DesiredStage, Want } from '../../model/want.ts';
+import type { DesiredStage, FileWant, Want } from '../../model/want.ts';
 import { programWants } from '../common/desired-program.ts';
 import { ownStage, sideStage } from '../common/desired-stage.ts';
 import { note } from '../common/desired-steps.ts';
@@ -10,6 +11,7 @@ import { ownerOf } from '../common/places.ts';
 import { refuse, waitFor } from '../common/wants.ts';
 import { beforeCreating } from './backup/desired.ts';
 import { rewindWants } from './backup/desired-rewind.ts';
+import { memberName } from './cluster/places.ts';
 import { createWants, dataOwnership, folderWant, versionRefusal, witnessFile } from './desired-data.ts';
 import { checkWants, filesOf, hashOf } from './desired-files.ts';
 import { hasServed, loginWants, secretProblem } from './desired-login.ts';
@@ -44,6 +46,15 @@ export const programOf = (input: Input, bin: string): Program => {
   };
 };
 
+/** Where a cluster's member differs from a single server. */
+interface AsMember {
+  /** For an empty data directory. `create` runs initdb. */
+  readonly creating: (create: readonly Want[]) => readonly Want[];
+  readonly running?: (single: Program, reads: readonly FileWant[]) => readonly Want[];
+  /** In place of setting up the application's login. */
+  readonly login?: readonly Want[] | undefined;
+}
+
 /** All that is known once the programs are there and the data is the service's own. */
 interface Own {
   readonly input: Input;
@@ -52,9 +63,10 @@ interface Own {
   readonly disk: Disk;
   readonly binaries: Binaries;
   readonly marker: DataMarker;
+  readonly member: AsMember | undefined;
 }
 
-const groundWants = (input: Input, { hasSocketFolder }: Disk): readonly Want[] => {
+export const groundWants = (input: Input, { hasSocketFolder }: Disk): readonly Want[] => {
   const { service, config } = input;
   const { settings, socket, folder, own, as } = placesOf(input);
   const asRoot: readonly Want[] = [
@@ -113,9 +125,11 @@ const readyWants = (own: Own): readonly Want[] => {
     return starts('it has yet to load its certificate');
   const problem = secretProblem(input, facts);
   if (problem !== undefined) return [...(tls ? reloadWants(own) : []), problem];
+  if (own.member?.login !== undefined) return [...reloadWants(own), ...own.member.login];
   const login = loginOf(input, lastKnown(facts.secrets)?.value);
   const answer = observed.login;
-  if (login === undefined || answer === undefined) return starts('it listens on another port');
+  if (login === undefined || answer === undefined)
+    return [...(own.member ? reloadWants(own) : []), ...starts('it listens on another port')];
   if (answer.kind === 'silent') return starts(answer.said);
   return [...reloadWants(own), ...loginWants(input, facts, { binaries, marker, login, answer })];
 };
@@ -127,20 +141,21 @@ const serverWants = (own: Own, lines: Lines): readonly Want[] => {
   const { tls } = observed;
   const settings = { ...lines.settings, ...(tls && tlsLines(input)) };
   const { files, reads } = filesOf(input, disk, { ...lines, settings }, unit);
-  const running = programWants(input, {
-    program: programOf(input, binaries.bin),
-    reads,
-    bootId: facts.host.bootId,
-  });
+  const program = programOf(input, binaries.bin);
+  const asMember = own.member?.running?.(program, reads);
+  const running = asMember ?? programWants(input, { program, reads, bootId: facts.host.bootId });
   // What was observed says nothing of a server that is about to restart, and its dependents must wait for it.
   const restarts =
     state.rejected?.[input.service] === undefined &&
-    running.some((want) => want.kind === 'unit' && want.cold !== state.loaded[want.name]?.cold);
+    running.some(
+      (want) =>
+        want.kind === 'unit' && want.restart === 'free' && want.cold !== state.loaded[want.name]?.cold,
+    );
   const again = waitFor('local', 'PostgreSQL takes connections', [placesOf(input).unit], 'it is started');
   // Only files that have served are worth going back to. Under `agent up` a person watches, and corrects the file.
   const hasPrevious = input.config.foreground === undefined && hasServed(input, facts, own.marker);
   const back = hasPrevious ? ({ inUse: true } as const) : ({ noWayBack: true } as const);
-  const guarded = running.map((want) => (want.kind === 'unit' ? { ...want, ...back } : want));
+  const guarded = asMember ?? running.map((want) => (want.kind === 'unit' ? { ...want, ...back } : want));
   return [
     ...(tls ? certificateWants(input, tls) : []),
     ...files,
@@ -185,7 +200,21 @@ const tlsStages = (input: Input, { tls }: Observed): readonly DesiredStage[] => 
   return [{ ...side, required: ownStage(input, [], []).required }];
 };
 
-export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
+/** Three members that ran as single servers would be three primaries. */
+const formerMember = (input: Input): Want => {
+  const { folder, data, unit } = placesOf(input);
+  return refuse(
+    `${data} belongs to a cluster`,
+    `set replication: true; or, to make it a writable server of its own: systemctl stop ${unit}; rm -f ${data}/standby.signal ${folder}/${memberName}`,
+  );
+};
+
+export const desired = (
+  input: Input,
+  facts: Facts,
+  observed: Observed,
+  member?: AsMember,
+): readonly DesiredStage[] => {
   const only = (...wants: readonly Want[]) => [ownStage(input, [], wants)];
   if (observed.disk.kind === 'unknown')
     return only(
@@ -197,6 +226,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
       ),
     );
   const disk = observed.disk.value;
+  if (member === undefined && disk.folder.includes(memberName)) return only(formerMember(input));
   const rewind = rewindWants(input, disk, facts.at);
   if (rewind !== undefined) return only(...rewind);
   const ownership = dataOwnership(input, disk);
@@ -208,14 +238,15 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
     return only(...softwareWants(input, facts.host, input.options.version ?? disk.major, others));
   if (ownership.kind === 'own')
     return [
-      ...ownStages({ input, facts, observed, disk, binaries, marker: ownership.marker }),
+      ...ownStages({ input, facts, observed, disk, binaries, marker: ownership.marker, member }),
       ...tlsStages(input, observed),
     ];
+  const create = createWants(input, facts, binaries);
   return only(
     ...portWants(input, observed),
     ...groundWants(input, disk),
     ...checkWants(input, input.service, facts, binaries, linesOf(input, facts.host)),
     folderWant(input),
-    ...beforeCreating(input, facts, observed.backups, createWants(input, facts, binaries)),
+    ...(member?.creating(create) ?? beforeCreating(input, facts, observed.backups, create)),
   );
 };

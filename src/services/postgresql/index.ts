@@ -7,6 +7,7 @@ import { programFiles } from '../common/desired-program.ts';
 import { tlsSecretKeys } from '../common/tls-option.ts';
 import { withBackups } from './backup/index.ts';
 import { checkDisk } from './check-disk.ts';
+import { replicated } from './cluster/index.ts';
 import { desired, programOf } from './desired.ts';
 import { initFile } from './desired-data.ts';
 import { candidateFile } from './desired-files.ts';
@@ -65,3 +66,8 @@ const server: Profile<PostgresqlOptions, Observed> = {
 };
 
 export const postgresqlProfile = withBackups(server);
+
+/** `agent remove` does not take the service of a cluster away. */
+const { leaves: _, ...member } = withBackups(replicated(server));
+
+export const postgresqlMemberProfile: typeof server = member;

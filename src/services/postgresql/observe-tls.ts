@@ -44,7 +44,7 @@ export const observeTls = async (input: Input, seen: Seen, files: Files): Promis
   const keys = lastKnown(seen.secrets)?.value.credentials;
   // A secret that cannot be read holds up no first start, and changes no authority.
   const lacksSeed = keys === undefined ? onDisk === undefined : (keys['tls'] ?? keys['peer']) === undefined;
-  const isLocal = source.certificates === 'own' && lacksSeed;
+  const isLocal = source.certificates === 'own' && lacksSeed && !input.options.replication;
   const stored = isLocal ? (await files.read(places.seed))?.trim() : undefined;
   const seed = isLocal ? secretFor(places.seed, stored ?? randomBytes(32).toString('hex')) : undefined;
   const { authorities, certificates, problem } = await tlsMaterial(

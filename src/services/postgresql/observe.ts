@@ -6,7 +6,7 @@ import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown, unknown } from '../../model/reading.ts';
 import { attempt, listIf, missingOf, unitOf, within } from '../common/observe.ts';
-import { sslModeOf, tlsModeOf } from './desired-tls.ts';
+import { memberTlsMode, sslModeOf, tlsModeOf } from './desired-tls.ts';
 import { fileNames } from './edits.ts';
 import { type Login, usableLogin } from './login.ts';
 import { type Disk, type LoginAnswer, type Observed, parseDataMarker } from './observed.ts';
@@ -49,8 +49,8 @@ const observeDisk = async (places: Places, files: Files): Promise<Disk> => {
   };
 };
 
-/** Major versions, cached by the binary's path and modification time, so that it is not run in every pass. */
-const versions = new Map<string, number>();
+/** Versions, cached by the binary's path and modification time, so that it is not run in every pass. */
+const versions = new Map<string, string>();
 
 const binariesIn = async (
   bin: string,
@@ -61,15 +61,15 @@ const binariesIn = async (
   if ((await missingOf(files, [postgres, `${bin}/initdb`, `${bin}/psql`, `${bin}/pg_ctl`])).length > 0)
     return [];
   const key = `${postgres} ${await files.changedAt(postgres)}`;
-  const ask = async (): Promise<number> => {
+  const ask = async (): Promise<string> => {
     const { stdout, stderr } = await processes.run([postgres, '--version'], {}, within(ctx, loginMs));
-    const major = Number(/\(PostgreSQL\) (\d+)/.exec(stdout)?.[1]);
-    if (Number.isNaN(major)) throw new Error(`${postgres} --version names no version: ${stderr.trim()}`);
-    return major;
+    const version = /\(PostgreSQL\) (\d\S*)/.exec(stdout)?.[1];
+    if (version === undefined) throw new Error(`${postgres} --version names no version: ${stderr.trim()}`);
+    return version;
   };
-  const major = versions.get(key) ?? (await ask());
-  versions.set(key, major);
-  return [{ bin, major }];
+  const version = versions.get(key) ?? (await ask());
+  versions.set(key, version);
+  return [{ bin, major: Number.parseInt(version, 10), version }];
 };
 
 /** `major`: that of the data, if there is any. */
@@ -148,7 +148,11 @@ const verifiedLogin = async (
 };
 
 const tlsOf = async (input: Input, { marker }: Disk, base: BaseFacts, files: Files) =>
-  marker.kind === 'ok' && tlsModeOf(input, marker.value) !== 'off'
+  (
+    input.options.replication
+      ? memberTlsMode(input.options) !== 'off'
+      : marker.kind === 'ok' && tlsModeOf(input, marker.value) !== 'off'
+  )
     ? (await import('./observe-tls.ts')).observeTls(input, base, files)
     : undefined;
 
@@ -162,6 +166,7 @@ export const observe = async (
   base: BaseFacts,
   ports: ServicePorts,
   ctx: CallContext,
+  logsIn = true,
 ): Promise<Observed> => {
   const { at, secrets } = base;
   const places = placesOf(input);
@@ -192,7 +197,9 @@ export const observe = async (
   const isUp = active === 'active' && disk.server?.isReady === true && !isElsewhere;
   const wanted = usableLogin(input, lastKnown(secrets)?.value);
   const ask =
-    isUp && binaries && wanted ? logIn.bind(null, binaries, places.port, wanted, ports, ctx) : undefined;
+    logsIn && isUp && binaries && wanted
+      ? logIn.bind(null, binaries, places.port, wanted, ports, ctx)
+      : undefined;
   const login = await (ask && tls ? verifiedLogin(input, ask) : ask?.({ PGSSLMODE: 'allow' }));
   return { unit, disk: { ...seen, value: disk }, binaries, others, isPortTaken, login, tls };
 };

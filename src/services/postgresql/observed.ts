@@ -1,4 +1,5 @@
 /** The types of one observation of a PostgreSQL service. */
+
 import type { FileState } from '../../model/files.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { Secret } from '../../model/secret.ts';
@@ -7,6 +8,7 @@ import type { Certificate } from '../../tls/certificates.ts';
 import type { MaterialProblem } from '../../tls/sources.ts';
 import { markerReader, type Parsed } from '../common/marker-file.ts';
 import type { BackupsSeen } from './backup/observe.ts';
+import type { MemberSeen } from './cluster/observed.ts';
 import type { FileKey, Texts } from './edits.ts';
 import type { Binaries } from './places.ts';
 
@@ -82,6 +84,8 @@ export interface Observed {
   /** Absent while TLS is off. */
   readonly tls?: TlsSeen | undefined;
   readonly backups?: BackupsSeen;
+  /** Absent for a single server. */
+  readonly cluster?: MemberSeen;
 }
 
 export const textsOf = ({ files }: Disk): Texts =>

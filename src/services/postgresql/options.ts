@@ -4,7 +4,10 @@ import { isAbsolute } from 'node:path';
 import * as z from 'zod';
 import { managedByAgent } from '../../config/profiles.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
+import { docPage } from '../../model/remedies.ts';
 import { memory, port } from '../common/options.ts';
+import { followUpFields } from '../common/replication/follow-up-options.ts';
+import { windowOption } from '../common/replication/maintenance-option.ts';
 import { tlsOption, tlsSettingsOf } from '../common/tls-option.ts';
 import { backupSchema } from './backup/options.ts';
 
@@ -42,7 +45,9 @@ export const optionsSchema = z.strictObject({
   allow: z
     .array(z.union([z.cidrv4(), z.cidrv6()], 'a network, such as 10.0.0.0/16'))
     .optional()
-    .describe("the networks whose clients may log in; absent: this host's subnets, if `listen` is set"),
+    .describe(
+      "the networks whose clients may log in; absent: this host's subnets, if `listen` is set, and all private networks in a cluster",
+    ),
   tls: tlsOption.describe(
     'on: clients may use TLS; require: they must; absent: on for data that this release created, else off',
   ),
@@ -66,6 +71,18 @@ export const optionsSchema = z.strictObject({
     .default({})
     .describe('lines for postgresql.conf'),
   backup: backupSchema.optional().describe('backups with pgBackRest; absent: none'),
+  replication: z
+    .boolean()
+    .optional()
+    .describe(
+      `the hosts are one cluster with a primary and replicas (${docPage('postgresql-cluster')}); absent: each has a server of its own`,
+    ),
+  durability: z
+    .enum(['lossless', 'async'])
+    .optional()
+    .describe('with replication: whether a commit waits for a replica; absent: lossless'),
+  maintenance_window: windowOption,
+  ...followUpFields,
 });
 
 export type PostgresqlOptions = z.output<typeof optionsSchema>;
@@ -129,6 +146,17 @@ const tlsProblem = (options: PostgresqlOptions): string | undefined => {
     : undefined;
 };
 
+const clusterOptionsIn = ({
+  durability,
+  maintenance_window,
+  tags,
+  route53,
+  actions,
+}: PostgresqlOptions): readonly string[] =>
+  Object.entries({ durability, maintenance_window, tags, route53, actions: actions.length }).flatMap(
+    ([key, value]) => (value ? [key] : []),
+  );
+
 export const validate = (input: Input): readonly string[] => {
   const { options, config } = input;
   const database = databaseOf(input);
@@ -144,7 +172,7 @@ export const validate = (input: Input): readonly string[] => {
       (options.user === undefined ? byName : undefined),
     user: options.user === undefined ? undefined : userProblem(options.user),
     allow:
-      options.allow !== undefined && options.listen.length === 0
+      options.allow !== undefined && options.listen.length === 0 && !options.replication
         ? 'has no effect while the server listens only on 127.0.0.1: set the option listen'
         : undefined,
     tls: tlsProblem(options),
@@ -156,5 +184,8 @@ export const validate = (input: Input): readonly string[] => {
       problem === undefined ? [] : [`${key}: ${problem}`],
     ),
     ...settingProblems(options.settings),
+    ...(options.replication ? [] : clusterOptionsIn(options)).map(
+      (key) => `${key}: is for a cluster: set replication: true, or leave it out`,
+    ),
   ];
 };

@@ -67,6 +67,8 @@ export interface Binaries {
   /** The folder of postgres, initdb and psql. */
   readonly bin: string;
   readonly major: number;
+  /** With the minor version. */
+  readonly version?: string;
 }
 
 /** In the order of preference. */

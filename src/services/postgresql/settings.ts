@@ -1,10 +1,12 @@
 /** The lines that the options ask for in postgresql.conf, pg_hba.conf and pg_ident.conf. Pure. */
+
 import type { HostFacts } from '../../model/host.ts';
 import { shareOf } from '../common/desired-files.ts';
 import { mib } from '../common/options.ts';
 import { tlsSettingsOf } from '../common/tls-option.ts';
 import { backedOf } from './backup/backed.ts';
 import { archiveSettings } from './backup/desired-settings.ts';
+import { replicator } from './cluster/places.ts';
 import { type Input, type PostgresqlOptions, superuser } from './options.ts';
 import { placesOf } from './places.ts';
 
@@ -52,8 +54,15 @@ export const asked = (input: Input): Values => ({
 export const line = (name: string, value: Values[string]): string =>
   `${name} = '${String(value).replaceAll(/['\\]/g, '$&$&')}'`;
 
+/** A cluster spans subnets, and so do its clients and routers. */
+const privateNetworks = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10'];
+
 export const linesOf = (input: Input, host: HostFacts): Lines => {
-  const { listen, allow = listen.length === 0 ? [] : ['samenet'] } = input.options;
+  const {
+    listen,
+    replication,
+    allow = replication ? privateNetworks : listen.length === 0 ? [] : ['samenet'],
+  } = input.options;
   const kind = tlsSettingsOf(input.options.tls).mode === 'require' ? 'hostssl' : 'host';
   const values = Object.entries({ ...presets(input, host), ...asked(input) });
   return {
@@ -64,8 +73,11 @@ export const linesOf = (input: Input, host: HostFacts): Lines => {
       ...[...new Set(['127.0.0.1/32', '::1/128', ...allow])].map(
         (net) => `${kind} all all ${net} scram-sha-256`,
       ),
+      ...(replication ? [`${kind} replication,postgres ${replicator} all scram-sha-256`] : []),
     ],
-    ident: [`hostkeel "${placesOf(input).own.owner}" ${superuser}`],
+    ident: [placesOf(input).own.owner, ...(replication ? ['root'] : [])].map(
+      (user) => `hostkeel "${user}" ${superuser}`,
+    ),
   };
 };
 

@@ -66,7 +66,7 @@ const roomOf = (plan: RebuildPlan, room: RebuildRoom): string => {
   const { datadir } = plan;
   const old = `the old data${room.dataBytes === undefined ? '' : ` (${showSize(room.dataBytes)})`}`;
   if (keepsData(plan, room))
-    return `${old} is kept in ${datadir}/lost+found, with its logs, until agent rebuild --forget removes it`;
+    return `${old} is kept in ${plan.keptIn ?? `${datadir}/lost+found`}, with its logs, until agent rebuild --forget removes it`;
   return `${old} is permanently deleted before the new data arrives`;
 };
 

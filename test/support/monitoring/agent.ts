@@ -1,4 +1,5 @@
 /** The daemon's real view and checks over given readings of a MySQL host. Times in records count from 1970, as promtool's clock does. */
+
 import type { RunningAgent } from '../../../src/daemon/agent.ts';
 import type { View } from '../../../src/daemon/http/view-port.ts';
 import { viewOf } from '../../../src/daemon/status/view.ts';
@@ -11,17 +12,13 @@ import type { BackupJobStatus } from '../../../src/model/backup-status.ts';
 import type { Overview } from '../../../src/model/overview.ts';
 import { known } from '../../../src/model/reading.ts';
 import type { ClaimEntry } from '../../../src/model/roles.ts';
+import type { RecordedRole } from '../../../src/services/common/replication/recorded-role.ts';
 import { backupAgeVerdict } from '../../../src/services/common/verdict-backup.ts';
 import { verificationVerdict } from '../../../src/services/common/verdict-verification.ts';
 import type { SemiSyncState, ServerState } from '../../../src/services/mysql/observed.ts';
 import type { TlsState } from '../../../src/services/mysql/tls/state.ts';
 import { tlsVerdicts } from '../../../src/services/mysql/tls/verdict.ts';
-import {
-  diskVerdict,
-  lagVerdict,
-  type RecordedRole,
-  readOnlyVerdict,
-} from '../../../src/services/mysql/verdicts.ts';
+import { diskVerdict, lagVerdict, readOnlyVerdict } from '../../../src/services/mysql/verdicts.ts';
 import { overviewSamples } from '../../../src/status/overview/health.ts';
 import { snapshotOf } from '../builders/daemon.ts';
 import * as by from '../builders/mysql.ts';

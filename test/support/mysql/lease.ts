@@ -7,7 +7,7 @@ import type { LeaseView } from '../../../src/model/lease.ts';
 import { lastKnown } from '../../../src/model/reading.ts';
 import type { AgentState } from '../../../src/model/state.ts';
 import type { Instant } from '../../../src/model/time.ts';
-import { parseActivationNote } from '../../../src/services/mysql/replication/desired/role-input.ts';
+import { parseActivationNote } from '../../../src/services/common/replication/notes.ts';
 
 export const leaseOf = ({ notes }: AgentState, { mono }: Instant): LeaseView => {
   const opening = parseActivationNote(notes['mysql.opening']);

@@ -6,7 +6,7 @@ import type { Executors } from '../executor.ts';
 export const fenceExecutors = (ports: FencePorts): Pick<Executors, 'server.close'> => ({
   'server.close': async (step) => {
     const { by, because } = await fenceServer(step, ports, step.withinMs);
-    if (by === 'read_only') return { changed: true };
+    if (by === 'read_only' || by === 'stop') return { changed: true };
     if (by === 'kill') return { changed: true, output: `${step.unit} was killed: ${because}` };
     throw new OperatorError(
       'failed',

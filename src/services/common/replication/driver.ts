@@ -2,7 +2,10 @@
  * What a replicated database provides, so that the protocol of docs/internals/protocol.md can be carried out on it. The protocol decides,
  * and the driver says by which steps. Types only.
  */
+
 import type { RoleDecision } from '../../../failover/role/types.ts';
+import type { Reading } from '../../../model/reading.ts';
+import type { UnitState } from '../../../model/units.ts';
 import type { Want } from '../../../model/want.ts';
 
 export type Decided<K extends RoleDecision['kind']> = Extract<RoleDecision, { readonly kind: K }>;
@@ -26,4 +29,20 @@ export interface ServerEvidence {
   readonly isSeenClosed: boolean;
   /** The epoch whose clients have been disconnected. */
   readonly fenced: number | undefined;
+}
+
+/** One reading of a server, in the terms that all databases share. */
+export interface ServerView {
+  /** The identity of the data that is here. */
+  readonly identity: string | undefined;
+  readonly unit: Reading<UnitState>;
+  /** Undefined if the server does not answer. */
+  readonly state:
+    | {
+        readonly readOnly: boolean;
+        readonly executed: string;
+        /** Set if the cluster follows an outside source. */
+        readonly standby?: object | undefined;
+      }
+    | undefined;
 }

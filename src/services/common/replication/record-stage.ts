@@ -14,7 +14,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
 import type { Want } from '../../../model/want.ts';
 import { evenPaused } from '../wants.ts';
-import type { ServerEvidence } from './driver.ts';
+import type { ServerEvidence, ServerView } from './driver.ts';
 import { effected, note } from './steps.ts';
 
 /** The data with which the epoch was claimed is no longer here. */
@@ -104,3 +104,9 @@ export const recordWants = (input: Input, facts: Facts, evidence: ServerEvidence
       : [...readWants(stage, facts, incarnation), ...acknowledgeWants(stage, input, facts, incarnation)];
   return [...acknowledging, ...endedEpochWants(stage, facts, evidence)];
 };
+
+/** States without a process, or with a starting one: every start is read-only. A stopping server may still be writable. */
+const nonWritableStates: readonly string[] = ['inactive', 'failed', 'activating'];
+
+export const isSeenClosed = ({ state, unit }: ServerView): boolean =>
+  state?.readOnly ?? (unit.kind === 'known' && nonWritableStates.includes(unit.value.active));

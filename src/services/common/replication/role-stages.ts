@@ -1,6 +1,8 @@
 /** Turns a decision about a server's role into the wants of the stages `role` and `close`, over the database's driver. Pure. */
+import { isMoving } from '../../../failover/election/outage.ts';
 import type { RoleDecision } from '../../../failover/role/types.ts';
-import type { Want } from '../../../model/want.ts';
+import type { Facts } from '../../../model/facts.ts';
+import type { DesiredStage, Want } from '../../../model/want.ts';
 import { waitFor } from '../wants.ts';
 import type { ReplicationDriver } from './driver.ts';
 import { recordStage } from './record-stage.ts';
@@ -33,7 +35,7 @@ export const roleStageWants = (
     case 'resign':
       return [seen('the server is read-only', decision.because)];
     case 'drain':
-      return [seen('the received GTIDs are recorded', decision.because)];
+      return [seen('all that it received is recorded', decision.because)];
     case 'fetch':
       return driver.fetch(decision);
     case 'require-acks':
@@ -78,4 +80,36 @@ export const fencingStageWants = (
   if (decision.kind === 'close') return driver.close(decision);
   if (decision.kind === 'disconnect') return driver.disconnect(decision);
   return decision.kind === 'drain' ? driver.drain(decision) : undefined;
+};
+
+interface RoleWants {
+  readonly resign: readonly Want[];
+  readonly close: readonly Want[];
+  readonly record: readonly Want[];
+  readonly role: Pick<DesiredStage, 'dependsOn' | 'prerequisites' | 'wants'>;
+}
+
+/** The server's own stage, among those that a failover needs. */
+export const withRoleStages = (
+  own: DesiredStage,
+  facts: Facts,
+  { resign, close, record, role }: RoleWants,
+): readonly DesiredStage[] => {
+  const { service } = own;
+  const shared = {
+    ...own,
+    dependsOn: [],
+    prerequisites: [],
+    movesRoles: true as const,
+    ...(isMoving(facts) ? { withoutBackoff: true as const } : {}),
+  };
+  return [
+    ...(resign.length === 0
+      ? []
+      : [{ ...shared, required: false, name: resignStage(service), wants: resign }]),
+    ...(close.length === 0 ? [] : [{ ...shared, name: closeStage(service), wants: close }]),
+    { ...shared, name: recordStage(service), wants: record },
+    own,
+    { ...shared, name: roleStage(service), ...role },
+  ];
 };

@@ -1,19 +1,13 @@
 /** Whether the other replicas can do without this one while it is rebuilt: for the newest rows, and to acknowledge. Pure. */
+
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
-import { newestVoters } from '../../../cluster/voters/listed.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import type { RebuildPlan } from '../../../model/rebuild.ts';
 import type { Voter } from '../../../model/roles.ts';
 import type { Objection } from '../../../model/switchover.ts';
 import { maxLagSeconds } from '../../../model/verdict.ts';
+import { acknowledgersOf, otherReplicas, reportedBy } from '../../common/replication/rebuild-scope.ts';
 import { haltOf } from '../replication/desired/broken.ts';
-import { type RebuildContext, reportedBy } from './rebuild-context.ts';
-
-/** The voters beside this host and the primary. */
-export const otherReplicas = ({ record, self, primary }: RebuildContext): readonly Voter[] =>
-  (newestVoters(record)?.members ?? []).filter(
-    ({ instance }) => instance !== self.instance && instance !== primary.instance,
-  );
+import type { RebuildContext } from './rebuild-context.ts';
 
 /** Whether replication is broken on all replicas. Waiting will not help then, so one of them has to be rebuilt first. */
 const allAreBroken = (context: RebuildContext): boolean => {
@@ -51,19 +45,6 @@ const receiver = (context: RebuildContext): readonly Objection[] => {
       remedy: `fix another replica first, or wait until it has caught up: agent status on ${others.map(nameOfVoter).join(' or ')}`,
     },
   ];
-};
-
-/**
- * The other replicas that acknowledge commits. Absent unless the epoch is lossless. A replica whose applier has stopped
- * still acknowledges.
- */
-export const acknowledgersOf = (context: RebuildContext): Pick<RebuildPlan, 'acknowledging'> => {
-  const { lossless } = context.top;
-  const others = otherReplicas(context).filter(({ instance }) => {
-    const { replicatesFrom, durability } = reportedBy(context, instance);
-    return replicatesFrom === context.primary.address && durability?.acknowledges === true;
-  });
-  return lossless === undefined ? {} : { acknowledging: { others, needed: lossless.acks } };
 };
 
 const goAsync =

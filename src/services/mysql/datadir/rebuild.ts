@@ -3,13 +3,17 @@
  * (docs/operations.md). Pure.
  */
 
-import { highestClaim } from '../../../cluster/record/epochs.ts';
-import { whyUnreadable } from '../../../cluster/record/unreadable.ts';
-import { addressOf } from '../../../cluster/voters/listed.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildDecision, RebuildPlan, RebuildView } from '../../../model/rebuild.ts';
+import type { NoPlan } from '../../common/replication/rebuild-scope.ts';
+import {
+  acknowledgersOf,
+  rebuildScopeOf,
+  refuseRebuild,
+  reportedBy,
+} from '../../common/replication/rebuild-scope.ts';
 import { showErrant } from '../gtid/select.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
@@ -20,55 +24,24 @@ import { dialectOf } from '../source/dialect.ts';
 import { copyPlace } from './copies.ts';
 import { seedFrom } from './desired/seed.ts';
 import { keptPath, type Marker } from './marker.ts';
-import { type RebuildContext, reportedBy } from './rebuild-context.ts';
+import type { RebuildContext } from './rebuild-context.ts';
 import { rebuildObjections } from './rebuild-objections.ts';
 import { causeOf, isWritablePrimary, rebuildProgress } from './rebuild-progress.ts';
-import { acknowledgersOf } from './rebuild-replicas.ts';
 
 type Input = ProfileInput<MysqlOptions>;
-type NoPlan = Exclude<RebuildDecision, { readonly kind: 'plan' | 'well' }>;
-
-const unknown = (because: string, remedy: string): NoPlan => ({ kind: 'unknown', because, remedy });
-const refuse = (because: string, remedy: string): NoPlan => ({
-  kind: 'refuse',
-  reasons: [{ because, remedy }],
-});
 
 const contextOf = (input: Input, facts: Facts, observed: Observed): RebuildContext | NoPlan => {
-  const self = lastKnown(facts.identity)?.value;
-  const incarnation = incarnationOf(facts, observed);
-  if (self === undefined || incarnation === undefined)
-    return unknown('the identity of this host is not known yet', 'see what it lacks: agent status');
-  if (facts.roles.kind === 'unknown')
-    return unknown(`the role store: ${facts.roles.because}`, 'agent doctor says why');
-  const record = facts.roles.value;
-  if (record.foreign.length > 0) {
-    const { because, remedy } = whyUnreadable(record);
-    return unknown(because, remedy);
-  }
-  const top = highestClaim(record);
-  if (top === undefined)
-    return refuse('the cluster has no primary yet', 'wait until it is formed: agent status');
-  const { instance } = top.holder;
-  const clusterIdentity = { cluster: input.config.cluster.name, incarnation };
-  return {
-    ...clusterIdentity,
-    service: input.service,
-    self,
-    facts,
-    observed,
-    record,
-    top,
-    primary: { instance, address: addressOf(facts, instance) ?? 'at no known address' },
-    seed: seedFrom(facts, observed, input.service, 0, clusterIdentity),
-  };
+  const scope = rebuildScopeOf(input, facts, incarnationOf(facts, observed));
+  if ('kind' in scope) return scope;
+  const { cluster, incarnation } = scope;
+  return { ...scope, observed, seed: seedFrom(facts, observed, input.service, 0, { cluster, incarnation }) };
 };
 
 /** Only data that is known to be this cluster's is rebuilt. An operator must decide about any other data. */
 const ownMarker = ({ options }: Input, observed: Observed, context: RebuildContext): Marker | NoPlan => {
   const marker = markerOf(observed);
   if (marker?.cluster === context.cluster && marker.incarnation === context.incarnation) return marker;
-  return refuse(
+  return refuseRebuild(
     `${options.datadir} holds no data with this cluster's marker`,
     'see what is there and what to do about it: agent explain',
   );

@@ -2,9 +2,9 @@
 import type { Offer, ProfileInput } from '../../../engine/profile/profile.ts';
 import { docPage } from '../../../model/remedies.ts';
 import { encodeAll, type SecretBundle, type Text } from '../../../model/secret.ts';
+import { dnsNameOf } from '../../common/replication/route53.ts';
 import { bindOf, isOutside, optionsSchema as routerSchema } from '../../router/options.ts';
 import type { MysqlOptions } from '../options.ts';
-import { dnsNameOf } from '../replication/route53.ts';
 import { type Catalog, storedName } from './catalog.ts';
 import { accountsOf } from './changes.ts';
 import { type User, usersOf } from './options.ts';

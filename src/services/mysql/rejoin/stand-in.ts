@@ -2,12 +2,13 @@
  * Finds the replica from which an old primary repairs itself when its successor is lost too (the rejoin rule in docs/internals/protocol.md).
  * Until then no other server could acknowledge that replica's commits. Pure.
  */
+
 import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
 import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { isUnattached } from '../replication/durability.ts';
+import { isUnattached } from '../../common/replication/notes.ts';
 
 export interface StandIn {
   readonly instance: string;

@@ -3,9 +3,10 @@
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { DrillSettings } from '../../../model/drill.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { tagsOf } from '../../common/replication/follow-up-options.ts';
 import { dialects } from '../dialect/index.ts';
 import type { DialectName, Observed } from '../observed.ts';
-import { type MysqlOptions, tagsOf } from '../options.ts';
+import type { MysqlOptions } from '../options.ts';
 import { isByAgents } from '../source/options.ts';
 
 /** The client's own default socket differs between distributions. */

@@ -14,9 +14,9 @@ import {
 } from '../../../failover/lossless/testimony.ts';
 import type { Gtids } from '../../../failover/role/types.ts';
 import { hasBeenOutdated } from '../../../failover/upgrade/order.ts';
-import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Holder, Origin, RoleRecord } from '../../../model/roles.ts';
+import { isUnattached, noteOf } from '../../common/replication/notes.ts';
 import type { Marker } from '../datadir/marker.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { noteKeys } from '../notes.ts';
@@ -44,18 +44,6 @@ export const ofOthers = (
   );
 };
 
-/** Notes name epochs, so those of another incarnation say nothing. */
-export const inIncarnation = ({ members }: BaseFacts, note: JsonObject): JsonObject => ({
-  ...note,
-  incarnation: lastKnown(members)?.value.incarnation ?? '',
-});
-
-const noteOf = ({ state, members }: BaseFacts, key: string): JsonObject | undefined => {
-  const note = state.notes[key];
-  const isOurs = note?.['incarnation'] === lastKnown(members)?.value.incarnation;
-  return isOurs && typeof note?.['epoch'] === 'number' ? note : undefined;
-};
-
 /** Only this agent writes these notes. */
 export const notesOf = (facts: BaseFacts, service: string): Notes => ({
   witness: noteOf(facts, noteKeys.witness(service)) as WitnessNote | undefined,
@@ -67,10 +55,6 @@ export const fencedEpoch = (facts: BaseFacts, service: string): number | undefin
   const epoch = noteOf(facts, noteKeys.fenced(service))?.['epoch'];
   return typeof epoch === 'number' ? epoch : undefined;
 };
-
-/** Whether this host has not replicated since it was the primary. */
-export const isUnattached = (facts: BaseFacts, service: string): boolean =>
-  noteOf(facts, noteKeys.unattached(service)) !== undefined;
 
 /** What the server had executed at the first reading after that. Undefined until it is noted. */
 export const fencedWith = (facts: BaseFacts, service: string): string | undefined => {

@@ -1,8 +1,9 @@
 /** The answer to a load balancer's probe, from the server's current state and the role record. Pure. */
+
 import type { ActivationNote } from '../../../failover/role/types.ts';
 import type { Serving } from '../../../model/verdict.ts';
+import type { RecordedRole } from '../../common/replication/recorded-role.ts';
 import type { ServerState } from '../observed.ts';
-import type { RecordedRole } from '../verdicts.ts';
 import { haltOf } from './desired/broken.ts';
 
 /** A primary is writable and recorded; a replica is read-only, and streams from the recorded primary. */

@@ -7,9 +7,9 @@ import { reasonsOf } from '../../../failover/drill/lossless.ts';
 import { isNewCluster } from '../../../failover/lossless/origin.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
+import type { RecordedRole } from '../../common/replication/recorded-role.ts';
 import type { Observed, SemiSyncState, ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import type { RecordedRole } from '../verdicts.ts';
 import { isStalled } from './durability.ts';
 
 type Input = ProfileInput<MysqlOptions>;

@@ -2,11 +2,13 @@
  * The agent is killed at each boundary of what follows from an epoch: tags, DNS, an action, Orchestrator's acknowledgement and the
  * end of a downtime. The next one does the rest, and an action at most once more.
  */
+
 import { describe, expect, it } from 'vitest';
 import { isEmpty } from '../../../../src/model/plan.ts';
 import { known } from '../../../../src/model/reading.ts';
 import type { DesiredStage } from '../../../../src/model/want.ts';
-import { effectStages } from '../../../../src/services/mysql/replication/desired/effects.ts';
+import { effectStages } from '../../../../src/services/common/replication/effects.ts';
+import { serverViewOf } from '../../../../src/services/mysql/replication/desired/role-input.ts';
 import { leaderStage } from '../../../support/builders/leader.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { inputOf } from '../../../support/builders/mysql-stages.ts';
@@ -56,7 +58,7 @@ class World {
       recoveries: [recovery({ acknowledged: this.#acknowledged })],
       servers: [topologyServer(2, 0, { ReadOnly: false }), old],
     });
-    return [...effectStages(input, facts, open), { ...leader, dependsOn: [] }];
+    return [...effectStages(input, facts, serverViewOf(open)), { ...leader, dependsOn: [] }];
   }
 
   get tags(): readonly string[] {

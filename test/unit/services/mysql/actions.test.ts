@@ -5,7 +5,7 @@ import {
   type ActionEnvironment,
   actionAdvice,
   fillArguments,
-} from '../../../../src/services/mysql/actions.ts';
+} from '../../../../src/services/common/replication/actions.ts';
 import { mysqlProfile } from '../../../../src/services/mysql/index.ts';
 import { inputOf } from '../../../support/builders/mysql-stages.ts';
 

@@ -1,10 +1,10 @@
-/** A verdict says what it expected, what it found and why; what could not be seen is unknown, never a pass. */
 import { describe, expect, it } from 'vitest';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import type { CheckVerdict } from '../../../../src/services/common/check-verdict.ts';
+import type { RecordedRole } from '../../../../src/services/common/replication/recorded-role.ts';
+import { recordedRole } from '../../../../src/services/common/replication/recorded-role.ts';
 import { mariadb } from '../../../../src/services/mysql/dialect/mariadb.ts';
 import type { ServerState } from '../../../../src/services/mysql/observed.ts';
-import { recordedRole } from '../../../../src/services/mysql/replication/recorded-role.ts';
 import { evaluateServing } from '../../../../src/services/mysql/replication/serving.ts';
 import * as judge from '../../../../src/services/mysql/verdicts.ts';
 import * as by from '../../../support/builders/mysql.ts';
@@ -123,7 +123,7 @@ describe('a verdict', () => {
 });
 
 describe('the answer to load balancers', () => {
-  const said = (server: Partial<ServerState>, role: judge.RecordedRole) => {
+  const said = (server: Partial<ServerState>, role: RecordedRole) => {
     const { primary, replica: reads } = evaluateServing(by.server('i-2', server), role);
     return primary ? 'primary' : reads ? 'replica' : 'nothing';
   };

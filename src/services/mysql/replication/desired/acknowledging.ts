@@ -5,11 +5,12 @@ import { isCurrent } from '../../../../failover/lossless/testimony.ts';
 import { isGone } from '../../../../failover/role/voters.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
+import { inIncarnation, isUnattached } from '../../../common/replication/notes.ts';
 import { evenPaused, note, sql, waitFor } from '../../desired/steps.ts';
 import { acknowledge, reconnect } from '../../dialect/semi-sync.ts';
 import { noteKeys } from '../../notes.ts';
 import type { Observed } from '../../observed.ts';
-import { inIncarnation, isUnattached, notesOf, wantedOf } from '../durability.ts';
+import { notesOf, wantedOf } from '../durability.ts';
 import type { ReplicaContext, RoleContext } from './context.ts';
 
 export const isLossless = ({ facts }: Pick<ReplicaContext, 'facts'>): boolean => {

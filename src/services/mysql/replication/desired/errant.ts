@@ -2,6 +2,7 @@
  * Handles errant transactions, which the primary lacks (the rejoin rule in docs/internals/protocol.md). Unless the record proves that none
  * was acknowledged, the agent names them and waits for an operator.
  */
+
 import { highestClaim } from '../../../../cluster/record/epochs.ts';
 import { decideRole } from '../../../../failover/role/decide.ts';
 import { executedWhileWritable, peerOf } from '../../../../failover/role/voters.ts';
@@ -10,6 +11,7 @@ import type { JsonObject } from '../../../../model/json.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../../model/want.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
+import { isUnattached } from '../../../common/replication/notes.ts';
 import { note, refuse, waitFor } from '../../desired/steps.ts';
 import { showErrant } from '../../gtid/select.ts';
 import type { Observed } from '../../observed.ts';
@@ -17,7 +19,6 @@ import { findingStages } from '../../rejoin/finding.ts';
 import { standInOf } from '../../rejoin/stand-in.ts';
 import { repairStages, repairWant } from '../../rejoin/wants.ts';
 import { untilOvertaken } from '../../source/desired-role.ts';
-import { isUnattached } from '../durability.ts';
 import { type Errant, errantBeside, remedyOf } from '../errant.ts';
 import type { ReplicaContext } from './context.ts';
 import { roleContextOf } from './context.ts';

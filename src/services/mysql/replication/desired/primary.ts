@@ -8,16 +8,15 @@ import { peerOf, publishedBy } from '../../../../failover/role/voters.ts';
 import { ledgerSql } from '../../../../model/drill-ledger.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { secretTag, type Text } from '../../../../model/secret.ts';
-import { effectOf } from '../../../../model/state.ts';
 import type { Want } from '../../../../model/want.ts';
-import { leaseWait } from '../../../common/replication/lease-wait.ts';
+import { noteActivation, withLease } from '../../../common/replication/activation.ts';
 import { accountRules } from '../../accounts/rules.ts';
 import { userStatements } from '../../accounts/statements.ts';
 import { outdatedAccounts } from '../../accounts/wanted.ts';
 import { refuseIfFenced } from '../../contents/desired/steps.ts';
-import { effected, notAfter, note, sql, waitFor } from '../../desired/steps.ts';
+import { notAfter, note, sql, waitFor } from '../../desired/steps.ts';
 import { noteKeys } from '../../notes.ts';
-import { inIncarnation, isStalled } from '../durability.ts';
+import { isStalled } from '../durability.ts';
 import { probeStatements } from '../probe.ts';
 import { identityStatements, originStatements } from './accounts.ts';
 import { isLossless } from './acknowledging.ts';
@@ -31,23 +30,6 @@ type ActivationDecision = Extract<RoleDecision, { kind: 'open' }>;
 /** How long a pass waits for its own commits on a lossless primary, ms. */
 const commitMs = 5_000;
 
-const noteActivation = (context: RoleContext, epoch: number, phase: 'opening' | 'open'): Want => {
-  const { stage, input, facts, present } = context;
-  const notes = {
-    [noteKeys.opening(input.service)]: { epoch, start: present.start, phase },
-    ...(phase === 'open' ? { [noteKeys.unattached(input.service)]: inIncarnation(facts, { epoch }) } : {}),
-  };
-  const because =
-    phase === 'opening'
-      ? 'the activation is recorded before the server becomes writable'
-      : `the server is writable in epoch ${epoch}`;
-  const noted = note(stage, `opening-${phase}`, { notes }, because);
-  const effect = { incarnation: present.role.incarnation, epoch, name: 'open' };
-  // A restarted server is made writable again, but the failover ended with the first activation.
-  const isFirst = phase === 'open' && effectOf(facts.state, effect) === undefined;
-  return isFirst ? effected(noted, effect) : noted;
-};
-
 /** Clients return to a primary that stays, so they must be disconnected again the next time. */
 const unfence = ({ stage, input, facts }: RoleContext): readonly Want[] => {
   const key = noteKeys.fenced(input.service);
@@ -55,16 +37,6 @@ const unfence = ({ stage, input, facts }: RoleContext): readonly Want[] => {
     ? []
     : [note(stage, 'unfenced', { notes: { [key]: {} } }, 'it takes clients again')];
 };
-
-/** Whether the activation is noted. From then on the guard requests a lease. */
-const isNoted = ({ present }: RoleContext, epoch: number): boolean => {
-  const { opening } = present.role;
-  return opening?.epoch === epoch && opening.start === present.start && opening.phase === 'opening';
-};
-
-/** The deadline for the activation: the decision and the guard's lease must both still be valid. */
-const lastMoment = ({ facts: { lease } }: RoleContext, { notAfter }: ActivationDecision): number =>
-  lease?.kind === 'held' ? Math.min(lease.end, notAfter) : notAfter;
 
 /** The agent's own replicated statements that are due; undefined until the secret is read. */
 const ownStatements = (context: RoleContext): readonly Text[] | undefined => {
@@ -122,12 +94,8 @@ const forReplicas = (until: string, whom: readonly string[], because: string): W
 const noReplica = 'durability is lossless, and no other host has the data to acknowledge a commit';
 
 export const activationWants = (context: RoleContext, decision: ActivationDecision): readonly Want[] => {
-  const { epoch, because } = decision;
+  const { because } = decision;
   const { stage, input, dialect, present } = context;
-  const noted = isNoted(context, epoch) ? [] : [noteActivation(context, epoch, 'opening')];
-  const waiting = leaseWait(context.facts, present.start, epoch);
-  // Without a guard, nothing would act on the note.
-  if (waiting !== undefined) return context.facts.lease === undefined ? [waiting] : [...noted, waiting];
   const { socket } = input.options;
   // Everything received is applied by now. A leftover replication setup would resume at the server's next start.
   const reset =
@@ -135,17 +103,16 @@ export const activationWants = (context: RoleContext, decision: ActivationDecisi
       ? []
       : [sql(stage, 'prepare', socket, dialect.resetReplication, because)];
   const empty = emptyReplicas(context);
-  return [
-    ...noted,
+  return withLease(context.facts, present.role, decision, (deadline) => [
     ...unfence(context),
     ...reset,
     ...beforeWaiting(context),
     ...(empty.length === 0 ? [] : [forReplicas('a replica has the data', empty, noReplica)]),
     ...primaryWaitingWants(context),
     // A step of its own, so that the others' duration cannot push the activation past the end of the lease.
-    notAfter(sql(stage, 'open', socket, dialect.makeWritable, because), lastMoment(context, decision)),
+    notAfter(sql(stage, 'open', socket, dialect.makeWritable, because), deadline),
     waitFor('local', 'the server is writable', [dialect.unit], because),
-  ];
+  ]);
 };
 
 /**
@@ -206,7 +173,7 @@ export const serveWants = (context: RoleContext, epoch: number, noted: boolean):
   if (isStalled(context.present.server) && emptyReplicas(context).length > 0)
     return [fenceWant(context, noReplica)];
   return [
-    ...(noted ? [] : [noteActivation(context, epoch, 'open')]),
+    ...(noted ? [] : [noteActivation(context.facts, context.present.role, epoch, 'open')]),
     ...unfence(context),
     ...primaryWaitingWants(context),
     ...lostAckWants(context),

@@ -1,16 +1,14 @@
 /** Builds the input of the role decision from the facts and the observation of the server. */
 
-import { decideVoters } from '../../../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
-import { decidePromotion } from '../../../../failover/promotion/decide.ts';
-import type { ActivationNote, OwnDurability, RoleInput } from '../../../../failover/role/types.ts';
+import type { OwnDurability, RoleInput } from '../../../../failover/role/types.ts';
 import { releaseToRecord } from '../../../../failover/upgrade/order.ts';
-import type { Facts, Writability } from '../../../../model/facts.ts';
-import type { JsonObject } from '../../../../model/json.ts';
+import type { Facts } from '../../../../model/facts.ts';
 import type { PromotionDecision, PromotionRequest } from '../../../../model/promotion.ts';
 import { lastKnown } from '../../../../model/reading.ts';
-import { pauseInForce } from '../../../../model/state.ts';
-import { acknowledgedIn } from '../../../common/replication/record-stage.ts';
+import type { ServerView } from '../../../common/replication/driver.ts';
+import { parseActivationNote } from '../../../common/replication/notes.ts';
+import { promotionOf, roleInputOf } from '../../../common/replication/role-input.ts';
 import type { Marker } from '../../datadir/marker.ts';
 import { dialects } from '../../dialect/index.ts';
 import { noteKeys } from '../../notes.ts';
@@ -37,30 +35,22 @@ export interface Present {
 
 export { noteKeys };
 
-export const parseActivationNote = (note: JsonObject | undefined): ActivationNote | undefined => {
-  const { epoch, start, phase } = note ?? {};
-  return typeof epoch === 'number' &&
-    typeof start === 'string' &&
-    (phase === 'opening' || phase === 'open' || phase === 'closed')
-    ? { epoch, start, phase }
-    : undefined;
-};
-
 export const markerOf = (observed: Observed): Marker | undefined => {
   const marker = observed.datadir.kind === 'known' ? observed.datadir.value.marker : undefined;
   return marker?.kind === 'ok' ? marker.value : undefined;
 };
+
+export const serverViewOf = (observed: Observed): ServerView => ({
+  identity: markerOf(observed)?.server,
+  unit: observed.unit,
+  state: observed.server.kind === 'known' ? observed.server.value : undefined,
+});
 
 /** Identifies this start of the server: systemd's invocation id, which is new at each start. */
 const startOf = (observed: Observed): string | undefined =>
   observed.unit.kind === 'known' && observed.unit.value.invocation !== ''
     ? observed.unit.value.invocation
     : undefined;
-
-const sinceOf = (seen: Writability | undefined): Pick<RoleInput['local'], 'openSince' | 'closedSince'> => {
-  if (seen === undefined) return {};
-  return seen.open ? { openSince: seen.since } : { closedSince: seen.since };
-};
 
 const localOf = (server: ServerState, marker: Marker, start: string): RoleInput['local'] => {
   const { replication } = server;
@@ -117,41 +107,20 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
   const isFenced = server.standby !== undefined && server.readOnly && noted?.phase === 'open';
   const opening = isFenced ? { ...noted, phase: 'closed' as const } : noted;
   const declined = declinedBy(input, facts, observed);
-  const role: RoleInput = {
-    at: facts.at,
-    service: input.service,
-    cluster: input.config.cluster.name,
+  const role = roleInputOf(input, facts, {
     incarnation,
     self: { instance: self.instance, server: marker.server, address: self.address },
     local: {
       ...localOf(server, marker, start),
       ...publishPassive(input, facts, server),
-      ...sinceOf(facts.writability?.[input.service]),
       ...(declined === undefined ? {} : { declined }),
     },
-    roles: facts.roles,
-    voters: decideVoters(facts, input.config),
-    members: facts.members,
-    digest: facts.stability.digest,
-    peers: facts.peers,
-    ...(facts.peersAsked === undefined ? {} : { peersAsked: facts.peersAsked }),
-    ...acknowledgedIn(facts, incarnation),
     ...(opening === undefined ? {} : { opening }),
-    ...(facts.arbiter === undefined ? {} : { arbiter: facts.arbiter }),
-    ...(facts.failedSwitchover === undefined ? {} : { failedSwitchover: facts.failedSwitchover }),
-    ...(facts.claimed === undefined ? {} : { claimed: facts.claimed }),
-    ...(facts.promotion === undefined ? {} : { promotion: facts.promotion }),
-    ...(facts.election === undefined ? {} : { election: facts.election }),
-    ...(facts.switchover === undefined ? {} : { switchover: facts.switchover }),
-    paused: pauseInForce(facts.state.pause, facts.at) !== undefined,
-    unproved: input.config.cluster.provider === 'static',
     ...releaseToRecord(facts, input.service, server.version),
     gtid: gtidsOf(dialect),
-    bootstrapTimeoutMs: input.config.cluster.bootstrapTimeoutMs,
-    roleStore: input.config.roles.provider,
     fencing: input.options.fencing,
     durability: durabilityOf(input, facts, { dialect, marker, server }, incarnation),
-  };
+  });
   return { marker, server, start, role, applierBlockers: observed.applierBlockers };
 };
 
@@ -163,11 +132,5 @@ export const promotion = (
   request: PromotionRequest,
 ): PromotionDecision => {
   const present = presentOf(input, facts, observed);
-  if (typeof present === 'string')
-    return {
-      kind: 'unknown',
-      because: `${present} is not known`,
-      remedy: 'see what this host lacks: agent explain',
-    };
-  return decidePromotion(present.role, request);
+  return promotionOf(present, request);
 };

@@ -8,6 +8,7 @@ import type { Facts } from '../../../../model/facts.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
 import type { ReplicationDriver, ServerEvidence } from '../../../common/replication/driver.ts';
+import { isSeenClosed } from '../../../common/replication/record-stage.ts';
 import {
   closeStage,
   fencingStageWants,
@@ -34,7 +35,7 @@ import { disconnectWants, drainWants, fencedWants, fetchWants, resignWants } fro
 import { lockedOutWants } from './locked-out.ts';
 import { activationWants, serveWants } from './primary.ts';
 import { replicationWants } from './replica.ts';
-import { incarnationOf, markerOf } from './role-input.ts';
+import { incarnationOf, markerOf, serverViewOf } from './role-input.ts';
 import { startWaitingWants, stopWaitingWants } from './waiting.ts';
 
 type Input = ProfileInput<MysqlOptions>;
@@ -92,19 +93,13 @@ const driverOf = (context: RoleContext, observed: Observed): ReplicationDriver =
   follow: (decision) => replicaWants({ ...context, decision }, observed),
 });
 
-/** States without a process, or with a starting one: every start is read-only. A stopping server may still be writable. */
-const nonWritableStates: readonly string[] = ['inactive', 'failed', 'activating'];
-
 export const evidenceOf = (service: string, facts: Facts, observed: Observed): ServerEvidence => {
-  const { server, unit } = observed;
+  const { server } = observed;
   return {
     incarnation: incarnationOf(facts, observed),
     server: markerOf(observed)?.server,
     answers: server.kind === 'known',
-    isSeenClosed:
-      server.kind === 'known'
-        ? server.value.readOnly
-        : unit.kind === 'known' && nonWritableStates.includes(unit.value.active),
+    isSeenClosed: isSeenClosed(serverViewOf(observed)),
     fenced: fencedEpoch(facts, service),
   };
 };

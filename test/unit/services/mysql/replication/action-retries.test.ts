@@ -1,9 +1,11 @@
 /** An action that fails is tried again for a night at most, whatever happens to its agent, and the end of that is told. */
+
 import { beforeEach, describe, expect, it } from 'vitest';
 import { withoutBackoff } from '../../../../../src/engine/apply/record.ts';
 import type { Outcome, StageResult } from '../../../../../src/model/plan.ts';
 import { known } from '../../../../../src/model/reading.ts';
-import { effectStages } from '../../../../../src/services/mysql/replication/desired/effects.ts';
+import { effectStages } from '../../../../../src/services/common/replication/effects.ts';
+import { serverViewOf } from '../../../../../src/services/mysql/replication/desired/role-input.ts';
 import { cycleSentence } from '../../../../../src/status/reports/sentence.ts';
 import * as by from '../../../../support/builders/mysql.ts';
 import { inputOf } from '../../../../support/builders/mysql-stages.ts';
@@ -32,7 +34,7 @@ const pass = (more: { readonly retry_seconds?: number } = {}): Promise<Outcome> 
   const facts = by.facts('i-2', { at, state: host.state, roles: known(roles, at) });
   const open = by.observed('i-2', { server: by.server('i-2', { readOnly: false }) });
   const input = inputOf({ actions: [{ name: 'page', argv: ['/bin/page'], ...more }] });
-  return host.pass(effectStages(input, facts, open));
+  return host.pass(effectStages(input, facts, serverViewOf(open)));
 };
 
 /** A pass a minute, each by a new agent; the number of tries. */

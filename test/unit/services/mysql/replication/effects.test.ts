@@ -1,4 +1,5 @@
 /** What follows from an open epoch: by the record and what is seen, once, in order, and never before. */
+
 import { describe, expect, it } from 'vitest';
 import type { AgentConfig } from '../../../../../src/model/config.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
@@ -7,9 +8,10 @@ import type { Member } from '../../../../../src/model/membership.ts';
 import { known } from '../../../../../src/model/reading.ts';
 import { type EffectRecord, emptyState } from '../../../../../src/model/state.ts';
 import type { DesiredStage } from '../../../../../src/model/want.ts';
+import { effectStages } from '../../../../../src/services/common/replication/effects.ts';
 import type { Observed } from '../../../../../src/services/mysql/observed.ts';
 import { optionsSchema, problemsOf } from '../../../../../src/services/mysql/options.ts';
-import { effectStages } from '../../../../../src/services/mysql/replication/desired/effects.ts';
+import { serverViewOf } from '../../../../../src/services/mysql/replication/desired/role-input.ts';
 import {
   config,
   facts,
@@ -75,7 +77,7 @@ const stages = ({
   effectStages(
     { ...inputOf(options), config: config(options, { provider }) },
     facts('i-2', { roles, ...more }),
-    seen,
+    serverViewOf(seen),
   );
 
 const stepsOf = (stage: DesiredStage | undefined) =>

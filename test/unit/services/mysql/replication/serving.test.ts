@@ -1,8 +1,9 @@
 /** The whole truth table of what load balancers are told. */
+
 import { describe, expect, it } from 'vitest';
+import type { RecordedRole } from '../../../../../src/services/common/replication/recorded-role.ts';
 import type { ReplicationState } from '../../../../../src/services/mysql/observed.ts';
 import { evaluateServing } from '../../../../../src/services/mysql/replication/serving.ts';
-import type { RecordedRole } from '../../../../../src/services/mysql/verdicts.ts';
 import * as by from '../../../../support/builders/mysql.ts';
 import { replicating } from '../../../../support/builders/mysql-stages.ts';
 

@@ -11,7 +11,13 @@ import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { executedWhileWritable, publishedBy } from '../../../failover/role/voters.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Holder } from '../../../model/roles.ts';
-import type { RecordedRole } from '../verdicts.ts';
+
+/** What is on record for this server. */
+export type RecordedRole =
+  | { readonly kind: 'writer'; readonly epoch: number }
+  | { readonly kind: 'replica'; readonly epoch: number; readonly address: string | undefined }
+  | { readonly kind: 'undecided'; readonly because: string }
+  | { readonly kind: 'unknown'; readonly because: string };
 
 export interface Recorded {
   readonly role: RecordedRole;

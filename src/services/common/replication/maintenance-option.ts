@@ -1,7 +1,7 @@
 /** The option `maintenance_window`. */
-import { parsed } from '../../config/values.ts';
-import { parseWindow } from '../../model/maintenance.ts';
-import { docPage } from '../../model/remedies.ts';
+import { parsed } from '../../../config/values.ts';
+import { parseWindow } from '../../../model/maintenance.ts';
+import { docPage } from '../../../model/remedies.ts';
 
 export const windowOption = parsed(
   'text',

@@ -2,18 +2,16 @@
  * Stage `<service>/voters`: in a cluster without Orchestrator, the primary's agent changes the voters (members and voters in
  * docs/internals/protocol.md). Pure.
  */
-import { highestClaim } from '../../../../cluster/record/epochs.ts';
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
-import { peerOf, publishedBy, publishedIn } from '../../../../failover/role/voters.ts';
-import type { Facts } from '../../../../model/facts.ts';
-import { lastKnown } from '../../../../model/reading.ts';
-import type { DesiredStage, Want } from '../../../../model/want.ts';
-import { sideStage } from '../../../common/desired-stage.ts';
-import { votersWants } from '../../../common/voters-wants.ts';
-import type { MysqlOptions } from '../../options.ts';
-import { isByAgents } from '../../source/options.ts';
+import { highestClaim } from '../../../cluster/record/epochs.ts';
+import type { ProfileInput } from '../../../engine/profile/profile.ts';
+import { peerOf, publishedBy, publishedIn } from '../../../failover/role/voters.ts';
+import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { DesiredStage, Want } from '../../../model/want.ts';
+import { sideStage } from '../desired-stage.ts';
+import { votersWants } from '../voters-wants.ts';
 
-type Input = ProfileInput<MysqlOptions>;
+type Input = ProfileInput<unknown>;
 
 /** Uses only readings of this pass, and acts only on a writable primary that nobody is moving. */
 const wantsOf = (stage: string, { service, config: { cluster } }: Input, facts: Facts): readonly Want[] => {
@@ -48,8 +46,8 @@ const wantsOf = (stage: string, { service, config: { cluster } }: Input, facts: 
 };
 
 export const coordinatorStages = (input: Input, facts: Facts): readonly DesiredStage[] => {
-  const { service, options, config } = input;
-  if (!isByAgents(options) || config.cluster.expected === 1) return [];
+  const { service, config } = input;
+  if (config.cluster.expected === 1) return [];
   const name = `${service}/voters`;
   return [sideStage({ service, name, timeoutMs: 60_000 }, wantsOf(name, input, facts))];
 };

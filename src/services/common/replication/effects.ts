@@ -8,28 +8,28 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { highestClaim } from '../../../../cluster/record/epochs.ts';
-import { formerAddressOf } from '../../../../cluster/voters/listed.ts';
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
-import { showDuration } from '../../../../lib/quantity.ts';
-import type { Facts } from '../../../../model/facts.ts';
-import type { Member, MemberList } from '../../../../model/membership.ts';
-import { type Known, lastKnown } from '../../../../model/reading.ts';
-import type { ClaimEntry } from '../../../../model/roles.ts';
-import { type EffectRecord, type EffectRef, effectOf } from '../../../../model/state.ts';
-import type { DesiredStage, Want } from '../../../../model/want.ts';
-import { sideStage } from '../../../common/desired-stage.ts';
-import { type ActionEnvironment, fillArguments } from '../../actions.ts';
-import { effected, note } from '../../desired/steps.ts';
-import { noteKeys } from '../../notes.ts';
-import type { Observed } from '../../observed.ts';
-import { type MysqlOptions, roleTag, tagsOf } from '../../options.ts';
-import { recordedRole } from '../recorded-role.ts';
-import { dnsNameOf } from '../route53.ts';
-import { markerOf } from './role-input.ts';
+import { highestClaim } from '../../../cluster/record/epochs.ts';
+import { formerAddressOf } from '../../../cluster/voters/listed.ts';
+import type { ProfileInput } from '../../../engine/profile/profile.ts';
+import { showDuration } from '../../../lib/quantity.ts';
+import type { Facts } from '../../../model/facts.ts';
+import type { Member, MemberList } from '../../../model/membership.ts';
+import { type Known, lastKnown } from '../../../model/reading.ts';
+import type { ClaimEntry } from '../../../model/roles.ts';
+import { type EffectRecord, type EffectRef, effectOf } from '../../../model/state.ts';
+import type { DesiredStage, Want } from '../../../model/want.ts';
+import { sideStage } from '../desired-stage.ts';
+import { type ActionEnvironment, fillArguments } from './actions.ts';
+import type { ServerView } from './driver.ts';
+import type { FollowUpOptions } from './follow-up-options.ts';
+import { roleTag, tagsOf } from './follow-up-options.ts';
+import { roleNotes } from './notes.ts';
+import { recordedRole } from './recorded-role.ts';
+import { dnsNameOf } from './route53.ts';
+import { effected, note } from './steps.ts';
 
-type Input = ProfileInput<MysqlOptions>;
-type Action = MysqlOptions['actions'][number];
+type Input = ProfileInput<FollowUpOptions>;
+type Action = FollowUpOptions['actions'][number];
 
 /** The epoch in which this server is the primary. */
 interface PrimaryEpoch {
@@ -40,15 +40,14 @@ interface PrimaryEpoch {
   readonly region?: string;
 }
 
-const primaryEpochOf = (input: Input, facts: Facts, observed: Observed): PrimaryEpoch | string => {
+const primaryEpochOf = (input: Input, facts: Facts, observed: ServerView): PrimaryEpoch | string => {
   const self = lastKnown(facts.identity)?.value;
-  const marker = markerOf(observed);
-  const holder = self && marker && { instance: self.instance, server: marker.server };
+  const { identity: server, state } = observed;
+  const holder = self && server !== undefined ? { instance: self.instance, server } : undefined;
   const { role } = recordedRole(facts, input.service, input.config.cluster.name, holder);
   if (role.kind !== 'writer') return role.kind === 'replica' ? 'another server is the primary' : role.because;
-  if (observed.server.kind === 'unknown' || observed.server.value.readOnly)
-    return 'this server is not writable';
-  if (observed.server.value.standby) return 'the cluster follows its source';
+  if (state === undefined || state.readOnly) return 'this server is not writable';
+  if (state.standby) return 'the cluster follows its source';
   const record = lastKnown(facts.roles)?.value;
   const incarnation = lastKnown(facts.members)?.value.incarnation;
   const entry = record?.writers.find(({ epoch }) => epoch === role.epoch);
@@ -127,7 +126,7 @@ const dnsWants = (
   const { zone, name } = dnsNameOf(options.route53);
   const owner = { cluster: config.cluster.name, incarnation, epoch: entry.epoch };
   const record = { zone, name, ...owner, address, ttl: options.route53.ttl_seconds };
-  const key = noteKeys.route53(service);
+  const key = roleNotes.route53(service);
   if (isDeepStrictEqual(facts.state.notes[key], record)) return [];
   const because = `epoch ${entry.epoch} is active`;
   const step = { id: `${stage}/dns.point/${name}`, because, effect: refOf(writing, `route53 ${name}`) };
@@ -222,7 +221,7 @@ const majorityWants = (stage: string, facts: Facts): readonly Want[] => {
 };
 
 /** The stages for tags, DNS and actions. Pure. */
-export const effectStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
+export const effectStages = (input: Input, facts: Facts, observed: ServerView): readonly DesiredStage[] => {
   const { service, options, config } = input;
   const writing = primaryEpochOf(input, facts, observed);
   const members = lastKnown(facts.members);

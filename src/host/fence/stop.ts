@@ -1,0 +1,43 @@
+/** Fences a server by stopping it. */
+
+import { access } from 'node:fs/promises';
+import { hasEnded } from '../../model/units.ts';
+import type { Clock } from '../clock/port.ts';
+import type { Processes } from '../processes/port.ts';
+import type { Units } from '../units/port.ts';
+import type { FenceDriver } from './port.ts';
+
+interface Ports {
+  readonly clock: Clock;
+  readonly units: Units;
+  readonly processes: Processes;
+}
+
+const pollMs = 25;
+
+const allExist = (paths: readonly string[]): Promise<boolean> =>
+  Promise.all(paths.map((path) => access(path))).then(
+    () => true,
+    () => false,
+  );
+
+/** Leaves a server without `stop` to `other`. */
+export const withStopFence = (other: FenceDriver, { clock, units, processes }: Ports): FenceDriver => ({
+  awaitsReplicas: other.awaitsReplicas,
+  async close(server, left, wasOpen) {
+    const { stop, unit, start } = server;
+    if (stop === undefined) return other.close(server, left, wasOpen);
+    const isOver = async (): Promise<boolean> => hasEnded((await units.states([unit], left()))[0], start);
+    if ((await allExist(stop.unless)) || (await isOver())) return;
+    wasOpen();
+    await processes.run(
+      ['systemctl', 'kill', '--kill-who=main', `--signal=${stop.signal}`, '--', unit],
+      {},
+      left(),
+    );
+    while (!(await isOver())) {
+      if (left().deadlineMs <= 0) throw new Error('it has not stopped in time');
+      await clock.sleep(pollMs);
+    }
+  },
+});

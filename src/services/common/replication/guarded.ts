@@ -1,0 +1,102 @@
+/**
+ * Tells the lease guard whether this host's server takes writes, or may start to at any moment. The agent must then hold a
+ * lease for it (the lease rule).
+ */
+
+import { highestClaim, sameHolder } from '../../../cluster/record/epochs.ts';
+import type { ActivationNote, RoleInput } from '../../../failover/role/types.ts';
+import { takeoverGraceMs } from '../../../failover/role/types.ts';
+import type { Facts } from '../../../model/facts.ts';
+import type { Fenceable, Guarded, GuardedView } from '../../../model/lease.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { ServerView } from './driver.ts';
+import { parseActivationNote, roleNotes } from './notes.ts';
+
+/**
+ * The highest epoch if the record gives it to this server, 0 if another server holds it. An older reading will do, since
+ * entries never change. Undefined while the record or the server's identity is not known.
+ */
+const recordedEpoch = (facts: Facts, observed: ServerView): number | undefined => {
+  const record = lastKnown(facts.roles)?.value;
+  const top = record === undefined ? undefined : highestClaim(record);
+  const instance = lastKnown(facts.identity)?.value.instance;
+  const server = observed.identity;
+  if (top === undefined || instance === undefined || server === undefined) return undefined;
+  return sameHolder(top.holder, { instance, server }) ? top.epoch : 0;
+};
+
+const isStopped = (unit: ServerView['unit']): boolean =>
+  unit.kind === 'known' && ['inactive', 'failed'].includes(unit.value.active);
+
+/** Whether the server is writable. If it does not answer, the note about its current start decides. */
+const writabilityOf = (
+  { state, unit }: ServerView,
+  phase: ActivationNote['phase'] | undefined,
+): boolean | undefined => {
+  if (state !== undefined) return !state.readOnly;
+  return !isStopped(unit) && phase !== undefined ? phase === 'open' : undefined;
+};
+
+/** Whether the server was observed read-only or stopped. One that runs and does not answer may be writable. */
+const isSeenReadOnly = ({ state, unit }: ServerView): boolean =>
+  state !== undefined ? state.readOnly : isStopped(unit);
+
+/**
+ * Until when the server may be writable without an epoch (the fencing rule), in ms since boot. A server that a takeover made
+ * writable claims its epoch by then.
+ */
+const unclaimedUntil = (service: string, facts: Facts, opened: number | undefined): number => {
+  const seen = facts.writability?.[service];
+  const since = seen?.open === true ? seen.since : opened;
+  return since === undefined ? facts.at.mono : since + takeoverGraceMs;
+};
+
+/**
+ * The activation note for this start of the server. A note about an epoch that this agent has ended for good is ignored: a
+ * later takeover may have made the server writable again.
+ */
+const currentActivation = (
+  facts: Facts,
+  noted: ActivationNote | undefined,
+  start: string,
+): ActivationNote | undefined => {
+  const { closed } = facts.state;
+  const incarnation = lastKnown(facts.members)?.value.incarnation;
+  if (noted?.start !== start) return undefined;
+  const isOver = closed?.incarnation === incarnation && closed?.epochs.includes(noted.epoch);
+  return isOver === true ? undefined : noted;
+};
+
+/** The recorded primary is guarded even while read-only, because any administrator can make it writable. */
+export const guardedOf = (
+  { service, fencing }: Pick<RoleInput, 'service' | 'fencing'>,
+  facts: Facts,
+  observed: ServerView,
+  opened: number | undefined,
+  means: Omit<Fenceable, 'start'> & Pick<Guarded, 'semiSync' | 'probe'>,
+): GuardedView => {
+  const unguarded = opened === undefined && isSeenReadOnly(observed) ? undefined : 'unknown';
+  const key = roleNotes.opening(service);
+  const noted = parseActivationNote(facts.state.notes[key]);
+  // If the unit cannot be read in this pass, assume that it is still the noted start.
+  const start = observed.unit.kind === 'known' ? observed.unit.value.invocation : noted?.start;
+  if (start === undefined || start === '') return unguarded;
+  const opening = currentActivation(facts, noted, start);
+  const open = opened === undefined ? writabilityOf(observed, opening?.phase) : true;
+  const recorded = recordedEpoch(facts, observed);
+  const epoch = Math.max(opening?.epoch ?? 0, recorded ?? 0);
+  const mayOpen = open === true || opening?.phase === 'opening' || (recorded ?? 0) > 0;
+  // With fast fencing, a server that the arbiter made writable has no time limit.
+  const isUnclaimed = epoch === 0 && recorded === 0 && fencing === 'strict';
+  if (open === undefined || !mayOpen || (epoch === 0 && !isUnclaimed)) return unguarded;
+  const note = (phase: ActivationNote['phase']) => ({ epoch, start, phase });
+  return {
+    service,
+    epoch,
+    ...(isUnclaimed ? { until: unclaimedUntil(service, facts, opened) } : {}),
+    start,
+    open,
+    ...means,
+    note: { key, instead: note('open'), value: note('closed') },
+  };
+};

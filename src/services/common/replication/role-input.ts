@@ -1,0 +1,58 @@
+/** Builds the input of the role decision from the facts, and from what the driver says of its server. Pure. */
+
+import { decideVoters } from '../../../cluster/voters/voters.ts';
+import type { ProfileInput } from '../../../engine/profile/profile.ts';
+import { decidePromotion } from '../../../failover/promotion/decide.ts';
+import type { RoleInput } from '../../../failover/role/types.ts';
+import type { Facts, Writability } from '../../../model/facts.ts';
+import type { PromotionDecision, PromotionRequest } from '../../../model/promotion.ts';
+import { pauseInForce } from '../../../model/state.ts';
+import { acknowledgedIn } from './record-stage.ts';
+
+const sinceOf = (seen: Writability | undefined): Pick<RoleInput['local'], 'openSince' | 'closedSince'> => {
+  if (seen === undefined) return {};
+  return seen.open ? { openSince: seen.since } : { closedSince: seen.since };
+};
+
+type OfDriver = Pick<
+  RoleInput,
+  'incarnation' | 'self' | 'local' | 'opening' | 'release' | 'gtid' | 'fencing' | 'durability'
+>;
+
+export const roleInputOf = (input: ProfileInput<unknown>, facts: Facts, own: OfDriver): RoleInput => ({
+  ...own,
+  at: facts.at,
+  service: input.service,
+  cluster: input.config.cluster.name,
+  local: { ...own.local, ...sinceOf(facts.writability?.[input.service]) },
+  roles: facts.roles,
+  voters: decideVoters(facts, input.config),
+  members: facts.members,
+  digest: facts.stability.digest,
+  peers: facts.peers,
+  ...(facts.peersAsked === undefined ? {} : { peersAsked: facts.peersAsked }),
+  ...acknowledgedIn(facts, own.incarnation),
+  ...(facts.arbiter === undefined ? {} : { arbiter: facts.arbiter }),
+  ...(facts.failedSwitchover === undefined ? {} : { failedSwitchover: facts.failedSwitchover }),
+  ...(facts.claimed === undefined ? {} : { claimed: facts.claimed }),
+  ...(facts.promotion === undefined ? {} : { promotion: facts.promotion }),
+  ...(facts.election === undefined ? {} : { election: facts.election }),
+  ...(facts.switchover === undefined ? {} : { switchover: facts.switchover }),
+  paused: pauseInForce(facts.state.pause, facts.at) !== undefined,
+  unproved: input.config.cluster.provider === 'static',
+  bootstrapTimeoutMs: input.config.cluster.bootstrapTimeoutMs,
+  roleStore: input.config.roles.provider,
+});
+
+/** `present`: the input of the role decision, or the name of what is still missing. */
+export const promotionOf = (
+  present: { readonly role: RoleInput } | string,
+  request: PromotionRequest,
+): PromotionDecision =>
+  typeof present === 'string'
+    ? {
+        kind: 'unknown',
+        because: `${present} is not known`,
+        remedy: 'see what this host lacks: agent explain',
+      }
+    : decidePromotion(present.role, request);

@@ -1,0 +1,39 @@
+/** A server's part in a switchover by the agents (the election rule in docs/internals/protocol.md). Pure. */
+
+import { highestClaim } from '../../../cluster/record/epochs.ts';
+import type { Gtids } from '../../../failover/role/types.ts';
+import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
+import type { SwitchoverOrder } from '../../../model/election.ts';
+import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { ServerView } from './driver.ts';
+import { roleNotes } from './notes.ts';
+export const ordersIn = ({
+  switchover,
+  peers,
+}: Pick<Facts, 'switchover' | 'peers'>): readonly SwitchoverOrder[] =>
+  [switchover, ...peers.map(({ status }) => status?.switchover)].filter((order) => order !== undefined);
+
+/** How long the successor of a switchover may take to apply the primary's last commits, ms. */
+const catchUpMs = 2_000;
+
+/** The switchover that this host gives up: as a primary that has tried and is still writable, or as a successor that lags. */
+export const declinedOrder = (
+  service: string,
+  facts: Facts,
+  server: NonNullable<ServerView['state']>,
+  gtid: Gtids,
+): string | undefined => {
+  const orders = ordersIn(facts);
+  const tried = facts.state.notes[roleNotes.resigning(service)]?.['id'];
+  if (!server.readOnly) return orders.find((order) => order.id === tried)?.id;
+  const { outage } = facts.election ?? {};
+  const self = lastKnown(facts.identity)?.value.instance;
+  const order = orders.find((one) => one.to === self && one.epoch === outage?.epoch);
+  const record = lastKnown(facts.roles)?.value;
+  const top = record && highestClaim(record);
+  if (order === undefined || top === undefined || outage?.cause !== 'closed') return undefined;
+  const { executed = '' } = publishedBy(peerOf(facts, top.holder.instance), service);
+  const isLate = facts.at.mono - outage.causeSince >= catchUpMs;
+  return isLate && !gtid.contains(server.executed, executed) ? order.id : undefined;
+};

@@ -1,0 +1,49 @@
+/** How a member logs in to another. Pure. */
+
+import { sha256 } from '../../../lib/sha256.ts';
+import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import { deriveSecret, type Secret } from '../../../model/secret.ts';
+import type { FileWant } from '../../../model/want.ts';
+import { memberTlsMode, sslModeOf } from '../desired-tls.ts';
+import type { Input } from '../options.ts';
+import { placesOf } from '../places.ts';
+import { memberPlacesOf, replicator } from './places.ts';
+/** The password is derived, so that it needs neither quoting nor normalizing. */
+export const replicatorPassword = ({ secrets }: Pick<Facts, 'secrets'>): Secret | undefined => {
+  const key = lastKnown(secrets)?.value.credentials['replication'];
+  return key && deriveSecret(key.password, replicator);
+};
+
+export const passwordFile = (input: Input, facts: Facts): readonly FileWant[] => {
+  const [password, path] = [replicatorPassword(facts), memberPlacesOf(input).passwords];
+  if (password === undefined) return [];
+  const content = [`*:*:*:${replicator}:`, password, '\n'];
+  return [
+    {
+      kind: 'file',
+      path,
+      mode: 0o600,
+      ...placesOf(input).own,
+      content,
+      lasting: true,
+      because: 'members log in to each other with it',
+    },
+  ];
+};
+
+/** A member's name as a standby, and that of the slots that keep WAL for it. */
+export const standbyName = (instance: string): string =>
+  `hostkeel_${/^[a-z\d-]{1,50}$/.test(instance) ? instance.replaceAll('-', '_') : sha256(instance).slice(0, 32)}`;
+
+export const conninfoOf = (input: Input, address: string): string => {
+  const { authority, port } = placesOf(input);
+  const tls =
+    memberTlsMode(input.options) === 'off'
+      ? 'sslmode=prefer'
+      : `sslmode=${sslModeOf(input)} sslrootcert=${authority}`;
+  const patience = 'connect_timeout=3 tcp_user_timeout=10000 keepalives_idle=5 keepalives_interval=2';
+  return `host=${address} port=${port} user=${replicator} passfile=${memberPlacesOf(input).passwords} ${tls} ${patience}`;
+};
+
+export const sourceIn = (conninfo: string): string | undefined => /\bhost=(\S+)/.exec(conninfo)?.[1];

@@ -1,0 +1,154 @@
+/** Replaces a member's data: by pg_rewind, or by a copy. An order on disk drives it, and a unit of its own does the work. Pure. */
+
+import { nameOfVoter } from '../../../cluster/members/digest.ts';
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import { shellWord } from '../../../lib/shell.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { Voter } from '../../../model/roles.ts';
+import { maxLagSeconds } from '../../../model/verdict.ts';
+import type { Want } from '../../../model/want.ts';
+import { textFile } from '../../common/desired-files.ts';
+import { commandOf } from '../../common/desired-unit.ts';
+import { stopUnit, waitFor } from '../../common/wants.ts';
+import { uniqueOf } from '../desired-data.ts';
+import type { Input } from '../options.ts';
+import type { Binaries } from '../places.ts';
+import { account, placesOf } from '../places.ts';
+import { conninfoOf } from './connection.ts';
+import type { Fill, MemberFile } from './observed.ts';
+import { keptPrefix, memberPlacesOf } from './places.ts';
+import {
+  activeEpoch,
+  holderReport,
+  incarnationOf,
+  memberDiskOf,
+  memberOf,
+  otherWitnesses,
+  reportBy,
+} from './reports.ts';
+import type { Pass } from './steps.ts';
+import { noteStep, untilServer, writeStep } from './steps.ts';
+
+/** The pause after a failed try, ms. */
+const retryMs = 5_000;
+
+/** Safe to repeat after a kill at any line. Data on which pg_rewind has begun and not ended is useless. */
+const fillScript = (input: Input): string => {
+  const { order, member, fillError, role } = memberPlacesOf(input);
+  return `set -eu
+bin=$1 method=$2 source=$3 kept=$4 order=${shellWord(order)}
+cd ${shellWord(placesOf(input).folder)}
+[ -e "$order" ] || exit 0
+rm -f ${role}
+try() { "$@" 2>${fillError} || { cat ${fillError} >&2; return 1; }; }
+finish() { mv "$order" ${shellWord(member)}; sync .; rm -f .hostkeel-rewinding ${fillError}; exit 0; }
+if [ "$method" = rewind ] && [ ! -e .hostkeel-rewinding ]; then
+  try "$bin/psql" -Xwq --dbname="$source" --command='SET statement_timeout = 0' --command=CHECKPOINT || { rm "$order"; exit 1; }
+  touch .hostkeel-rewinding
+  sync .
+  ! try "$bin/pg_rewind" --target-pgdata=data --source-server="$source" || { echo 'rewound'; finish; }
+fi
+[ -z "$kept" ] || [ -e "$kept" ] || [ ! -e data ] || mv -T data "$kept"
+rm -rf data .hostkeel-copy
+try "$bin/pg_basebackup" --no-password --checkpoint=fast --no-manifest --dbname="$source" --pgdata=.hostkeel-copy
+mv -T .hostkeel-copy data
+sync .
+echo 'copied'
+finish
+`;
+};
+
+export const orderWants = (
+  pass: Pass,
+  how: Pick<Fill, 'method' | 'keeps'>,
+  because: string,
+): readonly Want[] => {
+  const { input, facts, observed } = pass;
+  const next: MemberFile = {
+    v: 1,
+    cluster: input.config.cluster.name,
+    incarnation: incarnationOf(facts, observed) ?? '',
+    server: uniqueOf(facts, 'fill').toString('hex'),
+    phase: 'member',
+    fill: {
+      ...how,
+      of: memberOf(observed)?.server ?? '',
+      epoch: activeEpoch(facts)?.epoch ?? 0,
+      at: Math.floor(facts.at.wall),
+    },
+  };
+  const why = `this server ${how.method === 'rewind' ? 'is rewound' : 'gets a copy'}: ${because}`;
+  const { step } = writeStep(pass, memberPlacesOf(input).order, `${JSON.stringify(next)}\n`, why);
+  return [
+    { kind: 'do', step: { ...step, logged: true } },
+    untilServer(pass, 'its data is replaced', because),
+  ];
+};
+
+/** The best first: a replica spares the primary the load. Without a primary any witness will do. */
+export const donorsOf = (input: Input, facts: BaseFacts): readonly Voter[] => {
+  const [primary, witnesses] = [holderReport(input, facts), otherWitnesses(input, facts)];
+  if (primary?.admitsReplicas !== true) return witnesses;
+  const isClose = ({ instance }: Voter) =>
+    (reportBy(input, facts, instance).lagSeconds ?? Number.POSITIVE_INFINITY) <= maxLagSeconds;
+  return [...witnesses.filter(isClose), { instance: primary.instance, address: primary.address }];
+};
+
+const runWants = ({ stage, input }: Pass, args: readonly string[], because: string): readonly Want[] => {
+  const { fillScript: script, fillUnit: unit } = memberPlacesOf(input);
+  const text = `[Unit]\nDescription=replace the data of ${input.service}\nStartLimitIntervalSec=0\n\n[Service]\nType=exec\nUser=${account}\nExecStart=:${commandOf(['/bin/sh', script, ...args])}\nSyslogIdentifier=${input.service}\nNoNewPrivileges=yes\n`;
+  return [
+    { ...textFile(script, fillScript(input), because), lasting: true },
+    { ...textFile(`/run/systemd/system/${unit}`, text, because), lasting: true },
+    { kind: 'do', step: { id: `${stage}/systemd.reload/${unit}`, kind: 'systemd.reload', because } },
+    { kind: 'do', step: { id: `${stage}/unit.start/${unit}`, kind: 'unit.start', unit, because } },
+  ];
+};
+
+/** Carries out the order. Each try takes the next donor. */
+export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: MemberFile): readonly Want[] => {
+  const { stage, input, facts, observed } = pass;
+  const [{ unit }, { fillUnit }] = [placesOf(input), memberPlacesOf(input)];
+  const key = `${input.service}.fill`;
+  const last = facts.state.notes[key]?.['server'] === server ? facts.state.notes[key] : undefined;
+  const [tries, sinceMs] = [
+    Number(last?.['tries'] ?? 0),
+    Math.abs(facts.at.wall - Number(last?.['at'] ?? 0)),
+  ];
+  const error = memberDiskOf(observed)?.fillError;
+  const waiting = (because: string): Want => ({
+    ...waitFor('barrier', 'this server has the data', [fillUnit], because),
+    due: facts.at.mono + Math.min(retryMs, last ? 300 + sinceMs / 10 : 300),
+  });
+  if (observed.cluster?.isFilling) return [waiting(`it comes from ${last?.['from']}`)];
+  if (sinceMs < retryMs * Math.min(tries, 12))
+    return [waiting(`the last try has ended: ${error || `see journalctl -u ${fillUnit}`}`)];
+  const [donors, primary] = [donorsOf(input, facts), holderReport(input, facts)];
+  const rewinds = fill?.method === 'rewind' && tries === 0 && primary?.admitsReplicas === true;
+  const from = rewinds ? primary : donors[tries % donors.length];
+  if (from === undefined)
+    return [
+      waitFor(
+        'barrier',
+        'a server can give a copy',
+        ['the primary', 'its replicas'],
+        'none with the data answers',
+      ),
+    ];
+  const because = `it comes from ${nameOfVoter(from)}`;
+  const kept = fill?.keeps
+    ? `${keptPrefix}${new Date(fill.at).toISOString().slice(0, 19).replaceAll(/\W/g, '')}`
+    : '';
+  return [
+    ...(lastKnown(observed.unit)?.value.load === 'not-found'
+      ? []
+      : [stopUnit(stage, unit, 'its data is replaced')]),
+    noteStep(pass, key, { server, tries: tries + 1, at: facts.at.wall, from: nameOfVoter(from) }, because),
+    ...runWants(
+      pass,
+      [bin, rewinds ? 'rewind' : 'copy', `${conninfoOf(input, from.address)} dbname=postgres`, kept],
+      because,
+    ),
+    waiting(because),
+  ];
+};

@@ -1,0 +1,121 @@
+/** The wants of the primary: its promotion, its quorum, the replicas' login, and its stop for a switchover. Pure. */
+
+import { nameOfVoter } from '../../../cluster/members/digest.ts';
+import { scramVerifiers, secretTag } from '../../../model/secret.ts';
+import type { DoWant, Want } from '../../../model/want.ts';
+import { noteActivation, withLease } from '../../common/replication/activation.ts';
+import type { Decided } from '../../common/replication/driver.ts';
+import { inIncarnation, roleNotes } from '../../common/replication/notes.ts';
+import { refuse } from '../../common/wants.ts';
+import { uniqueOf } from '../desired-data.ts';
+import { placesOf } from '../places.ts';
+import { replicatorPassword } from './connection.ts';
+import { memberPlacesOf, replicator } from './places.ts';
+import { historyName, positions, withTag } from './position.ts';
+import type { Present } from './present.ts';
+import { activeEpoch, isPromoting, otherWitnesses, reportBy } from './reports.ts';
+import { quorumNames, settingSteps } from './role-settings.ts';
+import type { Pass } from './steps.ts';
+import { fenceStep, memberStep, noteStep, removeStep, sqlStep, untilServer, writeStep } from './steps.ts';
+
+type Context = Present & Pass;
+
+/** ms for the checkpoint before a switchover, and for the shutdown. After that the server is killed, which loses no commit. */
+const resignMs = { checkpoint: 10_000, shutdown: 5_000 };
+
+export const quorumSteps = (
+  context: Context,
+  isLossless = activeEpoch(context.facts)?.lossless !== undefined,
+): readonly DoWant[] =>
+  settingSteps(
+    context,
+    { synchronous_standby_names: isLossless ? quorumNames(context) : '' },
+    isLossless ? 'a commit waits for one of the other voters' : 'commits do not wait in this epoch',
+  );
+
+/** A replica that is ahead of its own primary shows that the primary has lost WAL, as after a restore of its disk. */
+const lostWal = ({ input, facts, server }: Context): readonly Want[] =>
+  otherWitnesses(input, facts).flatMap((voter) => {
+    const lacks =
+      positions.lacks(server.executed, reportBy(input, facts, voter.instance).executed ?? '') ?? [];
+    return lacks.length === 0
+      ? []
+      : [
+          refuse(
+            `this server lacks what it has sent to ${nameOfVoter(voter)}: ${lacks.join(', ')}`,
+            'wait for the election of another primary: agent status',
+          ),
+        ];
+  });
+
+export const promotionWants = (context: Context, decision: Decided<'open'>): readonly Want[] => {
+  const { input, facts, observed, member, server, role } = context;
+  const { epoch, because } = decision;
+  const history = `${placesOf(input).data}/pg_wal/${historyName(server.timeline)}`;
+  const tagging = [
+    noteStep(context, roleNotes.unattached(input.service), inIncarnation(facts, { epoch }), because),
+    writeStep(
+      context,
+      history,
+      withTag(server.history, role.local.start.slice(0, 8)),
+      'the next timeline gets a tag',
+    ),
+    removeStep(context, memberPlacesOf(input).unpromoted, because),
+  ];
+  return [
+    ...lostWal(context),
+    ...(member.phase === 'blank' ? [memberStep(context, { ...member, phase: 'member' }, because)] : []),
+    ...withLease(facts, role, decision, (notAfter) => [
+      ...quorumSteps(context),
+      ...(isPromoting(observed) ? [] : tagging),
+      sqlStep(context, 'promote', ['SELECT pg_promote(true, 1) WHERE pg_is_in_recovery()'], because, {
+        notAfter,
+      }),
+      untilServer(context, 'the server is writable', because),
+    ]),
+  ];
+};
+
+/** pg_rewind reads the primary's files, and needs a checkpoint on its timeline. */
+const rewindGrants = [
+  `GRANT pg_checkpoint TO ${replicator}`,
+  `GRANT CONNECT ON DATABASE postgres TO ${replicator}`,
+  `GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) TO ${replicator}`,
+];
+
+/** This commit waits for no replica, because none may be able to log in without it. */
+const replicatorWants = (context: Context): readonly Want[] => {
+  const { input, facts, server, role } = context;
+  const [key, password] = [`${input.service}.replicator`, replicatorPassword(facts)];
+  if (password === undefined) return [];
+  const set = `${secretTag(password)} ${role.local.start}`;
+  if (server.hasReplicator && facts.state.notes[key]?.['set'] === set) return [];
+  const because = 'replicas log in with the key replication';
+  const statements = [
+    'SET synchronous_commit = local',
+    "SET lock_timeout = '1s'",
+    'BEGIN',
+    `DO $$ BEGIN CREATE ROLE ${replicator}; EXCEPTION WHEN duplicate_object THEN END $$`,
+    [
+      `ALTER ROLE ${replicator} LOGIN REPLICATION PASSWORD '`,
+      ...scramVerifiers(password, uniqueOf(facts, key)),
+      "'",
+    ],
+    ...rewindGrants,
+    'COMMIT',
+  ];
+  return [sqlStep(context, 'replicator', statements, because), noteStep(context, key, { set }, because)];
+};
+
+export const serveWants = (context: Context, { epoch, noted }: Decided<'serve'>): readonly Want[] => [
+  ...(noted ? [] : [noteActivation(context.facts, context.role, epoch, 'open')]),
+  ...quorumSteps(context),
+  ...replicatorWants(context),
+];
+
+/** The checkpoint shortens the shutdown, during which clients wait. */
+export const resignWants = (context: Context, { order, because }: Decided<'resign'>): readonly Want[] => [
+  sqlStep(context, 'checkpoint', ['CHECKPOINT'], because, { attemptMs: resignMs.checkpoint }),
+  noteStep(context, roleNotes.resigning(context.input.service), { id: order.id }, because),
+  fenceStep(context, context.role.local.start, because, resignMs.shutdown),
+];

@@ -1,0 +1,157 @@
+/** The wants of a standby: it follows the primary, drains, or fetches from another replica. Pure. */
+
+import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
+import { isCurrent } from '../../../failover/lossless/testimony.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { Voter } from '../../../model/roles.ts';
+import type { DoWant, Want } from '../../../model/want.ts';
+import type { Decided } from '../../common/replication/driver.ts';
+import { inIncarnation, isUnattached, roleNotes } from '../../common/replication/notes.ts';
+import { evenFull, evenPaused, refuse, stopUnit, waitFor } from '../../common/wants.ts';
+import { placesOf } from '../places.ts';
+import { orderWants } from './desired-fill.ts';
+import { historyName, positions, showPosition, tipOf } from './position.ts';
+import type { Present } from './present.ts';
+import type { Obstacle } from './rejoin.ts';
+import { isFresh, obstacleOf } from './rejoin.ts';
+import type { HolderReport } from './reports.ts';
+import { holderReport, memberOf, otherWitnesses, witnessNoteOf } from './reports.ts';
+import { draining, receivingFrom, settingSteps } from './role-settings.ts';
+import type { Pass } from './steps.ts';
+import { noteStep, removeStep, sqlStep, untilServer } from './steps.ts';
+import { hasCaughtUp } from './testimony.ts';
+
+type Context = Present & Pass;
+
+/** A former primary abstains only until it is given a source. */
+export const attachSteps = (pass: Pass, address: string, because: string, more = {}): readonly DoWant[] => [
+  ...(isUnattached(pass.facts, pass.input.service)
+    ? [noteStep(pass, roleNotes.unattached(pass.input.service), {}, 'it replicates again')]
+    : []),
+  ...settingSteps(pass, { ...receivingFrom(pass, address), ...more }, because),
+];
+
+export const drainWants = (context: Context, because: string): readonly Want[] => {
+  const resuming = context.server.isReplayPaused
+    ? [sqlStep(context, 'resume', ['SELECT pg_wal_replay_resume()'], because)]
+    : [];
+  return [
+    ...[...settingSteps(context, draining, because), ...resuming].map(evenPaused).map(evenFull),
+    untilServer(context, 'all received WAL is replayed', because),
+  ];
+};
+
+export const fetchWants = (context: Context, { from, because }: Decided<'fetch'>): readonly Want[] => [
+  ...attachSteps(context, from.address, because, draining),
+  untilServer(context, `it has caught up from ${from.instance}`, because),
+];
+
+/** The primary's position from its own answer, if that is on the timeline that its agent has reported. */
+const confirmedPosition = ({ observed }: Context, { executed }: HolderReport): string | undefined => {
+  const [answer, tip] = [observed.cluster?.primary, tipOf(executed)];
+  return answer?.kind === 'known' && answer.value.timeline === tip?.timeline
+    ? showPosition([{ ...tip, end: answer.value.flushed }])
+    : undefined;
+};
+
+/** Data that has caught up before is a witness of a new epoch at once. New data must first have all that the primary has now. */
+const nextNote = (context: Context, primary: HolderReport): WitnessNote | undefined => {
+  const { input, facts, member, server } = context;
+  const [note, marks, { epoch, voters, baseGtid }] = [
+    witnessNoteOf(input, facts),
+    [member.server],
+    primary.entry,
+  ];
+  const current = isCurrent(note, epoch, marks) ? note : undefined;
+  if (current === undefined && hasCaughtUp({ server: member.server, position: server.executed, note }))
+    return { epoch, voters, marks, needs: baseGtid };
+  const needs = confirmedPosition(context, primary);
+  return needs !== undefined && (current?.voters ?? -1) < primary.waitsForList
+    ? { epoch, voters: primary.waitsForList, marks, needs }
+    : undefined;
+};
+
+const untilStreaming = (context: Context, primary: Voter): Want => {
+  const [answer, until] = [context.observed.cluster?.primary, `it streams from ${primary.address}`];
+  return answer?.kind === 'unknown'
+    ? { ...waitFor('barrier', until, [primary.instance], answer.because), idle: true }
+    : untilServer(context, until, 'it connects');
+};
+
+const repairWants = (context: Context, { kind, because }: Obstacle): readonly Want[] => {
+  const { stage, input, facts, member, server } = context;
+  const { unit, data } = placesOf(input);
+  if (kind === 'errant')
+    return [
+      ...settingSteps(context, {}, because),
+      refuse(
+        `this server cannot replicate: ${because}`,
+        'read what you need from it (agent sql), then run agent rebuild',
+      ),
+    ];
+  if (kind === 'dead-end')
+    return [
+      stopUnit(stage, unit, because),
+      ...server.later
+        .toReversed()
+        .map(({ timeline }) => removeStep(context, `${data}/pg_wal/${historyName(timeline)}`, because)),
+      untilServer(context, 'it has restarted', because),
+    ];
+  // Without another witness, this may be the only data besides the primary's.
+  const keeps = kind === 'copy' && member.phase !== 'blank' && otherWitnesses(input, facts).length === 0;
+  return orderWants(context, { method: kind, keeps }, because);
+};
+
+export const followWants = (context: Context, { writer, epoch }: Decided<'follow'>): readonly Want[] => {
+  const { input, facts, member, server, role } = context;
+  const [primary, because] = [holderReport(input, facts), `${writer.instance} holds epoch ${epoch}`];
+  const untilWritable = [waitFor('barrier', 'the primary is writable', [writer.instance], because)];
+  if (primary === undefined) return server.streams ? [] : untilWritable;
+  // A standby that is attached before the promotion acknowledges the first commit sooner.
+  const isReady =
+    primary.admitsReplicas ||
+    (member.phase === 'member' &&
+      !isUnattached(facts, input.service) &&
+      positions.contains(primary.executed, server.executed));
+  if (!isReady) return untilWritable;
+  const obstacle = primary.admitsReplicas ? obstacleOf(input, facts, context, primary) : undefined;
+  if (obstacle !== undefined)
+    return confirmedPosition(context, primary) === undefined
+      ? [untilStreaming(context, primary)]
+      : repairWants(context, obstacle);
+  const note = nextNote(context, primary);
+  const steps = [
+    ...(note
+      ? [
+          noteStep(
+            context,
+            roleNotes.witness(input.service),
+            inIncarnation(facts, note),
+            'it vouches for the commits that it acknowledges',
+          ),
+        ]
+      : []),
+    ...attachSteps(context, primary.address, because),
+  ];
+  if (steps.length > 0 || !server.streams) return [...steps, untilStreaming(context, primary)];
+  const catchingUp = {
+    ...waitFor('barrier', 'it has caught up with the primary', [primary.instance], because),
+    due: facts.at.mono + 300,
+  };
+  return role.durability?.report.witness === undefined ? [catchingUp] : [];
+};
+
+/** New data takes no connections until it has streamed enough WAL to be consistent. */
+export const freshWants = (pass: Pass): readonly Want[] => {
+  const { input, facts, observed } = pass;
+  const [member, primary, unit] = [
+    memberOf(observed),
+    holderReport(input, facts),
+    lastKnown(observed.unit)?.value,
+  ];
+  if (member === undefined || primary?.admitsReplicas !== true || !isFresh(input, facts, member)) return [];
+  if (member.fill?.method === 'rewind' && (unit?.restarts ?? 0) >= 5)
+    return orderWants(pass, { method: 'copy', keeps: false }, 'the server does not start after pg_rewind');
+  const isStarted = unit?.active === 'active' && lastKnown(observed.disk)?.value.server !== undefined;
+  return isStarted ? attachSteps(pass, primary.address, 'the new data needs the WAL since its copy') : [];
+};

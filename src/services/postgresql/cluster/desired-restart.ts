@@ -1,0 +1,113 @@
+/** Decides when a member's server may restart, and when it must although its files are unchanged. Pure. */
+
+import { isMoving } from '../../../failover/election/outage.ts';
+import { isOpen, windowAt } from '../../../model/maintenance.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { UnitWant, Want } from '../../../model/want.ts';
+import { placesOf } from '../places.ts';
+import type { ServerState } from './observed.ts';
+import { memberPlacesOf } from './places.ts';
+import { limitSettings } from './program.ts';
+import {
+  activeEpoch,
+  holderReport,
+  isHolder,
+  memberDiskOf,
+  memberOf,
+  reportBy,
+  serverOf,
+} from './reports.ts';
+import type { Pass } from './steps.ts';
+import { removeStep, writeStep } from './steps.ts';
+
+type Rule = Pick<UnitWant, 'restart' | 'restartBecause'>;
+
+const free = (restartBecause: string): Rule => ({ restart: 'free', restartBecause });
+
+const isOnlyAcknowledger = ({ input, facts }: Pass, { streams }: ServerState): boolean =>
+  streams &&
+  activeEpoch(facts)?.lossless !== undefined &&
+  !facts.peers.some(({ instance }) => reportBy(input, facts, instance).durability?.acknowledges);
+
+const isRequested = ({ input, facts, observed }: Pass): boolean =>
+  observed.unit.kind === 'known' &&
+  facts.state.restartRequests?.[placesOf(input).unit] === observed.unit.value.invocation;
+
+const ruleOf = (pass: Pass, server: ServerState | undefined, isPending: boolean): Rule => {
+  const { facts, observed } = pass;
+  const member = memberOf(observed);
+  if (member?.phase === 'blank' || server?.isMember === false) return free('it has no role yet');
+  if (server === undefined)
+    return lastKnown(observed.unit)?.value.active === 'active'
+      ? { restart: 'held', restartBecause: 'its server does not answer yet' }
+      : free('it does not run');
+  if (isHolder(facts, member?.server)) {
+    if (lastKnown(facts.roles)?.value.voters.at(-1)?.members.length === 1)
+      return free('no other host depends on it');
+    return server.raised.length > 0 && !isPending
+      ? free('only its own restart lowers a limit')
+      : { restart: 'held', restartBecause: 'it is the primary: switch over first (agent switchover)' };
+  }
+  if (isMoving(facts)) return { restart: 'held', restartBecause: 'the primary is changing' };
+  return isOnlyAcknowledger(pass, server)
+    ? { restart: 'held', restartBecause: 'no other replica acknowledges commits' }
+    : { restart: 'governed', restartBecause: 'one replica at a time' };
+};
+
+/** The limits that a restart would change: the start takes them from the primary's WAL. */
+const limitsAgainst = ({ input, facts }: Pass, { limits, raised }: ServerState) => {
+  const primary = holderReport(input, facts);
+  const excess = (name: string): number =>
+    Number(limits[name]) - Number(primary?.readOnly === false ? primary.limits[name] : undefined);
+  return {
+    low: limitSettings.filter((name) => excess(name) < 0),
+    high: raised.filter((name) => excess(name) > 0),
+  };
+};
+
+const whyAgain = (pass: Pass, server: ServerState): string | undefined => {
+  const [{ high }, installed] = [limitsAgainst(pass, server), pass.observed.binaries?.version];
+  if (installed !== undefined && installed !== server.version)
+    return `PostgreSQL ${installed} is installed, and ${server.version} runs`;
+  return high.length > 0 && server.lagSeconds === 0
+    ? `the primary has lowered ${high.join(', ')}`
+    : undefined;
+};
+
+export const governed = (pass: Pass, unit: UnitWant): UnitWant => {
+  const { input, facts, observed } = pass;
+  const server = serverOf(observed);
+  const { low = [] } = server?.isReplayPaused ? limitsAgainst(pass, server) : {};
+  if (low.length > 0)
+    return {
+      ...unit,
+      again: { ...free('it replays nothing'), because: `the primary has raised ${low.join(', ')}` },
+    };
+  const because = server && whyAgain(pass, server);
+  const rule = ruleOf(
+    pass,
+    server,
+    because !== undefined || facts.state.loaded[unit.name]?.cold !== unit.cold,
+  );
+  const { maintenance_window: option } = input.options;
+  const times = option && rule.restart !== 'free' ? windowAt(option, facts.at.wall) : undefined;
+  return {
+    ...unit,
+    ...rule,
+    ...(because !== undefined && { again: { ...rule, because } }),
+    ...(times && { window: { times, isOpen: isOpen(times, facts.at.wall) } }),
+  };
+};
+
+/** Marks the restart that an operator has requested of a primary whose limits are to be lowered. */
+export const loweringWants = (pass: Pass): readonly Want[] => {
+  const [server, { lowering }] = [serverOf(pass.observed), memberPlacesOf(pass.input)];
+  if (server === undefined) return [];
+  const isWanted = !server.readOnly && server.raised.length > 0 && isRequested(pass);
+  if (isWanted === memberDiskOf(pass.observed)?.isLowering) return [];
+  return [
+    isWanted
+      ? writeStep(pass, lowering, '', `the restart lowers ${server.raised.join(', ')}`)
+      : removeStep(pass, lowering, 'the restart is over'),
+  ];
+};

@@ -1,0 +1,70 @@
+/**
+ * Stage `<service>/slots`: every server keeps WAL for every other member, because any may be the next primary. The agent moves the
+ * slots, so no replica depends on one to connect. Pure.
+ */
+
+import { isMoving } from '../../../failover/election/outage.ts';
+import type { MemberList } from '../../../model/membership.ts';
+import type { DesiredStage } from '../../../model/want.ts';
+import { sideStage } from '../../common/desired-stage.ts';
+import { evenFull, evenPaused } from '../../common/wants.ts';
+import { standbyName } from './connection.ts';
+import { parseLsn, sharedWith, showLsn, tipOf } from './position.ts';
+import type { Present } from './present.ts';
+import { reportBy } from './reports.ts';
+import { sqlStep } from './steps.ts';
+
+/** A slot is moved once its member is this far ahead, in bytes. */
+const strideBytes = 128n << 20n;
+
+const statementsOf = ({ input, facts, server, role }: Present, members: MemberList): readonly string[] => {
+  const others = members.members.filter(
+    ({ id, lifecycle }) =>
+      id !== role.self.instance && ['joining', 'active', 'standby', 'leaving', 'unknown'].includes(lifecycle),
+  );
+  const unused = server.slots.filter(({ name }) => !others.some(({ id }) => standbyName(id) === name));
+  const drop = (name: string): string => `SELECT pg_drop_replication_slot('${name}')`;
+  const forMember = (id: string): readonly string[] => {
+    const [name, { executed = '', dialect, blank }] = [standbyName(id), reportBy(input, facts, id)];
+    const slot = server.slots.find((one) => one.name === name);
+    // A slot that has passed its limit keeps nothing more for a member that stays away.
+    if (slot?.from == null)
+      return dialect === undefined
+        ? []
+        : [...(slot ? [drop(name)] : []), `SELECT pg_create_physical_replication_slot('${name}', true)`];
+    const has = blank ? 0n : (tipOf(sharedWith(executed, server.executed))?.end ?? 0n);
+    return has - parseLsn(slot.from) > strideBytes
+      ? [`SELECT pg_replication_slot_advance('${name}', '${showLsn(has)}')`]
+      : [];
+  };
+  return [...unused.map(({ name }) => drop(name)), ...others.flatMap(({ id }) => forMember(id))];
+};
+
+export const slotStage = (present: Present): DesiredStage => {
+  const {
+    input: { service },
+    facts,
+    member,
+  } = present;
+  const stage = `${service}/slots`;
+  const statements =
+    facts.members.kind === 'known' && member.phase === 'member' && !isMoving(facts)
+      ? statementsOf(present, facts.members.value)
+      : [];
+  const wants =
+    statements.length === 0
+      ? []
+      : [
+          evenPaused(
+            evenFull(
+              sqlStep(
+                { ...present, stage },
+                'slots',
+                statements,
+                'WAL is kept for the other members, and no longer',
+              ),
+            ),
+          ),
+        ];
+  return sideStage({ service, name: stage, timeoutMs: 60_000 }, wants);
+};

@@ -1,0 +1,126 @@
+/** The replication driver of PostgreSQL, and the stages of a cluster's member. Pure. */
+
+import { isMoving } from '../../../failover/election/outage.ts';
+import { decideRole } from '../../../failover/role/decide.ts';
+import type { RoleDecision } from '../../../failover/role/types.ts';
+import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { DesiredStage } from '../../../model/want.ts';
+import { missingKeys, peerKeyUse } from '../../common/desired-secret.ts';
+import { ownStage } from '../../common/desired-stage.ts';
+import { coordinatorStages } from '../../common/replication/coordinator.ts';
+import type { ReplicationDriver } from '../../common/replication/driver.ts';
+import { effectStages } from '../../common/replication/effects.ts';
+import { isSeenClosed, recordWants } from '../../common/replication/record-stage.ts';
+import {
+  closeStage,
+  fencingStageWants,
+  resignStage,
+  roleStage,
+  roleStageWants,
+  withRoleStages,
+} from '../../common/replication/role-stages.ts';
+import { waitFor } from '../../common/wants.ts';
+import type { Observed } from '../observed.ts';
+import type { Input } from '../options.ts';
+import { promotionWants, quorumSteps, resignWants, serveWants } from './desired-primary.ts';
+import { drainWants, fetchWants, followWants, freshWants } from './desired-replica.ts';
+import { serverStages } from './desired-server.ts';
+import { slotStage } from './desired-slots.ts';
+import type { Present } from './present.ts';
+import { lastHeld, presentOf } from './present.ts';
+import { forgetStages } from './rebuild.ts';
+import { incarnationOf, isHolder, isPromoting, memberDiskOf, memberOf, viewOf } from './reports.ts';
+import type { Pass } from './steps.ts';
+import { fenceStep, untilServer } from './steps.ts';
+
+const driverOf = (context: Present & Pass): ReplicationDriver => {
+  const fence = ({ because }: { readonly because: string }) => [
+    fenceStep(context, context.role.local.start, because),
+  ];
+  return {
+    close: fence,
+    disconnect: fence,
+    resign: (decision) => resignWants(context, decision),
+    drain: ({ because }) => drainWants(context, because),
+    apply: ({ because }) => drainWants(context, because),
+    fetch: (decision) => fetchWants(context, decision),
+    'require-acks': () => quorumSteps(context, true),
+    admit: ({ because }) => [untilServer(context, 'the server has restarted as a standby', because)],
+    open: (decision) => promotionWants(context, decision),
+    serve: (decision) => serveWants(context, decision),
+    follow: (decision) => followWants(context, decision),
+  };
+};
+
+const decide = ({ facts, observed, member, server, role }: Present): RoleDecision => {
+  if (
+    server.isMember &&
+    isPromoting(observed) &&
+    !isHolder(facts, member.server) &&
+    lastKnown(facts.roles) !== undefined
+  )
+    return { kind: 'close', because: 'its promotion was overtaken' };
+  const decision = decideRole(role);
+  // A single server's unit would only start it writable again.
+  return decision.kind === 'close' && !server.isMember
+    ? { kind: 'admit', because: decision.because }
+    : decision;
+};
+
+const roleWants = (pass: Pass, present: Present | string) => {
+  const { service } = pass.input;
+  if (typeof present === 'string') {
+    // A copy may take hours.
+    const scope = memberOf(pass.observed) !== undefined && isMoving(pass.facts) ? 'local' : 'barrier';
+    return {
+      resign: [],
+      close: [],
+      wants: [
+        ...freshWants(pass),
+        waitFor(scope, `${present} is known`, [service], 'the role decision needs it'),
+      ],
+    };
+  }
+  const decision = decide(present);
+  const driver = (stage: string) => driverOf({ ...present, stage });
+  return {
+    resign: decision.kind === 'resign' ? driver(resignStage(service)).resign(decision) : [],
+    close: fencingStageWants(decision, driver(closeStage(service))) ?? [],
+    wants: roleStageWants(service, decision, driver(pass.stage)),
+  };
+};
+
+export const memberStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
+  const [present, view] = [presentOf(input, facts, observed), viewOf(observed)];
+  const [own = ownStage(input, [], []), ...side] = serverStages(input, facts, observed);
+  const { resign, close, wants } = roleWants(
+    { stage: roleStage(input.service), input, facts, observed },
+    present,
+  );
+  const record = recordWants(input, facts, {
+    incarnation: incarnationOf(facts, observed),
+    server: view.identity,
+    answers: view.state !== undefined,
+    isSeenClosed: isSeenClosed(view) || isStartingStandby(observed),
+    fenced: view.state?.readOnly ? lastHeld(facts, view.identity) : undefined,
+  });
+  const prerequisites = missingKeys(facts, {
+    peer: peerKeyUse,
+    replication: 'replicas log in to the primary with this password',
+  });
+  return [
+    ...withRoleStages(own, facts, { resign, close, record, role: { dependsOn: [], prerequisites, wants } }),
+    ...side,
+    ...(typeof present === 'string' ? [] : [slotStage(present)]),
+    ...coordinatorStages(input, facts),
+    ...effectStages(input, facts, view),
+    ...forgetStages(input, facts),
+  ];
+};
+
+/** Crash recovery can take long, and the successor need not wait for it. */
+const isStartingStandby = (observed: Observed): boolean =>
+  observed.cluster?.isDown === true &&
+  memberDiskOf(observed)?.isUnpromoted === true &&
+  lastKnown(observed.disk)?.value.data.includes('standby.signal') === true;

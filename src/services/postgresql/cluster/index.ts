@@ -1,0 +1,120 @@
+/** Profile `postgresql` with `replication: true`: a standby until the role record names it the primary. */
+
+import { clusterPause } from '../../../cluster/pause.ts';
+import type { PrimaryOperations, Profile } from '../../../engine/profile/profile.ts';
+import { known } from '../../../model/reading.ts';
+import { timed } from '../../common/check-verdict.ts';
+import { within } from '../../common/observe.ts';
+import { actionAdvice } from '../../common/replication/actions.ts';
+import { tagsOf } from '../../common/replication/follow-up-options.ts';
+import { guardedOf } from '../../common/replication/guarded.ts';
+import { promotionOf } from '../../common/replication/role-input.ts';
+import { dnsNameOf } from '../../common/replication/route53.ts';
+import { checkDisk } from '../check-disk.ts';
+import { observe } from '../observe.ts';
+import type { Observed } from '../observed.ts';
+import type { PostgresqlOptions } from '../options.ts';
+import { placesOf } from '../places.ts';
+import { verdicts } from '../verdicts.ts';
+import { memberStages } from './desired.ts';
+import { observeMember } from './observe.ts';
+import { parseMemberFile } from './observed.ts';
+import { memberPlacesOf } from './places.ts';
+import { divergence, positions } from './position.ts';
+import { presentOf, publishMember } from './present.ts';
+import { startFiles } from './program.ts';
+import { assessRebuild } from './rebuild.ts';
+import { memberOf, serverOf, viewOf } from './reports.ts';
+import { isWritable, readBasicState } from './server-state.ts';
+import { fencingOf } from './steps.ts';
+import { memberProblems, routerPortOf } from './validate.ts';
+import { memberVerdicts, roleOf, servingOf } from './verdicts.ts';
+
+type Postgresql = Profile<PostgresqlOptions, Observed>;
+
+const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
+  probeRole: async (input, base, ports, ctx) => {
+    const [server, text] = await Promise.all([
+      readBasicState(input, ports, within(ctx, 400)),
+      ports.files.read(memberPlacesOf(input).member),
+    ]);
+    const member = parseMemberFile(text);
+    return servingOf(
+      server,
+      roleOf(input, base, member.kind === 'ok' ? member.value.server : undefined).role,
+    );
+  },
+  isWritable,
+  guard: {
+    serverToGuard: (input, facts, observed, opened) =>
+      serverOf(observed)?.isMember === false || memberOf(observed)?.phase === 'single'
+        ? undefined
+        : guardedOf(
+            { service: input.service, fencing: 'strict' },
+            facts,
+            viewOf(observed),
+            opened,
+            fencingOf(input),
+          ),
+    readEffectiveOptions: async (input) => ({ input }),
+    // A server that a person promotes acknowledges no commit, and one that an agent has promoted has a lease.
+    findUnmanagedServer: async () => undefined,
+  },
+  decidePromotion: (input, facts, observed, request) =>
+    promotionOf(presentOf(input, facts, observed), request),
+  assessRebuild,
+  errantFinder: () => (_, own, primarys) => divergence(own, primarys),
+  drillSettings: (input) => ({
+    fencing: 'strict',
+    byAgents: true,
+    ...(input.options.durability && { durability: input.options.durability }),
+    client: 'agent sql -e',
+    server: {
+      socket: memberPlacesOf(input).target.socket,
+      port: input.options.port,
+      unit: placesOf(input).unit,
+    },
+    roleStore: input.config.roles.provider,
+    lacks: positions.lacks,
+    tags: tagsOf(input).length > 0,
+    actions: input.options.actions.map(({ name, argv, user }) => ({
+      name,
+      argv,
+      ...(user !== undefined && { user }),
+    })),
+  }),
+};
+
+export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => ({
+  ...single,
+  votes: true,
+  validate: (input) => [...single.validate(input), ...memberProblems(input)],
+  advise: ({ options }) => actionAdvice(options.actions),
+  render: (input, sample) => [...single.render(input, sample), ...startFiles(input)],
+  observe: observeMember,
+  desired: memberStages,
+  publish: publishMember,
+  check: (input, base, ports, ctx, seen) =>
+    timed(input.service, async () => {
+      const observed = seen ?? (await observeMember(input, base, ports, ctx));
+      const own = observed.login === undefined ? await observe(input, base, ports, ctx) : observed;
+      return [
+        ...verdicts(input, base, own),
+        ...memberVerdicts(input, base, observed),
+        await checkDisk(ports.files, placesOf(input).data),
+      ];
+    }),
+  offer: (input) => (secrets) =>
+    single.offer?.({
+      ...input,
+      options: { ...input.options, port: routerPortOf(input.config) ?? input.options.port },
+    })(secrets),
+  logUnits: (input) => [placesOf(input).unit, memberPlacesOf(input).fillUnit],
+  needs: {
+    secretKeys: (input) => [...(single.needs?.secretKeys?.(input) ?? []), 'replication'],
+    tags: tagsOf,
+    dnsName: ({ options }) => options.route53 && dnsNameOf(options.route53),
+  },
+  primary,
+  data: { recovers: (_input, { roles, at }) => known(clusterPause(roles, at) === undefined, at) },
+});

@@ -1,0 +1,130 @@
+/** Observes a cluster's member: what a single server has, its replication, and the primary where a decision needs that. */
+
+import type { ServicePorts } from '../../../engine/profile/ports.ts';
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import type { Files } from '../../../host/files/port.ts';
+import { messageOf } from '../../../lib/message.ts';
+import type { CallContext } from '../../../model/call.ts';
+import { ProviderError } from '../../../model/errors.ts';
+import type { Reading } from '../../../model/reading.ts';
+import { known, lastKnown, unknown } from '../../../model/reading.ts';
+import { attempt, unitOf, within } from '../../common/observe.ts';
+import { observe } from '../observe.ts';
+import type { Observed } from '../observed.ts';
+import type { Input } from '../options.ts';
+import type { Binaries } from '../places.ts';
+import { placesOf } from '../places.ts';
+import { conninfoOf } from './connection.ts';
+import type { MemberDisk, MemberSeen, PrimaryAnswer, ServerState } from './observed.ts';
+import { parseMemberFile } from './observed.ts';
+import { memberPlacesOf } from './places.ts';
+import { parseLsn } from './position.ts';
+import { needsAnswer } from './rejoin.ts';
+import { holderReport } from './reports.ts';
+import { readServerState } from './server-state.ts';
+
+const serverMs = 1_500;
+
+const readFiles = async (input: Input, files: Files): Promise<MemberDisk> => {
+  const places = memberPlacesOf(input);
+  // A fill ends by renaming the order, so this sequence never finds the old member file alone.
+  const order = parseMemberFile(await files.read(places.order));
+  const [member, roleText = '', fillError = '', isUnpromoted, isLowering, space] = await Promise.all([
+    files.read(places.member),
+    files.read(places.role),
+    files.read(places.fillError),
+    files.exists(places.unpromoted),
+    files.exists(places.lowering),
+    files.space(placesOf(input).folder).catch(() => ({ freeBytes: 0, totalBytes: 0 })),
+  ]);
+  return {
+    order,
+    member: parseMemberFile(member),
+    roleText,
+    fillError: fillError.trim().replaceAll(/\s+/g, ' ').slice(0, 400),
+    isUnpromoted,
+    isLowering,
+    ...space,
+  };
+};
+
+const readServer = async (
+  input: Input,
+  { at }: BaseFacts,
+  ports: ServicePorts,
+  ctx: CallContext,
+): Promise<Pick<MemberSeen, 'server' | 'isDown'>> => {
+  try {
+    const state = await readServerState(input, ports, within(ctx, serverMs));
+    return state
+      ? { server: known(state, at), isDown: false }
+      : { server: unknown('it replays its WAL'), isDown: true };
+  } catch (error) {
+    return {
+      server: unknown(messageOf(error)),
+      isDown: error instanceof ProviderError && error.fault === 'unreachable',
+    };
+  }
+};
+
+/** Logs in as the receiver does, which reports its errors only to the log. */
+const askPrimary = async (
+  input: Input,
+  { bin }: Binaries,
+  address: string,
+  { processes }: ServicePorts,
+  ctx: CallContext,
+): Promise<PrimaryAnswer> => {
+  const argv = [
+    `${bin}/psql`,
+    '-XwAt',
+    '--command=IDENTIFY_SYSTEM',
+    `--dbname=${conninfoOf(input, address)} replication=true`,
+  ];
+  const env = { LC_ALL: 'C', PGSSLCERT: '/dev/null/none', PGSSLCRL: '/dev/null/none' };
+  const { stdout, stderr } = await processes.run(argv, { env }, within(ctx, serverMs));
+  const [, timeline, flushed] = stdout.split('|');
+  if (flushed === undefined) throw new Error(stderr.trim().split('\n')[0] || `${address} does not answer`);
+  return { timeline: Number(timeline), flushed: parseLsn(flushed) };
+};
+
+/** A fill may end between two readings, so the order is read before the data too. */
+export const observeMember = async (
+  input: Input,
+  base: BaseFacts,
+  ports: ServicePorts,
+  ctx: CallContext,
+): Promise<Observed> => {
+  const { at } = base;
+  const before = await attempt(at, () => readFiles(input, ports.files));
+  const isOrdered = lastKnown(before)?.value.order.kind !== 'absent';
+  const isFilling =
+    isOrdered &&
+    (await unitOf(ports.units, memberPlacesOf(input).fillUnit, ctx).then(
+      ({ active }) => !['inactive', 'failed'].includes(active),
+      () => true,
+    ));
+  const first = await readServer(input, base, ports, ctx);
+  const single = await observe(input, base, ports, ctx, isCalm(input, base, first.server));
+  const files = isOrdered ? before : await attempt(at, () => readFiles(input, ports.files));
+  // Another server may have the socket, or the one that answered may have ended since.
+  const isOther =
+    single.unit.kind === 'known' &&
+    (single.unit.value.active !== 'active' || (single.unit.value.startedAt ?? 0) > at.wall);
+  const cluster = {
+    files,
+    isFilling,
+    ...(isOther
+      ? { server: unknown<ServerState>('it does not run, or has just started'), isDown: true }
+      : first),
+  };
+  const [observed, holder, { binaries }] = [{ ...single, cluster }, holderReport(input, base), single];
+  if (holder === undefined || binaries === undefined || !needsAnswer(input, base, observed, holder))
+    return observed;
+  const primary = await attempt(at, () => askPrimary(input, binaries, holder.address, ports, ctx));
+  return { ...single, cluster: { ...cluster, primary } };
+};
+
+/** The application's login is tried only while no change of primary could have to wait for it. */
+const isCalm = (input: Input, base: BaseFacts, server: Reading<ServerState>): boolean =>
+  server.kind === 'known' && (!server.value.readOnly || holderReport(input, base)?.readOnly === false);

@@ -1,0 +1,109 @@
+/** The types of one observation of a cluster's member. */
+
+import { isFields } from '../../../lib/json.ts';
+import type { Reading } from '../../../model/reading.ts';
+import type { Parsed } from '../../common/marker-file.ts';
+import { markerReader } from '../../common/marker-file.ts';
+import type { Span } from './position.ts';
+export interface Fill {
+  readonly method: 'rewind' | 'copy';
+  /** The identity of the data before; empty if there was none. */
+  readonly of: string;
+  readonly keeps: boolean;
+  readonly epoch: number;
+  /** ms since the Unix epoch. */
+  readonly at: number;
+}
+
+export interface MemberFile {
+  readonly v: 1;
+  readonly cluster: string;
+  readonly incarnation: string;
+  /** The server's identity in the role record. A rewind or a copy gives it a new one. */
+  readonly server: string;
+  /** `blank`: made by initdb, and never promoted. `single`: it runs as a single server until it has claimed the first epoch. */
+  readonly phase: 'blank' | 'single' | 'member';
+  readonly adopted?: true;
+  readonly fill?: Fill;
+}
+
+export const parseMemberFile = markerReader<MemberFile>(
+  ({ cluster, incarnation, server, phase, fill }) =>
+    [cluster, incarnation, server].every((field) => typeof field === 'string') &&
+    ['blank', 'single', 'member'].includes(String(phase)) &&
+    (fill === undefined || (isFields(fill) && Number.isSafeInteger(fill['at']))),
+);
+
+/** Enough for a load balancer's probe. */
+export interface BasicState {
+  readonly readOnly: boolean;
+  /** The host in its primary_conninfo. */
+  readonly source: string | undefined;
+  readonly streams: boolean;
+  /** Undefined unless it streams. */
+  readonly lagSeconds: number | undefined;
+  readonly isReplayPaused: boolean;
+}
+
+export interface ServerState extends BasicState {
+  readonly version: string;
+  readonly system: string;
+  /** What a standby has replayed, or a primary has flushed. */
+  readonly executed: string;
+  readonly timeline: number;
+  readonly history: string;
+  /** The later timelines of which it has a history file. It tries to follow the last. */
+  readonly later: readonly Span[];
+  readonly oldestWal: bigint;
+  readonly receives: boolean;
+  /** It has found no more WAL to replay, and no receiver runs. */
+  readonly isWaiting: boolean;
+  /** It receives nothing, and has replayed all that it has. */
+  readonly isDrained: boolean;
+  /** It runs with the cluster's settings. */
+  readonly isMember: boolean;
+  /** The fingerprint of the role's settings that it has loaded. */
+  readonly roleLoaded: string;
+  /** The role's settings that ALTER SYSTEM overrides. */
+  readonly overridden: readonly string[];
+  readonly standbyNames: string;
+  readonly commitsWait: boolean;
+  /** The roles and databases whose synchronous_commit does not wait for a replica's disk. */
+  readonly exempt: readonly string[];
+  readonly acknowledgers: number;
+  readonly isStalled: boolean;
+  readonly hasReplicator: boolean;
+  /** The settings that a standby must not have below its primary's. */
+  readonly limits: { readonly [name: string]: number };
+  /** Those of them that are higher than configured for that reason. */
+  readonly raised: readonly string[];
+  /** The agent's slots. A lost one has no position. */
+  readonly slots: readonly { readonly name: string; readonly from: string | null }[];
+}
+
+/** The primary's answer to a replica's login. */
+export interface PrimaryAnswer {
+  readonly timeline: number;
+  readonly flushed: bigint;
+}
+
+export interface MemberDisk {
+  readonly member: Parsed<MemberFile>;
+  readonly order: Parsed<MemberFile>;
+  readonly roleText: string;
+  readonly isUnpromoted: boolean;
+  readonly isLowering: boolean;
+  readonly fillError: string;
+  readonly freeBytes: number;
+  readonly totalBytes: number;
+}
+
+export interface MemberSeen {
+  readonly files: Reading<MemberDisk>;
+  readonly server: Reading<ServerState>;
+  /** The server does not run, or has yet to replay its WAL. */
+  readonly isDown: boolean;
+  readonly isFilling: boolean;
+  /** Asked after the server, and only if a decision needs it. */
+  readonly primary?: Reading<PrimaryAnswer>;
+}

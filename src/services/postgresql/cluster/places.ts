@@ -1,0 +1,35 @@
+/** The files of a cluster's member. None is in the data directory, which copies and backups take along. Pure. */
+
+import { unitNameOf } from '../../../model/program.ts';
+import type { Input } from '../options.ts';
+import { placesOf } from '../places.ts';
+export const memberName = '.hostkeel-member.json';
+
+/** Begins the name of data that a rebuild has kept. */
+export const keptPrefix = '.hostkeel-kept-';
+
+/** The role by which members log in to each other. */
+export const replicator = 'hostkeel_replication';
+
+export const memberPlacesOf = (input: Input) => {
+  const { folder, settings, socket, port } = placesOf(input);
+  const runtime = `${socket}/hostkeel-${input.service}`;
+  return {
+    member: `${folder}/${memberName}`,
+    /** The next member file. While it exists the data is being replaced, and no server starts on it. */
+    order: `${folder}/.hostkeel-order.json`,
+    config: `${settings}/cluster.conf`,
+    startScript: `${settings}/start.sh`,
+    fillScript: `${settings}/fill.sh`,
+    passwords: `${settings}/pgpass`,
+    fillUnit: unitNameOf(`${input.service}.fill`),
+    /** The settings of the server's role. They are in memory, so a full disk holds up no failover. */
+    role: `${runtime}.conf`,
+    /** Each start creates it, and the agent removes it before a promotion. */
+    unpromoted: `${runtime}.standby`,
+    /** The primary restarts in order to lower its limits. */
+    lowering: `${runtime}.lowering`,
+    fillError: `${runtime}.error`,
+    target: { socket: `${socket}/.s.PGSQL.${port}`, replication: true } as const,
+  };
+};

@@ -1,0 +1,213 @@
+/** Builds the input of the role decision for a member, and what its agent publishes. Pure. */
+
+import { activationOf } from '../../../cluster/record/epochs.ts';
+import { addressOf } from '../../../cluster/voters/listed.ts';
+import { currentDefaults, wantedDurability } from '../../../failover/lossless/origin.ts';
+import type { DurabilityReport } from '../../../failover/lossless/report.ts';
+import type { RoleInput } from '../../../failover/role/types.ts';
+import type { Facts } from '../../../model/facts.ts';
+import type { JsonObject } from '../../../model/json.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { ClaimEntry } from '../../../model/roles.ts';
+import { stallSeconds } from '../../../model/switchover.ts';
+import { isUnattached, parseActivationNote, roleNotes } from '../../common/replication/notes.ts';
+import { roleInputOf } from '../../common/replication/role-input.ts';
+import { declinedOrder, ordersIn } from '../../common/replication/switchover.ts';
+import type { Observed } from '../observed.ts';
+import type { Input } from '../options.ts';
+import { sourceIn } from './connection.ts';
+import type { MemberFile, ServerState } from './observed.ts';
+import { positions } from './position.ts';
+import { activeEpoch, incarnationOf, isPromoting, memberDiskOf, memberOf, witnessNoteOf } from './reports.ts';
+import { quorumNames } from './role-settings.ts';
+import type { Standby } from './testimony.ts';
+import { countedPosition, isStray, standbyTestimony } from './testimony.ts';
+
+/** Everything that must be known before the server's role can be decided. */
+export interface Present {
+  readonly input: Input;
+  readonly facts: Facts;
+  readonly observed: Observed;
+  readonly member: MemberFile;
+  readonly server: ServerState;
+  readonly role: RoleInput;
+}
+
+/** A source that is written but not loaded yet counts, and so does one that is still loaded. */
+const withPendingSource = (server: ServerState, observed: Observed): ServerState => {
+  const source = sourceIn(memberDiskOf(observed)?.roleText ?? '');
+  return source === undefined || !server.readOnly
+    ? server
+    : {
+        ...server,
+        source,
+        streams: server.streams && source === server.source,
+        receives: true,
+        isDrained: false,
+      };
+};
+
+/** The last epoch in which this server took writes. It has been stopped since, if it is a standby now. */
+export const lastHeld = ({ roles }: Facts, server: string | undefined): number | undefined => {
+  const record = lastKnown(roles)?.value;
+  return record?.writers.findLast(
+    ({ holder, epoch }) => holder.server === server && activationOf(record, epoch),
+  )?.epoch;
+};
+
+const standbyOf = (
+  { input, facts, member, server }: Omit<Present, 'role'>,
+  { holder }: ClaimEntry,
+): Standby => ({
+  server: member.server,
+  position: server.executed,
+  source:
+    server.source === undefined
+      ? undefined
+      : server.source === addressOf(facts, holder.instance)
+        ? 'holder'
+        : 'other',
+  isDrained: server.isDrained,
+  // A primary that has lost its data has also lost its own commits.
+  isUnattached:
+    isUnattached(facts, input.service) && holder.instance !== lastKnown(facts.identity)?.value.instance,
+  note: witnessNoteOf(input, facts),
+});
+
+const reportOf = (seen: Omit<Present, 'role'>) => {
+  const { input, facts, member, server } = seen;
+  const [record, opened] = [lastKnown(facts.roles)?.value, activeEpoch(facts)];
+  const isStandby =
+    opened !== undefined &&
+    opened.holder.server !== member.server &&
+    member.phase === 'member' &&
+    server.readOnly;
+  const self = lastKnown(facts.identity)?.value.instance;
+  const fenced = server.readOnly ? lastHeld(facts, member.server) : undefined;
+  const report: DurabilityReport = {
+    wanted: wantedDurability({ option: input.options.durability, fencing: 'strict' }, record),
+    capable: true,
+    commits: !server.readOnly && server.standbyNames !== '' && server.commitsWait ? 'lossless' : 'async',
+    acknowledges:
+      server.streams && record?.voters.at(-1)?.members.some(({ instance }) => instance === self) === true,
+    stalled: server.isStalled,
+    ...(isStandby && standbyTestimony(opened, standbyOf(seen, opened))),
+    ...(fenced !== undefined && { fenced }),
+  };
+  return {
+    report,
+    counted: isStandby ? countedPosition(opened, standbyOf(seen, opened)) : server.executed,
+    passive: isStandby && isStray(server.executed, opened) ? { passive: 'it was promoted by hand' } : {},
+  };
+};
+
+/** The input of the role decision, or the name of what is still missing. */
+export const presentOf = (input: Input, facts: Facts, observed: Observed): Present | string => {
+  const { service, options, config } = input;
+  const [self, member, incarnation] = [
+    lastKnown(facts.identity)?.value,
+    memberOf(observed),
+    incarnationOf(facts, observed),
+  ];
+  const [reading, start] = [observed.cluster?.server, lastKnown(observed.unit)?.value.invocation];
+  if (self === undefined || incarnation === undefined) return 'the identity of this host';
+  if (member?.incarnation !== incarnation || member.cluster !== config.cluster.name)
+    return "this cluster's data";
+  if (reading?.kind !== 'known') return `the server (${reading?.because})`;
+  if (!start) return 'the unit of the server';
+  const server = withPendingSource(reading.value, observed);
+  const seen = { input, facts, observed, member, server };
+  const { report, passive } = reportOf(seen);
+  const opening = parseActivationNote(facts.state.notes[roleNotes.opening(service)]);
+  const declined = declinedOrder(service, facts, server, positions);
+  const [adopted, { closed }] = [member.adopted === true, facts.state];
+  const role = roleInputOf(input, facts, {
+    incarnation,
+    self: { instance: self.instance, server: member.server, address: self.address },
+    local: {
+      open: !server.readOnly,
+      blank: member.phase === 'blank',
+      executed: server.executed,
+      // Minor versions replicate in both directions, so the release series is the major version.
+      version: `${Number.parseInt(server.version, 10)} (${server.version})`,
+      start,
+      adopted,
+      reachable: server.isMember,
+      received: server.isDrained || !server.readOnly ? 'applied' : 'pending',
+      receives: server.receives,
+      ...(server.source !== undefined && { source: server.source, streams: server.streams }),
+      ...(declined !== undefined && { declined }),
+      ...passive,
+    },
+    ...(opening && { opening }),
+    gtid: positions,
+    fencing: 'strict',
+    durability: {
+      option: options.durability,
+      report,
+      origin: { defaults: currentDefaults, adopted },
+      released: closed?.incarnation === incarnation ? closed.epochs : [],
+    },
+  });
+  return { ...seen, role };
+};
+
+/** The primary is down on purpose, which starts no election. */
+const isRestarting = ({ service }: Input, facts: Facts, observed: Observed): boolean =>
+  memberDiskOf(observed)?.isLowering === true ||
+  ordersIn(facts).some(({ id }) => id === facts.state.notes[roleNotes.resigning(service)]?.['id']);
+
+const ofPrimary = (present: Present): JsonObject => {
+  const { facts, server } = present;
+  const list = lastKnown(facts.roles)?.value.voters.at(-1);
+  const isInForce = list !== undefined && ['', quorumNames(present)].includes(server.standbyNames);
+  return {
+    oldestWal: String(server.oldestWal),
+    admitsReplicas: server.hasReplicator,
+    ...(isInForce && { waitsForList: list.number }),
+  };
+};
+
+const ofServer = (present: Present): JsonObject => {
+  const { input, facts, server, role } = present;
+  const { report, counted, passive } = reportOf(present);
+  const { version = '', blank, received, declined } = role.local;
+  const { readOnly, streams, lagSeconds, system, limits } = server;
+  const inquiry = [facts, ...facts.peers.map(({ status }) => status)].find((one) => one?.inquiry)?.inquiry;
+  return {
+    version,
+    blank,
+    executed: counted,
+    readOnly,
+    received,
+    streams,
+    system,
+    limits,
+    port: input.options.port,
+    replicatesFrom: server.source ?? null,
+    lagSeconds: lagSeconds ?? null,
+    durability: report,
+    ...passive,
+    ...(declined !== undefined && { declined }),
+    ...(server.isReplayPaused && { halted: 'stopped' }),
+    // No client can keep the server from stopping.
+    ...(inquiry && { blockers: { id: inquiry.id, found: [], behind: (lagSeconds ?? 0) > stallSeconds } }),
+    ...(readOnly ? { held: role.paused === true, leased: facts.lease?.kind === 'held' } : ofPrimary(present)),
+  };
+};
+
+export const publishMember = (input: Input, observed: Observed, facts: Facts): JsonObject => {
+  const [member, present] = [memberOf(observed), presentOf(input, facts, observed)];
+  const isOrdered = memberDiskOf(observed)?.order.kind === 'ok';
+  return {
+    dialect: 'postgresql',
+    elects: 'first',
+    dataId: observed.login?.dataId ?? null,
+    ...(member && { server: member.server, adopted: member.adopted === true }),
+    ...(facts.dataBytes !== undefined && { dataBytes: facts.dataBytes }),
+    ...(facts.rebuild?.kind === 'go' && { rebuilds: true }),
+    ...(isOrdered && isUnattached(facts, input.service) && { rejoins: true }),
+    ...(observed.cluster?.isDown && !isRestarting(input, facts, observed) && { down: true }),
+    ...(typeof present !== 'string' && !isPromoting(observed) && ofServer(present)),
+  };
+};

@@ -1,0 +1,91 @@
+/** How a member's server starts: always as a standby, and with the cluster's settings around those of its data. Pure. */
+
+import { shellWord } from '../../../lib/shell.ts';
+import type { Program } from '../../../model/program.ts';
+import type { FileWant } from '../../../model/want.ts';
+import { textFile } from '../../common/desired-files.ts';
+import { fileNames } from '../edits.ts';
+import type { Input } from '../options.ts';
+import { placesOf } from '../places.ts';
+import { line } from '../settings.ts';
+import { memberPlacesOf } from './places.ts';
+import { noStandby, roleSettings } from './role-settings.ts';
+
+/** A hot standby refuses to run with less than its primary has. pg_controldata shortens their names. */
+const controlNames = {
+  max_connections: 'max_connections',
+  max_worker_processes: 'max_worker_processes',
+  max_wal_senders: 'max_wal_senders',
+  max_prepared_transactions: 'max_prepared_xacts',
+  max_locks_per_transaction: 'max_locks_per_xact',
+};
+
+export const limitSettings: readonly string[] = Object.keys(controlNames);
+
+/** Arguments of the server, which no file overrides. After a crash it must start again by the script. */
+export const fixedSettings = {
+  listen_addresses: '*',
+  hot_standby: 'on',
+  restart_after_crash: 'off',
+  fsync: 'on',
+  full_page_writes: 'on',
+  wal_log_hints: 'on',
+};
+
+const startScript = (input: Input): string => {
+  const { order, unpromoted, lowering } = memberPlacesOf(input);
+  return `set -eu
+postgres=$1
+shift
+cd ${shellWord(placesOf(input).data)}
+[ ! -e ${shellWord(order)} ] || { echo 'the data is being replaced' >&2; exit 1; }
+# A restore leaves its recovery target behind.
+leftovers='^ *(recovery_target[a-z_]*|${roleSettings.join('|')}) *='
+! grep -Eqs "$leftovers" postgresql.auto.conf || sed -Ei "/$leftovers/d" postgresql.auto.conf
+# Only a primary can write lower limits to the WAL. In single-user mode it has no clients.
+[ -e standby.signal ] || [ ! -e ${lowering} ] || "$postgres" --single "$@" template1 </dev/null >/dev/null || :
+touch standby.signal ${unpromoted}
+control=$(LC_ALL=C "$(dirname "$postgres")/pg_controldata" .)
+raise() {
+  name=$1 least=$(echo "$control" | sed -n "s/^$2 setting: *//p")
+  shift 2
+  [ "$("$postgres" -C "$name" "$@")" -ge "$least" ] || echo "--$name=$least"
+}
+exec "$postgres" "$@" $(
+${Object.entries(controlNames)
+  .map(([name, short]) => `  raise ${name} ${short} "$@" &`)
+  .join('\n')}
+)
+`;
+};
+
+const configText = (input: Input): string =>
+  [
+    line('max_wal_senders', 24),
+    line('max_replication_slots', 24),
+    line('include', `${placesOf(input).data}/${fileNames.settings}`),
+    ...roleSettings.map((name) =>
+      line(name, { synchronous_standby_names: `"${noStandby}"`, recovery_min_apply_delay: 0 }[name] ?? ''),
+    ),
+    line('include_if_exists', memberPlacesOf(input).role),
+    '',
+  ].join('\n');
+
+/** No rollback may bring back files with which the server starts writable. */
+export const startFiles = (input: Input): readonly FileWant[] => [
+  {
+    ...textFile(memberPlacesOf(input).startScript, startScript(input), 'the server starts as a standby'),
+    lasting: true,
+  },
+  { ...textFile(memberPlacesOf(input).config, configText(input), "the cluster's settings"), lasting: true },
+];
+
+export const memberProgram = (input: Input, single: Program): Program => {
+  const { startScript: script, config } = memberPlacesOf(input);
+  const fixed = Object.entries(fixedSettings).map(([name, value]) => `--${name}=${value}`);
+  return {
+    ...single,
+    argv: ['/bin/sh', script, ...single.argv, `--config-file=${config}`, ...fixed],
+    restart: { ...single.restart, backoffMs: 50 },
+  };
+};

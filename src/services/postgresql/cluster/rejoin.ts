@@ -1,0 +1,84 @@
+/** Decides what a standby needs before it can follow the primary (the rejoin rule in docs/internals/protocol.md). Pure. */
+
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import { noteOf, roleNotes } from '../../common/replication/notes.ts';
+import type { Observed } from '../observed.ts';
+import type { Input } from '../options.ts';
+import type { MemberFile } from './observed.ts';
+import { collide, divergence, isSameTimeline, showLsn, spansOf, tipOf } from './position.ts';
+import type { Present } from './present.ts';
+import type { HolderReport } from './reports.ts';
+import { memberOf, serverOf, witnessNoteOf } from './reports.ts';
+import { hasCaughtUp, isStray } from './testimony.ts';
+export type Obstacle =
+  | { readonly kind: 'rewind' | 'copy'; readonly because: string }
+  /** It waits for a timeline of which it has only the history file. */
+  | { readonly kind: 'dead-end'; readonly because: string }
+  /** Only a person may give its data up. */
+  | { readonly kind: 'errant'; readonly because: string };
+
+/** Whether every successor since this data last had a role was proved to have all acknowledged commits. */
+const wasHandedOver = (input: Input, facts: BaseFacts, member: MemberFile): boolean => {
+  const notes = [roleNotes.witness, roleNotes.unattached].map((key) =>
+    Number(noteOf(facts, key(input.service))?.['epoch'] ?? 0),
+  );
+  const last = Math.max(1, member.fill?.epoch ?? 0, ...notes);
+  const since = lastKnown(facts.roles)?.value.opened.filter(({ epoch }) => epoch > last) ?? [];
+  return since.length > 0 && since.every(({ handover }) => handover?.kind === 'complete');
+};
+
+/** The data comes from a fill, and has not followed a primary since. */
+export const isFresh = (input: Input, facts: BaseFacts, member: MemberFile): boolean =>
+  member.fill !== undefined && witnessNoteOf(input, facts)?.marks.includes(member.server) !== true;
+
+/** Undefined if nothing keeps it from streaming. `primary` is writable. */
+export const obstacleOf = (
+  input: Input,
+  facts: BaseFacts,
+  { member, server }: Pick<Present, 'member' | 'server'>,
+  primary: HolderReport,
+): Obstacle | undefined => {
+  if (member.phase === 'blank') return { kind: 'copy', because: 'this server is blank' };
+  if (server.system !== primary.system)
+    return { kind: 'errant', because: "its data comes from another initdb than the primary's" };
+  const errant = divergence(server.executed, primary.executed) ?? [];
+  if (errant.length > 0) {
+    const because = `the primary lacks this server's ${errant.join(', ')}`;
+    if (isStray(server.executed, primary.entry))
+      return { kind: 'errant', because: `it was promoted by hand, and ${because}` };
+    if (isFresh(input, facts, member)) return { kind: 'copy', because };
+    if (!wasHandedOver(input, facts, member))
+      return { kind: 'errant', because: `${because}, which may hold acknowledged commits` };
+    return {
+      kind: collide(server.executed, primary.executed) ? 'copy' : 'rewind',
+      because: `${because}, which was never acknowledged`,
+    };
+  }
+  const next = server.later.at(-1);
+  if (next !== undefined && !spansOf(primary.executed)?.some((span) => isSameTimeline(span, next)))
+    return { kind: 'dead-end', because: `timeline ${next.timeline} was given up` };
+  const needs = tipOf(server.executed)?.end ?? 0n;
+  return needs < primary.oldestWal && server.isWaiting
+    ? { kind: 'copy', because: `the primary no longer has the WAL from ${showLsn(needs)}` }
+    : undefined;
+};
+
+/** Whether the primary itself must be asked: to confirm an obstacle, for a witness's note, or for why the receiver fails. */
+export const needsAnswer = (
+  input: Input,
+  facts: BaseFacts,
+  observed: Observed,
+  primary: HolderReport,
+): boolean => {
+  const [member, server, note] = [memberOf(observed), serverOf(observed), witnessNoteOf(input, facts)];
+  if (member === undefined || server?.readOnly !== true || !primary.admitsReplicas) return false;
+  return (
+    note?.marks.includes(member.server) !== true ||
+    (note.epoch === primary.entry.epoch
+      ? note.voters < primary.waitsForList
+      : !hasCaughtUp({ server: member.server, position: server.executed, note })) ||
+    (server.source === primary.address && !server.streams) ||
+    obstacleOf(input, facts, { member, server }, primary) !== undefined
+  );
+};

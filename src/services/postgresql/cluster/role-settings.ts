@@ -1,0 +1,93 @@
+/** The settings that make a server a primary, a replica or a draining standby. A reload applies them. Pure. */
+
+import { lastKnown } from '../../../model/reading.ts';
+import type { DoWant } from '../../../model/want.ts';
+import { shareOf } from '../../common/desired-files.ts';
+import { mib } from '../../common/options.ts';
+import { hashOf } from '../desired-files.ts';
+import { placesOf } from '../places.ts';
+import { asked, line } from '../settings.ts';
+import { conninfoOf, standbyName } from './connection.ts';
+import { memberPlacesOf } from './places.ts';
+import { memberDiskOf, serverOf } from './reports.ts';
+import type { Pass } from './steps.ts';
+import { noteStep, sqlStep, writeStep } from './steps.ts';
+
+type Values = { readonly [name: string]: string | number };
+
+/** The agent resets them after an ALTER SYSTEM. */
+export const roleSettings: readonly string[] = [
+  'primary_conninfo',
+  'primary_slot_name',
+  'synchronous_standby_names',
+  'recovery_min_apply_delay',
+  'restore_command',
+];
+
+/** No standby has this name, so a server that a person promotes acknowledges no commit. */
+export const noStandby = 'hostkeel-promotes';
+
+export const quorumNames = ({ facts }: Pick<Pass, 'facts'>): string => {
+  const self = lastKnown(facts.identity)?.value.instance;
+  const voters = lastKnown(facts.roles)?.value.voters.at(-1)?.members ?? [];
+  const names = voters
+    .filter(({ instance }) => instance !== self)
+    .map(({ instance }) => standbyName(instance));
+  return `ANY 1 (${names.join(', ') || `"${noStandby}"`})`;
+};
+
+/** A receiver that gives up soon lets its agent vote. The sender's limit bounds the primary's shutdown. */
+export const receivingFrom = ({ input, facts }: Pass, address: string): Values => ({
+  primary_conninfo: `${conninfoOf(input, address)} application_name=${standbyName(lastKnown(facts.identity)?.value.instance ?? '')} options=-cwal_sender_timeout=15s`,
+  wal_receiver_timeout: '3s',
+  wal_retrieve_retry_interval: '500ms',
+});
+
+/** No query on the standby may hold up the replay. */
+export const draining: Values = {
+  max_standby_streaming_delay: 0,
+  max_standby_archive_delay: 0,
+  wal_retrieve_retry_interval: '250ms',
+};
+
+/** Bounds the WAL that is kept for other members by the size of the disk, unless the options do. */
+const retention = ({ input, observed }: Pass): Values => {
+  const share = (part: number, most: number): string =>
+    `${shareOf(memberDiskOf(observed)?.totalBytes ?? 0, part, 32 * mib, most * mib) / mib}MB`;
+  const presets = { max_slot_wal_keep_size: share(5, 1_048_576), wal_keep_size: share(50, 256) };
+  return Object.fromEntries(Object.entries(presets).filter(([name]) => !Object.hasOwn(asked(input), name)));
+};
+
+/** Empty once the server runs with these values. One that takes no connections yet is reloaded by a signal. */
+export const settingSteps = (pass: Pass, values: Values, because: string): readonly DoWant[] => {
+  const { stage, input, observed } = pass;
+  const all = { ...retention(pass), ...values };
+  const fingerprint = hashOf(all);
+  const text = Object.entries({ ...all, 'hostkeel.role': fingerprint })
+    .map(([name, value]) => `${line(name, value)}\n`)
+    .join('');
+  const writing =
+    memberDiskOf(observed)?.roleText === text
+      ? []
+      : [writeStep(pass, memberPlacesOf(input).role, text, because)];
+  const server = serverOf(observed);
+  if (server === undefined) {
+    const [key, signalled] = [
+      `${input.service}.signalled`,
+      `${fingerprint} ${lastKnown(observed.unit)?.value.invocation}`,
+    ];
+    if (writing.length === 0 && pass.facts.state.notes[key]?.['signalled'] === signalled) return [];
+    const argv = ['systemctl', 'kill', '--kill-who=main', '--signal=SIGHUP', placesOf(input).unit];
+    return [
+      ...writing,
+      {
+        kind: 'do',
+        step: { id: `${stage}/command.run/reload`, kind: 'command.run', argv, timeoutMs: 10_000, because },
+      },
+      noteStep(pass, key, { signalled }, because),
+    ];
+  }
+  const resets = server.overridden.map((name) => `ALTER SYSTEM RESET ${name}`);
+  if (server.roleLoaded === fingerprint && writing.length + resets.length === 0) return [];
+  return [...writing, sqlStep(pass, 'reload', [...resets, 'SELECT pg_reload_conf()'], because)];
+};

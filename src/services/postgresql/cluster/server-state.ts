@@ -1,0 +1,190 @@
+/** Reads the state of a member's server over its local socket. */
+
+import type { ServicePorts } from '../../../engine/profile/ports.ts';
+import type { Row } from '../../../host/sql/port.ts';
+import type { CallContext } from '../../../model/call.ts';
+import { listIf } from '../../common/observe.ts';
+import type { Input } from '../options.ts';
+import { placesOf } from '../places.ts';
+import { sourceIn } from './connection.ts';
+import type { BasicState, ServerState } from './observed.ts';
+import { memberPlacesOf, replicator } from './places.ts';
+import { earlier, historyName, parseLsn, positionAt, tipOf } from './position.ts';
+import { limitSettings } from './program.ts';
+import { roleSettings } from './role-settings.ts';
+import { nextRecord, segmentStart } from './wal.ts';
+
+const list = (names: readonly string[]): string => names.map((name) => `'${name}'`).join();
+
+/** A statement of its own, so that it is read before the positions. */
+const startupQuery = `SELECT (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup') AS waits,
+  (SELECT status FROM pg_stat_wal_receiver) AS receiver, current_setting('primary_conninfo') AS conninfo`;
+
+const progressQuery = `SELECT pg_is_in_recovery() AS standby, pg_last_wal_receive_lsn() AS received, pg_last_wal_replay_lsn() AS replayed,
+  extract(epoch FROM now() - coalesce(pg_last_xact_replay_timestamp(), pg_postmaster_start_time())) AS age`;
+
+const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_build_object(
+  'version', split_part(current_setting('server_version'), ' ', 1),
+  'roleLoaded', coalesce(current_setting('hostkeel.role', true), ''),
+  'overridden', ARRAY(SELECT name FROM settings WHERE name IN (${list(roleSettings)}) AND sourcefile LIKE '%/postgresql.auto.conf'),
+  'standbyNames', current_setting('synchronous_standby_names'),
+  'commitsWait', current_setting('synchronous_commit') IN ('on', 'remote_apply'),
+  'exempt', ARRAY(SELECT concat_ws(' in ', 'role ' || nullif(setrole, 0)::regrole, 'database ' || datname)
+    FROM pg_db_role_setting LEFT JOIN pg_database ON oid = setdatabase, unnest(setconfig) AS line
+    WHERE line ~* '^synchronous_commit=(?!on|true|yes|1|remote_apply)' LIMIT 5),
+  'acknowledgers', (SELECT count(*) FROM pg_stat_get_wal_senders() WHERE state = 'streaming' AND sync_priority > 0),
+  'isStalled', EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep' AND query_start < now() - interval '3 s'),
+  'hasReplicator', EXISTS (SELECT FROM pg_authid WHERE rolname = '${replicator}' AND rolcanlogin AND rolreplication),
+  'limits', (SELECT json_object_agg(name, setting::int) FROM settings WHERE name IN (${list(limitSettings)})),
+  'raised', ARRAY(SELECT name FROM settings WHERE name IN (${list(limitSettings)}) AND source = 'command line'),
+  'slots', ARRAY(SELECT json_build_object('name', slot_name, 'from', restart_lsn) FROM pg_replication_slots WHERE slot_name ~ '^hostkeel_')
+) AS details, current_setting('config_file') AS config, pg_size_bytes(current_setting('wal_segment_size')) AS segment,
+  current_setting('wal_block_size') AS page`;
+
+type Details = Pick<
+  ServerState,
+  | 'version'
+  | 'roleLoaded'
+  | 'overridden'
+  | 'standbyNames'
+  | 'commitsWait'
+  | 'exempt'
+  | 'acknowledgers'
+  | 'isStalled'
+  | 'hasReplicator'
+  | 'limits'
+  | 'raised'
+  | 'slots'
+>;
+
+const ask = async (
+  input: Input,
+  { sql }: Pick<ServicePorts, 'sql'>,
+  ctx: CallContext,
+  ...queries: readonly string[]
+): Promise<readonly Row[]> => {
+  const answers = await sql.query(
+    memberPlacesOf(input).target,
+    queries.map((query) => [query]),
+    ctx,
+  );
+  return answers.map(([row = {}]) => row);
+};
+
+const lsnIn = (row: Row, column: string): bigint => parseLsn(String(row[column] ?? '0/0'));
+
+/** After a quiet time the last commit is old, although the standby is only one record behind. */
+const lagOf = (row: Row): number => {
+  const behind = lsnIn(row, 'received') - lsnIn(row, 'replayed');
+  const waits = String(row['waits'] ?? '');
+  const isHeld = /^(Recovery(Conflict|Pause|ApplyDelay)|BufferPin|relation)/.test(waits);
+  return waits !== 'RecoveryWalStream' && behind > (isHeld ? 0 : 2 ** 20)
+    ? Math.max(0, Math.floor(Number(row['age'])))
+    : 0;
+};
+
+const basicOf = (row: Row): BasicState => {
+  const [readOnly, streams] = [row['standby'] === 't', row['receiver'] === 'streaming'];
+  return {
+    readOnly,
+    source: readOnly ? sourceIn(String(row['conninfo'])) : undefined,
+    streams,
+    lagSeconds: streams ? lagOf(row) : undefined,
+    isReplayPaused: row['waits'] === 'RecoveryPause',
+  };
+};
+
+export const readBasicState = async (
+  input: Input,
+  ports: ServicePorts,
+  ctx: CallContext,
+): Promise<BasicState> =>
+  basicOf(Object.assign({}, ...(await ask(input, ports, ctx, startupQuery, progressQuery))));
+
+export const isWritable = async (input: Input, ports: ServicePorts, ctx: CallContext): Promise<boolean> =>
+  (await ask(input, ports, ctx, 'SELECT pg_is_in_recovery() AS standby'))[0]?.['standby'] === 'f';
+
+/** The startup process has found no more WAL, and no receiver runs. */
+const isIdle = (row: Row): boolean =>
+  row['waits'] === 'RecoveryRetrieveRetryInterval' && row['receiver'] === null;
+
+/** Asks again if the timeline has changed meanwhile, or a standby without a source was just looking for WAL. */
+const readRow = async (input: Input, ports: ServicePorts, ctx: CallContext, tries = 3): Promise<Row> => {
+  const rows = await ask(
+    input,
+    ports,
+    ctx,
+    detailsQuery,
+    'IDENTIFY_SYSTEM',
+    startupQuery,
+    progressQuery,
+    'IDENTIFY_SYSTEM',
+  );
+  const row: Row = Object.assign({}, ...rows);
+  const hasMoved = rows[1]?.['timeline'] !== row['timeline'];
+  const isLooking = row['standby'] === 't' && row['conninfo'] === '' && !isIdle(row);
+  if ((hasMoved || isLooking) && tries > 1) return readRow(input, ports, ctx, tries - 1);
+  if (hasMoved) throw new Error('its timeline is changing');
+  return row;
+};
+
+/** Whether all that is left to replay is the beginning of a record. */
+const isReplayed = async (
+  row: Row,
+  segments: readonly string[],
+  read: (query: string) => Promise<readonly Row[]>,
+): Promise<boolean> => {
+  const sizes = { page: BigInt(row['page'] ?? 0), segment: BigInt(row['segment'] ?? 0) };
+  const [replayed, received] = [lsnIn(row, 'replayed'), lsnIn(row, 'received')];
+  if (replayed >= received) return true;
+  // The primary ends a message only at the end of a record or of a page.
+  if (received % sizes.page !== 0n) return false;
+  const { start, bytes } = nextRecord(replayed, received, sizes);
+  const offset = start % sizes.segment;
+  const file = segments.findLast((name) => segmentStart(name, sizes.segment) === start - offset);
+  const [found] = await read(
+    `SELECT encode(pg_read_binary_file('pg_wal/${file}', ${offset}, 4), 'hex') AS length`,
+  );
+  return Buffer.from(String(found?.['length']), 'hex').readUInt32LE() > bytes;
+};
+
+/**
+ * Undefined while a standby replays the WAL that it had at its start. It takes connections before that ends, and its position
+ * would lack commits that it has acknowledged. Rejects if the server does not answer.
+ */
+export const readServerState = async (
+  input: Input,
+  ports: ServicePorts,
+  ctx: CallContext,
+): Promise<ServerState | undefined> => {
+  const row = await readRow(input, ports, ctx);
+  const basic = basicOf(row);
+  if (basic.readOnly && row['received'] === null && !isIdle(row)) return undefined;
+  const [wal, timeline] = [`${placesOf(input).data}/pg_wal`, Number(row['timeline'])];
+  const historyOf = async (of: number) => (await ports.files.read(`${wal}/${historyName(of)}`)) ?? '';
+  const [names, history] = await Promise.all([listIf(ports.files, wal), historyOf(timeline)]);
+  const segments = names.filter((name) => /^[\dA-F]{24}$/.test(name));
+  const later = await Promise.all(
+    names
+      .filter((name) => /^[\dA-F]{8}\.history$/.test(name) && name > historyName(timeline))
+      .map((name) => Number.parseInt(name, 16))
+      .map(async (next) => tipOf(positionAt(next, await historyOf(next), 0n)) ?? []),
+  );
+  const end = lsnIn(row, basic.readOnly ? 'replayed' : 'xlogpos');
+  const receives = basic.readOnly && (row['conninfo'] !== '' || row['receiver'] !== null);
+  return {
+    ...(JSON.parse(String(row['details'])) as Details),
+    ...basic,
+    system: String(row['systemid']),
+    executed: positionAt(timeline, history, end),
+    timeline,
+    history,
+    later: later.flat(),
+    oldestWal: segments.map((name) => segmentStart(name, BigInt(row['segment'] ?? 0))).reduce(earlier, end),
+    receives,
+    isWaiting: isIdle(row),
+    isDrained:
+      !receives && isIdle(row) && (await isReplayed(row, segments, (query) => ask(input, ports, ctx, query))),
+    isMember: row['config'] === memberPlacesOf(input).config,
+  };
+};

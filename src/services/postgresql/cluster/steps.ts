@@ -1,0 +1,90 @@
+/** Builders for the steps of a member. Pure. */
+
+import { defaultTerms } from '../../../failover/lease/terms.ts';
+import type { Facts } from '../../../model/facts.ts';
+import type { JsonObject } from '../../../model/json.ts';
+import type { Fenceable } from '../../../model/lease.ts';
+import type { Text } from '../../../model/secret.ts';
+import type { StepKinds } from '../../../model/step.ts';
+import type { DoWant, WaitWant } from '../../../model/want.ts';
+import { note, write } from '../../common/desired-steps.ts';
+import { waitFor } from '../../common/wants.ts';
+import type { Observed } from '../observed.ts';
+import type { Input } from '../options.ts';
+import { account, placesOf } from '../places.ts';
+import type { MemberFile } from './observed.ts';
+import { memberPlacesOf } from './places.ts';
+
+/** One pass of one stage. */
+export interface Pass {
+  readonly stage: string;
+  readonly input: Input;
+  readonly facts: Facts;
+  readonly observed: Observed;
+}
+
+export const sqlStep = (
+  { stage, input }: Pass,
+  subject: string,
+  statements: readonly (string | Text)[],
+  because: string,
+  limits: Pick<StepKinds['sql.run'], 'notAfter' | 'attemptMs'> = {},
+): DoWant => ({
+  kind: 'do',
+  step: {
+    id: `${stage}/sql.run/${subject}`,
+    kind: 'sql.run',
+    target: memberPlacesOf(input).target,
+    statements: statements.map((one) => (typeof one === 'string' ? [one] : one)),
+    because,
+    ...limits,
+  },
+});
+
+export const writeStep = ({ stage }: Pass, path: string, text: string, because: string): DoWant =>
+  write(stage, path, account, text, because);
+
+export const removeStep = ({ stage }: Pass, path: string, because: string): DoWant => ({
+  kind: 'do',
+  step: { id: `${stage}/file.remove/${path}`, kind: 'file.remove', path, lasting: true, because },
+});
+
+export const noteStep = ({ stage }: Pass, key: string, value: JsonObject, because: string): DoWant => ({
+  kind: 'do',
+  step: note(stage, { [key]: value }, because),
+});
+
+export const memberStep = (pass: Pass, member: MemberFile, because: string): DoWant =>
+  writeStep(pass, memberPlacesOf(pass.input).member, `${JSON.stringify(member)}\n`, because);
+
+export const untilServer = ({ input }: Pass, until: string, because: string): WaitWant =>
+  waitFor('local', until, [placesOf(input).unit], because);
+
+/** SIGINT is the fast shutdown. It ends all sessions at once, and answers no commit that waits. */
+export const fencingOf = (input: Input): Omit<Fenceable, 'start'> => {
+  const [{ unit, data }, { target, unpromoted }] = [placesOf(input), memberPlacesOf(input)];
+  return {
+    unit,
+    socket: target.socket,
+    closing: [],
+    stop: { signal: 'SIGINT', unless: [unpromoted, `${data}/standby.signal`] },
+  };
+};
+
+export const fenceStep = (
+  { stage, input }: Pass,
+  start: string,
+  because: string,
+  withinMs = defaultTerms.closeMs,
+): DoWant => ({
+  kind: 'do',
+  step: {
+    id: `${stage}/server.close/${start}`,
+    kind: 'server.close',
+    ...fencingOf(input),
+    start,
+    withinMs,
+    because,
+    evenPaused: true,
+  },
+});

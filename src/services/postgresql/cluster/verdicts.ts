@@ -1,0 +1,186 @@
+/** The checks of a member's role, and its answer to load balancers. Pure. */
+
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import type { Reading } from '../../../model/reading.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { Serving } from '../../../model/verdict.ts';
+import { maxLagSeconds } from '../../../model/verdict.ts';
+import type { CheckVerdict } from '../../common/check-verdict.ts';
+import { defineCheck } from '../../common/check-verdict.ts';
+import type { Recorded, RecordedRole } from '../../common/replication/recorded-role.ts';
+import { recordedRole } from '../../common/replication/recorded-role.ts';
+import { lagMeasure } from '../../common/verdicts.ts';
+import type { Observed } from '../observed.ts';
+import type { Input } from '../options.ts';
+import type { BasicState, PrimaryAnswer, ServerState } from './observed.ts';
+import { divergence } from './position.ts';
+import { activeEpoch, memberOf } from './reports.ts';
+
+type Decided = Extract<RecordedRole, { readonly epoch: number }>;
+
+export const servingOf = (server: BasicState, role: RecordedRole): Serving => {
+  const nothing = (because: string): Serving => ({ primary: false, replica: false, because });
+  const { readOnly, source, lagSeconds } = server;
+  if (role.kind === 'writer')
+    return readOnly
+      ? nothing(`it holds epoch ${role.epoch} but is read-only`)
+      : { primary: true, replica: false, because: `it holds epoch ${role.epoch} and is writable` };
+  if (!readOnly) return nothing('this server is writable, and holds no active epoch');
+  if (server.isReplayPaused)
+    return { ...nothing('its replay is paused'), halted: 'stopped', receives: server.streams };
+  if (role.kind !== 'replica') return { ...nothing(role.because), interrupted: true };
+  if (lagSeconds === undefined || source !== (role.address ?? source))
+    return { ...nothing('it does not stream from the primary'), receives: false, interrupted: true };
+  return {
+    primary: false,
+    replica: true,
+    lagSeconds,
+    because: `it replicates from ${source}, ${lagSeconds} s behind`,
+  };
+};
+
+interface Checked {
+  readonly server: ServerState;
+  readonly role: Decided;
+  readonly isLossless: boolean;
+  readonly errant: readonly string[] | undefined;
+  readonly answer: Reading<PrimaryAnswer> | undefined;
+}
+
+type Finding = Parameters<ReturnType<typeof defineCheck>>;
+
+const replication = ({ server, role, answer }: Checked): Finding => {
+  if (role.kind === 'writer') return ['pass', 'no replication', `it holds epoch ${role.epoch}`];
+  const [{ replica, because }, found] = [
+    servingOf(server, role),
+    server.source === undefined ? 'no replication' : `from ${server.source}`,
+  ];
+  if (server.isReplayPaused)
+    return ['fail', found, `${because}: agent sql -e 'SELECT pg_wal_replay_resume()'`];
+  return replica
+    ? ['pass', found, 'it streams']
+    : ['fail', found, answer?.kind === 'unknown' ? answer.because : because];
+};
+
+const lag = ({ server: { lagSeconds }, role }: Checked): Finding => {
+  if (role.kind === 'writer') return ['pass', 'the primary', `it holds epoch ${role.epoch}`];
+  return lagSeconds === undefined
+    ? ['unknown', 'not reported', 'replication does not run']
+    : [lagSeconds <= maxLagSeconds ? 'pass' : 'degraded', `${lagSeconds} s`, 'the server says so'];
+};
+
+const errantWal = ({ role, errant }: Checked): Finding => {
+  if (role.kind === 'writer') return ['pass', 'the primary', `it holds epoch ${role.epoch}`];
+  if (errant === undefined) return ['unknown', 'nothing to compare with', 'no writable primary answers'];
+  return errant.length === 0
+    ? ['pass', 'none', "compared with the primary's last report"]
+    : ['fail', errant.join(', '), 'the primary does not have it: agent explain says what happens next'];
+};
+
+const readOnly = ({ server, role }: Checked): Finding => [
+  server.readOnly === (role.kind === 'replica') ? 'pass' : 'fail',
+  server.readOnly ? 'closed' : 'open',
+  `${role.kind === 'writer' ? 'it' : 'another server'} holds epoch ${role.epoch}`,
+];
+
+const durability = ({ server, role, isLossless }: Checked): Finding => {
+  if (role.kind === 'replica') return ['pass', 'a replica', `another server holds epoch ${role.epoch}`];
+  if (!isLossless) return ['pass', 'async', 'a failover can lose the last commits'];
+  if (server.readOnly) return ['unknown', 'read-only', 'it takes no commit'];
+  if (server.standbyNames === '')
+    return ['fail', 'commits do not wait', 'synchronous_standby_names was changed: the agent restores it'];
+  if (!server.commitsWait)
+    return ['fail', 'commits do not wait', 'synchronous_commit was changed: set it to on again'];
+  const found = `acknowledging replicas: ${server.acknowledgers}`;
+  if (server.acknowledgers === 0 || server.isStalled) return ['fail', found, 'commits wait'];
+  return server.exempt.length === 0
+    ? ['pass', found, 'the server says so']
+    : [
+        'degraded',
+        `synchronous_commit is lowered for ${server.exempt.join(', ')}`,
+        'a failover can lose their last commits: RESET it by ALTER ROLE or ALTER DATABASE',
+      ];
+};
+
+const checks = [
+  [
+    replication,
+    defineCheck(
+      'replication',
+      'member',
+      'a replica streams from the primary',
+      'that it has applied everything',
+    ),
+  ],
+  [lag, defineCheck('lag', 'member', `at most ${maxLagSeconds} s`, 'that the primary has sent everything')],
+  [errantWal, defineCheck('errant', 'member', 'no WAL that the primary lacks', 'that the data is the same')],
+  [
+    readOnly,
+    defineCheck('read-only', 'write', 'only the recorded primary is writable', 'that a commit succeeds'),
+  ],
+  [
+    durability,
+    defineCheck(
+      'durability',
+      'write',
+      'commits as configured',
+      'that no session has lowered synchronous_commit',
+    ),
+  ],
+] as const;
+
+/** A limit that is still high harms nothing, and must not hold up the restarts that lower it. */
+const limitsVerdict = ({ service }: Input, { raised, readOnly: isStandby }: ServerState): CheckVerdict => {
+  const say = defineCheck(
+    'settings',
+    'self',
+    'the configured limits',
+    'that the other settings are suitable',
+  );
+  if (raised.length === 0) return say('pass', 'the same', 'the server was asked');
+  const [because, remedy] = [
+    `higher than configured: ${raised.join(', ')}`,
+    `the primary must lower it first, by a restart that interrupts writes: agent restart ${service}`,
+  ];
+  return {
+    ...say('pass', because, remedy),
+    ...(!isStandby && { warning: { kind: 'limits', because, remedy } }),
+  };
+};
+
+export const roleOf = ({ service, config }: Input, base: BaseFacts, server: string | undefined): Recorded => {
+  const instance = lastKnown(base.identity)?.value.instance;
+  return recordedRole(
+    base,
+    service,
+    config.cluster.name,
+    instance === undefined || server === undefined ? undefined : { instance, server },
+  );
+};
+
+export const memberVerdicts = (
+  input: Input,
+  base: BaseFacts,
+  observed: Observed,
+): readonly CheckVerdict[] => {
+  const { role, primaryExecuted = '', isOpen } = roleOf(input, base, memberOf(observed)?.server);
+  const reading = observed.cluster?.server;
+  if (!('epoch' in role)) return checks.map(([, say]) => say('unknown', 'no role', role.because));
+  if (reading?.kind !== 'known')
+    return checks.map(([, say]) => say('unknown', 'not seen', reading?.because ?? ''));
+  const server = reading.value;
+  const checked = {
+    server,
+    role,
+    isLossless: activeEpoch(base)?.lossless !== undefined,
+    errant: isOpen ? divergence(server.executed, primaryExecuted) : undefined,
+    answer: observed.cluster?.primary,
+  };
+  return [
+    ...checks.map(([find, say]) => ({
+      ...say(...find(checked)),
+      ...(find === lag && server.lagSeconds !== undefined && { measure: lagMeasure(server.lagSeconds) }),
+    })),
+    limitsVerdict(input, server),
+  ];
+};

@@ -1,0 +1,21 @@
+/** The layout of the WAL (src/include/access/xlog_internal.h). Pure. */
+
+/** Bytes of a page's header. A segment's first page has the long one. */
+const header = { short: 24n, long: 40n };
+
+export const segmentStart = (name: string, segmentBytes: bigint): bigint =>
+  (BigInt(`0x${name.slice(8, 16)}`) << 32n) + BigInt(`0x${name.slice(16, 24)}`) * segmentBytes;
+
+/** Where the record after `from` starts, and how many bytes of records there are until `to`, the end of a page. */
+export const nextRecord = (
+  from: bigint,
+  to: bigint,
+  { page, segment }: { readonly page: bigint; readonly segment: bigint },
+) => {
+  const start = from + (from % segment === 0n ? header.long : from % page === 0n ? header.short : 0n);
+  const begun = (size: bigint): bigint => (to - 1n) / size - start / size;
+  return {
+    start,
+    bytes: to - start - begun(page) * header.short - begun(segment) * (header.long - header.short),
+  };
+};

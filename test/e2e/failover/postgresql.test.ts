@@ -1,0 +1,86 @@
+/** A PostgreSQL cluster from blank hosts, as its clients see it. Each test builds on the one before. */
+
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import {
+  type Cluster,
+  hurried,
+  layCluster,
+  postgresqlSecrets,
+  postgresqlYaml,
+} from '../../../lab/cluster/cluster.ts';
+import { sql, writableHostsOf } from '../../../lab/cluster/look.ts';
+import { fillsOf, rolesOf, succeeds, underLoad } from '../../support/postgresql/cluster.ts';
+
+let cluster: Cluster;
+
+beforeAll(async () => {
+  cluster = await layCluster({ name: 'pg-cluster', server: 'postgresql', yaml: hurried(postgresqlYaml) });
+  await cluster.bed.bootAll();
+});
+afterAll(() => cluster?.down());
+
+describe('three hosts with replication: true', () => {
+  it('form a cluster whose commits wait for a quorum, over TLS', async () => {
+    const [primary] = await rolesOf(cluster.hosts);
+    const replicas =
+      "SELECT string_agg(sync_state || ' ' || ssl, ', ') FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE state = 'streaming'";
+    expect(await sql(primary, replicas)).toBe('quorum true, quorum true');
+    await succeeds(primary, 'check');
+  });
+
+  it('switch over, and the old primary follows with its data as it is', async () => {
+    await underLoad(cluster, async (load, [primary, , target]) => {
+      await succeeds(primary, 'switchover', '--to', target.address, '--yes');
+      await load.untilAcknowledged(Date.now(), [target]);
+      expect(await fillsOf(primary)).toEqual([]);
+    });
+  });
+
+  it('fence a primary that is cut off with its clients, and rewind what it wrote meanwhile', async () => {
+    const [old] = await rolesOf(cluster.hosts);
+    await underLoad(cluster, async (load, [, ...replicas]) => {
+      await cluster.bed.partition(
+        [old.name],
+        replicas.map(({ name }) => name),
+      );
+      await load.untilAcknowledged(Date.now(), replicas);
+      await expect(sql(old, 'SET synchronous_commit = local; CREATE TABLE late ()')).rejects.toThrow();
+      await cluster.bed.heal();
+    });
+    expect((await fillsOf(old)).at(-1)).toBe('rewound');
+  });
+
+  it('keep the commits that only a paused replica has received, and not replayed, when the primary loses power', async () => {
+    await underLoad(cluster, async (load, [primary, behind, ahead]) => {
+      await succeeds(ahead, 'pause', '--reason', 'no candidate');
+      await sql(ahead, 'SELECT pg_wal_replay_pause()');
+      await cluster.bed.partition([primary.name], [behind.name]);
+      await load.untilAcknowledged(Date.now() + 1_000, [primary]);
+      await primary.pullPlug();
+      await cluster.bed.heal();
+      await expect
+        .poll(() => writableHostsOf([behind]), { timeout: 60_000, interval: 500 })
+        .toEqual([behind.name]);
+      await succeeds(ahead, 'resume');
+      await load.untilAcknowledged(Date.now(), [behind]);
+      await primary.boot();
+    });
+  });
+
+  it('show no password in a journal or a list of processes', async () => {
+    for (const host of cluster.hosts) {
+      const derived = (await host.run(['cut', '-d:', '-f5', '/etc/hostkeel-db/pgpass'])).trim();
+      const shown = await host.run([
+        'sh',
+        '-c',
+        'journalctl -o cat; cat /proc/[0-9]*/cmdline /var/lib/hostkeel/state.json; :',
+      ]);
+      expect(shown).toContain('started streaming WAL');
+      expect(
+        [derived, 'SCRAM-SHA-256$', ...Object.values(postgresqlSecrets)].filter((secret) =>
+          shown.includes(secret),
+        ),
+      ).toEqual([]);
+    }
+  });
+});

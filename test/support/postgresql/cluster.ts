@@ -1,0 +1,62 @@
+/** Helpers for the tests of a PostgreSQL cluster on hosts. */
+
+import { expect } from 'vitest';
+import type { Host } from '../../../lab/bed/index.ts';
+import { describeSeen, faultsOf, type Load, type Seen, startLoad } from '../../../lab/client/load.ts';
+import type { Cluster } from '../../../lab/cluster/cluster.ts';
+import { agent, sentenceOf, until, untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
+import { primaryHostOf, streamsFrom } from '../../../lab/cluster/standing.ts';
+
+/** Returns the primary, once all others stream from it and its loss would be survived. */
+export const untilWhole = async (hosts: readonly Host[]): Promise<Host> => {
+  const isStreaming = async () => {
+    const { address } = await primaryHostOf(hosts);
+    return (
+      (await Promise.all(hosts.map(streamsFrom))).filter((source) => source === address).length ===
+      hosts.length - 1
+    );
+  };
+  await until(
+    'all replicas stream',
+    isStreaming,
+    async () => (await Promise.all(hosts.map(sentenceOf))).join('\n'),
+    150_000,
+    1_000,
+  );
+  await untilConverged(hosts);
+  const primary = await primaryHostOf(hosts);
+  await untilAnswered(primary, ['status'], 0, 'would be survived.');
+  return primary;
+};
+
+export const rolesOf = async (hosts: readonly Host[]) => {
+  const primary = await untilWhole(hosts);
+  return [primary, ...hosts.filter((host) => host !== primary)] as unknown as readonly [Host, Host, Host];
+};
+
+export const succeeds = async (host: Host, ...args: readonly string[]): Promise<string> => {
+  const { code, stdout, stderr } = await agent(host, ...args);
+  expect(code, stdout + stderr).toBe(0);
+  return stdout;
+};
+
+/** Plays a scenario under the clients' load, and expects every acknowledged row on every server afterwards. */
+export const underLoad = async (
+  cluster: Cluster,
+  play: (load: Load, roles: readonly [Host, Host, Host]) => Promise<unknown>,
+  survivors = cluster.hosts,
+): Promise<Seen> => {
+  const roles = await rolesOf(cluster.hosts.filter((host) => host.leaderPid() !== undefined));
+  const load = await startLoad(cluster, { idle: false });
+  await play(load, roles);
+  await load.untilAcknowledged(Date.now(), survivors);
+  await untilWhole(survivors);
+  const seen = await load.stop(survivors);
+  console.log(describeSeen(expect.getState().currentTestName ?? '', seen));
+  expect(faultsOf(seen)).toEqual([]);
+  return seen;
+};
+
+/** How the host's data was replaced so far: `copied` or `rewound`, in order. */
+export const fillsOf = async (host: Host): Promise<readonly string[]> =>
+  (await host.journal('hostkeel-db.fill.service')).match(/(copied|rewound)$/gm) ?? [];
