@@ -50,6 +50,7 @@ export const beginEmpty = 'empty';
 /** Names beside the data directory. `ready` is complete data that the agent is to put in its place; the old data gets `kept` and a time. */
 export const rewindNames = {
   work: '.hostkeel-rewinding',
+  trial: '.hostkeel-trial',
   ready: '.hostkeel-rewound',
   kept: 'before-rewind-',
 } as const;

@@ -85,7 +85,7 @@ export const readTimelines = async (
     folder,
   );
   for (const [name, { time = 0 }] of Object.entries(listing.parse(JSON.parse(listed)))) {
-    if (!name.endsWith('.history')) continue;
+    if (!name.endsWith('.history') || name === historyName(1)) continue;
     const id = Number.parseInt(name, 16);
     const backedUp = backups.find(({ timeline }) => timeline === id)?.began ?? Number.POSITIVE_INFINITY;
     const text = await pgbackrest(work, 'repo-get', `${folder}/${name}`);

@@ -2,7 +2,8 @@
  * The archive of a cluster, in orders of events that agents cannot be made to keep. It needs Debian's pgbackrest on this machine.
  * test/e2e/services/postgresql-cluster-backups.variation.test.ts has the same script under agents.
  */
-import { existsSync } from 'node:fs';
+
+import { existsSync, globSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
@@ -16,7 +17,8 @@ import {
   takeBackup,
 } from '../../../src/backup/pgbackrest/take.ts';
 import { type End, routeTo } from '../../../src/backup/pgbackrest/timelines.ts';
-import { ask } from '../../../src/backup/pgbackrest/tool.ts';
+import { ask, runAsServer } from '../../../src/backup/pgbackrest/tool.ts';
+import { restoreScript } from '../../../src/services/postgresql/backup/desired-fill.ts';
 import { type ArchivingServer, startArchivingServers } from '../../support/postgresql/archiving.ts';
 
 const patiently = { timeout: 40_000, interval: 200 };
@@ -83,6 +85,37 @@ describe.runIf(existsSync('/usr/bin/pgbackrest'))("a cluster's archive", { timeo
     await archiveNow(c.work);
     expect(archived()).toContain('00000003.history');
     expect(await restored(a, 'latest')).toBe('1 2');
+  });
+
+  it('fills a standby across a failover, but not across a gap', async () => {
+    const { a, b, c } = await backedUp();
+    const segment = await a.sql('INSERT INTO t VALUES (1); SELECT pg_walfile_name(pg_switch_wal())');
+    await a.run('pg_ctl', 'stop');
+    await b.promote();
+    await c.follow(b);
+    await archiveNow(b.work);
+    await b.sql('INSERT INTO t VALUES (2)');
+    const { datadir, bin = '' } = a.work.repository.server;
+    const fill = () => {
+      rmSync(datadir, { recursive: true });
+      return runAsServer(a.work, [
+        'bash',
+        '-c',
+        restoreScript(a.work.repository),
+        'fill',
+        bin,
+        `host=${b.home}`,
+        datadir,
+      ]);
+    };
+    expect(await fill()).toMatchObject({ code: 0, stderr: '' });
+    rmSync(join(datadir, 'postgresql.auto.conf'));
+    await a.start();
+    await a.follow(b);
+    await untilReplayed(a, '1 2');
+    await a.kill();
+    for (const path of globSync(`${a.home}/../repo/archive/**/${segment.slice(-24)}-*`)) rmSync(path);
+    expect(await fill()).toMatchObject({ code: 1, stderr: expect.stringContaining('does not replay up to') });
   });
 
   it('holds up no stop and no promotion while the repository hangs', async () => {

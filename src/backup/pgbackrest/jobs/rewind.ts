@@ -54,7 +54,7 @@ export const restoreFor = async (open: OpenRepository, wanted: Wanted): Promise<
     ...open,
     ...wanted,
     ...route,
-    directory: beside(open, rewindNames.work),
+    directory: beside(open, repository.isShared ? rewindNames.trial : rewindNames.work),
     runtime: runtimeOf(open, 'rewind'),
   };
 };

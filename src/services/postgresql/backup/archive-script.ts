@@ -32,12 +32,15 @@ push() {
   [[ $code = 45 && \${file:0:8} < $timeline ]] || return $code
 }
 
-is_archived() {
-  recall newest && [[ ! $newest < \${name:0:24} ]] && return
+read_newest() {
   [[ $(backrest info --output=json) =~ .*'"max":"'([0-9A-F]{24}) ]] || return
   newest=\${BASH_REMATCH[1]}
   note newest "$newest"
-  [[ ! $newest < \${name:0:24} ]]
+}
+
+is_archived() {
+  recall newest && [[ ! $newest < \${name:0:24} ]] && return
+  read_newest && [[ ! $newest < \${name:0:24} ]]
 }
 
 is_disk_short() {
@@ -61,12 +64,14 @@ hold() {
 
 # Until a replica has this timeline, a successor could choose the same number for another one.
 begin_timeline() {
-  local position file
+  local position file id
   until position=$(sql 'SELECT pg_current_wal_flush_lsn() WHERE NOT pg_is_in_recovery()') && [ -n "$position" ]; do sleep 1; done
   timeline=$(sql "SELECT left(pg_walfile_name('$position'), 8)") || return
-  until ${isAlone} || [ "$(sql "${isReplicated}")" = t ]; do sleep 1; done
+  read_newest || newest=00000001
+  until ${isAlone} || [[ $newest = $timeline?* ]] || [ "$(sql "${isReplicated}")" = t ]; do sleep 1; done
   for file in pg_wal/*.history; do
-    [ ! -e "$file" ] || [ "pg_wal/$timeline.history" \\< "$file" ] || push "$file" || return
+    id=\${file:7:8}
+    if [[ $id = "$timeline" || ($id > $newest && $id < $timeline) ]]; then push "$file" || return; fi
   done
   # The first segment has the last commits of the previous primary.
   sql 'SELECT pg_switch_wal()' && note timeline "$timeline"

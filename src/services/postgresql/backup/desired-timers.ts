@@ -1,4 +1,5 @@
 /** The systemd timers that make a service's backups and verify them, outside the agent. Pure. */
+import { publishedBy } from '../../../cluster/backup-peers.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { backupUnitOf } from '../../../model/repository.ts';
 import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
@@ -83,9 +84,11 @@ export const timerWants = (service: string, timer: Timer): readonly Want[] => [
 ];
 
 /** A member's timer starts while its server is a standby. Without this run, a new cluster would archive nothing until the next. */
-export const firstRunWants = (service: string, { state, published }: Facts): readonly Want[] => {
+export const firstRunWants = (service: string, { state, published, peers }: Facts): readonly Want[] => {
   const [key, stage] = [`${service}.backupStarted`, `${service}/backups`];
   if (published?.[service]?.['readOnly'] !== false || state.notes[key]?.['done'] === true) return [];
+  // A backup needs its WAL archived, and that waits for a replica.
+  if (peers.length > 0 && !publishedBy(peers, service).some(({ streams }) => streams === true)) return [];
   const because = 'this server has become the primary, and a backup may be due';
   const argv = ['systemctl', '--no-block', 'restart', `${backupUnitOf(service, 'backup')}.service`];
   return [

@@ -13,7 +13,7 @@ import { firstRunWants, removal, timers, timerWants, unitPathOf } from './desire
 import type { BackupsSeen } from './observe.ts';
 import { configPathOf } from './options.ts';
 
-const pgbackrest: PackageWant = {
+export const pgbackrest: PackageWant = {
   kind: 'package',
   anyOf: ['pgbackrest'],
   source: "Debian's, Ubuntu's and the PostgreSQL project's repositories have it",
@@ -42,6 +42,7 @@ export const backupStages = (
   input: Input,
   facts: Facts,
   seen: BackupsSeen = { timers: [] },
+  hasData = false,
 ): readonly DesiredStage[] => {
   const { service, config } = input;
   const backed = backedOf(input);
@@ -71,7 +72,8 @@ export const backupStages = (
     ...timerWants(service, 'backup'),
     ...(backed.isMember ? firstRunWants(service, facts) : []),
   ];
-  return [...stage('backups', [service], wants), ...proofs];
+  // A member's server archives long before its stage is ready, which needs the other members.
+  return [...stage('backups', backed.isMember && hasData ? [] : [service], wants), ...proofs];
 };
 
 /** What `agent remove` takes away. The repository stays. */

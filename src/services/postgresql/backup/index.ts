@@ -2,6 +2,7 @@
 
 import { publishedBy } from '../../../cluster/backup-peers.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { publishRewind } from '../../common/replication/rewind.ts';
 import type { Observed } from '../observed.ts';
@@ -30,7 +31,7 @@ export const withBackups = (server: Postgresql): Postgresql => ({
   },
   desired: (input, facts, observed) => [
     ...server.desired(input, facts, observed),
-    ...backupStages(input, facts, observed.backups),
+    ...backupStages(input, facts, observed.backups, lastKnown(observed.disk)?.value.witness !== undefined),
   ],
   publish: (input, observed, facts) => ({
     ...server.publish(input, observed, facts),
