@@ -14,7 +14,7 @@ export const backedOf = (input: Input): Backed | undefined => {
       service,
       config,
       backup,
-      isMember: 'replication' in options && Boolean(options.replication),
+      isMember: Boolean(options.replication),
       server: { user: account, datadir, socketDirectory, port, marker: markerName, bin },
     }
   );

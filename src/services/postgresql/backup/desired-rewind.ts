@@ -12,6 +12,11 @@ import { placesOf } from '../places.ts';
 
 const because = 'the database is rewound';
 
+export const keptPathOf = (input: Input, at: Instant): string => {
+  const time = new Date(at.wall).toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
+  return `${placesOf(input).folder}/${rewindNames.kept}${time}`;
+};
+
 /** Arguments: the data directory, its new name, the restored data. */
 const swap = 'set -e; [ ! -e "$1" ] || mv -T "$1" "$2"; mv -T "$3" "$1"; sync "$1/.."';
 
@@ -20,16 +25,7 @@ export const rewindWants = (input: Input, disk: Disk, at: Instant): readonly Wan
   if (!disk.folder.includes(rewindNames.ready)) return undefined;
   const { service } = input;
   const { unit, folder, data, as } = placesOf(input);
-  const time = new Date(at.wall).toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
-  const argv = [
-    '/bin/sh',
-    '-c',
-    swap,
-    'swap',
-    data,
-    `${folder}/${rewindNames.kept}${time}`,
-    `${folder}/${rewindNames.ready}`,
-  ];
+  const argv = ['/bin/sh', '-c', swap, 'swap', data, keptPathOf(input, at), `${folder}/${rewindNames.ready}`];
   const steps: readonly Step[] = [
     { id: `${service}/unit.stop/${unit}`, kind: 'unit.stop', unit, because },
     note(service, { [loginNoteOf(service)]: {} }, 'the restored data may be older than the login'),

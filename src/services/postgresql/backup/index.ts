@@ -10,6 +10,7 @@ import type { PostgresqlOptions } from '../options.ts';
 import { backedOf } from './backed.ts';
 import { checkBackups } from './check.ts';
 import { backupLeaves, backupStages } from './desired.ts';
+import { rewindStages } from './desired-rewind-member.ts';
 import { observeBackups } from './observe.ts';
 import { backupKeys, backupProblems, repositoryOf } from './options.ts';
 
@@ -29,10 +30,11 @@ export const withBackups = (server: Postgresql): Postgresql => ({
     const backups = await observeBackups(service, options.backup !== undefined, base.at, ports, ctx);
     return { ...(await server.observe(input, base, ports, ctx)), backups };
   },
-  desired: (input, facts, observed) => [
-    ...server.desired(input, facts, observed),
-    ...backupStages(input, facts, observed.backups, lastKnown(observed.disk)?.value.witness !== undefined),
-  ],
+  desired: (input, facts, observed) =>
+    (input.options.replication ? rewindStages(input, facts, observed) : undefined) ?? [
+      ...server.desired(input, facts, observed),
+      ...backupStages(input, facts, observed.backups, lastKnown(observed.disk)?.value.witness !== undefined),
+    ],
   publish: (input, observed, facts) => ({
     ...server.publish(input, observed, facts),
     ...(backedOf(input)?.isMember && {

@@ -10,6 +10,7 @@ import type { Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { commandOf } from '../../common/desired-unit.ts';
 import { stopUnit, waitFor } from '../../common/wants.ts';
+import { restoreScriptPath, restoreWants } from '../backup/desired-fill.ts';
 import { uniqueOf } from '../desired-data.ts';
 import type { Input } from '../options.ts';
 import type { Binaries } from '../places.ts';
@@ -50,7 +51,10 @@ if [ "$method" = rewind ] && [ ! -e .hostkeel-rewinding ]; then
 fi
 [ -z "$kept" ] || [ -e "$kept" ] || [ ! -e data ] || mv -T data "$kept"
 rm -rf data .hostkeel-copy
-try "$bin/pg_basebackup" --no-password --checkpoint=fast --no-manifest --dbname="$source" --pgdata=.hostkeel-copy
+if [ "$method" != restore ] || ! bash ${restoreScriptPath(input)} "$bin" "$source" "$PWD/.hostkeel-copy"; then
+  rm -rf .hostkeel-copy
+  try "$bin/pg_basebackup" --no-password --checkpoint=fast --no-manifest --dbname="$source" --pgdata=.hostkeel-copy
+fi
 mv -T .hostkeel-copy data
 sync .
 echo 'copied'
@@ -135,7 +139,13 @@ export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: Membe
         'none with the data answers',
       ),
     ];
-  const because = `it comes from ${nameOfVoter(from)}`;
+  // Only once, because data from the repository may be what failed to follow.
+  const restoring = fill?.of === '' && tries === 0 ? restoreWants(input, facts) : [];
+  const [copy, origin] =
+    restoring.length > 0
+      ? ['restore', `the repository, or else ${nameOfVoter(from)}`]
+      : ['copy', nameOfVoter(from)];
+  const because = `it comes from ${origin}`;
   const kept = fill?.keeps
     ? `${keptPrefix}${new Date(fill.at).toISOString().slice(0, 19).replaceAll(/\W/g, '')}`
     : '';
@@ -143,10 +153,11 @@ export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: Membe
     ...(lastKnown(observed.unit)?.value.load === 'not-found'
       ? []
       : [stopUnit(stage, unit, 'its data is replaced')]),
-    noteStep(pass, key, { server, tries: tries + 1, at: facts.at.wall, from: nameOfVoter(from) }, because),
+    ...restoring,
+    noteStep(pass, key, { server, tries: tries + 1, at: facts.at.wall, from: origin }, because),
     ...runWants(
       pass,
-      [bin, rewinds ? 'rewind' : 'copy', `${conninfoOf(input, from.address)} dbname=postgres`, kept],
+      [bin, rewinds ? 'rewind' : copy, `${conninfoOf(input, from.address)} dbname=postgres`, kept],
       because,
     ),
     waiting(because),

@@ -20,8 +20,6 @@ import type { MysqlOptions } from '../../options.ts';
 import { roleContextOf } from '../../replication/desired/context.ts';
 import { fenceWant } from '../../replication/desired/fence.ts';
 
-export { publishRewind } from '../../../common/replication/rewind.ts';
-
 type Input = ProfileInput<MysqlOptions>;
 
 /** The replicas acknowledge the primary's last commits, so they stop after it is read-only. */
