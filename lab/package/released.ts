@@ -13,7 +13,7 @@ import { makePackages } from './packages.ts';
 export const processor = process.arch === 'arm64' ? 'arm64' : 'x64';
 
 /** It is bundled with the libraries that are installed now. A shallow clone lacks the commit. */
-const releasedDeb = async (commit: string): Promise<string> => {
+export const releasedDeb = async (commit: string): Promise<string> => {
   const folder = await cached({
     name: 'released',
     inputs: [commit, processor],

@@ -66,7 +66,7 @@ const sentencesOf = (snapshot: PromotionSnapshot, lacked: readonly Lacked[]): re
       : []),
     ...unreachable.map(
       (v) =>
-        `${nameOfVoter(v)} does not report its GTIDs: transactions that only it has are refused as errant when it returns`,
+        `${nameOfVoter(v)} does not report its position: transactions that only it has are refused as errant when it returns`,
     ),
     ...lacked.map((one) => `GIVEN UP for good: ${lackedText(one)}`),
   ];

@@ -41,7 +41,7 @@ export const quorum = (snapshot: PromotionSnapshot): readonly Objection[] => {
   if (reported >= needed) return [];
   return [
     {
-      because: `${reported} of ${members.length} voters confirm epoch ${snapshot.top.epoch} and report their GTIDs, ${needed} are needed; missing: ${unreachable.map(nameOfVoter).join(', ')}`,
+      because: `${reported} of ${members.length} voters confirm epoch ${snapshot.top.epoch} and report their positions, ${needed} are needed; missing: ${unreachable.map(nameOfVoter).join(', ')}`,
       remedy: `start their agents and servers; if they are terminated, see When the majority is lost in ${docPage('failover')}`,
     },
   ];
@@ -85,7 +85,7 @@ export const ownState = ({ input }: PromotionSnapshot): readonly Objection[] => 
     ],
     [
       local.received === 'unknown',
-      'it is not known whether this server has applied its relay log',
+      'it is not known whether this server has applied all that it received',
       'check its replication: agent check',
     ],
   ];

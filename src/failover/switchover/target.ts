@@ -130,7 +130,7 @@ const against = (snapshot: SwitchoverSnapshot, voter: Voter): string | undefined
   byHealth(snapshot, voter) ??
   newerThan(snapshot, voter) ??
   (errantAt(snapshot, voter) === undefined
-    ? "its GTID set cannot be compared with the primary's"
+    ? "its position cannot be compared with the primary's"
     : undefined);
 
 /** Errant transactions would spread to all servers, or keep them from replicating. Undefined if the voter has none. */
@@ -139,8 +139,7 @@ export const withErrant = (snapshot: SwitchoverSnapshot, voter: Voter): Objectio
   if (errant.length === 0) return undefined;
   return {
     because: `${nameOfVoter(voter)}: it has errant transactions, which the primary lacks: ${errant.join(', ')}`,
-    remedy:
-      'inspect them in its binary log, apply what matters on the primary, then run agent rebuild on that host',
+    remedy: 'inspect them there, apply what matters on the primary, then run agent rebuild on that host',
   };
 };
 

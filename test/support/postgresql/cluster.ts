@@ -60,3 +60,12 @@ export const underLoad = async (
 /** How the host's data was replaced so far: `copied` or `rewound`, in order. */
 export const fillsOf = async (host: Host): Promise<readonly string[]> =>
   (await host.journal('hostkeel-db.fill.service')).match(/(copied|rewound)$/gm) ?? [];
+
+export const patiently = { timeout: 120_000, interval: 1_000 };
+
+export const reconfigure = async (hosts: readonly Host[], yaml: string): Promise<void> => {
+  for (const host of hosts) {
+    await host.writeFile('/etc/hostkeel/agent.yaml', yaml);
+    await host.run(['systemctl', 'reload', '--no-block', 'hostkeel']);
+  }
+};

@@ -1,7 +1,9 @@
 /** The wants of the primary: its promotion, its quorum, the replicas' login, and its stop for a switchover. Pure. */
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import { scramVerifiers, secretTag } from '../../../model/secret.ts';
+import { pauseInForce } from '../../../model/state.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
 import { noteActivation, withLease } from '../../common/replication/activation.ts';
 import type { Decided } from '../../common/replication/driver.ts';
@@ -13,7 +15,7 @@ import { replicatorPassword } from './connection.ts';
 import { memberPlacesOf, replicator } from './places.ts';
 import { historyName, positions, withTag } from './position.ts';
 import type { Present } from './present.ts';
-import { activeEpoch, isPromoting, otherWitnesses, reportBy } from './reports.ts';
+import { activeEpoch, isHolder, isPromoting, memberOf, otherWitnesses, reportBy } from './reports.ts';
 import { quorumNames, settingSteps } from './role-settings.ts';
 import type { Pass } from './steps.ts';
 import { fenceStep, memberStep, noteStep, removeStep, sqlStep, untilServer, writeStep } from './steps.ts';
@@ -119,3 +121,19 @@ export const resignWants = (context: Context, { order, because }: Decided<'resig
   noteStep(context, roleNotes.resigning(context.input.service), { id: order.id }, because),
   fenceStep(context, context.role.local.start, because, resignMs.shutdown),
 ];
+
+/** How long a primary may let every login time out, ms. */
+const hungMs = 20_000;
+
+/** The senders of a hung postmaster go on, so the replicas never vote against it. Its own agent stops it instead. */
+export const hungWants = (pass: Pass): readonly Want[] => {
+  const { input, facts, observed } = pass;
+  const [outage, start] = [facts.election?.outage, lastKnown(observed.unit)?.value.invocation];
+  const isHung =
+    observed.cluster?.isSilent && outage?.cause === 'hung' && facts.at.mono - outage.causeSince >= hungMs;
+  const mayMove =
+    otherWitnesses(input, facts).length > 0 && pauseInForce(facts.state.pause, facts.at) === undefined;
+  return isHung && mayMove && start && isHolder(facts, memberOf(observed)?.server)
+    ? [fenceStep(pass, start, `it has taken no login for ${hungMs / 1_000} s`)]
+    : [];
+};

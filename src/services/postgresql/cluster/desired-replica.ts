@@ -13,9 +13,9 @@ import { orderWants } from './desired-fill.ts';
 import { historyName, positions, showPosition, tipOf } from './position.ts';
 import type { Present } from './present.ts';
 import type { Obstacle } from './rejoin.ts';
-import { isFresh, obstacleOf } from './rejoin.ts';
+import { deadEndOf, isFresh, obstacleOf } from './rejoin.ts';
 import type { HolderReport } from './reports.ts';
-import { holderReport, memberOf, otherWitnesses, witnessNoteOf } from './reports.ts';
+import { holderReport, memberOf, otherWitnesses, reportBy, witnessNoteOf } from './reports.ts';
 import { draining, receivingFrom, settingSteps } from './role-settings.ts';
 import type { Pass } from './steps.ts';
 import { noteStep, removeStep, sqlStep, untilServer } from './steps.ts';
@@ -40,11 +40,6 @@ export const drainWants = (context: Context, because: string): readonly Want[] =
     untilServer(context, 'all received WAL is replayed', because),
   ];
 };
-
-export const fetchWants = (context: Context, { from, because }: Decided<'fetch'>): readonly Want[] => [
-  ...attachSteps(context, from.address, because, draining),
-  untilServer(context, `it has caught up from ${from.instance}`, because),
-];
 
 /** The primary's position from its own answer, if that is on the timeline that its agent has reported. */
 const confirmedPosition = ({ observed }: Context, { executed }: HolderReport): string | undefined => {
@@ -102,6 +97,17 @@ const repairWants = (context: Context, { kind, because }: Obstacle): readonly Wa
   return orderWants(context, { method: kind, keeps }, because);
 };
 
+export const fetchWants = (context: Context, { from, because }: Decided<'fetch'>): readonly Want[] => {
+  const { input, facts, server } = context;
+  const deadEnd = server.isDrained && deadEndOf(server, reportBy(input, facts, from.instance).executed ?? '');
+  return deadEnd
+    ? repairWants(context, deadEnd)
+    : [
+        ...attachSteps(context, from.address, because, draining),
+        untilServer(context, `it has caught up from ${from.instance}`, because),
+      ];
+};
+
 export const followWants = (context: Context, { writer, epoch }: Decided<'follow'>): readonly Want[] => {
   const { input, facts, member, server, role } = context;
   const [primary, because] = [holderReport(input, facts), `${writer.instance} holds epoch ${epoch}`];
@@ -111,6 +117,7 @@ export const followWants = (context: Context, { writer, epoch }: Decided<'follow
   const isReady =
     primary.admitsReplicas ||
     (member.phase === 'member' &&
+      server.later.length === 0 &&
       !isUnattached(facts, input.service) &&
       positions.contains(primary.executed, server.executed));
   if (!isReady) return untilWritable;

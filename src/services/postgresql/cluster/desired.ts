@@ -20,10 +20,10 @@ import {
   roleStageWants,
   withRoleStages,
 } from '../../common/replication/role-stages.ts';
-import { waitFor } from '../../common/wants.ts';
+import { refuse, waitFor } from '../../common/wants.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
-import { promotionWants, quorumSteps, resignWants, serveWants } from './desired-primary.ts';
+import { hungWants, promotionWants, quorumSteps, resignWants, serveWants } from './desired-primary.ts';
 import { drainWants, fetchWants, followWants, freshWants } from './desired-replica.ts';
 import { serverStages } from './desired-server.ts';
 import { slotStage } from './desired-slots.ts';
@@ -61,6 +61,11 @@ const decide = ({ facts, observed, member, server, role }: Present): RoleDecisio
     lastKnown(facts.roles) !== undefined
   )
     return { kind: 'close', because: 'its promotion was overtaken' };
+  if (member.phase === 'single' && server.unlogged.length > 0)
+    return refuse(
+      `unlogged tables in ${server.unlogged.join(', ')} have rows, and a member empties such tables at each start`,
+      "ALTER TABLE … SET LOGGED, or truncate them; to list them: SELECT oid::regclass FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'",
+    );
   const decision = decideRole(role);
   // A single server's unit would only start it writable again.
   return decision.kind === 'close' && !server.isMember
@@ -75,7 +80,7 @@ const roleWants = (pass: Pass, present: Present | string) => {
     const scope = memberOf(pass.observed) !== undefined && isMoving(pass.facts) ? 'local' : 'barrier';
     return {
       resign: [],
-      close: [],
+      close: hungWants({ ...pass, stage: closeStage(service) }),
       wants: [
         ...freshWants(pass),
         waitFor(scope, `${present} is known`, [service], 'the role decision needs it'),

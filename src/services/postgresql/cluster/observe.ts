@@ -53,16 +53,18 @@ const readServer = async (
   { at }: BaseFacts,
   ports: ServicePorts,
   ctx: CallContext,
-): Promise<Pick<MemberSeen, 'server' | 'isDown'>> => {
+): Promise<Pick<MemberSeen, 'server' | 'isDown' | 'isSilent'>> => {
   try {
     const state = await readServerState(input, ports, within(ctx, serverMs));
     return state
       ? { server: known(state, at), isDown: false }
       : { server: unknown('it replays its WAL'), isDown: true };
   } catch (error) {
+    const fault = error instanceof ProviderError ? error.fault : undefined;
     return {
       server: unknown(messageOf(error)),
-      isDown: error instanceof ProviderError && error.fault === 'unreachable',
+      isDown: fault === 'unreachable',
+      isSilent: fault === 'timeout',
     };
   }
 };

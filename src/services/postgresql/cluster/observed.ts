@@ -73,6 +73,8 @@ export interface ServerState extends BasicState {
   readonly acknowledgers: number;
   readonly isStalled: boolean;
   readonly hasReplicator: boolean;
+  /** Of a single server: the databases that have rows in unlogged tables. */
+  readonly unlogged: readonly string[];
   /** The settings that a standby must not have below its primary's. */
   readonly limits: { readonly [name: string]: number };
   /** Those of them that are higher than configured for that reason. */
@@ -103,6 +105,8 @@ export interface MemberSeen {
   readonly server: Reading<ServerState>;
   /** The server does not run, or has yet to replay its WAL. */
   readonly isDown: boolean;
+  /** It has let a login time out. */
+  readonly isSilent?: boolean;
   readonly isFilling: boolean;
   /** Asked after the server, and only if a decision needs it. */
   readonly primary?: Reading<PrimaryAnswer>;

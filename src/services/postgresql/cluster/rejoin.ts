@@ -5,7 +5,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import { noteOf, roleNotes } from '../../common/replication/notes.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
-import type { MemberFile } from './observed.ts';
+import type { MemberFile, ServerState } from './observed.ts';
 import { collide, divergence, isSameTimeline, showLsn, spansOf, tipOf } from './position.ts';
 import type { Present } from './present.ts';
 import type { HolderReport } from './reports.ts';
@@ -32,6 +32,14 @@ const wasHandedOver = (input: Input, facts: BaseFacts, member: MemberFile): bool
 export const isFresh = (input: Input, facts: BaseFacts, member: MemberFile): boolean =>
   member.fill !== undefined && witnessNoteOf(input, facts)?.marks.includes(member.server) !== true;
 
+/** It would take the source's next timeline of that number for the one that it knows, or never leave its own. */
+export const deadEndOf = ({ later }: ServerState, source: string): Obstacle | undefined => {
+  const next = later.at(-1);
+  return next === undefined || spansOf(source)?.some((span) => isSameTimeline(span, next))
+    ? undefined
+    : { kind: 'dead-end', because: `timeline ${next.timeline} was given up` };
+};
+
 /** Undefined if nothing keeps it from streaming. `primary` is writable. */
 export const obstacleOf = (
   input: Input,
@@ -55,9 +63,8 @@ export const obstacleOf = (
       because: `${because}, which was never acknowledged`,
     };
   }
-  const next = server.later.at(-1);
-  if (next !== undefined && !spansOf(primary.executed)?.some((span) => isSameTimeline(span, next)))
-    return { kind: 'dead-end', because: `timeline ${next.timeline} was given up` };
+  const deadEnd = deadEndOf(server, primary.executed);
+  if (deadEnd !== undefined) return deadEnd;
   const needs = tipOf(server.executed)?.end ?? 0n;
   return needs < primary.oldestWal && server.isWaiting
     ? { kind: 'copy', because: `the primary no longer has the WAL from ${showLsn(needs)}` }

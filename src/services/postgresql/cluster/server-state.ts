@@ -41,6 +41,11 @@ const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_b
 ) AS details, current_setting('config_file') AS config, pg_size_bytes(current_setting('wal_segment_size')) AS segment,
   current_setting('wal_block_size') AS page`;
 
+/** A standby's start resets an unlogged relation to its init fork. */
+const unloggedQuery = `SELECT coalesce(json_agg(DISTINCT datname), '[]') AS names
+  FROM pg_database, concat('base/', oid, '/') AS folder, pg_ls_dir(folder, true, false) AS file
+  WHERE CASE WHEN file ~ '_init$' THEN (pg_stat_file(folder || left(file, -5), true)).size > (pg_stat_file(folder || file, true)).size END`;
+
 type Details = Pick<
   ServerState,
   | 'version'
@@ -171,6 +176,8 @@ export const readServerState = async (
       .map(async (next) => tipOf(positionAt(next, await historyOf(next), 0n)) ?? []),
   );
   const end = lsnIn(row, basic.readOnly ? 'replayed' : 'xlogpos');
+  const isMember = row['config'] === memberPlacesOf(input).config;
+  const [unlogged] = isMember ? [] : await ask(input, ports, ctx, unloggedQuery);
   const receives = basic.readOnly && (row['conninfo'] !== '' || row['receiver'] !== null);
   return {
     ...(JSON.parse(String(row['details'])) as Details),
@@ -185,6 +192,7 @@ export const readServerState = async (
     isWaiting: isIdle(row),
     isDrained:
       !receives && isIdle(row) && (await isReplayed(row, segments, (query) => ask(input, ports, ctx, query))),
-    isMember: row['config'] === memberPlacesOf(input).config,
+    isMember,
+    unlogged: JSON.parse(String(unlogged?.['names'] ?? '[]')),
   };
 };

@@ -76,7 +76,7 @@ describe('agent promote', () => {
       stdout: `no promotion now:
   EC2 does not say that i-1 (10.0.0.1), which holds epoch 1, is stopped or terminated: it says "InService"
     remedy: stop it, and keep its data: aws autoscaling suspend-processes --auto-scaling-group-name orders --scaling-processes HealthCheck ReplaceUnhealthy && aws ec2 stop-instances --instance-ids i-1 # afterwards, see Stopping an instance in /usr/share/hostkeel/docs/failover.md
-  1 of 3 voters confirm epoch 1 and report their GTIDs, 2 are needed; missing: i-1 (10.0.0.1), i-3 (10.0.0.3)
+  1 of 3 voters confirm epoch 1 and report their positions, 2 are needed; missing: i-1 (10.0.0.1), i-3 (10.0.0.3)
     remedy: start their agents and servers; if they are terminated, see When the majority is lost in /usr/share/hostkeel/docs/failover.md
   this server lacks a, which epoch 1 began with
     remedy: promote a server that has them, or give them up for good with --give-up-transactions

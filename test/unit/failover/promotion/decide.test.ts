@@ -82,7 +82,7 @@ describe('a promotion', () => {
     );
     const text = sentences({ record, facts }, { givesUp: 'all' });
     expect(text).toContain(
-      'i-5 (10.0.0.5) does not report its GTIDs: transactions that only it has are refused as errant',
+      'i-5 (10.0.0.5) does not report its position: transactions that only it has are refused as errant',
     );
     expect(text).toContain('GIVEN UP for good: d, which epoch 1 began with; GIVEN UP for good: c, which i-3');
     expect(decide({ record, facts }, { givesUp: ['a,d', 'a,b,c'] })).toMatchObject({
@@ -171,7 +171,7 @@ describe('no promotion', () => {
       },
     ],
     [
-      '1 of 3 voters confirm epoch 1 and report their GTIDs, 2 are needed; missing: i-1 (10.0.0.1), i-3 (10.0.0.3)',
+      '1 of 3 voters confirm epoch 1 and report their positions, 2 are needed; missing: i-1 (10.0.0.1), i-3 (10.0.0.3)',
       { facts: { peers: silence } },
     ],
     ['2 are needed', { facts: { peers: [third({ voters: 0 })] } }],

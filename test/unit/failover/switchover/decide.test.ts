@@ -172,7 +172,7 @@ describe('transactions that the primary lacks', () => {
 
   it('may be there where the sets cannot be read', () => {
     expect(reasons({ errant: () => undefined, target: 'i-2' })).toBe(
-      "i-2 (10.0.0.2): its GTID set cannot be compared with the primary's",
+      "i-2 (10.0.0.2): its position cannot be compared with the primary's",
     );
   });
 });
