@@ -20,6 +20,7 @@ import { journaling } from './parts/journal.ts';
 import { listener } from './parts/listener.ts';
 import { memory } from './parts/memory.ts';
 import { baking, packaged } from './parts/packaged.ts';
+import { patroni } from './parts/patroni.ts';
 import { planning } from './parts/plan.ts';
 import { pulsar } from './parts/pulsar.ts';
 import { pulsarStart } from './parts/pulsar-start.ts';
@@ -54,6 +55,7 @@ const parts: readonly Part[] = [
   commits,
   tls,
   gaps,
+  patroni,
   router,
   failover,
 ];

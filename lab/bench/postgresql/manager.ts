@@ -1,0 +1,22 @@
+/** What makes a PostgreSQL cluster of three hosts, as the bench drives it. */
+import type { Host } from '../../bed/index.ts';
+import { type Cluster, idOf } from '../../cluster/cluster.ts';
+import { untilReady } from '../parts/gaps.ts';
+
+export interface Manager {
+  readonly name: string;
+  /** It runs on a host that boots with these enabled. */
+  readonly units: readonly string[];
+  /** For a host that is off. */
+  configure?(host: Host, hosts: readonly Host[]): Promise<void>;
+  /** Until it says that either replica could take over. */
+  untilReady(cluster: Cluster): Promise<void>;
+  switchover(primary: Host, to: Host): Promise<unknown>;
+}
+
+export const agents: Manager = {
+  name: 'hostkeel',
+  units: ['hostkeel.service'],
+  untilReady: (cluster) => untilReady(cluster, true),
+  switchover: (primary, to) => primary.run(['agent', 'switchover', '--yes', '--to', idOf(to)]),
+};
