@@ -3,10 +3,10 @@
 
 variable "image" {
   type        = string
-  description = "What the hosts will run: mysql-orchestrator, mariadb (on debian-13), pulsar-base or agent."
+  description = "What the hosts will run: mysql-orchestrator, mariadb or postgresql (both on debian-13), pulsar-base or agent."
   validation {
-    condition     = contains(["mysql-orchestrator", "mariadb", "pulsar-base", "agent"], var.image)
-    error_message = "The image must be mysql-orchestrator, mariadb, pulsar-base or agent."
+    condition     = contains(["mysql-orchestrator", "mariadb", "postgresql", "pulsar-base", "agent"], var.image)
+    error_message = "The image must be mysql-orchestrator, mariadb, postgresql, pulsar-base or agent."
   }
 }
 

@@ -16,7 +16,7 @@ import { digestOf } from '../build.ts';
 import { bakery, type Manifest, manifestOf } from './packer.ts';
 
 export interface Recipe {
-  readonly image: 'mysql-orchestrator' | 'pulsar-base' | 'agent';
+  readonly image: 'mysql-orchestrator' | 'postgresql' | 'pulsar-base' | 'agent';
   /** That of `source`. Default: the template's. */
   readonly distribution?: Distribution;
   /** What the machine has on which it is made. */

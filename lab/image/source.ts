@@ -81,3 +81,9 @@ export const javaSourceImage = async (
 
 /** For that of the agent alone, whose package has to be given to Packer: as a cloud's own images are. */
 export const bareSourceImage = async (): Promise<Image> => withRepository(await reachable(), []);
+
+export const postgresqlSourceImage = async (): Promise<Image> => {
+  const image = await reachable('debian-13');
+  const debs = await packageFiles(image, ['postgresql-17', 'pgbackrest', 'haproxy']);
+  return withRepository(await withAgent(image), debs);
+};

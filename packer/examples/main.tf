@@ -1,5 +1,9 @@
-# A MySQL cluster of three, with all that it needs in an empty account. docs/start.md goes through it.
+# A MySQL or PostgreSQL cluster of three, with all that it needs in an empty account. docs/start.md goes through it.
 # The region and the credentials come from the environment, as for the AWS CLI.
+
+locals {
+  files = var.engine == "postgresql" ? "${path.module}/postgresql" : path.module
+}
 
 module "network" {
   source = "./modules/network"
@@ -11,6 +15,7 @@ module "network" {
 module "mysql" {
   source        = "./modules/mysql"
   name          = var.name
+  engine        = var.engine
   network       = module.network
   image         = var.image
   public_key    = var.public_key
@@ -20,8 +25,8 @@ module "mysql" {
   data_max_gb   = var.data_max_gb
   routers       = var.routers
   alert_topic   = var.alert_topic
-  user_data     = replace(file("${path.module}/user-data.yaml"), "orders", var.name)
-  policy        = replace(file("${path.module}/policy.json"), "orders", var.name)
+  user_data     = replace(file("${local.files}/user-data.yaml"), "orders", var.name)
+  policy        = replace(file("${local.files}/policy.json"), "orders", var.name)
 }
 
 # Refuses a plan that replaces the subnets, the secret or the bucket. It stands outside the modules, because their own

@@ -4,6 +4,12 @@ variable "name" {
   description = "The cluster's name. It stands for \"orders\" in user-data.yaml and policy.json, and cannot be changed later."
 }
 
+variable "engine" {
+  type        = string
+  default     = "mysql"
+  description = "mysql, or postgresql, whose user-data.yaml and policy.json are in postgresql/. It cannot be changed later."
+}
+
 variable "image" {
   type        = string
   description = "The id of the image that Packer made."

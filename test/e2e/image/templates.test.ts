@@ -49,7 +49,7 @@ describe('the template for Packer 1.6', () => {
   });
 
   it.each([
-    [{ image: 'mysql' }, 'The image must be mysql-orchestrator, mariadb, pulsar-base or agent.'],
+    [{ image: 'mysql' }, 'The image must be mysql-orchestrator, mariadb, postgresql, pulsar-base or agent.'],
     [{ distribution: 'debian-11' }, 'The distribution must be debian-12, debian-13 or al2023.'],
     [{ architecture: 'x64' }, 'The architecture must be amd64 or arm64.'],
     [{ commit: 'main' }, 'The commit must be 7 to 40 hexadecimal digits.'],

@@ -25,6 +25,7 @@ const configured = (folder: string): string => {
 
 describe.for([
   { folder: '.', services: ['mysql', 'orchestrator'] },
+  { folder: 'postgresql', services: ['db'] },
   { folder: 'pulsar', services: ['zookeeper', 'bookkeeper', 'broker'] },
 ])('the example with $services', ({ folder, services }) => {
   it('writes a configuration that the agent takes', async () => {

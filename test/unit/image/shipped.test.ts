@@ -84,6 +84,13 @@ const safety: { readonly [file: string]: object } = {
     ],
     units: { disabled: ['mysql.service', 'orchestrator.service', 'haproxy.service'] },
   },
+  'postgresql.debian-13.yaml': {
+    data: ['/var/lib/hostkeel-db', '/var/lib/postgresql', '/etc/postgresql', '/etc/ssl/private'].map(
+      (path) => ({ path }),
+    ),
+    units: { disabled: ['postgresql.service', 'haproxy.service'] },
+    kernel: { ...everywhere, noatime: ['/var/lib/hostkeel-db'] },
+  },
   'pulsar-base.al2023.yaml': pulsar,
   'pulsar-base.debian-12.yaml': pulsarOnDebian,
   'pulsar-base.debian-13.yaml': pulsarOnDebian,

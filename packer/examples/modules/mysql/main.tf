@@ -1,4 +1,4 @@
-# MySQL or MariaDB on three hosts, with backups, one port for the primary and one for the replicas.
+# MySQL, MariaDB or PostgreSQL on three hosts, with backups, one port for the primary and one for the replicas.
 
 module "cluster" {
   source        = "../cluster"
@@ -10,9 +10,9 @@ module "cluster" {
   read_replicas = var.read_replicas
   user_data     = replace(var.user_data, "company-backups", aws_s3_bucket.backups.bucket)
   policy        = replace(local.policy_with_alerts, "company-backups", aws_s3_bucket.backups.bucket)
-  secret        = { name = "${var.name}/mysql", keys = ["monitor", "orchestrator", "peer", "replication", "tls"] }
-  member_ports  = { mysql = 3306, orchestrator = 3000, raft = 10008, agent = 8701 }
-  volumes       = { f = { path = "/var/lib/mysql", gb = var.data_gb, max_gb = var.data_max_gb } }
+  secret        = { name = "${var.name}/${var.engine}", keys = local.engine.keys }
+  member_ports  = merge(local.engine.other_ports, { (var.engine) = local.engine.port, agent = 8701 })
+  volumes       = { f = { path = local.engine.data, gb = var.data_gb, max_gb = var.data_max_gb } }
 
   # Backups are verified, and tables restored, in /var/tmp.
   root_gb = var.data_gb + 16

@@ -1,5 +1,5 @@
 output "primary" {
-  description = "The host name for clients. Its port 3306 leads to the primary."
+  description = "The host name for clients. Its port 3306, or 5432 for PostgreSQL, leads to the primary."
   value       = module.cluster.address
 }
 

@@ -1,4 +1,4 @@
-# Where the balancer sends clients. Port 3306 leads to the routers only once every host has one.
+# Where the balancer sends clients. The database's port leads to the routers only once every host has one.
 
 data "aws_instances" "hosts" {
   for_each             = { all = {}, with_router = local.router_tag }
@@ -10,9 +10,9 @@ locals {
   router_tag     = { "hostkeel:router" = "true" }
   without_router = setsubtract(data.aws_instances.hosts["all"].ids, data.aws_instances.hosts["with_router"].ids)
 
-  # The balancer checks only targets that have a listener. Port 6446 has it check the routers before port 3306 needs them.
+  # The balancer checks only targets that have a listener. Port 6446 has it check the routers before the database's port needs them.
   listeners = merge(
-    { 3306 = var.routers && length(local.without_router) == 0 ? "primary" : "writer" },
+    { (local.engine.port) = var.routers && length(local.without_router) == 0 ? "primary" : "writer" },
     var.routers ? { 6446 = "primary", 6447 = "replicas" } : {},
   )
 
@@ -22,6 +22,6 @@ locals {
 
     # Straight to the server, whose accounts may name the clients' addresses. The balancer takes 15 s or more to follow a
     # failover, and sends clients to all hosts meanwhile.
-    writer = { port = 3306, health_port = 8701, health_path = "/primary", preserve_client_ip = true, drain_seconds = 0 }
+    writer = { port = local.engine.port, health_port = 8701, health_path = "/primary", preserve_client_ip = true, drain_seconds = 0 }
   }
 }
