@@ -136,3 +136,6 @@ export const keyPairFrom = (p256: ECDSA, seed: Secret, purpose: string): KeyPair
     sign: (bytes) => Buffer.from(p256.sign(bytes, scalar, { format: 'der' })),
   };
 };
+
+/** The same under whichever key the password is stored. 24 bits are of little use for guessing it. */
+export const passwordTag = (password: Secret): string => idOf(password).slice(0, 6);

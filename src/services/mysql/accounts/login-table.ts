@@ -4,15 +4,10 @@
  */
 
 import type { Row } from '../../../host/sql/port.ts';
-import type { Secret } from '../../../model/secret.ts';
-import { idOf } from '../../../tls/keys.ts';
 import { quote } from '../dialect/conditional.ts';
 import { flag, text } from '../dialect/rows.ts';
 import type { LoginRow } from '../observed.ts';
 import { type Requirement, requirements } from './requirement.ts';
-
-/** The same under whichever key the password is stored. 24 bits are of little use for guessing it. */
-export const passwordTag = (password: Secret): string => idOf(password).slice(0, 6);
 
 export const loginOf = (row: Row): LoginRow => ({
   username: text(row, 'username'),

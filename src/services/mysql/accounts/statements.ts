@@ -7,10 +7,11 @@ import {
   secretTag,
   type Text,
 } from '../../../model/secret.ts';
+import { passwordTag } from '../../../tls/keys.ts';
 import { quote } from '../dialect/conditional.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import type { ServerState } from '../observed.ts';
-import { accountName, loginSql, passwordTag } from './login-table.ts';
+import { accountName, loginSql } from './login-table.ts';
 import type { Requirement } from './requirement.ts';
 import {
   type Account,

@@ -1,9 +1,9 @@
 /** The accounts that the secret asks for, and whether a server has them. Pure. */
 import { sha256 } from '../../../lib/sha256.ts';
 import { type Credential, type Secret, type SecretBundle, secretTag } from '../../../model/secret.ts';
+import { passwordTag } from '../../../tls/keys.ts';
 import type { AccountPurpose, Dialect } from '../dialect/dialect.ts';
 import type { LoginRow, ServerState } from '../observed.ts';
-import { passwordTag } from './login-table.ts';
 import type { Requirement } from './requirement.ts';
 
 export const purposes: readonly AccountPurpose[] = ['orchestrator', 'replication', 'monitor'];

@@ -2,35 +2,24 @@
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { type SecretBundle, secretMatches, type Text } from '../../../model/secret.ts';
-import type { RefuseWant } from '../../../model/want.ts';
-import { refuse } from '../../common/wants.ts';
+import { withObjections } from '../../common/declared/agreement.ts';
+import { type Difference, refused } from '../../common/declared/difference.ts';
+import { type Database, databasesOf } from '../../common/declared/options.ts';
 import { accountsIn, ownUsers } from '../accounts/wanted.ts';
 import { quoteGrantee, quoteName } from '../contents/names.ts';
 import type { ServerState } from '../observed.ts';
-import { objectionTo, versionsOf } from './agreement.ts';
 import { type Account, type Catalog, storedName } from './catalog.ts';
 import { grantStatements } from './grants.ts';
-import { type Database, type DeclaredOptions, databasesOf, type User, usersOf } from './options.ts';
+import { type DeclaredOptions, type User, usersOf } from './options.ts';
 import { hasPasswords, type Passwords, passwordStatements, passwordsOf } from './passwords.ts';
 import { databaseRecord } from './records.ts';
+import { versionsOf } from './versions.ts';
 
-export interface Change {
-  /** `user/NAME` or `database/NAME`. */
-  readonly subject: string;
+export interface Change extends Difference {
   readonly statements: readonly (string | Text)[];
-  readonly because: string;
-  /** It alters what exists. */
-  readonly alters: boolean;
-  readonly refusal?: RefuseWant;
-  /** Why it has to wait for other members. */
-  readonly objection?: string | undefined;
 }
 
 type Server = Pick<ServerState, 'accounts' | 'logins' | 'refusesHashes'>;
-
-const refused = (subject: string, because: string, remedy: string): readonly Change[] => [
-  { subject, statements: [], because, alters: false, refusal: refuse(because, remedy) },
-];
 
 const databaseChange = (
   catalog: Catalog,
@@ -139,8 +128,5 @@ export const changesOf = (
     ...(bundle ? usersOf(options).flatMap((user) => userChange(catalog, server, bundle, user)) : []),
   ];
   if (changes.length === 0) return [];
-  const own = versionsOf(options, facts);
-  return changes.map((change) =>
-    change.alters ? { ...change, objection: objectionTo(change.subject, own, service, facts) } : change,
-  );
+  return withObjections(changes, versionsOf(options, facts), service, facts);
 };

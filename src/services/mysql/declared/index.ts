@@ -4,21 +4,22 @@ import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading, unknown } from '../../../model/reading.ts';
 import { timed } from '../../common/check-verdict.ts';
+import { missingKeyStages } from '../../common/declared/stages.ts';
 import { attempt } from '../../common/observe.ts';
 import { roleStage } from '../../common/replication/role-stages.ts';
 import { bounded, observedDialect } from '../observe.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { versionsOf } from './agreement.ts';
 import type { Catalog } from './catalog.ts';
 import { accountsOf } from './changes.ts';
-import { changeStages, missingKeyStages } from './desired.ts';
+import { changeStages } from './desired.ts';
 import { readCatalog } from './observe.ts';
 import { usersOf } from './options.ts';
 import { hasPasswords, passwordsOf } from './passwords.ts';
 import { pendingLogins, urlAdvice, urlsOf } from './urls.ts';
 import { declaredProblems } from './validate.ts';
 import { declaredVerdict } from './verdict.ts';
+import { versionsOf } from './versions.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 type Seen = Observed & { readonly catalog?: Reading<Catalog> };
@@ -77,7 +78,7 @@ export const withDeclared = (server: Profile<MysqlOptions, Observed>): Mysql => 
       return [
         ...stages,
         ...(catalog ? changeStages(input, facts, seen, catalog) : []),
-        ...missingKeyStages(input, facts),
+        ...missingKeyStages(input.service, usersOf(input.options), facts),
       ];
     },
     publish: (input, seen, facts) => ({

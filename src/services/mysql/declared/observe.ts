@@ -1,6 +1,7 @@
 /** Reads the declared databases and users from this host's server, over one connection. */
 import type { Row, Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
+import { databasesOf } from '../../common/declared/options.ts';
 import { qualified, quoteGrantee, quoteName } from '../contents/names.ts';
 import { quote } from '../dialect/conditional.ts';
 import { column, flag, number, reportsWritable, text } from '../dialect/rows.ts';
@@ -11,7 +12,7 @@ import {
   type StoredPassword,
   storedName,
 } from './catalog.ts';
-import { type DeclaredOptions, databasesOf, usersOf } from './options.ts';
+import { type DeclaredOptions, usersOf } from './options.ts';
 import { accountRecord, databaseRecord, stored } from './records.ts';
 
 type Name = Catalog['dialect'];

@@ -1,6 +1,7 @@
 /** The options `databases` and `users`, with their defaults. Pure. */
 import * as z from 'zod';
-import { privilegesIn, type Scope, scopeOf } from './privileges.ts';
+import { declarations, privilegesIn, userSchema } from '../../common/declared/options.ts';
+import { type Scope, scopeOf } from './privileges.ts';
 
 const word = (example: string) =>
   z.string().regex(/^[a-z0-9_]{1,64}$/, `a name in lower case, such as ${example}`);
@@ -12,67 +13,15 @@ const database = z.strictObject({
     .describe("the default of new tables; absent: the character set's"),
 });
 
-const user = z.strictObject({
-  database: z.string().optional().describe('the database in its URL; without grants, the user has ALL on it'),
-  grants: z
-    .record(z.string(), z.union([z.string(), z.array(z.string()).min(1)]))
-    .optional()
-    .describe('privileges by shop.*, shop.orders or "*.*"; others are revoked'),
-  secret_key: z
-    .string()
-    .min(1)
-    .optional()
-    .describe("the key of the secret that has the user's password; absent: the user's name"),
-  url_variable: z
-    .string()
-    .regex(/^[A-Za-z_]\w*$/, 'the name of an environment variable')
-    .optional()
-    .describe(
-      'the variable in which dependents get the URL; absent: DATABASE_URL for the first user with a database',
-    ),
-  allow: z
-    .array(z.cidrv4('a network, such as 10.0.0.0/16'))
-    .min(1)
-    .max(8)
-    .optional()
-    .describe('the networks whose clients may log in; absent: all'),
-  require_tls: z.boolean().optional().describe('whether a login needs TLS; absent: left as it is'),
-  max_connections: z
-    .int()
-    .min(0)
-    .max(100_000)
-    .optional()
-    .describe("its limit on each server, 0 for the server's own; absent: left as it is"),
-  locked: z.boolean().default(false).describe('refuse its logins'),
-});
-
-export const declaredOptions = {
-  databases: z
-    .union([z.array(z.string()), z.record(z.string(), database.nullable())])
-    .optional()
-    .describe('databases that the primary creates once: a list of names, or options by name'),
-  users: z
-    .record(z.string(), user)
-    .optional()
-    .describe('accounts for applications, by user name; the primary creates and corrects them'),
-};
+export const declaredOptions = declarations(database, userSchema);
 
 export type DeclaredOptions = z.output<z.ZodObject<typeof declaredOptions>>;
-
-export interface Database extends z.output<typeof database> {
-  readonly name: string;
-}
-
-export const databasesOf = ({ databases = [] }: DeclaredOptions): readonly Database[] =>
-  Array.isArray(databases)
-    ? [...new Set(databases)].map((name) => ({ name }))
-    : Object.entries(databases).map(([name, given]) => ({ name, ...given }));
 
 export interface Grant extends Scope {
   readonly privileges: readonly string[];
 }
 
-export interface User extends Omit<z.output<typeof user>, 'grants' | 'allow'> {
+export interface User extends Omit<z.output<typeof userSchema>, 'grants' | 'allow'> {
   readonly name: string;
   readonly secret_key: string;
   /** It has one account for each. */
@@ -93,7 +42,7 @@ const hostOf = (network: string): string => {
   return `${start.join('.')}/${mask.join('.')}`;
 };
 
-const grantsOf = ({ grants, database }: z.output<typeof user>): User['grants'] => {
+const grantsOf = ({ grants, database }: z.output<typeof userSchema>): User['grants'] => {
   if (grants === undefined) return database === undefined ? undefined : [{ database, privileges: ['ALL'] }];
   return Object.entries(grants).map(([on, given]) => ({ ...scopeOf(on), privileges: privilegesIn(given) }));
 };

@@ -10,7 +10,7 @@ import {
   type SecretBundle,
   type Text,
 } from '../../../model/secret.ts';
-import { passwordTag } from '../accounts/login-table.ts';
+import { passwordTag } from '../../../tls/keys.ts';
 import { quoteGrantee } from '../contents/names.ts';
 import { quote } from '../dialect/conditional.ts';
 import type { Account, Catalog } from './catalog.ts';

@@ -39,12 +39,3 @@ export const privilegesOn = ({ database, table }: Scope): readonly string[] => {
   if (database === undefined) return onServer;
   return table === undefined ? onDatabase : onTable;
 };
-
-/** Reads a list, or a text with commas, in any case. */
-export const privilegesIn = (given: string | readonly string[]): readonly string[] => {
-  const names = [given]
-    .flat()
-    .flatMap((text) => text.split(','))
-    .map((name) => name.trim().toUpperCase().replaceAll(/\s+/g, ' '));
-  return [...new Set(names.map((name) => (name === 'ALL PRIVILEGES' ? 'ALL' : name)))].sort();
-};

@@ -3,7 +3,7 @@ import type { Offer, ProfileInput } from '../../../engine/profile/profile.ts';
 import { docPage } from '../../../model/remedies.ts';
 import { encodeAll, type SecretBundle, type Text } from '../../../model/secret.ts';
 import { dnsNameOf } from '../../common/replication/route53.ts';
-import { bindOf, isOutside, optionsSchema as routerSchema } from '../../router/options.ts';
+import { localAddress, routerAddress } from '../../router/address.ts';
 import type { MysqlOptions } from '../options.ts';
 import { type Catalog, storedName } from './catalog.ts';
 import { accountsOf } from './changes.ts';
@@ -12,21 +12,9 @@ import { accepts, passwordsOf } from './passwords.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
-const localAddress = (bind: string, port: number): string => {
-  if (['0.0.0.0', '*', '::'].includes(bind)) return `127.0.0.1:${port}`;
-  return bind.includes(':') ? `[${bind}]:${port}` : `${bind}:${port}`;
-};
-
 /** An address that follows the primary: the members' router, or else the DNS name. */
-const primaryAddress = ({ options: { route53, port }, config }: Input): string | undefined => {
-  const router = Object.values(config.services)
-    .flatMap(({ profile, options }) =>
-      profile === 'router' ? (routerSchema.safeParse(options).data ?? []) : [],
-    )
-    .find((one) => !isOutside(one));
-  if (router !== undefined) return localAddress(bindOf(router), router.primary_port);
-  return route53 && `${dnsNameOf(route53).name.replace(/\.$/, '')}:${port}`;
-};
+const primaryAddress = ({ options: { route53, port }, config }: Input): string | undefined =>
+  routerAddress(config) ?? (route53 && `${dnsNameOf(route53).name.replace(/\.$/, '')}:${port}`);
 
 const offered = ({ options }: Input): readonly User[] =>
   usersOf(options).filter(({ url_variable }) => url_variable !== undefined);

@@ -1,7 +1,9 @@
 /** Finds the mistakes in `databases` and `users` that the schema cannot. Pure. */
 import { didYouMean } from '../../../lib/suggest.ts';
-import { type Database, type DeclaredOptions, databasesOf, type User, usersOf } from './options.ts';
-import { privilegesIn, privilegesOn, scopeOf } from './privileges.ts';
+import { type Database, databasesOf, privilegesIn } from '../../common/declared/options.ts';
+import { userProblems } from '../../common/declared/validate.ts';
+import { type DeclaredOptions, usersOf } from './options.ts';
+import { privilegesOn, scopeOf } from './privileges.ts';
 
 /** Of databases, and of users. */
 const most = 200;
@@ -12,9 +14,6 @@ const nameRule = 'a name has 1 to 64 characters, no space at its end, and none o
 const systemDatabase = /^(mysql|sys|information_schema|performance_schema|hostkeel)$/i;
 const systemUser =
   /^(root|mysql|mysql\..*|mariadb\.sys|percona\.telemetry|debian-sys-maint|hostkeel_.*|public)$/i;
-const agentKey =
-  /^(peer|replication|monitor|orchestrator(-api)?|tls(-.*)?|backup-encryption.*|pulsar-.*|.*-(other|rotation))$/;
-
 /** The server reports these under another name, so they would be corrected forever. */
 const alias = /^(utf8|uca1400|default)(_|$)/;
 
@@ -46,24 +45,6 @@ const grantProblems = (on: string, given: string | readonly string[]): readonly 
     );
 };
 
-const userProblems = (user: User, all: readonly User[], databases: readonly string[]): Problems => {
-  const { name, secret_key: key, database, url_variable: variable } = user;
-  const first = all.find((one) => one.url_variable === variable);
-  return [
-    !/^\w[\w.@$-]{0,31}$/.test(name) &&
-      `users: ${JSON.stringify(name)} cannot be used: a user name has 1 to 32 letters, digits and _ . @ $ -; its networks go into allow`,
-    systemUser.test(name) && `users.${name}: belongs to the server or the agent: choose another name`,
-    agentKey.test(key) &&
-      `users.${name}: the agent reserves the secret's key "${key}": set another secret_key`,
-    database !== undefined &&
-      !databases.includes(database) &&
-      `users.${name}.database: ${JSON.stringify(database)} is not in databases${didYouMean(database, databases) || ': add it there'}`,
-    variable !== undefined &&
-      first !== user &&
-      `users.${name}.url_variable: ${first?.name} has ${variable} already: choose another name`,
-  ];
-};
-
 export const declaredProblems = (options: DeclaredOptions): readonly string[] => {
   const [databases, users] = [databasesOf(options), usersOf(options)];
   const [long] = Object.entries({ databases, users }).find(([, all]) => all.length > most) ?? [];
@@ -71,7 +52,7 @@ export const declaredProblems = (options: DeclaredOptions): readonly string[] =>
   const names = databases.map(({ name }) => name);
   return [
     ...databases.flatMap(databaseProblems),
-    ...users.flatMap((user) => userProblems(user, users, names)),
+    ...users.flatMap((user) => userProblems(user, users, names, systemUser)),
     ...Object.entries(options.users ?? {}).flatMap(([name, { grants = {} }]) =>
       Object.entries(grants)
         .flatMap(([on, given]) => grantProblems(on, given))

@@ -3,7 +3,7 @@ import { sha256 } from '../../../lib/sha256.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { sourceBegin } from '../../../model/source.ts';
 import type { Want } from '../../../model/want.ts';
-import { passwordTag } from '../accounts/login-table.ts';
+import { passwordTag } from '../../../tls/keys.ts';
 import { loginRow } from '../accounts/wanted.ts';
 import { hadPrimary } from '../datadir/desired/adoption.ts';
 import { beginOf } from '../datadir/desired/beginning.ts';

@@ -7,36 +7,31 @@ import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { isFields } from '../../../lib/json.ts';
 import type { PeerAnswer } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { deriveSecret } from '../../../model/secret.ts';
-import { passwordTag } from '../accounts/login-table.ts';
-import { type DeclaredOptions, databasesOf, usersOf } from './options.ts';
-import { passwordsOf } from './passwords.ts';
+import { deriveSecret, type SecretBundle } from '../../../model/secret.ts';
+import { passwordTag } from '../../../tls/keys.ts';
+import type { Difference } from './difference.ts';
 
 /** An id of each declaration, by `user/NAME` or `database/NAME`. Null while the member cannot read the secret. */
 export type Versions = { readonly [subject: string]: string } | null;
 
 /** Keyed with `peer`, so that nobody without it can try guesses at a password. */
-export const versionsOf = (options: DeclaredOptions, { secrets }: Pick<BaseFacts, 'secrets'>): Versions => {
-  const bundle = secrets.kind === 'known' ? secrets.value : undefined;
-  const key = bundle?.credentials['peer']?.password;
+export const versionsBy = (
+  { secrets }: Pick<BaseFacts, 'secrets'>,
+  declarations: (bundle: SecretBundle) => readonly (readonly [subject: string, ...values: unknown[]])[],
+): Versions => {
+  if (secrets.kind !== 'known') return null;
+  const key = secrets.value.credentials['peer']?.password;
   if (key === undefined) return null;
-  const idOf = (...values: readonly unknown[]): string =>
-    passwordTag(deriveSecret(key, `hostkeel/declared/1\n${JSON.stringify(values)}`));
-  return Object.fromEntries([
-    ...databasesOf(options).map((one) => [`database/${one.name}`, idOf(one.character_set, one.collation)]),
-    ...usersOf(options).map((user) => [
-      `user/${user.name}`,
-      idOf(
-        [user.name, user.hosts, user.require_tls, user.max_connections, user.locked],
-        user.grants?.map(({ database, table, privileges }) => [database, table, privileges].join('.')).sort(),
-        passwordsOf(user, bundle)?.map(passwordTag).sort(),
-      ),
+  return Object.fromEntries(
+    declarations(secrets.value).map(([subject, ...values]) => [
+      subject,
+      passwordTag(deriveSecret(key, `hostkeel/declared/1\n${JSON.stringify(values)}`)),
     ]),
-  ]);
+  );
 };
 
 /** Why a change of `subject` has to wait. A member that does not declare it has no objection. */
-export const objectionTo = (
+const objectionTo = (
   subject: string,
   own: Versions,
   service: string,
@@ -60,3 +55,13 @@ export const objectionTo = (
     ? undefined
     : 'too few members answer and can read the secret';
 };
+
+export const withObjections = <C extends Difference>(
+  changes: readonly C[],
+  own: Versions,
+  service: string,
+  facts: Pick<BaseFacts, 'peers' | 'roles'>,
+): readonly C[] =>
+  changes.map((change) =>
+    change.alters ? { ...change, objection: objectionTo(change.subject, own, service, facts) } : change,
+  );
