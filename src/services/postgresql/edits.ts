@@ -3,6 +3,7 @@
  * tells a changed option from an edit. Pure.
  */
 import { isFields, parseJson } from '../../lib/json.ts';
+import { isUserRule } from './declared/rules.ts';
 import type { Lines } from './settings.ts';
 
 export const fileNames = {
@@ -79,12 +80,25 @@ export const mergeSettings = (
   return joined(changed.reduce(change, split(text)));
 };
 
-/** New rules go to the end, because the first rule that matches counts, and people's rules are meant to. */
+/**
+ * New rules go to the end, because the first rule that matches counts, and people's rules are meant to. A rule for one user goes
+ * before those of the agent that it must win over.
+ */
 export const mergeRules = (text: string, before: readonly string[], now: readonly string[]): string => {
   const gone = before.filter((rule) => !now.includes(rule));
   const added = now.filter((rule) => !before.includes(rule) && !active(text).includes(rule));
   if (gone.length + added.length === 0) return text;
-  return joined([...split(text).filter((line) => !gone.includes(line.trim())), ...added]);
+  const insert = (lines: readonly string[], rule: string): readonly string[] => {
+    const later = isUserRule(rule) ? now.slice(now.indexOf(rule) + 1) : [];
+    const at = lines.findIndex((line) => later.includes(line.trim()));
+    return lines.toSpliced(at < 0 ? lines.length : at, 0, rule);
+  };
+  return joined(
+    added.reduce(
+      insert,
+      split(text).filter((line) => !gone.includes(line.trim())),
+    ),
+  );
 };
 
 export interface Edits {

@@ -35,12 +35,16 @@ export const usableLogin = (input: Input, secrets: SecretBundle | undefined): Lo
   return login === undefined || loginProblem(login) !== undefined ? undefined : login;
 };
 
-export const urlOf = ({ user, password, database }: Login, port: number): Text => [
+export const urlOf = (
+  { user, password, database }: Login,
+  port: number,
+  address = `127.0.0.1:${port}`,
+): Text => [
   'postgresql://',
   ...encodeAll([user], 'url'),
   ':',
   ...encodeAll([password], 'url'),
-  `@127.0.0.1:${port}/`,
+  `@${address}/`,
   ...encodeAll([database], 'url'),
 ];
 

@@ -10,6 +10,7 @@ import { followUpFields } from '../common/replication/follow-up-options.ts';
 import { windowOption } from '../common/replication/maintenance-option.ts';
 import { tlsOption, tlsSettingsOf } from '../common/tls-option.ts';
 import { backupSchema } from './backup/options.ts';
+import { declaredOptions } from './declared/options.ts';
 
 const path = z.string().regex(/^[^\0\n\r]+$/, 'a path');
 
@@ -70,6 +71,7 @@ export const optionsSchema = z.strictObject({
     )
     .default({})
     .describe('lines for postgresql.conf'),
+  ...declaredOptions,
   backup: backupSchema.optional().describe('backups with pgBackRest; absent: none'),
   replication: z
     .boolean()

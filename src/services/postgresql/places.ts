@@ -62,6 +62,8 @@ export const placesOf = (input: Input): Places => {
   };
 };
 
+export const socketOf = (input: Input): string => `${placesOf(input).socket}/.s.PGSQL.${input.options.port}`;
+
 /** One installation of PostgreSQL. */
 export interface Binaries {
   /** The folder of postgres, initdb and psql. */

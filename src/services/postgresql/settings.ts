@@ -7,6 +7,7 @@ import { tlsSettingsOf } from '../common/tls-option.ts';
 import { backedOf } from './backup/backed.ts';
 import { archiveSettings } from './backup/desired-settings.ts';
 import { replicator } from './cluster/places.ts';
+import { userRules } from './declared/rules.ts';
 import { type Input, type PostgresqlOptions, superuser } from './options.ts';
 import { placesOf } from './places.ts';
 
@@ -70,6 +71,7 @@ export const linesOf = (input: Input, host: HostFacts): Lines => {
     hba: [
       `local all ${superuser} peer map=hostkeel`,
       'local all all scram-sha-256',
+      ...userRules(input.options, kind),
       ...[...new Set(['127.0.0.1/32', '::1/128', ...allow])].map(
         (net) => `${kind} all all ${net} scram-sha-256`,
       ),

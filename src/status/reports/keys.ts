@@ -76,16 +76,16 @@ const membersOf = (input: KeysInput): readonly MemberKeys[] => {
 export const keysReport = (input: KeysInput): KeysReport => {
   const { facts, config, services } = input;
   const [bundle, region] = [lastKnown(facts.secrets)?.value, lastKnown(facts.identity)?.value.region];
-  const userKeys = Object.values(input.own.services).flatMap((one) =>
-    [one['userKeys'] ?? []].flat().map(String),
-  );
+  const published = (field: string) =>
+    Object.values(input.own.services).flatMap((one) => [one[field] ?? []].flat().map(String));
+  const userKeys = published('userKeys');
   return {
     schema: 'hostkeel/keys/1',
     secret: { ...config.secrets, ...(region === undefined ? {} : { region }) },
     weak: bundle?.weak ?? [],
-    passwords: services.flatMap(({ profile, secretKeys = [] }) =>
-      profile === 'postgresql' ? secretKeys.slice(0, 1) : [],
-    ),
+    passwords: services
+      .flatMap(({ profile, secretKeys = [] }) => (profile === 'postgresql' ? secretKeys.slice(0, 1) : []))
+      .concat(published('passwordKeys')),
     ...(userKeys.length > 0 && { userKeys }),
     repository: Object.values(config.services).some(
       ({ profile, options }) => profile === 'postgresql' && options['backup'] !== undefined,

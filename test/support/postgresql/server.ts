@@ -1,4 +1,4 @@
-/** A PostgreSQL server on this machine that listens only on a socket: Debian's if it is installed, or else conda-forge's. */
+/** A PostgreSQL server on this machine that listens on a socket: Debian's if it is installed, or else conda-forge's. */
 import { chownSync, globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -14,7 +14,8 @@ export const programs = async (top: string): Promise<string> => {
   return join(top, 'pg/bin');
 };
 
-export const startPostgresql = async () => {
+/** `address`: where it listens besides. */
+export const startPostgresql = async (address = '') => {
   const top = mkdtempSync(join(tmpdir(), 'hostkeel-pg-'));
   chownSync(top, 65_534, 65_534);
   const bin = await programs(top);
@@ -23,7 +24,16 @@ export const startPostgresql = async () => {
       timeoutMs: 300_000,
     });
   await asNobody('initdb', '--no-sync', '--auth=trust', '--username=postgres');
-  await asNobody('pg_ctl', 'start', '-t', '240', '-l', join(top, 'log'), '-o', `-F -h '' -k ${top}`);
+  await asNobody(
+    'pg_ctl',
+    'start',
+    '-t',
+    '240',
+    '-l',
+    join(top, 'log'),
+    '-o',
+    `-F -h '${address}' -k ${top}`,
+  );
   const urlOf = (database: string, user: string): string =>
     `postgresql:///${database}?host=${top}&user=${user}`;
   return {

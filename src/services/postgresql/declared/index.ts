@@ -1,0 +1,92 @@
+/** Adds `databases` and `users` to the profile of a cluster. Without these options it reads and publishes nothing more. */
+import type { BaseFacts, Profile, ServicePorts } from '../../../engine/profile/profile.ts';
+import type { CallContext } from '../../../model/call.ts';
+import type { JsonObject } from '../../../model/json.ts';
+import { lastKnown, type Reading } from '../../../model/reading.ts';
+import { type CheckVerdict, timed } from '../../common/check-verdict.ts';
+import { missingKeyStages } from '../../common/declared/stages.ts';
+import { notSeen, verdictOn } from '../../common/declared/verdict.ts';
+import { attempt, withinAfterStartup } from '../../common/observe.ts';
+import { routerAdvice } from '../../router/address.ts';
+import type { Input, PostgresqlOptions } from '../options.ts';
+import { accepts, type Catalog, named } from './catalog.ts';
+import { changesOf, versionsOf } from './changes.ts';
+import { changeStages } from './desired.ts';
+import { readCatalog } from './observe.ts';
+import { declares, usersOf } from './options.ts';
+import { passwordOf } from './passwords.ts';
+import { pendingLogins, urlsOf } from './urls.ts';
+import { declaredProblems } from './validate.ts';
+
+interface Seen {
+  readonly catalog?: Reading<Catalog>;
+}
+
+const keysOf = ({ options }: Input): string[] => [
+  ...new Set(usersOf(options).map(({ secret_key }) => secret_key)),
+];
+
+const observe = (input: Input, { at }: BaseFacts, { sql }: ServicePorts, ctx: CallContext) =>
+  attempt(at, () => readCatalog(sql, input, withinAfterStartup(ctx, 1_500)));
+
+/** A rotation waits for `keysPending`, and dependents for `pendingLogins`. */
+const publish = (input: Input, reading: Reading<Catalog>, facts: BaseFacts, own: JsonObject): JsonObject => {
+  const [bundle, catalog] = [lastKnown(facts.secrets)?.value, lastKnown(reading)?.value];
+  const isApplied = usersOf(input.options).every((user) => {
+    const password = passwordOf(user, bundle);
+    return password && catalog && accepts(named(catalog.roles, user.name), password);
+  });
+  return {
+    ...own,
+    declared: versionsOf(input, facts),
+    passwordKeys: keysOf(input),
+    pendingLogins: [own['pendingLogins'] ?? [], pendingLogins(input, bundle, catalog)].flat(),
+    ...(!isApplied && { keysPending: true }),
+  };
+};
+
+const verdictOf = (input: Input, base: BaseFacts, reading: Reading<Catalog>): CheckVerdict =>
+  reading.kind === 'unknown'
+    ? notSeen(reading.because)
+    : verdictOn({
+        isWritable: reading.value.isWritable,
+        changes: changesOf(input, base, reading.value),
+        keyless: usersOf(input.options).filter((user) => !passwordOf(user, lastKnown(base.secrets)?.value)),
+        waiting: reading.value.missingTables,
+      });
+
+export const withDeclared = <Observed extends object>(
+  server: Profile<PostgresqlOptions, Observed>,
+): Profile<PostgresqlOptions, Observed & Seen> => ({
+  ...server,
+  validate: (input) => [...server.validate(input), ...declaredProblems(input)],
+  advise: (input) => [...(server.advise?.(input) ?? []), ...routerAdvice(input, 'url_variable')],
+  observe: async (input, ...rest) => {
+    if (!declares(input.options)) return server.observe(input, ...rest);
+    // Side by side, so that a hung server costs a pass no more time.
+    const [observed, catalog] = await Promise.all([server.observe(input, ...rest), observe(input, ...rest)]);
+    return { ...observed, catalog };
+  },
+  desired: (input, facts, seen) => [
+    ...server.desired(input, facts, seen),
+    ...(seen.catalog?.kind === 'known' ? changeStages(input, facts, seen.catalog.value) : []),
+    ...missingKeyStages(input.service, usersOf(input.options), facts),
+  ],
+  publish: (input, seen, facts) => {
+    const own = server.publish(input, seen, facts);
+    return seen.catalog ? publish(input, seen.catalog, facts, own) : own;
+  },
+  check: async (input, base, ports, ctx, seen) => {
+    const own = await server.check(input, base, ports, ctx, seen);
+    if (!declares(input.options)) return own;
+    const declared = await timed(input.service, async () => [
+      verdictOf(input, base, seen?.catalog ?? (await observe(input, base, ports, ctx))),
+    ]);
+    return [...own, ...declared];
+  },
+  offer: urlsOf,
+  needs: {
+    ...server.needs,
+    secretKeys: (input) => [...(server.needs?.secretKeys?.(input) ?? []), ...keysOf(input)],
+  },
+});
