@@ -1,5 +1,7 @@
 /** The table and the account in which `agent drill --live` keeps its ledger (docs/failover.md). */
-import { encodeSecret, type Secret, type Text } from './secret.ts';
+
+import type { WireProtocol } from './replicated.ts';
+import { encodeSecret, type Secret, scramVerifiers, type Text } from './secret.ts';
 
 export const ledgerUser = 'hostkeel_drill';
 const account = `'${ledgerUser}'@'%'`;
@@ -33,3 +35,36 @@ export const ledgerSql = {
   ] as Text,
   drop: [[`DROP USER IF EXISTS ${account}`], ['DROP TABLE IF EXISTS hostkeel.drill']] as readonly Text[],
 } as const;
+
+/** In the database postgres. The table and the account come and go in one transaction. */
+export const postgresqlLedgerSql: typeof ledgerSql = {
+  create: (password) => [
+    ['BEGIN'],
+    ['CREATE SCHEMA IF NOT EXISTS hostkeel'],
+    ['CREATE TABLE hostkeel.drill (n bigint PRIMARY KEY, at timestamptz NOT NULL DEFAULT now())'],
+    ['INSERT INTO hostkeel.drill VALUES (0)'],
+    // The password is random, so its salt need not be.
+    [
+      `CREATE ROLE ${ledgerUser} LOGIN PASSWORD '`,
+      ...scramVerifiers(password, Buffer.from('hostkeel drill 1')),
+      "'",
+    ],
+    [`GRANT CONNECT ON DATABASE postgres TO ${ledgerUser}`],
+    [`GRANT USAGE ON SCHEMA hostkeel TO ${ledgerUser}`],
+    [`GRANT SELECT, INSERT ON hostkeel.drill TO ${ledgerUser}`],
+    ['COMMIT'],
+  ],
+  write: (n) => [[`INSERT INTO hostkeel.drill VALUES (${n})`]],
+  read: ledgerSql.read,
+  isOver: [
+    `SELECT coalesce(min(n) < 0 OR max(at) < now() - interval '${ledgerMinutes} minutes', true) AS ended FROM hostkeel.drill`,
+  ],
+  drop: [
+    [
+      `SET lock_timeout = 1000; DROP TABLE IF EXISTS hostkeel.drill; DROP OWNED BY ${ledgerUser}; DROP ROLE ${ledgerUser}`,
+    ],
+  ],
+};
+
+export const ledgerSqlOf = (protocol: WireProtocol | undefined): typeof ledgerSql =>
+  protocol === 'postgresql' ? postgresqlLedgerSql : ledgerSql;

@@ -1,5 +1,6 @@
 /** The types of a failover drill: what would happen on each host, and what would keep it from ending with one primary. */
 import type { RolesConfig } from './config.ts';
+import type { WireProtocol } from './replicated.ts';
 import type { Voter } from './roles.ts';
 import type { Objection, Place } from './switchover.ts';
 
@@ -8,6 +9,10 @@ export interface DrillServer {
   readonly socket: string;
   readonly port: number;
   readonly unit: string;
+  /** Absent: MySQL's. */
+  readonly protocol?: WireProtocol;
+  /** For PostgreSQL: the file by which its servers are verified. It exists only with TLS. */
+  readonly authority?: string;
 }
 
 /** The settings that affect a failover. Each service of this host contributes its own part. */

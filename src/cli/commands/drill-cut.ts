@@ -3,7 +3,7 @@ import { type Cut, cutRules, cutUnit, cutUnitArgv, sshPorts } from '../../failov
 import type { Acknowledged } from '../../failover/drill/ledger.ts';
 import type { Processes, RunResult } from '../../host/processes/port.ts';
 import { messageOf } from '../../lib/message.ts';
-import { ledgerSql } from '../../model/drill-ledger.ts';
+import { ledgerSqlOf } from '../../model/drill-ledger.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Objection } from '../../model/switchover.ts';
 import type { LedgerDeps } from './drill-ledger.ts';
@@ -65,14 +65,17 @@ const firstStaying = 1_000_000_000;
  * after seconds and moves on, so it would miss an OK that comes as the server is fenced, or after another has become writable.
  */
 export const stayWith = async (
-  { clock, sql, port, credential, tls }: LedgerDeps,
+  { clock, sql, port, credential, tls, protocol }: LedgerDeps,
   by: string,
   signal: AbortSignal,
 ): Promise<readonly Acknowledged[]> => {
   const rows: Acknowledged[] = [];
   for (let n = firstStaying; !signal.aborted; n += 1) {
     await sql
-      .query({ host: by, port, credential, tls }, ledgerSql.write(n), { signal, deadlineMs: 600_000 })
+      .query({ host: by, port, credential, tls, protocol }, ledgerSqlOf(protocol).write(n), {
+        signal,
+        deadlineMs: 600_000,
+      })
       .then(
         () => rows.push({ n, by, at: clock.now().wall }),
         () => undefined,

@@ -3,13 +3,15 @@
 import type { Acknowledged } from '../../failover/drill/ledger.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { Sql, SqlTls } from '../../host/sql/port.ts';
-import { ledgerSql } from '../../model/drill-ledger.ts';
+import { ledgerSqlOf } from '../../model/drill-ledger.ts';
+import type { WireProtocol } from '../../model/replicated.ts';
 import type { Credential, Text } from '../../model/secret.ts';
 
 export interface LedgerDeps {
   readonly clock: Clock;
   readonly sql: Sql;
   readonly addresses: readonly string[];
+  readonly protocol?: WireProtocol | undefined;
   readonly port: number;
   readonly credential: Credential;
   readonly tls?: SqlTls | undefined;
@@ -34,11 +36,11 @@ export class Ledger {
 
   /** Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, addresses } = this.#deps;
+    const { clock, addresses, protocol } = this.#deps;
     for (let n = 1; !signal.aborted; n += 1) {
       const by = addresses[this.#index] ?? '';
       try {
-        await this.ask(ledgerSql.write(n));
+        await this.ask(ledgerSqlOf(protocol).write(n));
         this.rows.push({ n, by, at: clock.now().wall });
       } catch {
         this.failed += 1;
@@ -50,8 +52,8 @@ export class Ledger {
 
   /** Asks the server that took the last row. */
   ask(statements: readonly Text[], deadlineMs = writeMs): ReturnType<Sql['query']> {
-    const { sql, addresses, port, credential, tls } = this.#deps;
-    const endpoint = { host: addresses[this.#index] ?? '', port, credential, tls };
+    const { sql, addresses, port, credential, tls, protocol } = this.#deps;
+    const endpoint = { host: addresses[this.#index] ?? '', port, credential, tls, protocol };
     return sql.query(endpoint, statements, { signal: AbortSignal.timeout(deadlineMs), deadlineMs });
   }
 }

@@ -9,10 +9,12 @@ import { type Acknowledged, missingRows } from '../../failover/drill/ledger.ts';
 import { type LiveDrillReport, liveDrillText } from '../../failover/drill/live-report.ts';
 import type { DrillReport } from '../../failover/drill/report.ts';
 import type { SwitchoverReport } from '../../failover/switchover/report.ts';
+import type { Files } from '../../host/files/port.ts';
+import type { SqlTls } from '../../host/sql/port.ts';
 import { messageOf } from '../../lib/message.ts';
 import { showDuration } from '../../lib/quantity.ts';
 import type { DrillServer } from '../../model/drill.ts';
-import { ledgerMinutes, ledgerSql, ledgerUser } from '../../model/drill-ledger.ts';
+import { ledgerMinutes, ledgerSqlOf, ledgerUser } from '../../model/drill-ledger.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
 import type { OverviewMember, OverviewReport } from '../../model/overview.ts';
 import { Secret } from '../../model/secret.ts';
@@ -34,9 +36,9 @@ interface Plan {
   };
 }
 
-const cutSentences = ({ name }: OverviewMember, { ms, peers }: Cut): readonly string[] => [
+const cutSentences = ({ name }: OverviewMember, { ms, peers }: Cut, repaired: string): readonly string[] => [
   `the writes move back to ${name}, which has up to an hour to recover`,
-  `${name} is cut off from ${peers.join(', ')} for ${showDuration(ms)}, but not from clients elsewhere, SSH or AWS. The cut expires even if this command is killed. If another host takes over, ${name} is rebuilt from a full copy`,
+  `${name} is cut off from ${peers.join(', ')} for ${showDuration(ms)}, but not from clients elsewhere, SSH or AWS. The cut expires even if this command is killed. If another host takes over, ${name} is ${repaired}`,
 ];
 
 const planOf = async (ctx: CommandContext, cutMs: number | undefined): Promise<Plan> => {
@@ -67,12 +69,13 @@ const planOf = async (ctx: CommandContext, cutMs: number | undefined): Promise<P
     const against = [...reasons, ...(await againstCut(createAdapters(ctx.paths, ctx.env).processes, cut))];
     if (against.length > 0) return refused(against);
   }
-  const kill = `the server of ${primary.name} is killed. If it has commits that no replica received, it is then rebuilt from a full copy`;
+  const repaired = server.protocol === 'postgresql' ? 'rewound' : 'rebuilt from a full copy';
+  const kill = `the server of ${primary.name} is killed. If it has commits that no replica received, it is then ${repaired}`;
   const sentences = [
     `up to 20 rows a second are written to hostkeel.drill, by a new account ${ledgerUser} that may do nothing else`,
     `the writes move to ${switchover.to?.instance} and back to ${primary.name}`,
     ...(reasons.length === 0 ? [kill] : []),
-    ...(cut === undefined ? [] : cutSentences(primary, cut)),
+    ...(cut === undefined ? [] : cutSentences(primary, cut, repaired)),
     'every acknowledged row is looked up on the primary',
     `its agent removes the table and the account, after ${ledgerMinutes} minutes even if this command is killed`,
   ];
@@ -90,8 +93,10 @@ const objectionOf = (error: unknown): Objection =>
 /** Reads the rows back, and tells the primary's agent that the ledger may go. */
 const closeLedger = async (
   ledger: Ledger,
+  { protocol }: DrillServer,
   besides: readonly Acknowledged[],
 ): Promise<NonNullable<LiveDrillReport['rows']>> => {
+  const ledgerSql = ledgerSqlOf(protocol);
   const rows = [...ledger.rows, ...besides];
   const counts = { acknowledged: rows.length, failed: ledger.failed };
   try {
@@ -103,6 +108,13 @@ const closeLedger = async (
   }
 };
 
+/** An operator's certificates for PostgreSQL need not name the members' addresses. */
+const tlsOf = async (files: Files, { authority }: DrillServer): Promise<SqlTls | undefined> => {
+  if (authority === undefined) return readMemberTls(files);
+  const ca = await files.read(authority);
+  return ca === undefined ? undefined : { ca, identity: false };
+};
+
 const carryOut = async (
   ctx: CommandContext,
   plan: LiveDrillReport,
@@ -112,10 +124,10 @@ const carryOut = async (
   const { self, addresses, server, cut } = on;
   // The prefix satisfies password policies.
   const password = new Secret('drill', 'once', `Aa1-${randomBytes(12).toString('hex')}`);
-  const tls = await readMemberTls(adapters.files);
+  const tls = await tlsOf(adapters.files, server);
   const requires = tls === undefined ? 'none' : tls.cert === undefined ? 'ssl' : 'x509';
   await adapters.sql
-    .query({ socket: server.socket }, ledgerSql.create(password, requires), {
+    .query({ socket: server.socket }, ledgerSqlOf(server.protocol).create(password, requires), {
       signal: ctx.signal,
       deadlineMs: 10_000,
     })
@@ -131,6 +143,7 @@ const carryOut = async (
     ...adapters,
     tls,
     addresses,
+    protocol: server.protocol,
     port: server.port,
     credential: { username: ledgerUser, password },
   };
@@ -152,7 +165,7 @@ const carryOut = async (
   }
   stop.abort();
   await writing;
-  const rows = await closeLedger(ledger, steps.stayed);
+  const rows = await closeLedger(ledger, server, steps.stayed);
   const isWhole = failures.length === 0 && rows.missing !== undefined;
   const outcome = (rows.missing?.length ?? 0) > 0 ? 'lost' : isWhole ? 'nothing-lost' : 'incomplete';
   return { ...plan, outcome, reasons: [...failures, ...plan.reasons], steps: steps.done, rows };

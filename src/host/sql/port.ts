@@ -1,4 +1,5 @@
 import type { CallContext } from '../../model/call.ts';
+import type { WireProtocol } from '../../model/replicated.ts';
 import type { Credential, Secret, Text } from '../../model/secret.ts';
 import type { SqlTarget } from '../../model/step.ts';
 
@@ -15,6 +16,8 @@ export interface SqlTls {
 export type SqlEndpoint =
   | (SqlTarget & { readonly user?: string })
   | {
+      /** Absent: MySQL's. */
+      readonly protocol?: WireProtocol | undefined;
       readonly host: string;
       readonly port: number;
       readonly credential: Credential;

@@ -1,4 +1,4 @@
-/** The `Sql` adapter for a local PostgreSQL server. It logs in as the superuser, and returns every value as text. */
+/** The `Sql` adapter for PostgreSQL. On a socket it logs in as the superuser. It returns every value as text. */
 
 import { basename, dirname } from 'node:path';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
@@ -27,24 +27,41 @@ const session = [
   'log_transaction_sample_rate=0',
 ];
 
+const overSocket = ({ socket, user = 'postgres', database = 'postgres', replication }: Local) => ({
+  host: dirname(socket),
+  port: portOf(socket),
+  user,
+  database,
+  password: () => Promise.reject(new Error('pg_hba.conf demands a password')),
+  ssl: false,
+  options: session.map((setting) => `-c ${setting}`).join(' '),
+  ...(replication && { replication: 'database' }),
+});
+
+const overTcp = ({ host, port, credential, tls }: Exclude<SqlEndpoint, Local>) => ({
+  host,
+  port,
+  user: credential.username,
+  password: reveal([credential.password]),
+  database: 'postgres',
+  ssl: tls !== undefined && {
+    host,
+    ca: tls.ca,
+    ...(tls.identity === false && { checkServerIdentity: () => undefined }),
+  },
+});
+
 const talk = async (
-  { socket, user = 'postgres', database = 'postgres', replication }: Local,
+  endpoint: SqlEndpoint,
   statements: readonly Text[],
   signal: AbortSignal,
 ): Promise<readonly (readonly Row[])[]> => {
   const { default: pg } = await import('pg');
   signal.throwIfAborted();
   const client = new pg.Client({
-    host: dirname(socket),
-    port: portOf(socket),
-    user,
-    database,
-    password: () => Promise.reject(new Error('pg_hba.conf demands a password')),
-    ssl: false,
+    ...('socket' in endpoint ? overSocket(endpoint) : overTcp(endpoint)),
     application_name: 'hostkeel',
-    options: session.map((setting) => `-c ${setting}`).join(' '),
     types: { getTypeParser: () => String },
-    ...(replication && { replication: 'database' }),
   });
   // An error between two statements must fail the next statement, not crash the process.
   client.on('error', () => undefined);
@@ -71,10 +88,10 @@ const faultOf = (error: unknown): ProviderError['fault'] => {
   return code.startsWith('28') ? 'denied' : 'invalid';
 };
 
-/** Answers for PostgreSQL's sockets, and leaves all other endpoints to `other`. */
+/** Answers for PostgreSQL's endpoints, and leaves the rest to `other`. */
 export const withPostgres = (other: Sql): Sql => ({
   async query(endpoint, statements, ctx, harmless) {
-    if (!('socket' in endpoint) || Number.isNaN(portOf(endpoint.socket)))
+    if ('socket' in endpoint ? Number.isNaN(portOf(endpoint.socket)) : endpoint.protocol !== 'postgresql')
       return other.query(endpoint, statements, ctx, harmless);
     return withDeadline(ctx, (signal) => talk(endpoint, statements, signal)).catch((error: unknown) => {
       if (ctx.signal.aborted) throw error;
