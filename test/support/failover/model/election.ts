@@ -13,6 +13,9 @@ import type { World } from './world.ts';
 /** An order that has led to nothing is withdrawn, ms. */
 const orderMs = 20_000;
 
+export const orderOf = ({ now }: World, { agent: { order } }: Host) =>
+  order && now - order.at < orderMs ? order.order : undefined;
+
 const reportOf = (world: World, host: Host, { roles, local }: RoleInput): JsonObject => {
   const { server, disk } = host;
   const { elects = null } = world.rules;
@@ -48,7 +51,7 @@ export const withElection = (world: World, host: Host, input: RoleInput): RoleIn
     own,
     askedAt: agent.proofs.last,
   });
-  const order = agent.order && world.now - agent.order.at < orderMs ? agent.order.order : undefined;
+  const order = orderOf(world, host);
   return {
     ...input,
     ...(agent.election === undefined ? {} : { election: agent.election.election }),

@@ -3,7 +3,7 @@ import type { Hold } from '../../../../../src/failover/lossless/hold.ts';
 import type { DrainNote, WitnessNote } from '../../../../../src/failover/lossless/testimony.ts';
 import type { Host } from '../host.ts';
 
-export type Dialect = 'mariadb' | 'mysql';
+export type Dialect = 'mariadb' | 'mysql' | 'postgresql';
 
 /** It is in the binary log, and its client has no answer yet. */
 export interface Commit {

@@ -3,10 +3,9 @@
 import { quorumOf } from '../../../../../src/cluster/members/digest.ts';
 import { decidePromotion } from '../../../../../src/failover/promotion/decide.ts';
 import { befall, type Event } from '../events.ts';
+import { PostgresqlWorld } from '../postgresql/world.ts';
 import { stepMs } from '../world.ts';
 import { afterPowerLoss, type Member, startReplication, stopReplication } from './database.ts';
-import { errantOf, repairsItself } from './follow.ts';
-import { passOf } from './look.ts';
 import type { Failing } from './orchestrator.ts';
 import { type CommitRules, CommitWorld, type Setting } from './world.ts';
 
@@ -34,8 +33,9 @@ export interface CommitHistory extends Setting {
 
 const promote = (world: CommitWorld, member: Member, givesUp: 'all' | readonly []): void => {
   if (!member.powered || !member.agent.alive || !member.server.up) return;
-  const plan = decidePromotion({ ...passOf(world, member).input, unproved: true }, { givesUp });
-  if (plan.kind !== 'plan') return;
+  const role = world.roleOf(member);
+  const plan = role && decidePromotion({ ...role, unproved: true }, { givesUp });
+  if (plan?.kind !== 'plan') return;
   const promotion = { epoch: plan.epoch - 1, givesUp: plan.givesUp.map(({ set }) => set) };
   member.agent.ordered = { promotion, unproved: true };
 };
@@ -100,7 +100,8 @@ export const play = (
   rules?: CommitRules,
   prepare: (world: CommitWorld) => void = () => undefined,
 ): CommitWorld => {
-  const world = new CommitWorld(history, rules);
+  const world =
+    history.dialect === 'postgresql' ? new PostgresqlWorld(history) : new CommitWorld(history, rules);
   prepare(world);
   world.run(2_000);
   for (const event of history.events) {
@@ -123,13 +124,7 @@ export const heal = (world: CommitWorld): void => {
 export const refusals = (world: CommitWorld): readonly string[] =>
   world.members
     .filter(({ powered, server }) => powered && server.up)
-    .flatMap((member) => {
-      const pass = passOf(world, member);
-      const decision = world.rules.decide(pass.input);
-      if (decision.kind === 'refuse') return [decision.because];
-      const errant = decision.kind === 'follow' ? (errantOf({ ...pass, decision }) ?? []) : [];
-      return errant.length > 0 && !repairsItself(member, pass, errant) ? [`${member.id} is errant`] : [];
-    });
+    .flatMap((member) => world.refusalsOf(member));
 
 const hasMajority = (voters: readonly Member[]): boolean =>
   voters.filter(({ terminated }) => !terminated).length >= quorumOf(voters.length);

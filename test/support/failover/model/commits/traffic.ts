@@ -15,10 +15,11 @@ export const release = (world: CommitWorld, { server, db }: Member): void => {
   }
 };
 
-export const commit = (world: CommitWorld, member: Member): void => {
+export const commit = (world: CommitWorld, member: Member, log?: (row: string) => void): void => {
   const { server, db } = member;
   if (!isServing(member) || db.waiting.length >= clients || !world.chance.happens(world.load)) return;
   const row = `${member.id}:${world.now / 200}`;
+  log?.(row);
   if (db.dialect === 'mariadb') server.executed.add(row);
   db.waiting.push({ row, epoch: db.epoch, ackedBy: new Set() });
   release(world, member);

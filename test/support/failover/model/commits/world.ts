@@ -1,14 +1,16 @@
 /** The world of the model with commits that are written, received, acknowledged and applied (the successor rule in docs/internals/protocol.md). */
 import { currentDefaults, type Durability } from '../../../../../src/failover/lossless/origin.ts';
-import type { RoleDecision } from '../../../../../src/failover/role/types.ts';
+import type { RoleDecision, RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { Elects } from '../../../../../src/model/election.ts';
+import type { ClaimEntry } from '../../../../../src/model/roles.ts';
 import type { Host } from '../host.ts';
 import { changeVoters } from '../voters.ts';
 import { houseRules, type Rules, World } from '../world.ts';
 import { act } from './act.ts';
 import { Books } from './books.ts';
 import { afterStart, type Dialect, disconnect, type Member, makeDatabase, marksOf } from './database.ts';
-import { holdFileOf, type Pass, passOf, statusIn } from './look.ts';
+import { errantOf, repairsItself } from './follow.ts';
+import { holdFileOf, passOf, statusIn } from './look.ts';
 import { Orchestrator } from './orchestrator.ts';
 import { apply, commit, receive } from './traffic.ts';
 
@@ -60,12 +62,13 @@ export class CommitWorld extends World {
   openedAt = 0;
   /** To trace a history. */
   onDecision: ((member: Member, decision: RoleDecision) => void) | undefined;
-  readonly #passes = new Map<Host, Pass>();
+  readonly #passes = new Map<Host, { act(): void }>();
 
-  constructor(setting: Setting, rules: CommitRules = commitRules) {
+  constructor(setting: Setting, rules: CommitRules = commitRules, claim: Partial<ClaimEntry> = {}) {
     const { count, seed, spares, dialect, durability, roleStore } = setting;
     const elects = setting.elects === 'never' ? undefined : setting.elects;
     super(count, seed, { ...houseRules, decide: rules.decide, roleStore, elects }, spares, {
+      ...claim,
       origin: { defaults: currentDefaults, adopted: false },
       ...(durability === 'lossless' ? { lossless: { acks: 1 } } : {}),
     });
@@ -107,6 +110,18 @@ export class CommitWorld extends World {
     return source !== undefined && this.reaches(member, source) ? source : undefined;
   }
 
+  roleOf(member: Member): RoleInput | undefined {
+    return passOf(this, member).input;
+  }
+
+  refusalsOf(member: Member): readonly string[] {
+    const pass = passOf(this, member);
+    const decision = this.rules.decide(pass.input);
+    if (decision.kind === 'refuse') return [decision.because];
+    const errant = decision.kind === 'follow' ? (errantOf({ ...pass, decision }) ?? []) : [];
+    return errant.length > 0 && !repairsItself(member, pass, errant) ? [`${member.id} is errant`] : [];
+  }
+
   override opened(member: Member, epoch: number): void {
     member.db.epoch = epoch;
     this.openedAt = this.now;
@@ -132,6 +147,19 @@ export class CommitWorld extends World {
     apply(this, member);
   }
 
+  /** An observation, and what the agent does upon it later. */
+  protected look(member: Member): { readonly input: RoleInput; act(): void } {
+    const pass = passOf(this, member);
+    return {
+      input: pass.input,
+      act: () => {
+        act(this, member, pass);
+        this.arbiter.tidy(member, pass.input);
+        changeVoters(this, member, pass.input);
+      },
+    };
+  }
+
   protected override turn(member: Member): void {
     const { agent } = member;
     const pass = this.#passes.get(member);
@@ -139,11 +167,9 @@ export class CommitWorld extends World {
       if (this.now < agent.turn.actAt) return;
       agent.turn = undefined;
       agent.nextTurnAt = this.now + this.chance.number(400);
-      act(this, member, pass);
-      this.arbiter.tidy(member, pass.input);
-      changeVoters(this, member, pass.input);
+      pass.act();
     } else if (this.now >= agent.nextTurnAt) {
-      const next = passOf(this, member);
+      const next = this.look(member);
       this.#passes.set(member, next);
       agent.turn = { actAt: this.now + this.passMs(), input: next.input };
     }
