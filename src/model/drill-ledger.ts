@@ -61,7 +61,8 @@ export const postgresqlLedgerSql: typeof ledgerSql = {
   ],
   drop: [
     [
-      `SET lock_timeout = 1000; DROP TABLE IF EXISTS hostkeel.drill; DROP OWNED BY ${ledgerUser}; DROP ROLE ${ledgerUser}`,
+      `SET lock_timeout = 1000; DROP TABLE IF EXISTS hostkeel.drill;
+      DO $$ BEGIN DROP OWNED BY ${ledgerUser}; DROP ROLE ${ledgerUser}; EXCEPTION WHEN undefined_object THEN END $$`,
     ],
   ],
 };

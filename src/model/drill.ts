@@ -11,7 +11,7 @@ export interface DrillServer {
   readonly unit: string;
   /** Absent: MySQL's. */
   readonly protocol?: WireProtocol;
-  /** For PostgreSQL: the file by which its servers are verified. It exists only with TLS. */
+  /** For PostgreSQL with TLS: the file by which its servers are verified. */
   readonly authority?: string;
 }
 

@@ -109,9 +109,9 @@ const closeLedger = async (
 };
 
 /** An operator's certificates for PostgreSQL need not name the members' addresses. */
-const tlsOf = async (files: Files, { authority }: DrillServer): Promise<SqlTls | undefined> => {
-  if (authority === undefined) return readMemberTls(files);
-  const ca = await files.read(authority);
+const tlsOf = async (files: Files, { protocol, authority }: DrillServer): Promise<SqlTls | undefined> => {
+  if (protocol !== 'postgresql') return readMemberTls(files);
+  const ca = authority && (await files.read(authority));
   return ca === undefined ? undefined : { ca, identity: false };
 };
 

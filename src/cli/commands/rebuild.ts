@@ -85,7 +85,7 @@ export const command: Command = {
     'Run it on a replica that has errant transactions, or can no longer replicate from the primary. It\n' +
     'shows which transactions would be lost, where the old data goes, and which host is the donor. With\n' +
     '--yes it replaces the data and shows each step. Running the command again continues the rebuild. The\n' +
-    'old data stays in lost+found of the data directory until --forget removes it.\n\n' +
+    'old data stays on this host until --forget removes it.\n\n' +
     'Exits 0 when the server replicates, 4 if it is refused, 3 if its safety cannot be determined, 75\n' +
     'after the timeout. Without --yes it exits 2 if it could start.',
   options: [

@@ -10,6 +10,7 @@ import { type Login, loginOf, loginProblem } from './login.ts';
 import type { DataMarker, LoginAnswer } from './observed.ts';
 import { type Input, secretKeyOf, superuser } from './options.ts';
 import { type Binaries, placesOf } from './places.ts';
+import { identifier, literal } from './quote.ts';
 
 /** ms before a password is set again that the server still refuses. */
 const againMs = 10_000;
@@ -34,9 +35,6 @@ const sqlWant = (input: Input, { bin }: Binaries, sql: Text, because: string): D
     },
   };
 };
-
-const literal = (text: string): string => `E'${text.replaceAll(/['\\]/g, '$&$&')}'`;
-const identifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /**
  * The server gets only the password's verifier, and logs not even that. A user that is new to an existing database becomes a

@@ -8,6 +8,7 @@ import { tlsSecretKeys } from '../common/tls-option.ts';
 import { withBackups } from './backup/index.ts';
 import { checkDisk } from './check-disk.ts';
 import { replicated } from './cluster/index.ts';
+import { withDeclared } from './declared/index.ts';
 import { desired, programOf } from './desired.ts';
 import { initFile } from './desired-data.ts';
 import { candidateFile } from './desired-files.ts';
@@ -68,6 +69,6 @@ const server: Profile<PostgresqlOptions, Observed> = {
 export const postgresqlProfile = withBackups(server);
 
 /** `agent remove` does not take the service of a cluster away. */
-const { leaves: _, ...member } = withBackups(replicated(server));
+const { leaves: _, ...member } = withBackups(withDeclared(replicated(server)));
 
 export const postgresqlMemberProfile: typeof server = member;

@@ -154,10 +154,18 @@ const clusterOptionsIn = ({
   tags,
   route53,
   actions,
+  databases,
+  users,
 }: PostgresqlOptions): readonly string[] =>
-  Object.entries({ durability, maintenance_window, tags, route53, actions: actions.length }).flatMap(
-    ([key, value]) => (value ? [key] : []),
-  );
+  Object.entries({
+    durability,
+    maintenance_window,
+    tags,
+    route53,
+    actions: actions.length,
+    databases,
+    users,
+  }).flatMap(([key, value]) => (value ? [key] : []));
 
 export const validate = (input: Input): readonly string[] => {
   const { options, config } = input;

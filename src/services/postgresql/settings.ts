@@ -1,5 +1,6 @@
 /** The lines that the options ask for in postgresql.conf, pg_hba.conf and pg_ident.conf. Pure. */
 
+import { ledgerUser } from '../../model/drill-ledger.ts';
 import type { HostFacts } from '../../model/host.ts';
 import { shareOf } from '../common/desired-files.ts';
 import { mib } from '../common/options.ts';
@@ -75,7 +76,12 @@ export const linesOf = (input: Input, host: HostFacts): Lines => {
       ...[...new Set(['127.0.0.1/32', '::1/128', ...allow])].map(
         (net) => `${kind} all all ${net} scram-sha-256`,
       ),
-      ...(replication ? [`${kind} replication,postgres ${replicator} all scram-sha-256`] : []),
+      ...(replication
+        ? [
+            `${kind} replication,postgres ${replicator} all scram-sha-256`,
+            `${kind} postgres ${ledgerUser} all scram-sha-256`,
+          ]
+        : []),
     ],
     ident: [placesOf(input).own.owner, ...(replication ? ['root'] : [])].map(
       (user) => `hostkeel "${user}" ${superuser}`,

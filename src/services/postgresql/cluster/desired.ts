@@ -23,6 +23,7 @@ import {
 import { refuse, waitFor } from '../../common/wants.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
+import { drillStages } from './desired-drill.ts';
 import { hungWants, promotionWants, quorumSteps, resignWants, serveWants } from './desired-primary.ts';
 import { drainWants, fetchWants, followWants, freshWants } from './desired-replica.ts';
 import { serverStages } from './desired-server.ts';
@@ -73,7 +74,7 @@ const decide = ({ facts, observed, member, server, role }: Present): RoleDecisio
     : decision;
 };
 
-const roleWants = (pass: Pass, present: Present | string) => {
+export const roleWants = (pass: Pass, present: Present | string) => {
   const { service } = pass.input;
   if (typeof present === 'string') {
     // A copy may take hours.
@@ -117,7 +118,7 @@ export const memberStages = (input: Input, facts: Facts, observed: Observed): re
   return [
     ...withRoleStages(own, facts, { resign, close, record, role: { dependsOn: [], prerequisites, wants } }),
     ...side,
-    ...(typeof present === 'string' ? [] : [slotStage(present)]),
+    ...(typeof present === 'string' ? [] : [slotStage(present), ...drillStages(present)]),
     ...coordinatorStages(input, facts),
     ...effectStages(input, facts, view),
     ...forgetStages(input, facts),

@@ -11,6 +11,7 @@ import { guardedOf } from '../../common/replication/guarded.ts';
 import { promotionOf } from '../../common/replication/role-input.ts';
 import { dnsNameOf } from '../../common/replication/route53.ts';
 import { checkDisk } from '../check-disk.ts';
+import { memberTlsMode } from '../desired-tls.ts';
 import { observe } from '../observe.ts';
 import type { Observed } from '../observed.ts';
 import type { PostgresqlOptions } from '../options.ts';
@@ -27,7 +28,7 @@ import { assessRebuild } from './rebuild.ts';
 import { memberOf, serverOf, viewOf } from './reports.ts';
 import { isWritable, readBasicState } from './server-state.ts';
 import { fencingOf } from './steps.ts';
-import { memberProblems, routerPortOf } from './validate.ts';
+import { memberProblems } from './validate.ts';
 import { memberVerdicts, roleOf, servingOf } from './verdicts.ts';
 
 type Postgresql = Profile<PostgresqlOptions, Observed>;
@@ -73,6 +74,8 @@ const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
       socket: memberPlacesOf(input).target.socket,
       port: input.options.port,
       unit: placesOf(input).unit,
+      protocol: 'postgresql',
+      ...(memberTlsMode(input.options) !== 'off' && { authority: placesOf(input).authority }),
     },
     roleStore: input.config.roles.provider,
     lacks: positions.lacks,
@@ -104,11 +107,6 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
         await checkDisk(ports.files, placesOf(input).data),
       ];
     }),
-  offer: (input) => (secrets) =>
-    single.offer?.({
-      ...input,
-      options: { ...input.options, port: routerPortOf(input.config) ?? input.options.port },
-    })(secrets),
   logUnits: (input) => [placesOf(input).unit, memberPlacesOf(input).fillUnit],
   needs: {
     secretKeys: (input) => [...(single.needs?.secretKeys?.(input) ?? []), 'replication'],

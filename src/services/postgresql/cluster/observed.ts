@@ -75,6 +75,8 @@ export interface ServerState extends BasicState {
   readonly hasReplicator: boolean;
   /** Of a single server: the databases that have rows in unlogged tables. */
   readonly unlogged: readonly string[];
+  /** On a primary: a live drill has ended, and its table is still there. */
+  readonly hasStaleLedger?: boolean;
   /** The settings that a standby must not have below its primary's. */
   readonly limits: { readonly [name: string]: number };
   /** Those of them that are higher than configured for that reason. */

@@ -2,7 +2,7 @@
 
 import { unitNameOf } from '../../../model/program.ts';
 import type { Input } from '../options.ts';
-import { placesOf } from '../places.ts';
+import { placesOf, socketOf } from '../places.ts';
 export const memberName = '.hostkeel-member.json';
 
 /** Begins the name of data that a rebuild has kept. */
@@ -12,7 +12,7 @@ export const keptPrefix = '.hostkeel-kept-';
 export const replicator = 'hostkeel_replication';
 
 export const memberPlacesOf = (input: Input) => {
-  const { folder, settings, socket, port } = placesOf(input);
+  const { folder, settings, socket } = placesOf(input);
   const runtime = `${socket}/hostkeel-${input.service}`;
   return {
     member: `${folder}/${memberName}`,
@@ -30,6 +30,6 @@ export const memberPlacesOf = (input: Input) => {
     /** The primary restarts in order to lower its limits. */
     lowering: `${runtime}.lowering`,
     fillError: `${runtime}.error`,
-    target: { socket: `${socket}/.s.PGSQL.${port}`, replication: true } as const,
+    target: { socket: socketOf(input), replication: true } as const,
   };
 };

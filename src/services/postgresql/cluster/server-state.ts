@@ -3,6 +3,7 @@
 import type { ServicePorts } from '../../../engine/profile/ports.ts';
 import type { Row } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
+import { postgresqlLedgerSql } from '../../../model/drill-ledger.ts';
 import { listIf } from '../../common/observe.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
@@ -39,7 +40,7 @@ const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_b
   'raised', ARRAY(SELECT name FROM settings WHERE name IN (${list(limitSettings)}) AND source = 'command line'),
   'slots', ARRAY(SELECT json_build_object('name', slot_name, 'from', restart_lsn) FROM pg_replication_slots WHERE slot_name ~ '^hostkeel_')
 ) AS details, current_setting('config_file') AS config, pg_size_bytes(current_setting('wal_segment_size')) AS segment,
-  current_setting('wal_block_size') AS page`;
+  current_setting('wal_block_size') AS page, to_regclass('hostkeel.drill') AS ledger`;
 
 /** A standby's start resets an unlogged relation to its init fork. */
 const unloggedQuery = `SELECT coalesce(json_agg(DISTINCT datname), '[]') AS names
@@ -175,6 +176,12 @@ export const readServerState = async (
       .map((name) => Number.parseInt(name, 16))
       .map(async (next) => tipOf(positionAt(next, await historyOf(next), 0n)) ?? []),
   );
+  const [ledger] =
+    basic.readOnly || !row['ledger']
+      ? []
+      : await ask(input, ports, ctx, `SET lock_timeout = 100; ${postgresqlLedgerSql.isOver.join('')}`).catch(
+          () => [],
+        );
   const end = lsnIn(row, basic.readOnly ? 'replayed' : 'xlogpos');
   const isMember = row['config'] === memberPlacesOf(input).config;
   const [unlogged] = isMember ? [] : await ask(input, ports, ctx, unloggedQuery);
@@ -194,5 +201,6 @@ export const readServerState = async (
       !receives && isIdle(row) && (await isReplayed(row, segments, (query) => ask(input, ports, ctx, query))),
     isMember,
     unlogged: JSON.parse(String(unlogged?.['names'] ?? '[]')),
+    hasStaleLedger: ledger?.['ended'] === 't',
   };
 };

@@ -1,8 +1,8 @@
 /** The options that a cluster's member cannot have. Pure. */
 
 import { managedByAgent } from '../../../config/profiles.ts';
-import type { AgentConfig } from '../../../model/config.ts';
 import { namedTwice } from '../../common/replication/follow-up-options.ts';
+import { routerAddress } from '../../router/address.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { fixedSettings } from './program.ts';
 import { roleSettings } from './role-settings.ts';
@@ -24,14 +24,6 @@ const settingProblem = (
     : undefined;
 };
 
-/** The port on this host that leads to the primary. */
-export const routerPortOf = ({ services }: AgentConfig): number | undefined => {
-  const router = Object.values(services).find(
-    ({ profile, options }) => profile === 'router' && (options['group'] ?? options['members']) === undefined,
-  );
-  return router && Number(router.options['primary_port'] ?? 6446);
-};
-
 export const memberProblems = ({ service, options, config }: Input): readonly string[] => {
   const others = Object.entries(config.services).filter(([name]) => name !== service);
   const [rival] =
@@ -47,7 +39,7 @@ export const memberProblems = ({ service, options, config }: Input): readonly st
     rival !== undefined &&
       `replication: a cluster has one replicated database, and ${rival} belongs to another: give each a group of its own`,
     dependent !== undefined &&
-      routerPortOf(config) === undefined &&
+      routerAddress(config) === undefined &&
       `replication: ${dependent} must reach the primary, which may be on another host: add a service with profile: router`,
     options.listen.length > 0 &&
       !options.listen.some((one) => ['*', '0.0.0.0'].includes(one)) &&

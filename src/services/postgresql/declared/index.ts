@@ -7,7 +7,6 @@ import { type CheckVerdict, timed } from '../../common/check-verdict.ts';
 import { missingKeyStages } from '../../common/declared/stages.ts';
 import { notSeen, verdictOn } from '../../common/declared/verdict.ts';
 import { attempt, withinAfterStartup } from '../../common/observe.ts';
-import { routerAdvice } from '../../router/address.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { accepts, type Catalog, named } from './catalog.ts';
 import { changesOf, versionsOf } from './changes.ts';
@@ -60,7 +59,6 @@ export const withDeclared = <Observed extends object>(
 ): Profile<PostgresqlOptions, Observed & Seen> => ({
   ...server,
   validate: (input) => [...server.validate(input), ...declaredProblems(input)],
-  advise: (input) => [...(server.advise?.(input) ?? []), ...routerAdvice(input, 'url_variable')],
   observe: async (input, ...rest) => {
     if (!declares(input.options)) return server.observe(input, ...rest);
     // Side by side, so that a hung server costs a pass no more time.

@@ -1,7 +1,7 @@
 /** The URLs that dependent services get from a cluster, and whether they work yet. Pure. */
 import type { Offer } from '../../../engine/profile/profile.ts';
 import type { SecretBundle } from '../../../model/secret.ts';
-import { primaryAddress } from '../../router/address.ts';
+import { routerAddress } from '../../router/address.ts';
 import { type Login, urlOf, urlQueryOf, usableLogin } from '../login.ts';
 import type { Input } from '../options.ts';
 import { accepts, type Catalog, named } from './catalog.ts';
@@ -17,7 +17,7 @@ const loginOf = (user: User, secrets: SecretBundle | undefined): Login | undefin
 };
 
 export const urlsOf = (input: Input): Offer['environment'] => {
-  const address = primaryAddress(input);
+  const address = routerAddress(input.config);
   return (secrets) => {
     const logins = [
       [input.options.url_variable, usableLogin(input, secrets)] as const,

@@ -45,6 +45,7 @@ const stateOf = ({ pg, server, db }: Node): ServerState => {
       acknowledgers: 0,
       overridden: [],
       exempt: [],
+      unlogged: [],
       limits: {},
       raised: [],
       slots: [],
@@ -85,6 +86,7 @@ const factsOf = (world: PostgresqlWorld, node: Node, seen: RoleInput): Facts => 
     ...(top?.holder.server === node.pg.member.server && {
       lease: {
         kind: 'held',
+        because: '',
         epoch: top.epoch,
         start: seen.local.start,
         end: leaseEnd(at.mono, defaultTerms),
