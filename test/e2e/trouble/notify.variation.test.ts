@@ -1,14 +1,7 @@
-/**
- * Each alert is provoked on hosts, and judged by what a webhook and a subscriber of the topic received. Each test builds on the one before.
- * By default: test/unit/daemon/alerts and test/unit/providers/notify.test.ts.
- */
-import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { CreateTopicCommand, SubscribeCommand } from '@aws-sdk/client-sns';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { useBed } from '../../../lab/bed/fixture.ts';
-import type { Bed, Host } from '../../../lab/bed/index.ts';
+import type { Host } from '../../../lab/bed/index.ts';
 import {
   agentYaml,
   type Cluster,
@@ -21,55 +14,10 @@ import {
 } from '../../../lab/cluster/cluster.ts';
 import { agent, sql, untilConverged } from '../../../lab/cluster/look.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
-import type { Notification } from '../../../src/model/notification.ts';
+import { startReceiver, token } from '../../support/monitoring/receiver.ts';
 import { postgresqlImage, secretPath, writeSecret } from '../../support/postgresql/index.ts';
 
 const patiently = { timeout: 150_000, interval: 500 };
-const token = 'T0ken-of-the-webhook';
-
-/** Notes each request in the file argv[1], unless the file argv[2] exists: then it refuses the webhook's. */
-const receiverProgram = `
-const fs = require('node:fs');
-const [, file, refusing, address] = process.argv;
-require('node:http').createServer(async (request, response) => {
-  const body = await require('node:stream/consumers').text(request);
-  if (request.url !== '/sns' && fs.existsSync(refusing)) response.statusCode = 503;
-  else fs.appendFileSync(file, JSON.stringify({ path: request.url, body }) + '\\n');
-  response.end();
-}).listen(8080, address, () => console.log('ready'));`;
-
-const startReceiver = async (bed: Bed) => {
-  const [file, refusing] = [join(bed.directory, 'received'), join(bed.directory, 'refusing')];
-  const child = bed.spawnInNamespace([process.execPath, '-e', receiverProgram, file, refusing, bed.address]);
-  await once(child.stdout ?? child, 'data');
-  const received = (at = `/${token}`): readonly Notification[] =>
-    (existsSync(file) ? readFileSync(file, 'utf8') : '')
-      .split('\n')
-      .slice(0, -1)
-      .map((line) => JSON.parse(line))
-      .filter(({ path }) => path === at)
-      .map(({ body }) => JSON.parse(at === '/sns' ? JSON.parse(body).Message : body));
-  const arrives = (wanted: Partial<Notification>, at?: string): Promise<Notification> =>
-    vi.waitFor(() => {
-      const found = received(at).findLast((one) => expect.objectContaining(wanted).asymmetricMatch(one));
-      if (found !== undefined) return found;
-      throw new Error(
-        `no ${JSON.stringify(wanted)} in:\n${received(at)
-          .map(({ text }) => text)
-          .join('\n')}`,
-      );
-    }, patiently);
-  return {
-    url: `http://${bed.address}:8080`,
-    received,
-    arrives,
-    fires: (kind: string, more: Partial<Notification> = {}) => arrives({ kind, status: 'firing', ...more }),
-    ends: ({ id }: Notification) => arrives({ id, status: 'resolved' }),
-    refuse: () => writeFileSync(refusing, ''),
-    accept: () => rmSync(refusing),
-  };
-};
-
 const sh = (host: Host, script: string) => host.run(['sh', '-ec', script], { timeoutMs: 180_000, cwd: '/' });
 
 /** Leaves 6 % free. Only for a small disk. */

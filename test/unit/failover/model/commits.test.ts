@@ -22,19 +22,11 @@ import {
   unawareVoters,
 } from '../../../support/failover/model/commits/histories.ts';
 import type { CommitRules, CommitWorld } from '../../../support/failover/model/commits/world.ts';
+import { inEach, seed, times } from '../../../support/failover/model/runs.ts';
 
 const timeout = 120_000;
-/** HOSTKEEL_MODEL_SEED tries other histories, and HOSTKEEL_MODEL_TIMES that many times as many. */
-const seed = Number(process.env['HOSTKEEL_MODEL_SEED'] ?? 1);
-const times = Number(process.env['HOSTKEEL_MODEL_TIMES'] ?? 1);
 
 type Histories = fc.Arbitrary<CommitHistory>;
-
-const inEach = (histories: Histories, runs: number, check: (history: CommitHistory) => void): void =>
-  fc.assert(
-    fc.property(histories, (history) => void check(history)),
-    { numRuns: runs * times, seed, endOnFailure: true },
-  );
 
 /** Less than `block_seconds`, after which Orchestrator would begin anew. */
 const failoverMs = 200_000;

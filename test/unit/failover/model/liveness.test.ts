@@ -8,18 +8,10 @@ import type { CommitHistory } from '../../../support/failover/model/commits/even
 import { singleLosses, troubles } from '../../../support/failover/model/commits/histories.ts';
 import { recovered, withFailingArbiter } from '../../../support/failover/model/commits/liveness.ts';
 import { histories, play } from '../../../support/failover/model/events.ts';
+import { inEach, seed, times } from '../../../support/failover/model/runs.ts';
 import { houseRules } from '../../../support/failover/model/world.ts';
 
-const seed = Number(process.env['HOSTKEEL_MODEL_SEED'] ?? 1);
-const times = Number(process.env['HOSTKEEL_MODEL_TIMES'] ?? 1);
-
 type Histories = fc.Arbitrary<CommitHistory>;
-
-const inEach = <T>(all: fc.Arbitrary<T>, runs: number, check: (history: T) => void): void =>
-  fc.assert(
-    fc.property(all, (history) => void check(history)),
-    { numRuns: runs * times, seed, endOnFailure: true },
-  );
 
 const bound = { commitMs: 20_000, followMs: 30_000 };
 

@@ -174,3 +174,17 @@ export const lostAfterDraining = () =>
     at('host is terminated', 0, between(6_000, 20_000)),
     at('host reboots', 1),
   );
+
+/** One primary after the other is lost, often before the last one has rejoined or a replica has its timeline. */
+export const successions = (setting: Partial<Setting> & Pick<Setting, 'count'>) => {
+  const round = [
+    upTo(2, one([...lags, 'host reboots', 'mysqld dies'], fc.nat(setting.count - 1), fc.nat(1_500))),
+    one(
+      ['host is cut off', 'host is cut off', 'host reboots', 'mysqld dies', 'takeover'],
+      primary,
+      between(2_000, 20_000),
+    ),
+    at('links are back', 0, pause),
+  ];
+  return historiesOf(setting, ...round, ...round, ...round, ...round);
+};

@@ -1,6 +1,7 @@
 /** Carries out the steps of the real driver of PostgreSQL. A step that the model does not know fails the test. */
 import { basename } from 'node:path';
 import { decideAcknowledgement } from '../../../../../src/failover/role/acknowledge.ts';
+import { decideRole } from '../../../../../src/failover/role/decide.ts';
 import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { Step, StepOf } from '../../../../../src/model/step.ts';
 import { parseActivationNote, roleNotes } from '../../../../../src/services/common/replication/notes.ts';
@@ -106,7 +107,9 @@ const fill = (world: PostgresqlWorld, node: Node, { input, facts }: Pass): void 
 export const act = (world: PostgresqlWorld, node: Node, seen: RoleInput, pass: Pass): void => {
   publish(node, seen, pass);
   if (node.pg.order !== undefined) fill(world, node, pass);
-  for (const stage of Object.values(wantsOf(pass))) {
+  const present = presentOf(pass.input, pass.facts, pass.observed);
+  if (typeof present !== 'string') world.onDecision?.(node, decideRole(present.role));
+  for (const stage of Object.values(roleWants(pass, present))) {
     world.onWants?.(node, stage);
     for (const want of stage) {
       if (want.kind !== 'do' || (want.step.kind === 'sql.run' && !node.server.up)) break;

@@ -141,7 +141,7 @@ export const passOf = (world: PostgresqlWorld, node: Node, seen: RoleInput): Pas
       roles: { ...config.roles, provider: seen.roleStore },
     },
   };
-  const facts = factsOf(world, node, world.flaw.seen?.(seen) ?? seen);
+  const facts = factsOf(world, node, seen);
   const observed = observe(world, node, { input, facts });
   const own = publishMember(input, observed, facts);
   agent.election = trackElection(agent.election, { ...seen, self: node.id, own, askedAt: agent.proofs.last });

@@ -16,7 +16,6 @@ import { append, fork, type Node, type Postgres, reload, replay, shutDown, strea
 
 /** Breaks a rule, by what the agents are shown or by how a server starts. */
 export interface Flaw {
-  readonly seen?: (seen: RoleInput) => RoleInput;
   readonly server?: (state: ServerState) => ServerState;
   readonly start?: (node: Node) => void;
 }

@@ -1,0 +1,94 @@
+/** The model of commits and of liveness, with PostgreSQL's driver. A failing run prints its history. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { type CommitHistory, commitsAgain, play } from '../../../support/failover/model/commits/events.ts';
+import {
+  bystanders,
+  secondLosses,
+  singleLosses,
+  successions,
+  troubles,
+  unapplied,
+} from '../../../support/failover/model/commits/histories.ts';
+import { recovered } from '../../../support/failover/model/commits/liveness.ts';
+import type { Flaw } from '../../../support/failover/model/postgresql/world.ts';
+import { inEach, seed, times } from '../../../support/failover/model/runs.ts';
+
+type Histories = fc.Arbitrary<CommitHistory>;
+
+const played = (history: CommitHistory, mends: boolean) =>
+  recovered({ ...history, dialect: 'postgresql' }, mends);
+
+const expectInTime = ({ commitMs, followMs, longWaitMs }: ReturnType<typeof played>): void => {
+  expect(commitMs).toBeLessThanOrEqual(20_000 + longWaitMs);
+  expect(followMs).toBeLessThanOrEqual(30_000 + longWaitMs);
+};
+
+const restarts = secondLosses(['host reboots', 'mysqld dies']);
+
+describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () => {
+  it.each<[string, Histories, number]>([
+    ['one of 3 hosts', singleLosses({ count: 3 }), 30],
+    ['one of 5 hosts', singleLosses({ count: 5 }), 10],
+    ['its primary while the only replica with the last commits restarts', restarts, 10],
+    ['its primary while only a host without a vote receives', bystanders(), 5],
+    ['one primary after the other', successions({ count: 3 }), 30],
+  ])('loses %s, and commits again in time with nothing lost and no operator', (_, histories, runs) => {
+    inEach(histories, runs, (history) => {
+      const result = played(history, false);
+      expect([result.world.violations, result.world.books.lost]).toEqual([[], []]);
+      expectInTime(result);
+    });
+  });
+
+  it.each<[string, Histories, number]>([
+    ['3 hosts', troubles({ count: 3 }), 60],
+    ['5 hosts', troubles({ count: 5 }), 15],
+    ['3 hosts that began async', troubles({ count: 3, durability: 'async' }), 15],
+  ])(
+    'of %s keeps its promise whatever befalls it; then it commits in time, or asks an operator',
+    (_, histories, runs) => {
+      let asked = 0;
+      inEach(histories, runs, (history) => {
+        const result = played(history, true);
+        expect(result.world.violations).toEqual([]);
+        if (result.asksPerson) asked += 1;
+        else expectInTime(result);
+      });
+      expect(asked / runs / times).toBeLessThan(0.3);
+    },
+  );
+
+  it.each<[string, Histories, Flaw, string]>([
+    [
+      'a standby counts as drained before it has replayed its WAL',
+      unapplied(),
+      { server: (state) => ({ ...state, isDrained: !state.receives }) },
+      'lacks the acknowledged',
+    ],
+    [
+      'a restart loses received WAL',
+      restarts,
+      { start: ({ pg }) => pg.wal.splice(pg.replayed) },
+      'lacks the acknowledged',
+    ],
+    [
+      'a primary starts as a primary',
+      successions({ count: 3 }),
+      { start: ({ pg, server }) => Object.assign(server, { open: !pg.isUnpromoted }) },
+      'are open',
+    ],
+  ])('is caught if %s', (_, histories, flaw, violation) => {
+    const violations = (history: CommitHistory, flaw: Flaw): string => {
+      const world = play({ ...history, dialect: 'postgresql' }, undefined, (one) =>
+        Object.assign(one, { flaw }),
+      );
+      commitsAgain(world, 60_000);
+      return world.violations.join();
+    };
+    const history = fc
+      .sample(histories, { numRuns: 200, seed })
+      .find((one) => violations(one, flaw).includes(violation));
+    expect(history && violations(history, {}), 'the same history by the rules').toBe('');
+  });
+});
