@@ -1,6 +1,6 @@
 /** Decides whether the epoch that this server claims is lossless (the durability rule in docs/internals/protocol.md). Pure. */
 
-import { lastActivated } from '../../cluster/record/epochs.ts';
+import { highestClaim, lastActivated } from '../../cluster/record/epochs.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import type { RoleDecision, RoleInput } from '../role/types.ts';
 import { peerOf, publishedBy } from '../role/voters.ts';
@@ -29,7 +29,8 @@ export const wantsLossless = ({ durability, fencing }: RoleInput, record: RoleRe
  */
 export const nextTerms = (input: RoleInput, record: RoleRecord, entry: VotersEntry): Terms => {
   if (!wantsLossless(input, record)) return undefined;
-  if (lastActivated(record)?.lossless !== undefined) return { acks };
+  // A successor finishes the change that a primary has claimed. Each try costs an activation.
+  if ((lastActivated(record)?.lossless ?? highestClaim(record)?.lossless) !== undefined) return { acks };
   const reports = othersOf(input, entry).map(({ durability }) => durability);
   const isReady =
     reports.every((report) => report?.capable === true) &&

@@ -8,7 +8,7 @@ import type { DoWant, Want } from '../../../model/want.ts';
 import { noteActivation, withLease } from '../../common/replication/activation.ts';
 import type { Decided } from '../../common/replication/driver.ts';
 import { inIncarnation, roleNotes } from '../../common/replication/notes.ts';
-import { refuse } from '../../common/wants.ts';
+import { evenPaused, refuse } from '../../common/wants.ts';
 import { uniqueOf } from '../desired-data.ts';
 import { placesOf } from '../places.ts';
 import { replicatorPassword } from './connection.ts';
@@ -115,12 +115,23 @@ export const serveWants = (context: Context, { epoch, noted }: Decided<'serve'>)
   ...replicatorWants(context),
 ];
 
-/** The checkpoint shortens the shutdown, during which clients wait. */
-export const resignWants = (context: Context, { order, because }: Decided<'resign'>): readonly Want[] => [
-  sqlStep(context, 'checkpoint', ['CHECKPOINT'], because, { attemptMs: resignMs.checkpoint }),
-  noteStep(context, roleNotes.resigning(context.input.service), { id: order.id }, because),
+/** For a primary that still has its lease. The checkpoint shortens the shutdown, during which clients wait. */
+export const plannedStop = (
+  context: Context,
+  because: string,
+  ...before: readonly Want[]
+): readonly Want[] => [
+  evenPaused(sqlStep(context, 'checkpoint', ['CHECKPOINT'], because, { attemptMs: resignMs.checkpoint })),
+  ...before,
   fenceStep(context, context.role.local.start, because, resignMs.shutdown),
 ];
+
+export const resignWants = (context: Context, { order, because }: Decided<'resign'>): readonly Want[] =>
+  plannedStop(
+    context,
+    because,
+    noteStep(context, roleNotes.resigning(context.input.service), { id: order.id }, because),
+  );
 
 /** How long a primary may let every login time out, ms. */
 const hungMs = 20_000;

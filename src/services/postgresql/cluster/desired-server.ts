@@ -157,7 +157,7 @@ const loginGate = ({ input, facts, observed }: Pass): readonly Want[] | undefine
         'barrier',
         `the application can log in to ${databaseOf(input)}`,
         [whom],
-        login?.said ?? 'the cluster has no primary yet',
+        login?.kind === 'refused' ? login.said : 'the primary sets the login up once a replica acknowledges',
       ),
       idle: true,
     },

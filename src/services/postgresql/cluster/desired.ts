@@ -24,12 +24,19 @@ import { refuse, waitFor } from '../../common/wants.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import { drillStages } from './desired-drill.ts';
-import { hungWants, promotionWants, quorumSteps, resignWants, serveWants } from './desired-primary.ts';
+import {
+  hungWants,
+  plannedStop,
+  promotionWants,
+  quorumSteps,
+  resignWants,
+  serveWants,
+} from './desired-primary.ts';
 import { drainWants, fetchWants, followWants, freshWants } from './desired-replica.ts';
 import { serverStages } from './desired-server.ts';
 import { slotStage } from './desired-slots.ts';
 import type { Present } from './present.ts';
-import { lastHeld, presentOf } from './present.ts';
+import { hasReclaimed, lastHeld, presentOf } from './present.ts';
 import { forgetStages } from './rebuild.ts';
 import { incarnationOf, isHolder, isPromoting, memberDiskOf, memberOf, viewOf } from './reports.ts';
 import type { Pass } from './steps.ts';
@@ -40,7 +47,10 @@ const driverOf = (context: Present & Pass): ReplicationDriver => {
     fenceStep(context, context.role.local.start, because),
   ];
   return {
-    close: fence,
+    close: (decision) =>
+      hasReclaimed(context.facts, context.member.server)
+        ? plannedStop(context, decision.because)
+        : fence(decision),
     disconnect: fence,
     resign: (decision) => resignWants(context, decision),
     drain: ({ because }) => drainWants(context, because),

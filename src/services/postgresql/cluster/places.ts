@@ -29,6 +29,7 @@ export const memberPlacesOf = (input: Input) => {
     unpromoted: `${runtime}.standby`,
     /** The primary restarts in order to lower its limits. */
     lowering: `${runtime}.lowering`,
+    limits: `${runtime}.limits`,
     fillError: `${runtime}.error`,
     target: { socket: socketOf(input), replication: true } as const,
   };

@@ -18,7 +18,15 @@ import type { Input } from '../options.ts';
 import { sourceIn } from './connection.ts';
 import type { MemberFile, ServerState } from './observed.ts';
 import { positions } from './position.ts';
-import { activeEpoch, incarnationOf, isPromoting, memberDiskOf, memberOf, witnessNoteOf } from './reports.ts';
+import {
+  activeEpoch,
+  incarnationOf,
+  isHolder,
+  isPromoting,
+  memberDiskOf,
+  memberOf,
+  witnessNoteOf,
+} from './reports.ts';
 import { quorumNames } from './role-settings.ts';
 import type { Standby } from './testimony.ts';
 import { countedPosition, isStray, standbyTestimony } from './testimony.ts';
@@ -113,7 +121,8 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
   if (self === undefined || incarnation === undefined) return 'the identity of this host';
   if (member?.incarnation !== incarnation || member.cluster !== config.cluster.name)
     return "this cluster's data";
-  if (reading?.kind !== 'known') return `the server (${reading?.because})`;
+  if (reading?.kind !== 'known')
+    return `the server's state (${observed.cluster?.isDown ? 'it is not up yet' : reading?.because})`;
   if (!start) return 'the unit of the server';
   const server = withPendingSource(reading.value, observed);
   const seen = { input, facts, observed, member, server };
@@ -152,9 +161,16 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
   return { ...seen, role };
 };
 
+/** The primary has claimed the next epoch itself, to change the durability. */
+export const hasReclaimed = (facts: Facts, server: string | undefined): boolean =>
+  isHolder(facts, server) &&
+  activeEpoch(facts)?.holder.server === server &&
+  activeEpoch(facts) !== lastKnown(facts.roles)?.value.writers.at(-1);
+
 /** The primary is down on purpose, which starts no election. */
 const isRestarting = ({ service }: Input, facts: Facts, observed: Observed): boolean =>
   memberDiskOf(observed)?.isLowering === true ||
+  hasReclaimed(facts, memberOf(observed)?.server) ||
   ordersIn(facts).some(({ id }) => id === facts.state.notes[roleNotes.resigning(service)]?.['id']);
 
 const ofPrimary = (present: Present): JsonObject => {

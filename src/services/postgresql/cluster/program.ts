@@ -24,7 +24,6 @@ export const limitSettings: readonly string[] = Object.keys(controlNames);
 
 /** Arguments of the server, which no file overrides. After a crash it must start again by the script. */
 export const fixedSettings = {
-  listen_addresses: '*',
   hot_standby: 'on',
   restart_after_crash: 'off',
   fsync: 'on',
@@ -33,7 +32,7 @@ export const fixedSettings = {
 };
 
 const startScript = (input: Input): string => {
-  const { order, unpromoted, lowering } = memberPlacesOf(input);
+  const { order, unpromoted, lowering, limits, config } = memberPlacesOf(input);
   return `set -eu
 postgres=$1
 shift
@@ -45,17 +44,24 @@ leftovers='^ *(recovery_target[a-z_]*|${roleSettings.join('|')}) *='
 # Only a primary can write lower limits to the WAL. In single-user mode it has no clients.
 [ -e standby.signal ] || [ ! -e ${lowering} ] || "$postgres" --single "$@" template1 </dev/null >/dev/null || :
 touch standby.signal ${unpromoted}
-control=$(LC_ALL=C "$(dirname "$postgres")/pg_controldata" .)
-raise() {
-  name=$1 least=$(echo "$control" | sed -n "s/^$2 setting: *//p")
-  shift 2
-  [ "$("$postgres" -C "$name" "$@")" -ge "$least" ] || echo "--$name=$least"
-}
-exec "$postgres" "$@" $(
-${Object.entries(controlNames)
-  .map(([name, short]) => `  raise ${name} ${short} "$@" &`)
-  .join('\n')}
-)
+# Asking for the configured limits takes as long as the start, so the answer is kept while the files stay the same.
+files=$(cksum ${config} postgresql*.conf | cksum)
+if grep -iqs '^[[:space:]]*include' postgresql*.conf || ! grep -qsx "$files" ${limits}; then
+  for names in ${Object.entries(controlNames)
+    .map((names) => names.join(':'))
+    .join(' ')}; do
+    value=$("$postgres" -C "\${names%:*}" "$@")
+    echo "$names:$value"
+  done >${limits}
+  echo "$files" >>${limits}
+fi
+control=$(LC_ALL=C "\${postgres%/*}/pg_controldata" .)
+while IFS=: read -r name short value && [ -n "$value" ]; do
+  least=\${control#*"$short setting:"}
+  least=$((\${least%%[! 0-9]*}))
+  [ "$value" -ge "$least" ] || set -- "$@" "--$name=$least"
+done <${limits}
+exec "$postgres" "$@"
 `;
 };
 
@@ -67,6 +73,7 @@ const configText = (input: Input): string =>
     ...roleSettings.map((name) =>
       line(name, { synchronous_standby_names: `"${noStandby}"`, recovery_min_apply_delay: 0 }[name] ?? ''),
     ),
+    line('listen_addresses', '*'),
     line('include_if_exists', memberPlacesOf(input).role),
     '',
   ].join('\n');
