@@ -2,6 +2,7 @@
  * The backups of a PostgreSQL cluster through a failover, a new member, two rewinds and the loss of all data. Each test builds on the
  * one before. By default postgresql-backups.test.ts holds the commands, on a single server.
  */
+import { untilWhole } from '../../support/postgresql/cluster.ts';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -73,12 +74,12 @@ afterAll(async () => {
 it('a single server becomes the first primary, and its backup leads into the cluster', async () => {
   const [, single] = cluster.hosts as [Host, Host];
   await untilStored(single, 1);
-  await sql(single, 'CREATE TABLE t AS SELECT 1 AS n');
+  await sh(single, "runuser -u postgres -- psql -c 'CREATE TABLE t AS SELECT 1 AS n'");
   await single.writeFile('/etc/hostkeel/agent.yaml', yaml);
   await sh(single, 'systemctl restart --no-block hostkeel');
   await Promise.all(others(single).map((host) => host.boot('started')));
   await untilAllRead('1');
-  await untilConverged(cluster.hosts);
+  await untilWhole(cluster.hosts);
   await sql(single, 'INSERT INTO t VALUES (2)');
   await ok(single, 'backup', 'logs');
   expect(await restored(others(single)[0], 'latest')).toBe('1 2');

@@ -89,7 +89,7 @@ set -m
 coproc { archive >&2 && echo 000 || echo 111; read -r; }
 set +m
 worker=$COPROC_PID
-trap 'kill -- -$worker 2>/dev/null' EXIT
+trap 'kill -KILL -- -$worker 2>/dev/null' EXIT
 while mapfile -t server <postmaster.pid && [[ \${server[7]} != stopping* ]] && kill -0 "\${server[0]}"; do
   read -r -t 0.05 -N 1 -u "\${COPROC[0]}" digit
   case $?:$digit in

@@ -1,4 +1,5 @@
 /** The systemd timers that make a service's backups and verify them, outside the agent. Pure. */
+import { activeEpoch } from '../cluster/reports.ts';
 import { publishedBy } from '../../../cluster/backup-peers.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { backupUnitOf } from '../../../model/repository.ts';
@@ -83,16 +84,17 @@ export const timerWants = (service: string, timer: Timer): readonly Want[] => [
   timerOf(service, timer),
 ];
 
-/** A member's timer starts while its server is a standby. Without this run, a new cluster would archive nothing until the next. */
-export const firstRunWants = (service: string, { state, published, peers }: Facts): readonly Want[] => {
+/** A new primary does not wait for its timer: the repository may not be set up yet, or the failover has cut a backup short. */
+export const firstRunWants = (service: string, { state, published, peers, roles }: Facts): readonly Want[] => {
   const [key, stage] = [`${service}.backupStarted`, `${service}/backups`];
-  if (published?.[service]?.['readOnly'] !== false || state.notes[key]?.['done'] === true) return [];
+  const epoch = activeEpoch({ roles })?.epoch ?? 0;
+  if (published?.[service]?.['readOnly'] !== false || state.notes[key]?.['epoch'] === epoch) return [];
   // A backup needs its WAL archived, and that waits for a replica.
   if (peers.length > 0 && !publishedBy(peers, service).some(({ streams }) => streams === true)) return [];
   const because = 'this server has become the primary, and a backup may be due';
   const argv = ['systemctl', '--no-block', 'restart', `${backupUnitOf(service, 'backup')}.service`];
   return [
     command(stage, 'first-run', argv, because),
-    note(stage, 'first-run', { notes: { [key]: { done: true } } }, because),
+    note(stage, 'first-run', { notes: { [key]: { epoch } } }, because),
   ];
 };
