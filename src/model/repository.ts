@@ -55,6 +55,9 @@ export const rewindNames = {
   kept: 'before-rewind-',
 } as const;
 
+/** A file beside a member's data directory: that data comes from a backup, and has had no clients. */
+export const restoredName = '.hostkeel-restored';
+
 /** Why `agent restore --begin` left the data directory empty. */
 export interface BeginAnswer {
   /** The content of the question's file when the run began. */

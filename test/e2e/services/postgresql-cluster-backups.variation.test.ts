@@ -2,7 +2,7 @@
  * The backups of a PostgreSQL cluster through a failover, a new member, two rewinds and the loss of all data. Each test builds on the
  * one before. By default postgresql-backups.test.ts holds the commands, on a single server.
  */
-import { untilWhole } from '../../support/postgresql/cluster.ts';
+
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,6 +13,7 @@ import { agent, sql, untilConverged } from '../../../lab/cluster/look.ts';
 import { sharedDisk } from '../../../lab/cluster/shared-disk.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import type { BackupReport } from '../../../src/backup/report/backup.ts';
+import { untilWhole } from '../../support/postgresql/cluster.ts';
 
 const patiently = { timeout: 150_000, interval: 1_000 };
 const yaml = hurried(
@@ -79,10 +80,10 @@ it('a single server becomes the first primary, and its backup leads into the clu
   await sh(single, 'systemctl restart --no-block hostkeel');
   await Promise.all(others(single).map((host) => host.boot('started')));
   await untilAllRead('1');
-  await untilWhole(cluster.hosts);
-  await sql(single, 'INSERT INTO t VALUES (2)');
-  await ok(single, 'backup', 'logs');
-  expect(await restored(others(single)[0], 'latest')).toBe('1 2');
+  const lead = await untilWhole(cluster.hosts);
+  await sql(lead, 'INSERT INTO t VALUES (2)');
+  await ok(lead, 'backup', 'logs');
+  expect(await restored(others(lead)[0], 'latest')).toBe('1 2');
 }, 600_000);
 
 it('the timers of all members make no second backup, and replicas name the primary', async () => {

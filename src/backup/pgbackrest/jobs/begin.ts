@@ -12,7 +12,7 @@ import { messageOf } from '../../../lib/message.ts';
 import { showMoment } from '../../../lib/moment.ts';
 import { counted } from '../../../lib/style.ts';
 import { OperatorError } from '../../../model/errors.ts';
-import { type BeginAnswer, beginEmpty, isLabel, notesOf } from '../../../model/repository.ts';
+import { type BeginAnswer, beginEmpty, isLabel, notesOf, restoredName } from '../../../model/repository.ts';
 import { isAccessible } from '../../servers/tool.ts';
 import { restoreWith } from '../restore.ts';
 import { openRepositoryCatalog } from '../take.ts';
@@ -63,6 +63,7 @@ const fill = async (open: OpenRepository, { begin, into, doing }: Wanted): Promi
   });
   const restore = { ...open, backup, timeline, to, directory, runtime: runtimeOf(open, 'begin'), doing };
   const { reached } = await restoreWith(restore, () => claim(open, directory).then(() => ({})));
+  if (open.repository.isShared) await writeAsServer(open, join(dirname(into), restoredName), '');
   await rename(directory, into);
   await syncDirectory(dirname(into));
   doing(

@@ -1,5 +1,5 @@
 /** The systemd timers that make a service's backups and verify them, outside the agent. Pure. */
-import { activeEpoch } from '../cluster/reports.ts';
+
 import { publishedBy } from '../../../cluster/backup-peers.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { backupUnitOf } from '../../../model/repository.ts';
@@ -7,6 +7,7 @@ import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
 import { command, note } from '../../common/replication/steps.ts';
+import { activeEpoch } from '../cluster/reports.ts';
 
 export type Timer = 'backup' | 'proof';
 
@@ -85,9 +86,10 @@ export const timerWants = (service: string, timer: Timer): readonly Want[] => [
 ];
 
 /** A new primary does not wait for its timer: the repository may not be set up yet, or the failover has cut a backup short. */
-export const firstRunWants = (service: string, { state, published, peers, roles }: Facts): readonly Want[] => {
+export const firstRunWants = (service: string, facts: Facts): readonly Want[] => {
+  const { state, published, peers } = facts;
   const [key, stage] = [`${service}.backupStarted`, `${service}/backups`];
-  const epoch = activeEpoch({ roles })?.epoch ?? 0;
+  const epoch = activeEpoch(facts)?.epoch ?? 0;
   if (published?.[service]?.['readOnly'] !== false || state.notes[key]?.['epoch'] === epoch) return [];
   // A backup needs its WAL archived, and that waits for a replica.
   if (peers.length > 0 && !publishedBy(peers, service).some(({ streams }) => streams === true)) return [];

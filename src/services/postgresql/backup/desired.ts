@@ -58,7 +58,11 @@ export const backupStages = (
   const proofs =
     backed?.backup.verify === undefined
       ? stage('proofs', [], seen.timers.includes('proof') ? removal(service, 'proof') : [])
-      : stage('proofs', [...(backed.isMember ? [service] : []), `${service}/backups`], timerWants(service, 'proof'));
+      : stage(
+          'proofs',
+          [...(backed.isMember ? [service] : []), `${service}/backups`],
+          timerWants(service, 'proof'),
+        );
   if (backed === undefined) {
     const keys: Want = { kind: 'absent', path: configPathOf(service, config), because: 'it holds keys' };
     const wants = seen.timers.includes('backup') ? [keys, ...removal(service, 'backup')] : [];

@@ -5,6 +5,7 @@ import { isTerminated } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Program } from '../../../model/program.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { restoredName } from '../../../model/repository.ts';
 import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
 import { programWants } from '../../common/desired-program.ts';
 import { ownStage } from '../../common/desired-stage.ts';
@@ -28,7 +29,7 @@ import { memberProgram, startFiles } from './program.ts';
 import { rebuildWants } from './rebuild.ts';
 import { activeEpoch, incarnationOf, isHolder, memberOf, reportBy, serverOf } from './reports.ts';
 import type { Pass } from './steps.ts';
-import { memberStep, untilServer } from './steps.ts';
+import { memberStep, removeStep, untilServer } from './steps.ts';
 
 const untilRead = (what: string, because: string): readonly Want[] => [
   waitFor('barrier', `${what} is read`, [what], because),
@@ -45,7 +46,7 @@ const newMember = ({ input, facts, observed }: Pass, server: string) =>
 /** Data without a member file is a single server's. It can only begin a cluster. */
 const adoptionWants = (pass: Pass, member: MemberFile | undefined): readonly Want[] | undefined => {
   const { input, facts } = pass;
-  const { data, witness, unit } = placesOf(input);
+  const { folder, data, witness, unit } = placesOf(input);
   const again = untilServer(pass, 'the member file is read back', 'it decides how the server starts');
   if (member !== undefined && isHolder(facts, member.server))
     return [
@@ -61,12 +62,17 @@ const adoptionWants = (pass: Pass, member: MemberFile | undefined): readonly Wan
     ];
   if (member !== undefined) return undefined;
   if (facts.roles.kind === 'unknown') return untilRead('the role store', facts.roles.because);
+  // Restored data has no clients to serve until the first epoch.
+  const isRestored = lastKnown(pass.observed.disk)?.value.folder.includes(restoredName);
+  const start = isRestored ? ({ phase: 'member', restored: true } as const) : ({ phase: 'single' } as const);
+  const because = "this server's data begins the cluster";
   return [
     memberStep(
       pass,
-      { ...newMember(pass, uniqueOf(facts, 'adopted').toString('hex')), phase: 'single', adopted: true },
-      "this server's data begins the cluster",
+      { ...newMember(pass, uniqueOf(facts, 'adopted').toString('hex')), ...start, adopted: true },
+      because,
     ),
+    ...(isRestored ? [removeStep(pass, `${folder}/${restoredName}`, because)] : []),
     again,
   ];
 };

@@ -24,6 +24,8 @@ export interface MemberFile {
   /** `blank`: made by initdb, and never promoted. `single`: it runs as a single server until it has claimed the first epoch. */
   readonly phase: 'blank' | 'single' | 'member';
   readonly adopted?: true;
+  /** The adopted data comes from a backup. */
+  readonly restored?: true;
   readonly fill?: Fill;
 }
 

@@ -141,6 +141,7 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
       version: `${Number.parseInt(server.version, 10)} (${server.version})`,
       start,
       adopted,
+      ...(member.restored && { restored: 'restored from a backup' }),
       reachable: server.isMember,
       received: server.isDrained || !server.readOnly ? 'applied' : 'pending',
       receives: server.receives,
