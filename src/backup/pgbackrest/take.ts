@@ -109,6 +109,8 @@ export const takeBackup = async (
   kind: Kind,
   verified: string | undefined,
 ): Promise<RepositoryCatalog> => {
+  // pgBackRest refuses a promoted server until its first checkpoint, which is spread over minutes.
+  if (work.repository.isShared) await askServer(work, 'SET statement_timeout = 0; CHECKPOINT');
   // A repository without a backup may have been set up for a database that is gone.
   if (before.backups.length === 0)
     await pgbackrest(work, before.hasStanza ? 'stanza-upgrade' : 'stanza-create');
