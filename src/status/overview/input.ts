@@ -140,8 +140,9 @@ const roleOf = (service: string, { raft, mode, spare }: JsonObject): string => {
   return typeof mode === 'string' ? `${service} ${mode}` : service;
 };
 
-/** Without what a build appends: `10.11.6-MariaDB-0+deb12u1-log` is `10.11.6-MariaDB`. */
-const shortVersion = (version: string): string => /^\d[\d.]*(?:-MariaDB)?/.exec(version)?.[0] ?? version;
+/** Without what a build appends: `10.11.6-MariaDB-0+deb12u1-log` is `10.11.6-MariaDB`. `17 (17.2)` is `17.2`. */
+const shortVersion = (version: string): string =>
+  /^(?:\d+ \()?(\d[\d.]*(?:-MariaDB)?)/.exec(version)?.[1] ?? version;
 
 /** The services of a host with their roles. An unreachable host's last role is not shown, as it may have changed. */
 export const partsOf = ({ services, status }: Host): readonly OverviewPart[] =>

@@ -42,7 +42,6 @@ const wordsOfMysql = /mysql|mariadb|gtid|binary log|binlog|relay log|semi-sync|o
 const says = async (host: Host, line: string, code = 0): Promise<string> => {
   const ran = await host.exec(['agent', ...line.split(' ')], { timeoutMs: 400_000 });
   const said = ran.stderr + ran.stdout;
-  console.info(`${host.name}# agent ${line}\n${said}`);
   expect.soft(ran.code, said).toBe(code);
   expect.soft(said).not.toMatch(wordsOfMysql);
   return said;
@@ -85,7 +84,7 @@ describe('a PostgreSQL cluster', { timeout: 600_000 }, () => {
 
   it('shows itself in its own words', async () => {
     const [primary, one] = await rolesOf(cluster.hosts);
-    expect(await says(one, 'status')).toContain('2 of 2 replicas stream');
+    expect(await says(one, 'status')).toMatch(/ 17\.\d+ .*2 of 2 replicas stream/s);
     expect(await says(primary, 'check db')).toContain('as declared');
     for (const line of [
       'check --cluster',

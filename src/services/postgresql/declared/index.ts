@@ -1,5 +1,6 @@
 /** Adds `databases` and `users` to the profile of a cluster. Without these options it reads and publishes nothing more. */
 import type { BaseFacts, Profile, ServicePorts } from '../../../engine/profile/profile.ts';
+import { isMoving } from '../../../failover/election/outage.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
@@ -7,6 +8,7 @@ import { type CheckVerdict, timed } from '../../common/check-verdict.ts';
 import { missingKeyStages } from '../../common/declared/stages.ts';
 import { notSeen, verdictOn } from '../../common/declared/verdict.ts';
 import { attempt, withinAfterStartup } from '../../common/observe.ts';
+import { roleNotes } from '../../common/replication/notes.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { accepts, type Catalog, named } from './catalog.ts';
 import { changesOf, versionsOf } from './changes.ts';
@@ -25,8 +27,11 @@ const keysOf = ({ options }: Input): string[] => [
   ...new Set(usersOf(options).map(({ secret_key }) => secret_key)),
 ];
 
-const observe = (input: Input, { at }: BaseFacts, { sql }: ServicePorts, ctx: CallContext) =>
-  attempt(at, () => readCatalog(sql, input, withinAfterStartup(ctx, 1_500)));
+const isChanging = ({ service }: Input, base: BaseFacts): boolean =>
+  isMoving(base) || base.state.notes[roleNotes.opening(service)]?.['phase'] === 'opening';
+
+const observe = (input: Input, base: BaseFacts, { sql }: ServicePorts, ctx: CallContext) =>
+  attempt(base.at, () => readCatalog(sql, input, withinAfterStartup(ctx, 1_500), isChanging(input, base)));
 
 /** A rotation waits for `keysPending`, and dependents for `pendingLogins`. */
 const publish = (input: Input, reading: Reading<Catalog>, facts: BaseFacts, own: JsonObject): JsonObject => {

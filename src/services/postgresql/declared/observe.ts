@@ -61,8 +61,13 @@ const catalogQuery = (
 /** The planner overestimates these queries, and would compile them. */
 const session = ['SET jit = off; SET statement_timeout = 2000'];
 
-/** Rejects when the server does not answer. */
-export const readCatalog = async (sql: Sql, input: Input, ctx: CallContext): Promise<Catalog> => {
+/** Rejects when the server does not answer. `isMoving`: clients wait for this pass, so a primary's databases are not visited. */
+export const readCatalog = async (
+  sql: Sql,
+  input: Input,
+  ctx: CallContext,
+  isMoving = false,
+): Promise<Catalog> => {
   const [socket, users] = [socketOf(input), usersOf(input.options)];
   const databases = [databaseOf(input), ...databasesOf(input.options).map(({ name }) => name)];
   const query = catalogQuery(
@@ -71,6 +76,7 @@ export const readCatalog = async (sql: Sql, input: Input, ctx: CallContext): Pro
   );
   const [, , [row] = []] = await sql.query({ socket }, [session, [loadRecords], [query]], ctx);
   const shared: Omit<Catalog, 'dueGrants' | 'missingTables'> = JSON.parse(String(row?.['catalog']));
+  if (shared.isWritable && isMoving) throw new Error('the primary is changing');
   const granted = users.filter(({ grants }) => grants !== undefined);
   const open: readonly string[] =
     shared.isWritable && granted.length > 0 ? JSON.parse(String(row?.['open'])) : [];

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { type CommitHistory, commitsAgain, play } from '../../../support/failover/model/commits/events.ts';
 import {
   bystanders,
+  deadEnds,
   secondLosses,
   singleLosses,
   successions,
@@ -16,8 +17,8 @@ import { inEach, seed, times } from '../../../support/failover/model/runs.ts';
 
 type Histories = fc.Arbitrary<CommitHistory>;
 
-const played = (history: CommitHistory, mends: boolean) =>
-  recovered({ ...history, dialect: 'postgresql' }, mends);
+const played = (history: CommitHistory, mends: boolean, flaw: Flaw = {}) =>
+  recovered({ ...history, dialect: 'postgresql' }, mends, (world) => Object.assign(world, { flaw }));
 
 const expectInTime = ({ commitMs, followMs, longWaitMs }: ReturnType<typeof played>): void => {
   expect(commitMs).toBeLessThanOrEqual(20_000 + longWaitMs);
@@ -32,6 +33,7 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
     ['one of 5 hosts', singleLosses({ count: 5 }), 10],
     ['its primary while the only replica with the last commits restarts', restarts, 10],
     ['its primary while only a host without a vote receives', bystanders(), 5],
+    ['its primary on a timeline that no replica has', deadEnds(), 20],
     ['one primary after the other', successions({ count: 3 }), 30],
   ])('loses %s, and commits again in time with nothing lost and no operator', (_, histories, runs) => {
     inEach(histories, runs, (history) => {
@@ -58,6 +60,14 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
       expect(asked / runs / times).toBeLessThan(0.3);
     },
   );
+
+  it('is caught if a standby keeps the history file of a timeline that was given up', () => {
+    const flaw: Flaw = { server: (state) => ({ ...state, later: [] }) };
+    const history = fc
+      .sample(deadEnds(), { numRuns: 100, seed })
+      .find((one) => played(one, false, flaw).followMs === undefined);
+    expect(history && played(history, false).followMs).toBeDefined();
+  });
 
   it.each<[string, Histories, Flaw, string]>([
     [

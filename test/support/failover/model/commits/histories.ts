@@ -188,3 +188,14 @@ export const successions = (setting: Partial<Setting> & Pick<Setting, 'count'>) 
   ];
   return historiesOf(setting, ...round, ...round, ...round, ...round);
 };
+
+/** The primary restarts, and is then lost. Only a replica that receives nothing has heard of its new timeline. */
+export const deadEnds = () =>
+  historiesOf(
+    {},
+    at('receiver is starved', 1, between(2_000, 4_000)),
+    at('host is cut off', 2),
+    at('mysqld dies', 0, between(5_000, 30_000)),
+    at('host loses power', 0),
+    at('links are back', 1),
+  );

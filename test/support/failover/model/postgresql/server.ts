@@ -96,14 +96,16 @@ const canFollow = ({ pg }: Node, { pg: source }: Node): boolean => {
   );
 };
 
-/** A receiver starts only once all local WAL is replayed. */
+/** A receiver starts only once all local WAL is replayed. A standby sends no timeline that it has yet to reach. */
 export const stream = (world: PostgresqlWorld, node: Node, share = node.receives): void => {
   const { pg, db } = node;
   const source = world.nodes[world.sourceOf(node)?.index ?? -1];
   if (db.connection === undefined && pg.replayed < pg.wal.length) return;
   db.connection = source && canFollow(node, source) ? { acknowledges: true } : undefined;
   if (!source || !db.connection || world.now < db.starvedUntil || !world.chance.happens(share)) return;
-  pg.wal.push(...source.pg.wal.slice(pg.wal.length));
+  pg.wal.push(
+    ...source.pg.wal.slice(pg.wal.length).filter(({ timeline }) => timeline <= timelineOf(source.pg)),
+  );
   if (!standbyNamesOf(source.pg).includes(standbyName(node.id))) return;
   for (const { ackedBy } of source.db.waiting) ackedBy.add(node.index);
   release(world, source);
