@@ -33,6 +33,8 @@ export interface Driver {
   readonly isWritable: string;
   /** An SQL expression, for a client that came through a router. */
   readonly ownAddress: string;
+  /** Makes the primary and its replicas need a new log file, where those are allocated in advance. */
+  readonly useUpLogs?: string;
   codeOf(error: unknown): string;
   /** The codes for read-only and for no privilege. Any other error may come after the commit. */
   readonly refusals: readonly string[];

@@ -38,6 +38,8 @@ export const postgresql: Driver = {
   connect,
   isWritable: 'NOT pg_is_in_recovery()',
   ownAddress: 'host(inet_server_addr())',
+  useUpLogs: `SELECT pg_logical_emit_message(false, 'lab', ''), pg_switch_wal() FROM generate_series(0,
+    (SELECT count(*) FROM pg_ls_waldir() WHERE name >= pg_walfile_name(pg_current_wal_lsn())))`,
   codeOf: (error) => String((error as { readonly code?: string }).code),
   refusals: ['25006', '42501'],
   account: (user, password, schema) => [

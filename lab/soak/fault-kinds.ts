@@ -3,6 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { unitOf } from '../cluster/server.ts';
+import { sql } from '../cluster/sql.ts';
+import { driverOf } from '../database/index.ts';
 import { fillDisk, freeDisk } from './disk.ts';
 
 type End = () => Promise<unknown>;
@@ -20,9 +22,9 @@ export interface Fault {
 const nothing: End = async () => undefined;
 
 /** The unit may have no process at that moment, and its host no power. */
-const signal = async (host: Host, name: string, unit: string): Promise<void> => {
+const signal = async (host: Host, name: string, unit: string, whom = 'main'): Promise<void> => {
   if (host.leaderPid() !== undefined)
-    await host.exec(['systemctl', 'kill', '--kill-whom=main', '-s', name, unit]);
+    await host.exec(['systemctl', 'kill', `--kill-whom=${whom}`, '-s', name, unit]);
 };
 
 const units = {
@@ -34,9 +36,11 @@ const units = {
 const ofProcess = (what: keyof typeof units): readonly Fault[] => {
   const only = what === 'Orchestrator' ? { needsOrchestrator: true as const } : {};
   const kill: Fault['begin'] = (_, host) => signal(host, 'KILL', units[what](host)).then(() => nothing);
+  // PostgreSQL's sessions would go on beside a paused postmaster.
+  const whom = what === 'server' ? 'all' : 'main';
   const pause: Fault['begin'] = async (_, host) => {
-    await signal(host, 'STOP', units[what](host));
-    return () => signal(host, 'CONT', units[what](host));
+    await signal(host, 'STOP', units[what](host), whom);
+    return () => signal(host, 'CONT', units[what](host), whom);
   };
   return [
     { name: `${what} killed`, begin: kill, ...only },
@@ -66,15 +70,25 @@ const mute: Fault['begin'] = async ({ hosts }, host) => {
   return () => route('del');
 };
 
-const full: Fault['begin'] = async (_, host) => {
+/** The clients write too little to meet a full disk by themselves. Replicas refuse the statement, and the primary may die of it. */
+const useUpLogs = ({ hosts }: Cluster): void => {
+  for (const host of hosts) {
+    const statement = driverOf(host).useUpLogs;
+    if (statement !== undefined) sql(host, statement).catch(() => undefined);
+  }
+};
+
+const full: Fault['begin'] = async (cluster, host) => {
   await fillDisk(host);
+  useUpLogs(cluster);
   return async () => freeDisk(host);
 };
 
 /** Another program takes whatever the agent frees. */
-const keptFull: Fault['begin'] = async (_, host) => {
+const keptFull: Fault['begin'] = async (cluster, host) => {
   let isOver = false;
   await fillDisk(host);
+  useUpLogs(cluster);
   const filling = (async () => {
     for (; !isOver; await sleep(100)) await fillDisk(host);
   })();
