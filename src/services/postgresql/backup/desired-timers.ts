@@ -1,13 +1,14 @@
 /** The systemd timers that make a service's backups and verify them, outside the agent. Pure. */
 
 import { publishedBy } from '../../../cluster/backup-peers.ts';
+import { lastActivated } from '../../../cluster/record/epochs.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import { backupUnitOf } from '../../../model/repository.ts';
 import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
 import { command, note } from '../../common/replication/steps.ts';
-import { activeEpoch } from '../cluster/reports.ts';
 
 export type Timer = 'backup' | 'proof';
 
@@ -89,7 +90,8 @@ export const timerWants = (service: string, timer: Timer): readonly Want[] => [
 export const firstRunWants = (service: string, facts: Facts): readonly Want[] => {
   const { state, published, peers } = facts;
   const [key, stage] = [`${service}.backupStarted`, `${service}/backups`];
-  const epoch = activeEpoch(facts)?.epoch ?? 0;
+  const record = lastKnown(facts.roles)?.value;
+  const epoch = (record && lastActivated(record))?.epoch ?? 0;
   if (published?.[service]?.['readOnly'] !== false || state.notes[key]?.['epoch'] === epoch) return [];
   // A backup needs its WAL archived, and that waits for a replica.
   if (peers.length > 0 && !publishedBy(peers, service).some(({ streams }) => streams === true)) return [];
