@@ -5,6 +5,7 @@ import { type CommitHistory, commitsAgain, play } from '../../../support/failove
 import {
   bystanders,
   deadEnds,
+  returns,
   secondLosses,
   singleLosses,
   successions,
@@ -20,8 +21,11 @@ type Histories = fc.Arbitrary<CommitHistory>;
 const played = (history: CommitHistory, mends: boolean, flaw: Flaw = {}) =>
   recovered({ ...history, dialect: 'postgresql' }, mends, (world) => Object.assign(world, { flaw }));
 
+/** A standby may have to restart before it acknowledges, ms. */
+const restartMs = 5_000;
+
 const expectInTime = ({ commitMs, followMs, longWaitMs }: ReturnType<typeof played>): void => {
-  expect(commitMs).toBeLessThanOrEqual(20_000 + longWaitMs);
+  expect(commitMs).toBeLessThanOrEqual(20_000 + restartMs + longWaitMs);
   expect(followMs).toBeLessThanOrEqual(30_000 + longWaitMs);
 };
 
@@ -34,6 +38,7 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
     ['its primary while the only replica with the last commits restarts', restarts, 10],
     ['its primary while only a host without a vote receives', bystanders(), 5],
     ['its primary on a timeline that no replica has', deadEnds(), 20],
+    ['its successor before the old primary is rewound', returns(), 15],
     ['one primary after the other', successions({ count: 3 }), 30],
   ])('loses %s, and commits again in time with nothing lost and no operator', (_, histories, runs) => {
     inEach(histories, runs, (history) => {

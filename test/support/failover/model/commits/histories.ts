@@ -199,3 +199,13 @@ export const deadEnds = () =>
     at('host loses power', 0),
     at('links are back', 1),
   );
+
+/** The successor's server is lost just as the old primary comes back with commits that it never acknowledged. */
+export const returns = () =>
+  historiesOf(
+    {},
+    at('host is cut off', 0, between(12_000, 20_000)),
+    upTo(1, one([...lags, 'host reboots'], replicaOf(3), fc.nat(1_500))),
+    one(['mysqld dies', 'host reboots'], primary, fc.nat(3_000)),
+    at('links are back', 0, pause),
+  );
