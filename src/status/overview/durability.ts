@@ -69,6 +69,7 @@ const waitingOf = (input: DurabilityInput, acknowledgers: Acknowledgers, acks: n
   const awaitsUpgrade =
     waits &&
     !soon &&
+    publishedByHost(host, service).dialect !== 'postgresql' &&
     input.replicas.some(
       ({ host }) =>
         idle.some(({ voter }) => voter.instance === host.member.id) &&
