@@ -54,7 +54,7 @@ export const positionAt = (timeline: number, history: string, end: bigint): stri
   let [tag, next] = ['', ''];
   for (const line of history.split('\n')) {
     next = /^# hostkeel (\w+)$/.exec(line)?.[1] ?? next;
-    const [, parent, fork] = /^\s*(\d+)\s+([\dA-F]{1,8}\/[\dA-F]{1,8})/.exec(line) ?? [];
+    const [, parent, fork] = /^\s*(\d{1,10})\s+([\dA-F]{1,8}\/[\dA-F]{1,8})/.exec(line) ?? [];
     if (fork === undefined) continue;
     spans.push({ timeline: Number(parent), tag, end: parseLsn(fork) });
     [tag, next] = [next, ''];

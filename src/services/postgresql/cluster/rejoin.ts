@@ -28,9 +28,11 @@ const wasHandedOver = (input: Input, facts: BaseFacts, member: MemberFile): bool
   return since.length > 0 && since.every(({ handover }) => handover?.kind === 'complete');
 };
 
-/** The data comes from a fill, and has not followed a primary since. */
+/** The data comes from a fill, and has had no role since. */
 export const isFresh = (input: Input, facts: BaseFacts, member: MemberFile): boolean =>
-  member.fill !== undefined && witnessNoteOf(input, facts)?.marks.includes(member.server) !== true;
+  member.fill !== undefined &&
+  !lastKnown(facts.roles)?.value.writers.some(({ holder }) => holder.server === member.server) &&
+  witnessNoteOf(input, facts)?.marks.includes(member.server) !== true;
 
 /** It would take the source's next timeline of that number for the one that it knows, or never leave its own. */
 export const deadEndOf = ({ later }: ServerState, source: string): Obstacle | undefined => {
