@@ -102,10 +102,20 @@ const reportOf = (seen: Omit<Present, 'role'>) => {
     ...(isStandby && standbyTestimony(opened, standbyOf(seen, opened))),
     ...(fenced !== undefined && { fenced }),
   };
+  // The successor may fork at any moment, and this server could then fetch nothing from it.
+  const top = record?.writers.at(-1);
+  const isAhead =
+    top !== undefined &&
+    top.holder.instance !== self &&
+    isUnattached(facts, input.service) &&
+    member.server === record?.writers.find(({ epoch }) => epoch === fenced)?.holder.server &&
+    !positions.contains(top.baseGtid, server.executed);
+  const unrewound = isAhead ? { passive: 'it has yet to be rewound' } : {};
   return {
     report,
     counted: isStandby ? countedPosition(opened, standbyOf(seen, opened)) : server.executed,
-    passive: isStandby && isStray(server.executed, opened) ? { passive: 'it was promoted by hand' } : {},
+    passive:
+      isStandby && isStray(server.executed, opened) ? { passive: 'it was promoted by hand' } : unrewound,
   };
 };
 
@@ -128,7 +138,9 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
   const seen = { input, facts, observed, member, server };
   const { report, passive } = reportOf(seen);
   const opening = parseActivationNote(facts.state.notes[roleNotes.opening(service)]);
-  const declined = declinedOrder(service, facts, server, positions);
+  const declined =
+    (passive.passive && ordersIn(facts).find(({ to }) => to === self.instance)?.id) ??
+    declinedOrder(service, facts, server, positions);
   const [adopted, { closed }] = [member.adopted === true, facts.state];
   const role = roleInputOf(input, facts, {
     incarnation,
