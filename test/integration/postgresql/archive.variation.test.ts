@@ -1,12 +1,13 @@
 /**
- * The archive of a cluster, in orders of events that agents cannot be made to keep. It needs Debian's pgbackrest on this machine.
+ * The archive of a cluster, in orders of events that agents cannot be made to keep.
  * test/e2e/services/postgresql-cluster-backups.variation.test.ts has the same script under agents.
  */
 
-import { existsSync, globSync, rmSync } from 'node:fs';
+import { globSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
+import { ensurePackages } from '../../../lab/apt.ts';
 import { must } from '../../../lab/bed/run.ts';
 import { readRepositoryCatalog } from '../../../src/backup/pgbackrest/catalog.ts';
 import { restoreWith } from '../../../src/backup/pgbackrest/restore.ts';
@@ -42,7 +43,9 @@ const restored = async ({ work, home }: ArchivingServer, to: End): Promise<strin
 const untilReplayed = (server: ArchivingServer, rows: string) =>
   vi.waitFor(async () => expect(await server.sql(query)).toBe(rows), patiently);
 
-describe.runIf(existsSync('/usr/bin/pgbackrest'))("a cluster's archive", { timeout: 200_000 }, () => {
+await ensurePackages([['pgbackrest', '/usr/bin/pgbackrest']]);
+
+describe("a cluster's archive", { timeout: 200_000 }, () => {
   it('has what a dead primary did not archive, far beyond wal_keep_size, and each moment around the failover', async () => {
     const { a, b, c } = await backedUp();
     a.useRepository('unreachable');

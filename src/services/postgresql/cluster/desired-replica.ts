@@ -121,6 +121,8 @@ export const followWants = (context: Context, { writer, epoch }: Decided<'follow
       !isUnattached(facts, input.service) &&
       positions.contains(primary.executed, server.executed));
   if (!isReady) return untilWritable;
+  // WAL that still comes from another server may lead out of the primary's history.
+  if (server.source !== primary.address && !server.isDrained) return drainWants(context, because);
   const obstacle = primary.admitsReplicas ? obstacleOf(input, facts, context, primary) : undefined;
   if (obstacle !== undefined)
     return confirmedPosition(context, primary) === undefined

@@ -48,6 +48,14 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
     });
   });
 
+  it.each([
+    ['an old primary would claim before its rewind', 152],
+    ['a replica still fetches from the old primary as the successor is promoted', 100],
+  ])('becomes whole again where %s', (_, at) => {
+    const history = fc.sample(returns(), { numRuns: at + 1, seed: 1 })[at] as CommitHistory;
+    expectInTime(played(history, false));
+  });
+
   it.each<[string, Histories, number]>([
     ['3 hosts', troubles({ count: 3 }), 60],
     ['5 hosts', troubles({ count: 5 }), 15],
