@@ -165,7 +165,8 @@ describe('a daemon with a list of members and a MySQL server', () => {
       return Object.keys(dependencies).filter((name) => all.includes(`\n// node_modules/${name}/`));
     };
     try {
-      const needed = ['croner', 'diff', 'jsonc-parser', 'mysql2', 'pino', 'yaml', 'zod'];
+      // A new cluster signs its own certificate.
+      const needed = ['@noble/curves', 'croner', 'diff', 'jsonc-parser', 'mysql2', 'pino', 'yaml', 'zod'];
       await expect.poll(packages, { timeout: 30_000 }).toEqual(needed);
     } finally {
       daemon.kill('SIGTERM');
