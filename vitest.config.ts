@@ -41,6 +41,7 @@ export default defineConfig({
           include: ['test/architecture.test.ts', 'test/{unit,golden}/**/*.test.ts'],
           setupFiles: ['test/support/seed.ts'],
           // Loading the same modules for each file anew would take as long as the tests do.
+          // So use vi.spyOn: vi.mock misses the modules that an earlier file has loaded.
           isolate: false,
           maxWorkers: '100%',
           // Random histories take long where other work is going on.

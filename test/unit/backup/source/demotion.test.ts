@@ -1,11 +1,10 @@
 /** A cluster stops taking writes only for a standby that can take over. */
-import { expect, it, vi } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import { runCutover } from '../../../../src/backup/jobs/cutover.ts';
-import { openSides } from '../../../../src/backup/source/open.ts';
+import * as open from '../../../../src/backup/source/open.ts';
 import { mariadb } from '../../../../src/services/mysql/dialect/mariadb.ts';
 
-vi.mock('../../../../src/backup/source/open.ts');
-vi.mock('node:timers/promises', () => ({ setTimeout: async (ms: number) => vi.advanceTimersByTime(ms) }));
+afterEach(() => vi.restoreAllMocks());
 
 it.each([
   ['has caught up', { executed: '0-1-9' }, /^planned$/],
@@ -16,8 +15,12 @@ it.each([
 ])('judges a demotion for a cluster that %s', async (_, theirs, outcome) => {
   vi.useFakeTimers({ toFake: ['performance'] });
   const servers = [{ host: 'west', leads: true, readOnly: true, follows: true, ...theirs }];
-  vi.mocked(openSides).mockResolvedValue({
-    ...{ dialect: mariadb, ctx: {}, survey: async () => ({ servers, failures: [] }) },
+  const survey = async () => {
+    vi.advanceTimersByTime(2_500);
+    return { servers, failures: [] };
+  };
+  vi.spyOn(open, 'openSides').mockResolvedValue({
+    ...{ dialect: mariadb, ctx: {}, survey },
     server: async () => ({ readOnly: false, identity: {}, executed: '0-1-9' }),
   } as never);
   const overview = { members: [{ primary: true, self: true }], withoutSource: [] };

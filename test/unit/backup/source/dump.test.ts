@@ -1,12 +1,11 @@
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { expect, it, vi } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import { loadDump } from '../../../../src/backup/source/dump.ts';
-import { consume, produce } from '../../../../src/host/processes/stream.ts';
-import { withSession } from '../../../../src/host/sql/mysql2.ts';
+import * as stream from '../../../../src/host/processes/stream.ts';
+import * as mysql2 from '../../../../src/host/sql/mysql2.ts';
 
-vi.mock('../../../../src/host/processes/stream.ts');
-vi.mock('../../../../src/host/sql/mysql2.ts');
+afterEach(() => vi.restoreAllMocks());
 
 const dumpWith = (end: string): string => `
 CREATE DATABASE shop;
@@ -24,9 +23,9 @@ it.each([1, 7, 1_000])(
     const pieces = Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) =>
       bytes.subarray(i * size, (i + 1) * size),
     );
-    vi.mocked(withSession).mockImplementation((_to, _signal, use) => use({ ask: async () => [] }));
-    vi.mocked(produce).mockImplementation(() => ({ output: Readable.from(pieces) }) as never);
-    vi.mocked(consume).mockImplementation((_argv, input) => text(input) as never);
+    vi.spyOn(mysql2, 'withSession').mockImplementation((_to, _signal, use) => use({ ask: async () => [] }));
+    vi.spyOn(stream, 'produce').mockImplementation(() => ({ output: Readable.from(pieces) }) as never);
+    const consume = vi.spyOn(stream, 'consume').mockImplementation((_argv, input) => text(input) as never);
     await loadDump({
       server: { dialect: 'mysql' },
       endpoint: { credential: { password: '' } },
