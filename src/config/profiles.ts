@@ -42,6 +42,8 @@ export interface ProfileSchema {
   readonly name: string;
   readonly summary: string;
   readonly options: z.ZodType;
+  /** Keys that are refused with a reason. */
+  readonly inapplicable?: ReadonlyMap<string, string>;
   readonly templating?: Templating | undefined;
   /** Hosts of this service decide by majority, so their number must be odd. */
   readonly votes?: boolean;

@@ -143,7 +143,15 @@ const validateService = (
   const profile = profileOf(profiles, valueAt(value, base));
   const raw = own(value, ...base, 'options') ?? {};
   if (profile === undefined || !isObject(raw)) return { name: service, config };
-  const typed = validator.part(profile.options, raw, [...base, 'options'], true);
+  for (const [key, because] of profile.inapplicable ?? [])
+    if (Object.hasOwn(raw, key))
+      validator.findings.push({
+        path: [...base, 'options', key],
+        part: 'key',
+        message: `does not apply to ${profile.name}: ${because}`,
+      });
+  const given = Object.fromEntries(Object.entries(raw).filter(([key]) => !profile.inapplicable?.has(key)));
+  const typed = validator.part(profile.options, given, [...base, 'options'], true);
   const options = typed.output;
   return {
     name: service,

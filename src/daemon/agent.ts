@@ -87,6 +87,7 @@ export class Agent<L extends Loaded, A extends Assembled> implements RunningAgen
   #facts: Facts | undefined;
   #status: PeerStatus | undefined;
   #lastPublished = '';
+  #onFacts: (() => void) | undefined;
   readonly #backlogs = new Backlogs();
   /** Serializes plans and cycles: a plan made during a cycle would show only half of the cycle's work. */
   #queue: Promise<unknown> = Promise.resolve();
@@ -130,6 +131,11 @@ export class Agent<L extends Loaded, A extends Assembled> implements RunningAgen
     if (this.#facts !== undefined || this.#assembled === undefined) return this.#status;
     const { collector, config, services } = this.#assembled;
     return earlyStatus(collector.latest, this.#deps.saved(), config, services);
+  }
+
+  /** Sets the one listener that is called whenever `facts` changes. */
+  onFacts(listener: () => void): void {
+    this.#onFacts = listener;
   }
 
   async assembly(signal: AbortSignal): Promise<A> {
@@ -219,6 +225,7 @@ export class Agent<L extends Loaded, A extends Assembled> implements RunningAgen
     { config, services, governor }: Pick<Assembled, 'config' | 'services' | 'governor'>,
   ): boolean {
     this.#facts = facts;
+    this.#onFacts?.();
     const status = ownStatus(this.#durable(facts), config, services, governor.status);
     this.#status = status && this.#backlogs.measured(status, facts.at.mono);
     const news = statusFingerprint(this.#status);

@@ -92,8 +92,11 @@ export interface UnitWant {
   readonly ifPresent?: true;
   /** Before a governed restart: leadership is yielded first, for instance. */
   readonly beforeRestart?: readonly Step[];
-  /** Restart a hung unit although it has loaded the wanted settings. Gives the reason, and how the restart is governed. */
-  readonly again?: Pick<UnitWant, 'restart' | 'restartBecause' | 'beforeRestart' | 'because'>;
+  /** Restart the unit although it has loaded the wanted settings. Gives the reason, and how the restart is governed. */
+  readonly again?: Pick<UnitWant, 'restart' | 'restartBecause' | 'beforeRestart' | 'because'> & {
+    /** The unit works meanwhile, so the restart waits for `window`. */
+    readonly canWait?: true;
+  };
   readonly because: string;
 }
 

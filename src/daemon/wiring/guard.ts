@@ -84,7 +84,7 @@ export const guardOf = (
   const file = tmpfsLease(runtime);
   return (hooks) => {
     const watch = watchOf(opened, hooks.wake);
-    return new Guard({
+    const guard = new Guard({
       clock,
       log,
       terms,
@@ -111,5 +111,7 @@ export const guardOf = (
       },
       ...hooks,
     });
+    agent.onFacts(() => guard.noticePass());
+    return guard;
   };
 };

@@ -14,13 +14,13 @@ import { isConverged, type Snapshot } from './snapshot.ts';
 
 /** Timeout for all checks together, ms. */
 const checkDeadlineMs = 5_000;
-/** Delay between passes while a local service starts, ms: a tenth of the wait so far, or `least` while the primary moves. */
-const localPausesMs = { least: 250, most: 1_000 };
+/** Delay between passes while a local service starts, ms: a tenth of the wait so far, or `urgent` while the primary moves. */
+const localPausesMs = { urgent: 100, least: 250, most: 1_000 };
 /** How long a cycle waits for a local service, ms. Limited because the host reports its state at the end of a cycle. */
 const localWaitMs = 15_000;
 
 const localPauseMs = (waitedMs: number, urgent: boolean): number =>
-  urgent ? localPausesMs.least : Math.min(Math.max(waitedMs / 10, localPausesMs.least), localPausesMs.most);
+  urgent ? localPausesMs.urgent : Math.min(Math.max(waitedMs / 10, localPausesMs.least), localPausesMs.most);
 
 /** Whether the pause ended in this pass. The pass was still planned and published as paused, so another must follow. */
 const wasResumed = (planned: AgentState, now: AgentState): boolean =>

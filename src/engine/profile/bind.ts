@@ -240,6 +240,7 @@ export const binder = <Options, Observed>(profile: Profile<Options, Observed>): 
   votes: profile.votes === true,
   alone: profile.alone === true,
   elects: profile.leader !== undefined,
+  ...(profile.inapplicable && { inapplicable: profile.inapplicable }),
   // The caller parsed the options with this profile's own schema.
   validate: (given) => profile.validate({ ...given, options: given.options as Options }),
   advise: (given) => profile.advise?.({ ...given, options: given.options as Options }) ?? [],

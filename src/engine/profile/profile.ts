@@ -220,6 +220,8 @@ export interface Profile<Options, Observed> {
   readonly validate: (input: ProfileInput<Options>) => readonly string[];
   /** The profiles whose services count as not configured beside this one. Pure. */
   readonly suspends?: (input: ProfileInput<Options>) => readonly string[];
+  /** Options of a similar profile that this one lacks, each with the reason. */
+  readonly inapplicable?: ReadonlyMap<string, string>;
   /** Warns about options that work, but probably not as intended. Pure. */
   readonly advise?: (input: ProfileInput<Options>) => readonly string[];
   /**

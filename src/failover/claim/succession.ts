@@ -67,12 +67,12 @@ export const decideSuccession = (
   const needed = quorumOf(entry.members.length);
   if (all.length < needed) {
     const unreachable = entry.members.filter((voter) => !all.some((c) => c.voter === voter));
-    return wait(`${needed} voters report their executed GTIDs`, unreachable.map(nameOfVoter), because);
+    return wait(`${needed} voters report their positions`, unreachable.map(nameOfVoter), because);
   }
   const busy = all.filter(({ received }) => received !== undefined && received !== 'applied');
   if (busy.length > 0) {
     const whom = busy.map(({ voter }) => nameOfVoter(voter));
-    return wait('the other voters have applied their relay logs', whom, because);
+    return wait('the other voters have applied what they received', whom, because);
   }
   const able = all.filter(({ voter }) => !isPassive(input, voter.instance));
   if (able.length === 0) return wait('a replica may be promoted', ['the replicas'], because);

@@ -32,6 +32,8 @@ export interface ElectionInput {
 
 /** How long each cause must have lasted before an agent votes, ms. */
 export const patienceMs = {
+  /** A crashed server with little to replay is back before an election would end. */
+  starting: 1_000,
   /** A second more than the lease, so a pause that the primary would ride out starts no election. */
   silent: 4_000,
   /** A server that still sends its log may be writable until its agent has been unreachable for this long. */
@@ -83,12 +85,15 @@ const causeOf = ({ top, report, isOpened, isOwn, own }: Seen): OutageCause | und
   return !report.readOnly || report.held || (!isOpened && report.leased) ? undefined : 'closed';
 };
 
-const isDue = ({ input, top, isOwn, address, own }: Seen, { cause, causeSince }: Outage): boolean => {
+const isDue = (
+  { input, top, isOwn, address, own, report }: Seen,
+  { cause, since, causeSince }: Outage,
+): boolean => {
   const forMs = input.at.mono - causeSince;
   const isSent = own.streams && own.replicatesFrom === address;
   switch (cause) {
     case 'down':
-      return true;
+      return report?.starts !== true || input.at.mono - since >= patienceMs.starting;
     case 'silent':
       return isSent
         ? Math.min(forMs, input.at.mono - input.askedAt) >= patienceMs.sending

@@ -53,6 +53,7 @@ export class Guard {
   readonly #lease: HeldLease;
   readonly #fencer: Fencer;
   readonly #renewals: Wakeups;
+  readonly #checks: Wakeups;
   #target: Guarded | undefined;
   #hasSeenPass = false;
   /** Why the last renewal failed. */
@@ -63,6 +64,7 @@ export class Guard {
     this.#deps = deps;
     this.#lease = new HeldLease(deps.file, deps.pid, deps.keeps);
     this.#fencer = new Fencer(deps);
+    this.#checks = new Wakeups(deps.clock);
     this.#renewals = new Wakeups(deps.clock);
   }
 
@@ -111,6 +113,11 @@ export class Guard {
     await this.#fencer.running;
   }
 
+  /** A server that is to become writable gets its lease without waiting for the next check. */
+  noticePass(): void {
+    this.#checks.wake('a pass has published its facts');
+  }
+
   #held(): Lease | undefined {
     const lease = this.#lease.now;
     if (this.#target === undefined || lease?.guarded.until !== undefined) return undefined;
@@ -125,7 +132,7 @@ export class Guard {
       const started = clock.now().mono;
       const left = this.remainingMs ?? checkMs;
       const ms = left > 0 ? Math.min(checkMs, left) : checkMs;
-      await clock.sleep(ms, signal).catch(() => undefined);
+      await this.#checks.wait(ms, signal);
       const pauseMs = clock.now().mono - started - ms;
       this.#longestPauseMs = Math.max(this.#longestPauseMs, pauseMs);
       if (pauseMs > terms.pauseMs) log.warn({ ms: pauseMs }, `the agent did not run for ${seconds(pauseMs)}`);

@@ -47,6 +47,8 @@ export const publishedIn = (fields: JsonObject | undefined) => {
     port: typeof port === 'number' ? port : undefined,
     /** The server's unit does not run. */
     down: flag('down') === true,
+    /** It is down, and has been started again. */
+    starts: flag('starts') === true,
     /** The server has no connection left for its agent. */
     full: flag('full') === true,
     /** Its receiver is connected. */

@@ -196,7 +196,7 @@ const byTheAgents = (snapshot: SwitchoverSnapshot, target: Voter, claim: string)
     `when ${to} has applied everything, its agent ${claim}`,
     `${to} becomes writable, and /primary is 200 there; clients reconnect`,
     `${from} and the other servers replicate from ${to}`,
-    `if a lock holds ${from} up for a second, or ${to} has not caught up after two, ${from} stays the primary`,
+    `if ${from} cannot be made read-only, or ${to} has not caught up two seconds later, ${from} stays the primary`,
   ];
 };
 

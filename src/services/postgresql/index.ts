@@ -1,6 +1,7 @@
 /** Profile `postgresql`: one server beside an application, with its database and its user. */
 
 import type { Profile } from '../../engine/profile/profile.ts';
+import { hasPeers } from '../../model/config.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { timed } from '../common/check-verdict.ts';
 import { programFiles } from '../common/desired-program.ts';
@@ -16,7 +17,7 @@ import { noClusterPath } from './desired-software.ts';
 import { urlOf, urlQueryOf, usableLogin } from './login.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
-import { optionsSchema, type PostgresqlOptions, secretKeyOf, validate } from './options.ts';
+import { inapplicable, optionsSchema, type PostgresqlOptions, secretKeyOf, validate } from './options.ts';
 import { binFolders, placesOf } from './places.ts';
 import { linesOf } from './settings.ts';
 import { sqlClient } from './sql-client.ts';
@@ -27,7 +28,12 @@ const server: Profile<PostgresqlOptions, Observed> = {
   summary: 'a PostgreSQL server with a database and a user for an application',
   options: optionsSchema,
   alone: true,
+  inapplicable,
   validate,
+  advise: ({ options, config }) =>
+    options.replication === undefined && hasPeers(config) && config.cluster.expected !== 1
+      ? ['replication: not set, so each host has a separate database: write true for one cluster, or false']
+      : [],
   // Not the files in the data directory: they hold people's edits, and go only with the data.
   render: (input, { host }) => [
     candidateFile(input, linesOf(input, host)),

@@ -87,6 +87,23 @@ export const optionsSchema = z.strictObject({
   ...followUpFields,
 });
 
+/** MySQL's options. */
+export const inapplicable: ReadonlyMap<string, string> = new Map([
+  ['failover', 'the agents always elect, so leave it out'],
+  ['fencing', 'it is always strict, so leave it out'],
+  ['allow_read_only_writers', 'no role can write to a standby'],
+  ['write_probe', 'only MySQL has a write probe'],
+  ['rebuild', 'a replica takes a new copy by itself wherever that loses nothing'],
+  ['copy', 'copies come from the repository, or by pg_basebackup'],
+  ['source', 'it cannot follow a server outside the cluster, so load a dump'],
+  ['adopt', "the profile's own single server needs only replication: true; load a dump of any other"],
+  ['restart_replicas', 'replicas restart one at a time, in maintenance_window if that is set'],
+  ['accounts_require', 'set the option tls'],
+  ['datadir', 'set the option directory'],
+  ['bind', 'set the option listen'],
+  ['buffer_pool_share', 'set shared_buffers in settings'],
+]);
+
 export type PostgresqlOptions = z.output<typeof optionsSchema>;
 export type Input = ProfileInput<PostgresqlOptions>;
 

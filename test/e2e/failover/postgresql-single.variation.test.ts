@@ -52,7 +52,13 @@ it('stays as it is until its owner asks, and then brings its rows into the clust
   await expect
     .poll(async () => (await agent(owner, 'explain')).stdout, patiently)
     .toContain('unlogged tables in shop');
+  await owner.run(['install', '-d', '-o', 'postgres', '/srv/cold']);
+  await psql("CREATE TABLESPACE cold LOCATION '/srv/cold'");
   await psql('ALTER TABLE carts SET LOGGED');
+  await expect
+    .poll(async () => (await agent(owner, 'explain')).stdout, patiently)
+    .toContain('tablespaces to its members: cold');
+  await psql('DROP TABLESPACE cold');
   await expect.poll(() => sql(owner, 'SHOW synchronous_standby_names'), patiently).toContain('ANY 1');
   await untilEpoch(cluster.aws, 2);
   const { writer } = await underLoad(cluster, async (load, [primary]) => {

@@ -100,13 +100,15 @@ const restartForSettings = (
 };
 
 /**
- * Restarts a unit that hangs although it has loaded what is wanted. Any turn of this host will do: two hung processes keep
+ * Restarts a unit although it has loaded what is wanted. If it hangs, any turn of this host will do: two hung processes keep
  * each other unhealthy, and a turn lasts until all are healthy.
  */
-const restartAgain = (want: UnitWant, unit: UnitState, context: PlanContext): WantPlan =>
-  want.again === undefined
-    ? skipped(want.name, 'it runs and has loaded what is wanted')
-    : restart({ ...want, ...want.again }, unit, context, want.again.because, context.grants.size > 0);
+const restartAgain = ({ again, ...want }: UnitWant, unit: UnitState, context: PlanContext): WantPlan => {
+  if (again === undefined) return skipped(want.name, 'it runs and has loaded what is wanted');
+  return again.canWait
+    ? restartForSettings({ ...want, ...again }, unit, context, again.because)
+    : restart({ ...want, ...again }, unit, context, again.because, context.grants.size > 0);
+};
 
 const running = (want: UnitWant, unit: UnitState, context: PlanContext): WantPlan => {
   const { state, current, steps } = context;

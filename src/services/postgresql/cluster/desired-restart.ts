@@ -94,7 +94,7 @@ export const governed = (pass: Pass, unit: UnitWant): UnitWant => {
   return {
     ...unit,
     ...rule,
-    ...(because !== undefined && { again: { ...rule, because } }),
+    ...(because !== undefined && { again: { ...rule, because, canWait: true } }),
     ...(times && { window: { times, isOpen: isOpen(times, facts.at.wall) } }),
   };
 };

@@ -41,6 +41,7 @@ import { forgetStages } from './rebuild.ts';
 import { incarnationOf, isHolder, isPromoting, memberDiskOf, memberOf, viewOf } from './reports.ts';
 import type { Pass } from './steps.ts';
 import { fenceStep, untilServer } from './steps.ts';
+import { tablespaceProblem } from './verdicts.ts';
 
 const driverOf = (context: Present & Pass): ReplicationDriver => {
   const fence = ({ because }: { readonly because: string }) => [
@@ -77,6 +78,8 @@ const decide = ({ facts, observed, member, server, role }: Present): RoleDecisio
       `unlogged tables in ${server.unlogged.join(', ')} have rows, and a member empties such tables at each start`,
       "ALTER TABLE … SET LOGGED, or truncate them; to list them: SELECT oid::regclass FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'",
     );
+  const unfit = member.phase === 'single' ? tablespaceProblem(server) : undefined;
+  if (unfit !== undefined) return refuse(unfit.because, unfit.remedy);
   const decision = decideRole(role);
   // A single server's unit would only start it writable again.
   return decision.kind === 'close' && !server.isMember

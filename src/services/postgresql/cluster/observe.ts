@@ -129,4 +129,5 @@ export const observeMember = async (
 
 /** The application's login is tried only while no change of primary could have to wait for it. */
 const isCalm = (input: Input, base: BaseFacts, server: Reading<ServerState>): boolean =>
-  server.kind === 'known' && (!server.value.readOnly || holderReport(input, base)?.readOnly === false);
+  server.kind === 'known' &&
+  (!server.value.readOnly || (server.value.streams && holderReport(input, base)?.readOnly === false));

@@ -75,6 +75,8 @@ export interface ServerState extends BasicState {
   readonly acknowledgers: number;
   readonly isStalled: boolean;
   readonly hasReplicator: boolean;
+  /** Besides the built-in ones. A copy cannot replace their directories. */
+  readonly tablespaces: readonly string[];
   /** Of a single server: the databases that have rows in unlogged tables. */
   readonly unlogged: readonly string[];
   /** On a primary: a live drill has ended, and its table is still there. */

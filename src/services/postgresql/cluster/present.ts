@@ -186,6 +186,9 @@ const isRestarting = ({ service }: Input, facts: Facts, observed: Observed): boo
   hasReclaimed(facts, memberOf(observed)?.server) ||
   ordersIn(facts).some(({ id }) => id === facts.state.notes[roleNotes.resigning(service)]?.['id']);
 
+const isStarting = ({ unit }: Observed): boolean =>
+  unit.kind === 'known' && !['inactive', 'failed'].includes(unit.value.active);
+
 const ofPrimary = (present: Present): JsonObject => {
   const { facts, server } = present;
   const list = lastKnown(facts.roles)?.value.voters.at(-1);
@@ -236,7 +239,8 @@ export const publishMember = (input: Input, observed: Observed, facts: Facts): J
     ...(facts.dataBytes !== undefined && { dataBytes: facts.dataBytes }),
     ...(facts.rebuild?.kind === 'go' && { rebuilds: true }),
     ...(isOrdered && isUnattached(facts, input.service) && { rejoins: true }),
-    ...(observed.cluster?.isDown && !isRestarting(input, facts, observed) && { down: true }),
+    ...(observed.cluster?.isDown &&
+      !isRestarting(input, facts, observed) && { down: true, starts: isStarting(observed) }),
     ...(typeof present !== 'string' && !isPromoting(observed) && ofServer(present)),
   };
 };

@@ -40,7 +40,7 @@ export const quorumNames = ({ facts }: Pick<Pass, 'facts'>): string => {
 export const receivingFrom = ({ input, facts }: Pass, address: string): Values => ({
   primary_conninfo: `${conninfoOf(input, address)} application_name=${standbyName(lastKnown(facts.identity)?.value.instance ?? '')} options=-cwal_sender_timeout=15s`,
   wal_receiver_timeout: '3s',
-  wal_retrieve_retry_interval: '500ms',
+  wal_retrieve_retry_interval: '250ms',
 });
 
 /** No query on the standby may hold up the replay. */

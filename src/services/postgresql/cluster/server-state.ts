@@ -38,6 +38,7 @@ const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_b
   'hasReplicator', EXISTS (SELECT FROM pg_authid WHERE rolname = '${replicator}' AND rolcanlogin AND rolreplication),
   'limits', (SELECT json_object_agg(name, setting::int) FROM settings WHERE name IN (${list(limitSettings)})),
   'raised', ARRAY(SELECT name FROM settings WHERE name IN (${list(limitSettings)}) AND source = 'command line'),
+  'tablespaces', ARRAY(SELECT spcname FROM pg_tablespace WHERE spcname !~ '^pg_'),
   'slots', ARRAY(SELECT json_build_object('name', slot_name, 'from', restart_lsn) FROM pg_replication_slots WHERE slot_name ~ '^hostkeel_')
 ) AS details, current_setting('config_file') AS config, pg_size_bytes(current_setting('wal_segment_size')) AS segment,
   current_setting('wal_block_size') AS page, to_regclass('hostkeel.drill') AS ledger`;
@@ -61,6 +62,7 @@ type Details = Pick<
   | 'limits'
   | 'raised'
   | 'slots'
+  | 'tablespaces'
 >;
 
 const ask = async (

@@ -37,7 +37,7 @@ export const memberProblems = ({ service, options, config }: Input): readonly st
   return [
     config.foreground !== undefined && 'replication: a cluster needs systemd: leave it out under agent up',
     rival !== undefined &&
-      `replication: a cluster has one replicated database, and ${rival} belongs to another: give each a group of its own`,
+      `replication: a cluster has one replicated database, and PostgreSQL needs no Orchestrator: remove ${rival}, or give it a group of its own`,
     dependent !== undefined &&
       routerAddress(config) === undefined &&
       `replication: ${dependent} must reach the primary, which may be on another host: add a service with profile: router`,

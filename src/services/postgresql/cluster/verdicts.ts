@@ -129,14 +129,27 @@ const checks = [
   ],
 ] as const;
 
-/** A limit that is still high harms nothing, and must not hold up the restarts that lower it. */
-const limitsVerdict = ({ service }: Input, { raised, readOnly: isStandby }: ServerState): CheckVerdict => {
+export const tablespaceProblem = ({ tablespaces }: ServerState) =>
+  tablespaces.length === 0
+    ? undefined
+    : {
+        because: `a cluster cannot copy tablespaces to its members: ${tablespaces.join(', ')}`,
+        remedy:
+          'move their tables and indexes to pg_default (ALTER TABLE ALL IN TABLESPACE …), then DROP TABLESPACE',
+      };
+
+/** Only warns: a limit that is still high harms nothing, and must not hold up the restarts that lower it. */
+const settingsVerdict = ({ service }: Input, server: ServerState): CheckVerdict => {
+  const { raised, readOnly: isStandby } = server;
   const say = defineCheck(
     'settings',
     'self',
     'the configured limits',
     'that the other settings are suitable',
   );
+  const unfit = isStandby ? undefined : tablespaceProblem(server);
+  if (unfit !== undefined)
+    return { ...say('pass', unfit.because, unfit.remedy), warning: { kind: 'limits', ...unfit } };
   if (raised.length === 0) return say('pass', 'the same', 'the server was asked');
   const [because, remedy] = [
     `higher than configured: ${raised.join(', ')}`,
@@ -181,6 +194,6 @@ export const memberVerdicts = (
       ...say(...find(checked)),
       ...(find === lag && server.lagSeconds !== undefined && { measure: lagMeasure(server.lagSeconds) }),
     })),
-    limitsVerdict(input, server),
+    settingsVerdict(input, server),
   ];
 };

@@ -2,6 +2,7 @@
  * The desired state of a ZooKeeper server. It is level-triggered, and stops at the first thing that cannot be observed yet.
  * Pure.
  */
+
 import { countedMembers, nameOf, nameOfVoter } from '../../../cluster/members/digest.ts';
 import { foreignVoters } from '../../../cluster/voters/listed.ts';
 import { decideVoters, type PickVoters } from '../../../cluster/voters/voters.ts';
@@ -9,6 +10,7 @@ import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Identity, Member } from '../../../model/membership.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { isReplicated } from '../../../model/replicated.ts';
 import type { VotersEntry } from '../../../model/roles.ts';
 import type { SampleHost } from '../../../model/sample-host.ts';
 import type { DesiredStage, FileWant, RefuseWant, Want } from '../../../model/want.ts';
@@ -167,7 +169,7 @@ const withFounders = (input: Input, facts: Facts, observed: Observed, at: Known)
 const untilFounders = (input: Input, facts: Facts, observed: Observed): readonly Want[] => {
   // The first members are also the voters of a database beside it, and those may not be chosen by where ZooKeeper runs.
   const isShared = Object.values(input.config.services).some(
-    ({ profile }) => profile === 'mysql' || profile === 'orchestrator',
+    (one) => isReplicated(one) || one.profile === 'orchestrator',
   );
   const decision = decideVoters(
     facts,

@@ -328,15 +328,15 @@ describe('an epoch that was never activated', () => {
   it('waits for a majority, and for what they still have to apply', () => {
     expect(lost([by.silent('i-1'), by.silent('i-3')])).toMatchObject({
       kind: 'wait',
-      until: '2 voters report their executed GTIDs',
+      until: '2 voters report their positions',
       for: ['i-1 (10.0.0.1)', 'i-3 (10.0.0.3)'],
     });
     const hangs = by.peer('i-1', { acknowledged: 2, voters: 1, ageMs: 60_000 }, { executed: 'a' });
-    expect(lost([hangs, by.silent('i-3')])).toMatchObject({ until: '2 voters report their executed GTIDs' });
+    expect(lost([hangs, by.silent('i-3')])).toMatchObject({ until: '2 voters report their positions' });
     const left = known(by.members(by.ids, { 'i-1': 'gone', 'i-3': 'gone' }), by.now);
     const alone = inputOf({ record, acked: 2, peers: others('a'), recoveries: [] });
     expect(decideRole({ ...alone, members: left })).toMatchObject({
-      until: '2 voters report their executed GTIDs',
+      until: '2 voters report their positions',
     });
     expect(lost(others('a', { received: 'pending' }))).toMatchObject({
       kind: 'wait',

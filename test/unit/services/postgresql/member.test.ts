@@ -50,6 +50,18 @@ describe('the options of a member', () => {
     await expect(load({ durability: 'lossless' })).rejects.toThrow('replication: true');
   });
 
+  it('are missed in a group, unless separate servers are asked for', async () => {
+    expect(JSON.stringify((await loadMember({ replication: undefined })).warnings)).toContain(
+      'separate database',
+    );
+    expect((await loadMember({ replication: false })).warnings).toEqual([]);
+  });
+
+  it("refuse MySQL's with a reason", () =>
+    expect(loadMember({ failover: 'agents' })).rejects.toThrow(
+      'does not apply to postgresql: the agents always elect',
+    ));
+
   it("do not start a member's data as a single server", () => {
     const sample = running();
     sample.disk = { folder: ['data', '.hostkeel-member.json'] };

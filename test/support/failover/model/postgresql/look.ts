@@ -46,6 +46,7 @@ const stateOf = ({ pg, server, db }: Node): ServerState => {
       overridden: [],
       exempt: [],
       unlogged: [],
+      tablespaces: [],
       limits: {},
       raised: [],
       slots: [],

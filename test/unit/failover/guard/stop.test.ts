@@ -1,0 +1,43 @@
+/** The fence of a server that has no read-only mode. */
+import { expect, it, vi } from 'vitest';
+import { withStopFence } from '../../../../src/host/fence/stop.ts';
+
+const [present, absent] = [import.meta.filename, `${import.meta.filename}.absent`];
+
+/** The unit is `deactivating` for `stopMs`, and then runs again. */
+const fence = (unless: readonly string[], stopMs: number) => {
+  let now = 0;
+  const run = vi.fn();
+  const clock = {
+    sleep: async (ms: number) => {
+      now += ms;
+    },
+  };
+  const states = async () => [
+    now < stopMs
+      ? { active: 'deactivating', sub: '', invocation: 'old' }
+      : { active: 'active', sub: '', invocation: 'new' },
+  ];
+  const driver = withStopFence({} as never, { clock, units: { states }, processes: { run } } as never);
+  const server = {
+    unit: 'db.service',
+    start: 'old',
+    socket: '',
+    closing: [],
+    stop: { signal: 'SIGINT', unless },
+  } as const;
+  const left = () => ({ signal: new AbortController().signal, deadlineMs: 1_000 - now });
+  return driver.close(server, left, vi.fn()).then(() => ({ signals: run.mock.calls.length, tookMs: now }));
+};
+
+it('stops a server that may have been promoted, and waits for its end', async () => {
+  expect(await fence([present, absent], 500)).toEqual({ signals: 1, tookMs: 500 });
+});
+
+it('spares a standby, and a later start of the server', async () => {
+  expect(await fence([present, present], 500)).toMatchObject({ signals: 0 });
+  expect(await fence([absent], 0)).toMatchObject({ signals: 0 });
+});
+
+it('fails at its deadline, so that the server is killed', () =>
+  expect(fence([absent], 5_000)).rejects.toThrow('in time'));
