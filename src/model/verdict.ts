@@ -62,7 +62,7 @@ export interface Serving {
   readonly interrupted?: true;
   /** With `interrupted`: its last known lag plus the time since, s. */
   readonly staleSeconds?: number;
-  /** The server has no free connection, so its role is taken from its agent's notes. */
+  /** The server has no free connection. MySQL's role is then taken from its agent's notes. */
   readonly full?: true;
   /** The server could not be asked, or did not answer in time. */
   readonly silent?: 'down' | 'slow';

@@ -23,7 +23,7 @@ const describeDecision = (decision: RoleDecision): string | undefined => {
     case 'acknowledge':
       return `acknowledges epoch ${decision.epoch}`;
     case 'apply':
-      return `stops its receiver and applies what it has: ${decision.because}`;
+      return 'stops its receiver and applies what it has';
     case 'drain':
       return `stops receiving, notes what it has received and applies that: ${decision.because}`;
     case 'fetch':

@@ -99,7 +99,8 @@ export class Fencer {
       log.error({ epoch, ms }, `${service} could not be fenced, retrying: ${problem}; ${because}`);
       return;
     }
-    const how = problem === '' ? by : `${by} (${problem})`;
+    const means = by === 'read_only' && guarded.stop !== undefined ? 'a stop' : by;
+    const how = problem === '' ? means : `${means} (${problem})`;
     log.error({ epoch, ms }, `${service} was fenced by its agent in ${ms} ms by ${how}: ${because}`);
     done();
     this.remember({ epoch, start, note, since, because }, isOwn);

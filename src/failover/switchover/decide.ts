@@ -39,6 +39,8 @@ export const switchoverSnapshotOf = (
     return unknown(because, remedy);
   }
   const service = serviceOf(own);
+  if (service === undefined && facts.election !== undefined)
+    return unknown('this host has no data at the moment', 'run it on another host');
   const byAgents = publishedIn(own.services[service ?? '']).elects === 'first';
   if ((arbiter === undefined && !byAgents) || service === undefined)
     return refuse({

@@ -83,6 +83,8 @@ const talk = async (
 const faultOf = (error: unknown): ProviderError['fault'] => {
   if (error instanceof DeadlineExceeded) return 'timeout';
   const { code = '', severity } = error as { readonly code?: string; readonly severity?: string };
+  // The socket's backlog is full: the server runs, and does not keep up.
+  if (code === 'EAGAIN') return 'timeout';
   if (severity === undefined || code.startsWith('57P')) return 'unreachable';
   if (code === '53300') return 'throttled';
   return code.startsWith('28') ? 'denied' : 'invalid';

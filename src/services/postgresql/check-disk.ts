@@ -4,7 +4,12 @@ import { messageOf } from '../../lib/message.ts';
 import { freeRatioMeasure, lowFreeRatio } from '../../model/disk-space.ts';
 import { type CheckVerdict, defineCheck } from '../common/check-verdict.ts';
 
-export const checkDisk = async (files: Pick<Files, 'space'>, data: string): Promise<CheckVerdict> => {
+/** `whenFull`: a cluster's member fails, so that the other hosts show it. */
+export const checkDisk = async (
+  files: Pick<Files, 'space'>,
+  data: string,
+  whenFull: 'pass' | 'fail' = 'pass',
+): Promise<CheckVerdict> => {
   const say = defineCheck(
     'disk',
     'self',
@@ -22,7 +27,7 @@ export const checkDisk = async (files: Pick<Files, 'space'>, data: string): Prom
     const found = `${(ratio * 100).toFixed(1)} % free`;
     const because = `the disk of ${path} has only ${found}`;
     return {
-      ...say('pass', found, 'a full disk stops the server'),
+      ...say(ratio < lowFreeRatio.critical ? whenFull : 'pass', found, 'a full disk stops the server'),
       measure: freeRatioMeasure(ratio),
       ...(ratio < lowFreeRatio.warning && {
         warning: { kind: 'limits', because, remedy: 'grow the volume, or remove what fills it' },

@@ -139,7 +139,17 @@ export const checkWants = (
   const steps: readonly Step[] = [
     note(stage, { [key]: { tried: hash } }, 'these settings are tried'),
     { ...file, id: `${stage}/file.write/${path}`, kind: 'file.write' },
-    { id, kind: 'command.run', argv, ...as, directory: '/', timeoutMs: 30_000, because },
+    {
+      id,
+      kind: 'command.run',
+      argv,
+      ...as,
+      directory: '/',
+      timeoutMs: 30_000,
+      shown: 'checking the settings',
+      remedy: `correct services.${input.service}.options.settings`,
+      because,
+    },
     note(stage, { [key]: { hash } }, 'PostgreSQL accepts these settings'),
   ];
   // A correction does not wait out the backoff of the mistake. These steps change nothing that the server reads.

@@ -11,9 +11,10 @@ import { fillsOf, patiently, reconfigure, rolesOf, underLoad } from '../../suppo
 
 let cluster: Cluster;
 
-const yaml = hurried(postgresqlYaml)
-  .replace('expected: 3', 'expected: 5')
-  .replace('timing: {', 'timing: { restart_interval: 2s,');
+const yaml = hurried(postgresqlYaml, 'cycle: 4s', 'restart_interval: 2s').replace(
+  'expected: 3',
+  'expected: 5',
+);
 
 /** The point release's version is installed. The newer package of the security updates waits in /opt. */
 const withUpdate = `pg_dropcluster 15 main

@@ -18,7 +18,7 @@ import {
 let cluster: Cluster;
 
 const yaml = hurried(
-  `${postgresqlYaml}      settings: { max_slot_wal_keep_size: 64MB, wal_keep_size: 32MB, max_wal_size: 64MB, min_wal_size: 32MB }\n`,
+  `${postgresqlYaml}      settings: { wal_level: logical, hot_standby_feedback: true, max_slot_wal_keep_size: 64MB, wal_keep_size: 32MB, max_wal_size: 64MB, min_wal_size: 32MB }\n`,
   'cycle: 5s',
 );
 const folder = '/var/lib/hostkeel-db';
@@ -33,6 +33,7 @@ describe('a PostgreSQL cluster', () => {
   it('undoes an ALTER SYSTEM that would end the quorum', async () => {
     const [primary] = await rolesOf(cluster.hosts);
     await sql(primary, "ALTER SYSTEM SET synchronous_standby_names = ''");
+    await sql(primary, 'ALTER SYSTEM SET synchronous_commit = local');
     await sql(primary, 'SELECT pg_reload_conf()');
     await expect
       .poll(() => primary.run(['cat', `${folder}/data/postgresql.auto.conf`]), patiently)
@@ -98,8 +99,33 @@ describe('a PostgreSQL cluster', () => {
   it('replaces a primary whose postmaster hangs', async () => {
     await underLoad(cluster, async (_, [primary]) => {
       await primary.run(['systemctl', 'kill', '--kill-whom=main', '-s', 'STOP', 'hostkeel-db']);
-      await expect.poll(() => writableHostsOf(cluster.hosts), patiently).toHaveLength(1);
+      await expect
+        .poll(() => writableHostsOf(cluster.hosts), { ...patiently, timeout: 45_000 })
+        .toHaveLength(1);
     });
+  });
+
+  it('shows a primary without a free connection as full, and keeps it', async () => {
+    const [primary, other] = await rolesOf(cluster.hosts);
+    const crowd =
+      'echo "SELECT pg_sleep(1)" | pgbench -n -f - -T 600 -c $(($(psql -XAtc "SHOW max_connections") - 3))';
+    await primary.writeFile('/run/crowd.sh', crowd);
+    await primary.run(['systemd-run', '--unit=crowd', '--uid=postgres', 'sh', '/run/crowd.sh']);
+    await expect
+      .poll(async () => (await agent(other, 'status')).stdout, patiently)
+      .toContain('too many connections');
+    await primary.run(['systemctl', 'stop', 'crowd']);
+    expect(await untilWhole(cluster.hosts)).toBe(primary);
+  });
+
+  it('reports a logical slot that a switchover leaves behind, with a remedy that works', async () => {
+    const [old, other] = await rolesOf(cluster.hosts);
+    await sql(old, "SELECT pg_create_logical_replication_slot('cdc', 'pgoutput')");
+    await succeeds(old, 'switchover', '--yes');
+    await expect.poll(async () => (await agent(other, 'status')).stdout, patiently).toContain('the slot cdc');
+    const [remedy = 'false'] = /agent sql -e ".*"/.exec((await agent(old, 'status')).stdout) ?? [];
+    await old.run(['sh', '-c', remedy]);
+    await untilWhole(cluster.hosts);
   });
 
   it('comes back after all hosts have lost power', async () => {

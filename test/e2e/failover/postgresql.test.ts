@@ -9,6 +9,7 @@ import {
   postgresqlYaml,
 } from '../../../lab/cluster/cluster.ts';
 import { sql, writableHostsOf } from '../../../lab/cluster/look.ts';
+import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { fillsOf, rolesOf, succeeds, underLoad } from '../../support/postgresql/cluster.ts';
 
 let cluster: Cluster;
@@ -26,6 +27,12 @@ describe('three hosts with replication: true', () => {
       "SELECT string_agg(sync_state || ' ' || ssl, ', ') FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE state = 'streaming'";
     expect(await sql(primary, replicas)).toBe('quorum true, quorum true');
     await succeeds(primary, 'check');
+  });
+
+  it('refuse a tablespace, which would stop the replicas', async () => {
+    const primary = await primaryHostOf(cluster.hosts);
+    await primary.run(['install', '-d', '-o', 'postgres', '/srv/cold']);
+    await expect(sql(primary, "CREATE TABLESPACE cold LOCATION '/srv/cold'")).rejects.toThrow('pg_tblspc');
   });
 
   it('switch over, and the old primary follows with its data as it is', async () => {

@@ -11,6 +11,7 @@ import { inIncarnation, roleNotes } from '../../common/replication/notes.ts';
 import { evenPaused, refuse } from '../../common/wants.ts';
 import { uniqueOf } from '../desired-data.ts';
 import { placesOf } from '../places.ts';
+import { asked } from '../settings.ts';
 import { replicatorPassword } from './connection.ts';
 import { memberPlacesOf, replicator } from './places.ts';
 import { historyName, positions, withTag } from './position.ts';
@@ -31,7 +32,12 @@ export const quorumSteps = (
 ): readonly DoWant[] =>
   settingSteps(
     context,
-    { synchronous_standby_names: isLossless ? quorumNames(context) : '' },
+    isLossless
+      ? {
+          synchronous_standby_names: quorumNames(context),
+          synchronous_commit: asked(context.input)['synchronous_commit'] ?? 'on',
+        }
+      : { synchronous_standby_names: '' },
     isLossless ? 'a commit waits for one of the other voters' : 'commits do not wait in this epoch',
   );
 

@@ -104,7 +104,7 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
       return [
         ...verdicts(input, base, own),
         ...memberVerdicts(input, base, observed),
-        await checkDisk(ports.files, placesOf(input).data),
+        await checkDisk(ports.files, placesOf(input).data, 'fail'),
       ];
     }),
   logUnits: (input) => [placesOf(input).unit, memberPlacesOf(input).fillUnit],

@@ -3,7 +3,7 @@
 import type { ServicePorts } from '../../../engine/profile/ports.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { Files } from '../../../host/files/port.ts';
-import { messageOf } from '../../../lib/message.ts';
+import { isSignalTimeout, messageOf } from '../../../lib/message.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { ProviderError } from '../../../model/errors.ts';
 import type { Reading } from '../../../model/reading.ts';
@@ -64,7 +64,7 @@ const readServer = async (
     return {
       server: unknown(messageOf(error)),
       isDown: fault === 'unreachable',
-      isSilent: fault === 'timeout',
+      isSilent: fault === 'timeout' || isSignalTimeout(error),
     };
   }
 };

@@ -45,6 +45,8 @@ export interface BasicState {
   /** Undefined unless it streams. */
   readonly lagSeconds: number | undefined;
   readonly isReplayPaused: boolean;
+  /** Only reserved connections are free. */
+  readonly isFull: boolean;
 }
 
 export interface ServerState extends BasicState {
@@ -75,6 +77,8 @@ export interface ServerState extends BasicState {
   readonly acknowledgers: number;
   readonly isStalled: boolean;
   readonly hasReplicator: boolean;
+  /** Slots of clients that nobody reads. `pinsRows`: by hot_standby_feedback it holds up the primary's VACUUM. */
+  readonly idleSlots: readonly { readonly name: string; readonly pinsRows: boolean }[];
   /** Besides the built-in ones. A copy cannot replace their directories. */
   readonly tablespaces: readonly string[];
   /** Of a single server: the databases that have rows in unlogged tables. */

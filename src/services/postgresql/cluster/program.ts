@@ -43,6 +43,8 @@ leftovers='^ *(recovery_target[a-z_]*|${roleSettings.join('|')}) *='
 ! grep -Eqs "$leftovers" postgresql.auto.conf || sed -Ei "/$leftovers/d" postgresql.auto.conf
 # Only a primary can write lower limits to the WAL. In single-user mode it has no clients.
 [ -e standby.signal ] || [ ! -e ${lowering} ] || "$postgres" --single "$@" template1 </dev/null >/dev/null || :
+# CREATE TABLESPACE must fail here: its replay would stop every replica.
+for link in pg_tblspc/*; do [ -e "$link" ] || [ ! -w pg_tblspc ] || chmod u-w pg_tblspc; done
 touch standby.signal ${unpromoted}
 # Asking for the configured limits takes as long as the start, so the answer is kept while the files stay the same.
 files=$(cksum ${config} postgresql*.conf | cksum)

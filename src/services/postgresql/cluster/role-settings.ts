@@ -13,7 +13,7 @@ import { memberDiskOf, serverOf } from './reports.ts';
 import type { Pass } from './steps.ts';
 import { noteStep, sqlStep, writeStep } from './steps.ts';
 
-type Values = { readonly [name: string]: string | number };
+type Values = { readonly [name: string]: string | number | boolean };
 
 /** The agent resets them after an ALTER SYSTEM. */
 export const roleSettings: readonly string[] = [
@@ -87,7 +87,9 @@ export const settingSteps = (pass: Pass, values: Values, because: string): reado
       noteStep(pass, key, { signalled }, because),
     ];
   }
-  const resets = server.overridden.map((name) => `ALTER SYSTEM RESET ${name}`);
+  const resets = server.overridden
+    .filter((name) => roleSettings.includes(name) || Object.hasOwn(values, name))
+    .map((name) => `ALTER SYSTEM RESET ${name}`);
   if (server.roleLoaded === fingerprint && writing.length + resets.length === 0) return [];
   return [...writing, sqlStep(pass, 'reload', [...resets, 'SELECT pg_reload_conf()'], because)];
 };

@@ -19,7 +19,9 @@ const list = (names: readonly string[]): string => names.map((name) => `'${name}
 
 /** A statement of its own, so that it is read before the positions. */
 const startupQuery = `SELECT (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup') AS waits,
-  (SELECT status FROM pg_stat_wal_receiver) AS receiver, current_setting('primary_conninfo') AS conninfo`;
+  (SELECT status FROM pg_stat_wal_receiver) AS receiver, current_setting('primary_conninfo') AS conninfo,
+  (SELECT count(*) FROM pg_stat_get_activity(NULL) WHERE backend_type = 'client backend') >= current_setting('max_connections')::int
+    - current_setting('superuser_reserved_connections')::int - coalesce(current_setting('reserved_connections', true)::int, 0) AS full`;
 
 const progressQuery = `SELECT pg_is_in_recovery() AS standby, pg_last_wal_receive_lsn() AS received, pg_last_wal_replay_lsn() AS replayed,
   extract(epoch FROM now() - coalesce(pg_last_xact_replay_timestamp(), pg_postmaster_start_time())) AS age`;
@@ -27,7 +29,7 @@ const progressQuery = `SELECT pg_is_in_recovery() AS standby, pg_last_wal_receiv
 const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_build_object(
   'version', split_part(current_setting('server_version'), ' ', 1),
   'roleLoaded', coalesce(current_setting('hostkeel.role', true), ''),
-  'overridden', ARRAY(SELECT name FROM settings WHERE name IN (${list(roleSettings)}) AND sourcefile LIKE '%/postgresql.auto.conf'),
+  'overridden', ARRAY(SELECT name FROM settings WHERE name IN (${list(roleSettings)}, 'synchronous_commit') AND sourcefile LIKE '%/postgresql.auto.conf'),
   'standbyNames', current_setting('synchronous_standby_names'),
   'commitsWait', current_setting('synchronous_commit') IN ('on', 'remote_apply'),
   'exempt', ARRAY(SELECT concat_ws(' in ', 'role ' || nullif(setrole, 0)::regrole, 'database ' || datname)
@@ -39,6 +41,8 @@ const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_b
   'limits', (SELECT json_object_agg(name, setting::int) FROM settings WHERE name IN (${list(limitSettings)})),
   'raised', ARRAY(SELECT name FROM settings WHERE name IN (${list(limitSettings)}) AND source = 'command line'),
   'tablespaces', ARRAY(SELECT spcname FROM pg_tablespace WHERE spcname !~ '^pg_'),
+  'idleSlots', ARRAY(SELECT json_build_object('name', slot_name, 'pinsRows', coalesce(xmin, catalog_xmin) IS NOT NULL AND current_setting('hot_standby_feedback')::bool)
+    FROM pg_replication_slots WHERE slot_name !~ '^hostkeel_' AND NOT active AND restart_lsn IS NOT NULL),
   'slots', ARRAY(SELECT json_build_object('name', slot_name, 'from', restart_lsn) FROM pg_replication_slots WHERE slot_name ~ '^hostkeel_')
 ) AS details, current_setting('config_file') AS config, pg_size_bytes(current_setting('wal_segment_size')) AS segment,
   current_setting('wal_block_size') AS page, to_regclass('hostkeel.drill') AS ledger`;
@@ -62,6 +66,7 @@ type Details = Pick<
   | 'limits'
   | 'raised'
   | 'slots'
+  | 'idleSlots'
   | 'tablespaces'
 >;
 
@@ -98,6 +103,7 @@ const basicOf = (row: Row): BasicState => {
     source: readOnly ? sourceIn(String(row['conninfo'])) : undefined,
     streams,
     lagSeconds: streams ? lagOf(row) : undefined,
+    isFull: row['full'] === 't',
     isReplayPaused: row['waits'] === 'RecoveryPause',
   };
 };

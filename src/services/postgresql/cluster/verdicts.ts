@@ -14,7 +14,8 @@ import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import type { BasicState, PrimaryAnswer, ServerState } from './observed.ts';
 import { divergence } from './position.ts';
-import { activeEpoch, memberOf } from './reports.ts';
+import { obstacleOf } from './rejoin.ts';
+import { activeEpoch, holderReport, memberOf } from './reports.ts';
 
 type Decided = Extract<RecordedRole, { readonly epoch: number }>;
 
@@ -24,7 +25,12 @@ export const servingOf = (server: BasicState, role: RecordedRole): Serving => {
   if (role.kind === 'writer')
     return readOnly
       ? nothing(`it holds epoch ${role.epoch} but is read-only`)
-      : { primary: true, replica: false, because: `it holds epoch ${role.epoch} and is writable` };
+      : {
+          primary: true,
+          replica: false,
+          because: `it holds epoch ${role.epoch} and is writable`,
+          ...(server.isFull && { full: true }),
+        };
   if (!readOnly) return nothing('this server is writable, and holds no active epoch');
   if (server.isReplayPaused)
     return { ...nothing('its replay is paused'), halted: 'stopped', receives: server.streams };
@@ -44,13 +50,15 @@ interface Checked {
   readonly role: Decided;
   readonly isLossless: boolean;
   readonly errant: readonly string[] | undefined;
+  /** The agent rewinds or copies it without a person. */
+  readonly rejoins: boolean;
   readonly answer: Reading<PrimaryAnswer> | undefined;
 }
 
 type Finding = Parameters<ReturnType<typeof defineCheck>>;
 
 const replication = ({ server, role, answer }: Checked): Finding => {
-  if (role.kind === 'writer') return ['pass', 'no replication', `it holds epoch ${role.epoch}`];
+  if (role.kind === 'writer') return ['pass', 'the primary', `it holds epoch ${role.epoch}`];
   const [{ replica, because }, found] = [
     servingOf(server, role),
     server.source === undefined ? 'no replication' : `from ${server.source}`,
@@ -69,9 +77,10 @@ const lag = ({ server: { lagSeconds }, role }: Checked): Finding => {
     : [lagSeconds <= maxLagSeconds ? 'pass' : 'degraded', `${lagSeconds} s`, 'the server says so'];
 };
 
-const errantWal = ({ role, errant }: Checked): Finding => {
+const errantWal = ({ role, errant, rejoins }: Checked): Finding => {
   if (role.kind === 'writer') return ['pass', 'the primary', `it holds epoch ${role.epoch}`];
   if (errant === undefined) return ['unknown', 'nothing to compare with', 'no writable primary answers'];
+  if (rejoins) return ['pass', 'nothing that was acknowledged', 'the agent rewinds or replaces this data'];
   return errant.length === 0
     ? ['pass', 'none', "compared with the primary's last report"]
     : ['fail', errant.join(', '), 'the primary does not have it: agent explain says what happens next'];
@@ -90,7 +99,7 @@ const durability = ({ server, role, isLossless }: Checked): Finding => {
   if (server.standbyNames === '')
     return ['fail', 'commits do not wait', 'synchronous_standby_names was changed: the agent restores it'];
   if (!server.commitsWait)
-    return ['fail', 'commits do not wait', 'synchronous_commit was changed: set it to on again'];
+    return ['fail', 'commits do not wait', 'synchronous_commit was changed: the agent restores it'];
   const found = `acknowledging replicas: ${server.acknowledgers}`;
   if (server.acknowledgers === 0 || server.isStalled) return ['fail', found, 'commits wait'];
   return server.exempt.length === 0
@@ -161,6 +170,25 @@ const settingsVerdict = ({ service }: Input, server: ServerState): CheckVerdict 
   };
 };
 
+/** Slots stay on a former primary, where no client looks for them. */
+const slotsVerdict = ({ readOnly: isStandby, idleSlots }: ServerState): CheckVerdict => {
+  const say = defineCheck(
+    'slots',
+    'member',
+    'no abandoned slot on a replica',
+    'that the slots of the primary are read',
+  );
+  const slot = idleSlots.find(({ pinsRows }) => pinsRows) ?? idleSlots[0];
+  if (!isStandby || slot === undefined)
+    return say('pass', isStandby ? 'none' : 'the primary', 'the server was asked');
+  const because = `nobody reads the slot ${slot.name}, which ${slot.pinsRows ? "holds up the primary's VACUUM" : 'keeps WAL'}`;
+  const remedy = `agent sql -e "SELECT pg_drop_replication_slot('${slot.name}')"`;
+  return {
+    ...say(slot.pinsRows ? 'degraded' : 'pass', because, remedy),
+    warning: { kind: 'limits', because, remedy },
+  };
+};
+
 export const roleOf = ({ service, config }: Input, base: BaseFacts, server: string | undefined): Recorded => {
   const instance = lastKnown(base.identity)?.value.instance;
   return recordedRole(
@@ -182,7 +210,11 @@ export const memberVerdicts = (
   if (reading?.kind !== 'known')
     return checks.map(([, say]) => say('unknown', 'not seen', reading?.because ?? ''));
   const server = reading.value;
+  const [member, primary] = [memberOf(observed), holderReport(input, base)];
+  const obstacle =
+    member && primary?.admitsReplicas ? obstacleOf(input, base, { member, server }, primary) : undefined;
   const checked = {
+    rejoins: obstacle !== undefined && obstacle.kind !== 'errant',
     server,
     role,
     isLossless: activeEpoch(base)?.lossless !== undefined,
@@ -195,5 +227,6 @@ export const memberVerdicts = (
       ...(find === lag && server.lagSeconds !== undefined && { measure: lagMeasure(server.lagSeconds) }),
     })),
     settingsVerdict(input, server),
+    slotsVerdict(server),
   ];
 };

@@ -46,6 +46,8 @@ const stateOf = ({ pg, server, db }: Node): ServerState => {
       overridden: [],
       exempt: [],
       unlogged: [],
+      idleSlots: [],
+      isFull: false,
       tablespaces: [],
       limits: {},
       raised: [],
