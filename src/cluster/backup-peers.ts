@@ -15,6 +15,8 @@ export const publishBackups = (
   proofs: VerificationJobStatus | undefined,
 ): JsonObject => ({
   ...(made?.newest && { newestBackup: made.newest }),
+  ...(made?.failed && { failedBackup: made.failed }),
+  ...(made?.unseen && { failedBackup: made.unseen }),
   ...(proofs?.proved && { provedBackup: proofs.proved }),
   ...(proofs?.failed && { unprovedBackup: { id: proofs.failed.id, at: proofs.failed.at } }),
 });
@@ -37,7 +39,7 @@ const latest = (all: readonly (Dated | undefined)[]): Dated | undefined =>
 
 export const withPeersBackups = (own: BackupJobStatus, peers: readonly JsonObject[]): BackupJobStatus => {
   const newest = latest([own.newest, ...peers.map((fields) => datedIn(fields, 'newestBackup'))]);
-  const { failed, ...rest } = own;
+  const { failed, instead: _, ...rest } = own;
   if (newest === undefined || newest === own.newest) return own;
   return { ...rest, newest, ...(failed && failed.at > newest.at && { failed }) };
 };

@@ -13,8 +13,8 @@ export interface BackupJobStatus {
   readonly newest?: { readonly id: string; readonly at: number };
   /** When the backup that this host is making began. It stays set if the run was killed. */
   readonly making?: number;
-  /** The last backup that failed here, if there is no newer one. */
-  readonly failed?: { readonly at: number; readonly because: string };
+  /** The last backup that failed here, if there is no newer one. `source`: the primary that it went through; empty on a primary. */
+  readonly failed?: { readonly at: number; readonly because: string; readonly source?: string };
   /** The last check of the target failed. */
   readonly unseen?: { readonly at: number; readonly because: string };
   /** After a failed backup, this host leaves the next one to other hosts until this time. */
@@ -23,6 +23,10 @@ export interface BackupJobStatus {
   readonly idle?: string;
   /** Since when this primary knows of no replica that could be backed up instead. */
   readonly alone?: number;
+  /** Since when this primary sees that a backup is due. */
+  readonly due?: number;
+  /** Why this primary made the newest backup, and no replica. */
+  readonly instead?: string;
   /** What would keep a backup from being made or restored. */
   readonly obstacles?: ObstaclesSeen;
   /** The newest backup has failed its verification, on whichever host. */

@@ -79,5 +79,15 @@ export const decodeAnswer = (text: string | undefined): BeginAnswer | undefined 
 };
 
 /** The name of one of a service's backup units, without its ending. The dot keeps it apart from a service `db-backup`. */
-export const backupUnitOf = (service: string, work: 'backup' | 'proof' | 'begin'): string =>
+export const backupUnitOf = (service: string, work: 'backup' | 'proof' | 'begin' | 'pgbackrest'): string =>
   `hostkeel-${service}.${work}`;
+
+/** pgBackRest's TLS server on a member of a cluster. The file `certificate` has the key too, and also serves the client. */
+export const backupServerOf = (service: string, configPath: string) => ({
+  unit: `${backupUnitOf(service, 'pgbackrest')}.service`,
+  port: 8432,
+  authority: configPath.replace(/\.conf$/, '-authority.pem'),
+  certificate: configPath.replace(/\.conf$/, '.pem'),
+  /** A replica that has lost power holds the primary's lock until its connection ends. */
+  keepAlive: ['--tcp-keep-alive-idle=15', '--tcp-keep-alive-interval=5', '--tcp-keep-alive-count=6'],
+});

@@ -111,14 +111,14 @@ export const authorityCertificate = (seed: Secret): string => {
   );
 };
 
-const alternativeName = (name: string): Buffer =>
-  /^\d+(\.\d+){3}$/.test(name)
+const alternativeName = (name: string, dnsOnly = false): Buffer =>
+  !dnsOnly && /^\d+(\.\d+){3}$/.test(name)
     ? der(0x87, Buffer.from(name.split('.').map(Number)))
     : der(0x82, Buffer.from(name));
 
 /** A server's certificate. Bookies read the role `hostkeel` from its organizational unit. */
 export const issue = (seed: Secret, request: Request): { readonly key: Secret; readonly chain: string } => {
-  const { service, names, from, until, serverOnly, roleless } = request;
+  const { service, names, from, until, serverOnly, roleless, dnsOnly } = request;
   const pair = keyPairFrom(
     p256,
     seed,
@@ -144,7 +144,7 @@ export const issue = (seed: Secret, request: Request): { readonly key: Secret; r
       // digitalSignature.
       extension('keyUsage', bits(hex('80'), 7), true),
       extension('extendedKeyUsage', sequence(oid('serverAuth'), ...(serverOnly ? [] : [oid('clientAuth')]))),
-      extension('subjectAltName', sequence(...names.map(alternativeName))),
+      extension('subjectAltName', sequence(...names.map((one) => alternativeName(one, dnsOnly)))),
     ],
   );
   return { key: pair.key, chain };

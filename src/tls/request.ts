@@ -8,6 +8,8 @@ export interface Request {
   readonly serverOnly?: boolean;
   /** It has no role, but is good for a client. */
   readonly roleless?: boolean;
+  /** Addresses are written as DNS names, the only kind that pgBackRest 2.45 reads. */
+  readonly dnsOnly?: boolean;
   /** ms since the Unix epoch. */
   readonly from: number;
   readonly until: number;

@@ -35,7 +35,7 @@ export interface TlsSource {
   readonly existing?: TlsMaterial;
   /** Absent for a client, which needs only the authorities. */
   readonly server?:
-    | (Pick<Request, 'service' | 'names' | 'serverOnly' | 'roleless'> & {
+    | (Pick<Request, 'service' | 'names' | 'serverOnly' | 'roleless' | 'dnsOnly'> & {
         readonly lifetime?: number | undefined;
         /** The operator's certificate must be good for a client too. */
         readonly asClient?: boolean;
@@ -160,6 +160,7 @@ const fromAuthority = async (
     service: server.service,
     ...(server.serverOnly && { serverOnly: true }),
     ...(server.roleless && { roleless: true }),
+    ...(server.dnsOnly && { dnsOnly: true }),
     names: [...new Set([address, ...server.names])],
     ...validityAt(seen.at.wall, server.lifetime ?? lifetimeMs),
   };

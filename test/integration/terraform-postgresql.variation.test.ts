@@ -22,7 +22,7 @@ it('gives the hosts the secret, ports, volume and bucket of PostgreSQL', async (
   const amongHosts = state('vpc_security_group_ingress_rule').filter((rule) =>
     String(rule['referenced_security_group_id']).endsWith(String(rule['security_group_id'])),
   );
-  expect(amongHosts.map((rule) => rule['from_port']).toSorted()).toEqual([5432, 8701]);
+  expect(amongHosts.map((rule) => rule['from_port']).toSorted()).toEqual([5432, 8432, 8701]);
 
   const { bootcmd, write_files: files } = parse(atob(String(state('launch_template')[0]?.['user_data'])));
   const { secrets, services } = parse(files[0].content);

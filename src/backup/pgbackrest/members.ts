@@ -1,7 +1,9 @@
-/** Which member of a cluster does what: the primary makes the backups, and a replica verifies them. Pure. */
+/** Which member of a cluster does what: replicas make the backups and verify them, and the primary stands in. Pure. */
 
 import { datedIn } from '../../cluster/backup-peers.ts';
+import { turnAmong } from '../../failover/members/backup-turn.ts';
 import { publishedIn } from '../../failover/role/voters.ts';
+import type { BackupJobStatus } from '../../model/backup-status.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { JsonObject } from '../../model/json.ts';
 
@@ -21,6 +23,67 @@ export const notPrimary = (members: Members, what: string): OperatorError => {
     `only the primary ${what}, and this server is not the primary`,
     primary === undefined ? 'agent status says why there is none' : `run this on ${primary}`,
   );
+};
+
+export interface Request {
+  readonly wanted: 'full' | 'incr' | 'due';
+  readonly here: boolean;
+}
+
+/** `idle`: why this member makes no backup. `instead`: why the primary makes it. */
+export type Part = Pick<BackupJobStatus, 'idle' | 'instead'>;
+
+/** Lag does no harm, because pgBackRest waits until the replica has replayed the backup's start. */
+export const replicaPart = ({ self, peers }: Members, { wanted }: Request, streams: boolean): Part => {
+  const stopped = 'replication does not run';
+  if (!streams && wanted !== 'due')
+    throw new OperatorError(
+      'refused',
+      `${stopped}, and a backup needs the primary`,
+      'run it on another host',
+    );
+  if (!streams) return { idle: stopped };
+  const named = [...peers.values()].map(({ backupBy }) => backupBy).find((id) => typeof id === 'string');
+  return wanted !== 'due' || named === self ? {} : { idle: `it is the turn of ${named ?? 'the primary'}` };
+};
+
+/** The primary's third run after the one that found a backup due, ms. */
+const patienceMs = 40 * 60_000;
+
+export const primaryPart = (
+  { peers }: Members,
+  { wanted, here }: Request,
+  { newest, at, due = at }: BackupJobStatus,
+): Part => {
+  if (here) return {};
+  const turn = turnAmong(peers, newest?.at ?? 0);
+  if ('because' in turn) return { instead: turn.because };
+  if (wanted !== 'due')
+    throw new OperatorError(
+      'refused',
+      'this server is the primary, and a replica could be backed up instead',
+      `run it on ${turn.replica}, or force it on this host: --here`,
+    );
+  return at - due < patienceMs
+    ? { idle: `it is the turn of ${turn.replica}` }
+    : { instead: `${turn.replica} has not begun it in time` };
+};
+
+/** Adds to a fresh note what holds until there is a newer backup. A run that was killed has failed. */
+export const carriedOver = (
+  noted: BackupJobStatus,
+  fresh: BackupJobStatus,
+  isDue: boolean,
+): BackupJobStatus => {
+  const failed =
+    noted.making === undefined ? noted.failed : { at: noted.making, because: 'it was interrupted' };
+  const { due = fresh.at, instead } = noted.newest?.id === fresh.newest?.id ? noted : fresh;
+  return {
+    ...fresh,
+    ...(failed && failed.at > (fresh.newest?.at ?? 0) && { failed }),
+    ...(isDue && { due }),
+    ...(instead && { instead }),
+  };
 };
 
 /** The first of the replicas that have not failed at it, else the one that failed longest ago. The primary only without replicas. */

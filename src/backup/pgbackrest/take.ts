@@ -42,7 +42,7 @@ export const dueNow = (
 };
 
 /** Asks this host's own server. */
-const askServer = async (work: Work, sql: string): Promise<string> => {
+export const askServer = async (work: Work, sql: string): Promise<string> => {
   const { server } = work.repository;
   const version = await readFile(`${server.datadir}/PG_VERSION`, 'utf8').catch(() => {
     throw new OperatorError(
@@ -54,8 +54,11 @@ const askServer = async (work: Work, sql: string): Promise<string> => {
   return ask(work, { ...server, version: version.trim() }, sql);
 };
 
+const timelineQuery = `SELECT coalesce((SELECT to_hex(received_tli) FROM pg_stat_wal_receiver), pg_walfile_name(pg_current_wal_lsn()))`;
+
+/** Of a primary, or of a standby that streams. */
 export const timelineNow = async (work: Work): Promise<number> =>
-  timelineOf(await askServer(work, 'SELECT pg_walfile_name(pg_current_wal_lsn())'));
+  timelineOf(await askServer(work, timelineQuery));
 
 /** Whether the server runs and is no standby. */
 export const isPrimary = (work: Work): Promise<boolean> =>
@@ -102,22 +105,25 @@ export const sparing = (
   return isAtRisk ? ['--repo1-retention-full-type=count', `--repo1-retention-full=${count}`] : [];
 };
 
-/** Returns what is stored afterwards. pgBackRest removes what `keep` does not cover. */
+/** Returns what is stored afterwards. pgBackRest removes what `keep` does not cover. `primary`: how a standby reaches it. */
 export const takeBackup = async (
   work: Work,
   before: RepositoryCatalog,
   kind: Kind,
   verified: string | undefined,
+  primary: readonly string[] = [],
 ): Promise<RepositoryCatalog> => {
   // pgBackRest refuses a promoted server until its first checkpoint, which is spread over minutes.
-  if (work.repository.isShared) await askServer(work, 'SET statement_timeout = 0; CHECKPOINT');
+  if (work.repository.isShared && primary.length === 0)
+    await askServer(work, 'SET statement_timeout = 0; CHECKPOINT');
   // A repository without a backup may have been set up for a database that is gone.
   if (before.backups.length === 0)
-    await pgbackrest(work, before.hasStanza ? 'stanza-upgrade' : 'stanza-create');
+    await pgbackrest(work, before.hasStanza ? 'stanza-upgrade' : 'stanza-create', ...primary);
   await pgbackrest(
     work,
     'backup',
     `--type=${kind}`,
+    ...(primary.length === 0 ? [] : ['--backup-standby', ...primary]),
     ...sparing(work.repository, before, { kind, verified, now: Date.now() }),
   );
   return readRepositoryCatalog(work);

@@ -2,6 +2,7 @@
 
 import type { RestoreGoal } from '../../backup/binlogs/to.ts';
 import { archive, backUp, listStored } from '../../backup/pgbackrest/jobs/backup.ts';
+import { backUpMember } from '../../backup/pgbackrest/jobs/backup-member.ts';
 import { beginFrom } from '../../backup/pgbackrest/jobs/begin.ts';
 import { findRepository, type OpenRepository } from '../../backup/pgbackrest/jobs/open.ts';
 import { restoreInto, verifyIfDue, verifyRepositoryBackup } from '../../backup/pgbackrest/jobs/restore.ts';
@@ -22,7 +23,10 @@ const actions: { readonly [action: string]: Action } = {
         "a repository's encryption cannot change: leave out --unencrypted, and set a new backup.name",
       );
     const byHand = optionFlag(ctx.options, 'incremental') ? 'incr' : 'full';
-    const report = await backUp(open, optionFlag(ctx.options, 'due') ? 'due' : byHand);
+    const wanted = optionFlag(ctx.options, 'due') ? 'due' : byHand;
+    const report = open.repository.isShared
+      ? await backUpMember(open, { wanted, here: optionFlag(ctx.options, 'here') }, doingOf(ctx))
+      : await backUp(open, wanted);
     if (report !== undefined) emit(ctx, report, () => takenText(report, styled(ctx.colour)));
   },
   logs: async (ctx, open) => {

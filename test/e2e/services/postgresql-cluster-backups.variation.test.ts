@@ -1,6 +1,6 @@
 /**
- * The backups of a PostgreSQL cluster through a failover, a new member, two rewinds and the loss of all data. Each test builds on the
- * one before. By default postgresql-backups.test.ts holds the commands, on a single server.
+ * A PostgreSQL cluster's backups, from a replica and through failovers, a new member, two rewinds and the loss of all data. Each test
+ * builds on the one before. By default postgresql-backups.test.ts holds the commands, on a single server.
  */
 
 import { chmodSync } from 'node:fs';
@@ -8,17 +8,19 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
+import { isAcknowledged } from '../../../lab/client/row.ts';
 import { type Cluster, hurried, idOf, layCluster, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
 import { agent, sql, untilConverged } from '../../../lab/cluster/look.ts';
 import { sharedDisk } from '../../../lab/cluster/shared-disk.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import type { BackupReport } from '../../../src/backup/report/backup.ts';
-import { untilWhole } from '../../support/postgresql/cluster.ts';
+import { reconfigure, rolesOf, succeeds, underLoad, untilWhole } from '../../support/postgresql/cluster.ts';
 
 const patiently = { timeout: 150_000, interval: 1_000 };
-const yaml = hurried(
+let yaml = hurried(
   `${postgresqlYaml}      backup: { target: /srv/backups, full: 7d, incremental: never, verify: 7d, begin: latest }\n`,
   'cycle: 5s',
+  'restart_interval: 2s',
 );
 const query = "SELECT string_agg(n::text, ' ' ORDER BY n) FROM t";
 const disk = sharedDisk('/srv/backups');
@@ -45,15 +47,49 @@ const moment = async (): Promise<string> => {
   return new Date().toISOString().slice(0, 19).replace('T', ' ');
 };
 
-const restored = async (host: Host, to: string): Promise<string> => {
+const restored = async (host: Host, to: string, asked = query): Promise<string> => {
   const printed = await ok(host, 'restore', '--to', to, '--into', '/srv/back');
   const [start, , stop] = printed.split('\n').filter((line) => line.startsWith('  '));
-  const read = `runuser -u postgres -- psql -XAt -h /srv/back -c "${query}"`;
+  const read = `runuser -u postgres -- psql -XAt -h /srv/back -c "${asked}"`;
   return (await sh(host, `${start} >&2; ${read}; ${stop} >&2; rm -r /srv/back`)).trim();
 };
 
 const stop = (host: Host) => sh(host, 'systemctl stop hostkeel hostkeel-db hostkeel-db.backup.timer');
 const start = (host: Host) => sh(host, 'systemctl start --no-block hostkeel');
+
+const whose = '/var/lib/hostkeel-db/data/base/whose';
+/** A file among the data that differs by host, so that a restore shows whose files were read. */
+const markData = (hosts = cluster.hosts) =>
+  Promise.all(
+    hosts.map((host) => sh(host, `rm -f ${whose}; printf ${idOf(host)} >${whose}; chown postgres: ${whose}`)),
+  );
+const readFrom = (host: Host) => restored(host, 'latest', "SELECT pg_read_file('base/whose')");
+/** A backup on that host hangs at this file. */
+const blockData = (host: Host) => sh(host, `rm ${whose}; runuser -u postgres -- mkfifo ${whose}`);
+const untilBlocked = (host: Host) =>
+  vi.waitFor(() => sh(host, 'grep -qs -e wait_for_partner -e fifo_open /proc/[0-9]*/wchan'), patiently);
+/** A new repository makes a backup due. */
+const named = (name: string) =>
+  yaml.replace('backup: {', `backup: { name: ${name},`).replace('verify: 7d, ', '');
+const untilNamed = (name: string) =>
+  vi.waitFor(
+    () => onAll((host) => sh(host, `grep -q /${name}/ /etc/hostkeel-db/pgbackrest.conf`)),
+    patiently,
+  );
+
+/** The replicas restart by themselves, and the primary after a switchover. */
+const changeArchiveMode = async (text: string, mode: string): Promise<Host> => {
+  const untilMode = (hosts: readonly Host[]) =>
+    vi.waitFor(async () => {
+      for (const host of hosts) expect(await sql(host, 'SHOW archive_mode')).toBe(mode);
+    }, patiently);
+  const old = await primary();
+  await reconfigure(cluster.hosts, text);
+  await untilMode(others(old));
+  await vi.waitFor(() => succeeds(old, 'switchover', '--yes'), patiently);
+  await untilMode([old]);
+  return untilWhole(cluster.hosts);
+};
 
 beforeAll(async () => {
   cluster = await layCluster({ name: 'pg-cluster-backups', server: 'postgresql', yaml });
@@ -80,7 +116,8 @@ it('a single server becomes the first primary, and its backup leads into the clu
   await sh(single, 'systemctl restart --no-block hostkeel');
   await Promise.all(others(single).map((host) => host.boot('started')));
   await untilAllRead('1');
-  const lead = await untilWhole(cluster.hosts);
+  // No server takes writes while the single one restarts as a member.
+  const lead = await vi.waitFor(() => untilWhole(cluster.hosts), patiently);
   await sql(lead, 'INSERT INTO t VALUES (2)');
   await ok(lead, 'backup', 'logs');
   expect(await restored(others(lead)[0], 'latest')).toBe('1 2');
@@ -91,7 +128,6 @@ it('the timers of all members make no second backup, and replicas name the prima
   await onAll((host) => sh(host, 'systemctl start hostkeel-db.backup hostkeel-db.proof'));
   expect(await stored(lead)).toHaveLength(1);
   for (const args of [
-    ['backup', 'now'],
     ['backup', 'logs'],
     ['rewind', '--to', 'latest'],
   ])
@@ -144,7 +180,7 @@ it.for([
 });
 
 it('a rewind takes all members back, and another undoes it', async () => {
-  await ok(await primary(), 'backup', 'now', '--incremental');
+  await vi.waitFor(async () => ok(await primary(), 'backup', 'now', '--incremental', '--here'), patiently);
   await sql(await primary(), 'INSERT INTO t VALUES (7)');
   moments.beforeRewind = await moment();
   await ok(await primary(), 'rewind', '--to', moments.beforeFailover, '--yes');
@@ -160,13 +196,84 @@ it('a new cluster begins with all that is archived', async () => {
   await sql(await primary(), 'INSERT INTO t VALUES (9)');
   await ok(await primary(), 'backup', 'logs');
   await onAll(stop);
+  yaml = yaml.replace('cluster:\n', 'cluster:\n  incarnation: second\n');
   await onAll(async (host) => {
     await sh(host, 'rm -r /var/lib/hostkeel/* /var/lib/hostkeel-db /etc/hostkeel-db');
-    await host.writeFile(
-      '/etc/hostkeel/agent.yaml',
-      yaml.replace('cluster:\n', 'cluster:\n  incarnation: second\n'),
-    );
+    await host.writeFile('/etc/hostkeel/agent.yaml', yaml);
     await start(host);
   });
   await untilAllRead('1 2 3 4 5 6 7 9');
+}, 600_000);
+
+it('backups are added to a running cluster, and a replica makes the first', async () => {
+  await untilWhole(cluster.hosts);
+  await changeArchiveMode(yaml.replace(/^ +backup: .*\n/m, ''), 'off');
+  await onAll((host) =>
+    sh(host, 'test ! -e /etc/hostkeel-db/pgbackrest.pem; ! systemctl is-active hostkeel-db.pgbackrest'),
+  );
+  await markData();
+  const lead = await changeArchiveMode(named('added'), 'always');
+  await untilStored(lead, 1);
+  expect(others(lead).map(idOf)).toContain(await readFrom(lead));
+  expect(await restored(lead, 'latest')).toBe(await sql(lead, query));
+}, 600_000);
+
+it('one backup by hand runs at a time, and holds up no switchover', async () => {
+  const [lead, one, other] = await rolesOf(cluster.hosts);
+  expect(await agent(lead, 'backup', 'now')).toMatchObject({
+    code: 4,
+    stderr: expect.stringContaining('--here'),
+  });
+  await markData();
+  await blockData(one);
+  const cut = one.run(['agent', 'backup', 'now'], { timeoutMs: 200_000 }).catch(String);
+  await untilBlocked(one);
+  for (const host of [lead, other])
+    expect(await agent(host, 'backup', 'now', '--here')).toMatchObject({ code: 75 });
+  await succeeds(lead, 'switchover', '--to', idOf(one), '--yes');
+  expect(await cut).toContain('stopped replicating');
+  await markData();
+  await onAll((host) => sh(host, 'systemctl start hostkeel-db.backup'));
+  await vi.waitFor(() => ok(other, 'backup', 'now', '--incremental'), patiently);
+  await ok(other, 'backup', 'now');
+  expect(await readFrom(one)).toBe(idOf(other));
+}, 600_000);
+
+it('a backup that a failover cuts short is made again, and restores all acknowledged rows', async () => {
+  const { rows, writer } = await underLoad(cluster, async (_, [old, ...replicas]) => {
+    const [first] = replicas.toSorted((a, b) => (idOf(a) < idOf(b) ? -1 : 1)) as [Host];
+    await markData();
+    await blockData(first);
+    await reconfigure(cluster.hosts, named('cut'));
+    await untilNamed('cut');
+    await onAll((host) => sh(host, 'systemctl start --no-block hostkeel-db.backup'));
+    await untilBlocked(first);
+    await old.pullPlug();
+    await markData([first]);
+    await untilStored(await primary(replicas), 1);
+    await old.boot('started');
+  });
+  await ok(writer, 'backup', 'logs');
+  const found = new Set((await restored(writer, 'latest', 'TABLE client.numbers')).split('\n').map(Number));
+  expect(rows.filter(isAcknowledged).filter(({ n }) => !found.has(n))).toEqual([]);
+  expect(others(writer).map(idOf)).toContain(await readFrom(writer));
+}, 600_000);
+
+it('the primary makes the backup if all replicas fail, and says why', async () => {
+  const lead = await primary();
+  const dropIn = '/run/systemd/system/hostkeel-db.pgbackrest.service.d';
+  await markData();
+  await sh(lead, `mkdir ${dropIn}; printf '[Service]\\nPrivateNetwork=yes' >${dropIn}/closed.conf`);
+  await sh(lead, 'systemctl daemon-reload; systemctl restart hostkeel-db.pgbackrest');
+  await reconfigure(cluster.hosts, named('closed'));
+  await untilNamed('closed');
+  await onAll((host) => sh(host, 'systemctl start --no-block hostkeel-db.backup'));
+  await vi.waitFor(
+    async () =>
+      expect((await agent(lead, 'check', '--format=json')).stdout).toMatch(
+        /the primary made it, because .*port 8432/,
+      ),
+    patiently,
+  );
+  expect(await readFrom(lead)).toBe(idOf(lead));
 }, 600_000);

@@ -3,14 +3,15 @@
  * test/e2e/services/postgresql-cluster-backups.variation.test.ts has the same script under agents.
  */
 
-import { globSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, globSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ensurePackages } from '../../../lab/apt.ts';
 import { must } from '../../../lab/bed/run.ts';
 import { readRepositoryCatalog } from '../../../src/backup/pgbackrest/catalog.ts';
 import { restoreWith } from '../../../src/backup/pgbackrest/restore.ts';
+import { primaryOptions } from '../../../src/backup/pgbackrest/standby.ts';
 import {
   archiveNow,
   dueHere,
@@ -19,7 +20,21 @@ import {
 } from '../../../src/backup/pgbackrest/take.ts';
 import { type End, routeTo } from '../../../src/backup/pgbackrest/timelines.ts';
 import { ask, runAsServer } from '../../../src/backup/pgbackrest/tool.ts';
+import { reveal } from '../../../src/host/reveal.ts';
+import type { AgentConfig } from '../../../src/model/config.ts';
+import { backupServerOf } from '../../../src/model/repository.ts';
+import {
+  archiveNotesOf,
+  archiveScript,
+  archiveScriptPath,
+} from '../../../src/services/postgresql/backup/archive-script.ts';
 import { restoreScript } from '../../../src/services/postgresql/backup/desired-fill.ts';
+import { certificateSourceOf, serverArgv } from '../../../src/services/postgresql/backup/desired-server.ts';
+import { backupSchema } from '../../../src/services/postgresql/backup/options.ts';
+import { withTag } from '../../../src/services/postgresql/cluster/position.ts';
+import { authorityCertificate, issue, validityAt } from '../../../src/tls/authority.ts';
+import { secretFor } from '../../../src/tls/keys.ts';
+import { freePort } from '../../support/builders/host.ts';
 import { type ArchivingServer, startArchivingServers } from '../../support/postgresql/archiving.ts';
 
 const patiently = { timeout: 40_000, interval: 200 };
@@ -88,6 +103,76 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
     await archiveNow(c.work);
     expect(archived()).toContain('00000003.history');
     expect(await restored(a, 'latest')).toBe('1 2');
+  });
+
+  it('takes nothing of a second timeline with the same number, nor of its successor, until the repository is new', async () => {
+    const { a, b, c, archived } = await backedUp();
+    await a.run('pg_ctl', 'stop');
+    await c.run('pg_ctl', 'stop');
+    await b.promote();
+    await a.start();
+    await a.follow(b);
+    await b.sql('INSERT INTO t VALUES (1)');
+    await archiveNow(b.work);
+    await Promise.all([a.kill(), b.kill()]);
+    const [before, { repository }] = [archived(), c.work];
+    const mark = `${archiveNotesOf(repository.server)}.diverged`;
+    writeFileSync(archiveScriptPath(repository), archiveScript(repository, true));
+    appendFileSync(join(c.home, 'data/pg_wal/00000002.history'), withTag('', 'other'));
+    appendFileSync(join(c.home, 'data/postgresql.conf'), 'synchronous_commit = local\n');
+    for (const n of [2, 3]) {
+      rmSync(mark, { force: true });
+      await c.start();
+      await c.promote();
+      await c.sql(`INSERT INTO t VALUES (${n}); SELECT pg_switch_wal()`);
+      await vi.waitFor(() => expect(existsSync(mark)).toBe(true), patiently);
+      if (n === 2) await c.run('pg_ctl', 'stop');
+    }
+    expect(archived()).toEqual(before);
+    expect(await restored(a, 'latest')).toBe('1');
+    c.useRepository('repo/new');
+    await takeBackup(c.work, await readRepositoryCatalog(c.work), 'full', undefined);
+    expect([await restored(c, 'latest'), existsSync(mark)]).toEqual(['2 3', false]);
+  });
+
+  it("gets a standby's backup, and admits no other certificate of the same authority", async () => {
+    const { a, b } = await backedUp();
+    const seed = secretFor('tls', 'a'.repeat(64));
+    const of = (name: string) => ({ service: 'db', config: { cluster: { name } } as AgentConfig });
+    const give = async ({ work }: ArchivingServer, name: string, more = {}) => {
+      const { authority, certificate } = backupServerOf('db', work.repository.configPath);
+      const request = { service: '', ...certificateSourceOf(of(name)).server, names: ['127.0.0.1'], ...more };
+      const { key, chain } = issue(seed, { ...request, ...validityAt(Date.now(), 86_400_000) });
+      writeFileSync(authority, authorityCertificate(seed));
+      writeFileSync(certificate, reveal([key, chain]), { mode: 0o600 });
+      await must(['chown', 'postgres:', certificate]);
+    };
+    const port = await freePort();
+    const local = (word: string) =>
+      word.replace('=8432', `=${port}`).replace('0.0.0.0', '127.0.0.1').replace('/etc/hostkeel-db', a.home);
+    const backed = {
+      ...of('orders'),
+      ...a.work.repository,
+      backup: backupSchema.parse({ target: '/b' }),
+      isMember: true,
+    };
+    await give(a, 'orders');
+    const end = new AbortController();
+    onTestFinished(() => end.abort());
+    runAsServer({ ...a.work, signal: end.signal }, serverArgv(backed).map(local)).catch(() => undefined);
+    const primary = primaryOptions('db', a.work.repository, { host: '127.0.0.1', port: '5432' }).map(
+      (word) => (word.endsWith('.pem') ? word.replace(a.home, b.home) : local(word)),
+    );
+    const take = async () =>
+      takeBackup(b.work, await readRepositoryCatalog(b.work), 'incr', undefined, primary);
+    for (const [name, more] of [['billing'], ['orders', { service: 'mysql' }]] as const) {
+      await give(b, name, more);
+      await expect(take()).rejects.toThrow('access denied');
+    }
+    await give(b, 'orders');
+    await a.sql('INSERT INTO t VALUES (1)');
+    expect(await dueHere(b.work, await take())).toBeUndefined();
+    expect(await restored(b, undefined)).toBe('1');
   });
 
   it('fills a standby across a failover, but not across a gap', async () => {

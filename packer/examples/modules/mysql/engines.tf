@@ -21,7 +21,7 @@ locals {
     }
     postgresql = {
       port        = 5432
-      other_ports = {}
+      other_ports = { pgbackrest = 8432 }
       keys        = ["db", "peer", "replication", "tls"]
       data        = "/var/lib/hostkeel-db"
     }

@@ -23,7 +23,7 @@ import {
   writeNote,
 } from './open.ts';
 
-const seen = ({ since }: BackupJobStatus, { backups }: RepositoryCatalog): BackupJobStatus => {
+export const seen = ({ since }: BackupJobStatus, { backups }: RepositoryCatalog): BackupJobStatus => {
   const last = backups.at(-1);
   return { ...firstNotes(Date.now()), since, ...(last && { newest: { id: last.id, at: last.ended } }) };
 };
@@ -32,23 +32,34 @@ const seen = ({ since }: BackupJobStatus, { backups }: RepositoryCatalog): Backu
 export const causeOf = (error: unknown): string =>
   error instanceof OperatorError ? `${error.message} (${error.remedy})` : messageOf(error);
 
-const isIdle = async (open: OpenRepository): Promise<boolean> =>
-  open.repository.isShared === true && !(await isPrimary(open));
+export const failureOf = ({ signal }: OpenRepository, error: unknown) => ({
+  at: Date.now(),
+  because: signal.aborted ? 'it was interrupted' : causeOf(error),
+});
 
-/** Makes a backup. Undefined if `wanted` is `due` and no backup is due. */
+export const backupNotesPath = ({ paths, service }: OpenRepository): string =>
+  join(paths.state, notesOf(service).backups);
+
+export const readBackupNotes = async (open: OpenRepository): Promise<BackupJobStatus> =>
+  decodeBackupStatus(await readNote(backupNotesPath(open))) ?? firstNotes(Date.now());
+
+export const takenReport = (
+  open: OpenRepository,
+  before: RepositoryCatalog,
+  after: RepositoryCatalog,
+): BackupReport => {
+  const kept = new Set(after.backups.map(({ id }) => id));
+  const removed = before.backups.map(({ id }) => id).filter((id) => !kept.has(id));
+  return { ...open.report(after.backups.slice(-1)), removed };
+};
+
+/** Makes a backup of a single server. Undefined if `wanted` is `due` and no backup is due. */
 export const backUp = (open: OpenRepository, wanted: Kind | 'due'): Promise<BackupReport | undefined> =>
   withServiceLock(open, 'backup', async () => {
-    const path = join(open.paths.state, notesOf(open.service).backups);
-    const { making: _, ...noted } = decodeBackupStatus(await readNote(path)) ?? firstNotes(Date.now());
+    const path = backupNotesPath(open);
+    const { making: _, ...noted } = await readBackupNotes(open);
     let status: BackupJobStatus = noted;
-    const onlyLooks = await isIdle(open);
-    if (onlyLooks && wanted !== 'due') throw notPrimary(await open.members(), 'makes backups');
     try {
-      if (onlyLooks) {
-        const idle = 'the primary makes the backups';
-        await writeNote(path, { ...seen(status, await readRepositoryCatalog(open)), idle });
-        return undefined;
-      }
       const before = await openRepositoryCatalog(open);
       status = seen(status, before);
       const kind = wanted === 'due' ? await dueHere(open, before) : wanted;
@@ -56,12 +67,9 @@ export const backUp = (open: OpenRepository, wanted: Kind | 'due'): Promise<Back
       if (kind === undefined) return undefined;
       const after = await takeBackup(open, before, kind, (await readVerifyNotes(open)).proved?.id);
       await writeNote(path, seen(status, after));
-      const kept = new Set(after.backups.map(({ id }) => id));
-      const removed = before.backups.map(({ id }) => id).filter((id) => !kept.has(id));
-      return { ...open.report(after.backups.slice(-1)), removed };
+      return takenReport(open, before, after);
     } catch (error) {
-      const because = open.signal.aborted ? 'it was interrupted' : causeOf(error);
-      await writeNote(path, { ...status, failed: { at: Date.now(), because } }).catch(() => undefined);
+      await writeNote(path, { ...status, failed: failureOf(open, error) }).catch(() => undefined);
       throw error;
     }
   });
@@ -88,7 +96,8 @@ export const listStored = async (open: OpenRepository): Promise<BackupReport> =>
 };
 
 export const archive = async (open: OpenRepository): Promise<BackupReport> => {
-  if (await isIdle(open)) throw notPrimary(await open.members(), 'archives WAL');
+  if (open.repository.isShared && !(await isPrimary(open)))
+    throw notPrimary(await open.members(), 'archives WAL');
   await archiveNow(open);
   return open.report([]);
 };

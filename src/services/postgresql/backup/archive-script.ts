@@ -6,6 +6,13 @@ import type { Repository } from '../../../model/repository.ts';
 export const archiveScriptPath = ({ configPath }: Repository): string =>
   posix.join(posix.dirname(configPath), 'pgbackrest-archive.sh');
 
+/** Begins the paths of the script's notes. */
+export const archiveNotesOf = ({ socketDirectory, port }: Repository['server']): string =>
+  `${socketDirectory}/.hostkeel-archive-${port}`;
+
+export const diverged =
+  'nothing is archived, because the repository has another timeline of the same number, which a failover has given up: set a new backup.name on all members';
+
 /** Whether as many replicas as a commit waits for, and at least one, have the WAL up to `$position`. */
 const isReplicated = `SELECT count(*) >= coalesce(substring(current_setting('synchronous_standby_names') FROM '([0-9]+) *[(]')::int, 1)
     FROM pg_stat_replication WHERE state = 'streaming' AND replay_lsn IS NOT NULL AND flush_lsn >= '$position'
@@ -14,7 +21,7 @@ const isReplicated = `SELECT count(*) >= coalesce(substring(current_setting('syn
 /** The server runs it in the data directory, with the path of a WAL file. `isAlone`: the cluster has no other member. */
 export const archiveScript = ({ configPath, stanza, server }: Repository, isAlone: boolean): string => `
 export LC_ALL=C
-path=$1 name=\${1##*/} notes=${server.socketDirectory}/.hostkeel-archive-${server.port}
+path=$1 name=\${1##*/} notes=${archiveNotesOf(server)}
 mapfile -t server <postmaster.pid
 read -r program _ <postmaster.opts
 # A note counts for one repository and one run of the server, which is promoted only once.
@@ -62,6 +69,22 @@ hold() {
   return 1
 }
 
+# pgBackRest would replace a history file, and mix the segments of two timelines. So the newest of this server's timelines
+# that the repository knows must have the same history there. Comments after the last entry are added later.
+check_history() {
+  local own=pg_wal/$timeline.history id stored
+  [ -e "$own" ] || return 0
+  for id in $((16#$timeline)) $(grep -o '^[0-9]*' "$own" | tac); do
+    backrest archive-get "$(printf %08X "$id").history" "$notes.history"
+    case $? in 0) ;; 1) continue ;; *) return 1 ;; esac
+    stored=$(tac "$notes.history" | sed -n '/^[0-9]/,$p' | tac)
+    [[ $(<"$own") != "$stored"* ]] || break
+    echo '${diverged}' | tee "$notes.diverged" >&2
+    return 1
+  done
+  rm -f "$notes.diverged"
+}
+
 # Until a replica has this timeline, a successor could choose the same number for another one.
 begin_timeline() {
   local position file id
@@ -69,6 +92,7 @@ begin_timeline() {
   timeline=$(sql "SELECT left(pg_walfile_name('$position'), 8)") || return
   read_newest || newest=00000001
   until ${isAlone} || [[ $newest = $timeline?* ]] || [ "$(sql "${isReplicated}")" = t ]; do sleep 1; done
+  check_history || return
   for file in pg_wal/*.history; do
     id=\${file:7:8}
     if [[ $id = "$timeline" || ($id > $newest && $id < $timeline) ]]; then push "$file" || return; fi

@@ -12,6 +12,7 @@ import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import { listIf } from '../../common/observe.ts';
 import { backupAgeVerdict, noBackupRunVerdict } from '../../common/verdict-backup.ts';
 import { verificationVerdict } from '../../common/verdict-verification.ts';
+import { archiveNotesOf, diverged } from './archive-script.ts';
 import { type Timer, timerPathOf } from './desired-timers.ts';
 import { readJobNotes } from './observe.ts';
 import { type Backed, repositoryOf } from './options.ts';
@@ -36,8 +37,11 @@ const checkArchive = async (
     const measure = { name: 'backup_archive_wait_seconds', help, value: Math.round(age / 1_000) };
     const found =
       since === undefined ? 'none waits' : `${waiting.length} waiting, the oldest for ${showDuration(age)}`;
+    const isStandby = await files.exists(`${server.datadir}/standby.signal`);
+    if (since !== undefined && !isStandby && (await files.exists(`${archiveNotesOf(server)}.diverged`)))
+      return { ...say('fail', found, diverged), measure };
     if (age < waitsMs.degraded) return { ...say('pass', found, 'the archive keeps up'), measure };
-    if (await files.exists(`${server.datadir}/standby.signal`)) {
+    if (isStandby) {
       const because = `this standby keeps WAL until it sees it in the repository: run agent backup logs on the primary, and agent backup list here`;
       return { ...say('degraded', found, because), measure };
     }
@@ -66,7 +70,9 @@ export const checkBackups = async (
     status === undefined
       ? noBackupRunVerdict(await began('backup'), every, wall, unit)
       : backupAgeVerdict(status, every, wall, unit);
-  const found = [made, await checkArchive(backed, files, wall)];
+  const instead =
+    made.outcome === 'pass' && status?.instead ? `; the primary made it, because ${status.instead}` : '';
+  const found = [{ ...made, because: made.because + instead }, await checkArchive(backed, files, wall)];
   if (verify === undefined) return found;
   const proofs = {
     look: notes.proofs && withPeersProofs(notes.proofs, peers),

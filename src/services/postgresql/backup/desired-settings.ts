@@ -88,6 +88,8 @@ export const configFile = (backed: Backed, credentials: Credentials, home?: stri
     'archive-timeout': '180',
     // It refuses archive_mode = always, for fear that standbys push WAL too.
     'archive-mode-check': backed.isMember ? 'n' : undefined,
+    // After a failover, another host may still write to the backup that would be resumed.
+    resume: backed.isMember ? 'n' : undefined,
     'lock-path': `${server.socketDirectory}/pgbackrest-${service}`,
     'log-level-file': 'off',
     'log-level-console': 'off',

@@ -86,19 +86,24 @@ export const timerWants = (service: string, timer: Timer): readonly Want[] => [
   timerOf(service, timer),
 ];
 
-/** A new primary does not wait for its timer: the repository may not be set up yet, or the failover has cut a backup short. */
-export const firstRunWants = (service: string, facts: Facts): readonly Want[] => {
-  const { state, published, peers } = facts;
+/** A member does not wait for its timer when it gets the turn: a failover may have cut a backup short, or another has failed at it. */
+export const turnWants = (service: string, facts: Facts, isRunning: boolean): readonly Want[] => {
+  const { state, published, peers, identity } = facts;
   const [key, stage] = [`${service}.backupStarted`, `${service}/backups`];
   const record = lastKnown(facts.roles)?.value;
   const epoch = (record && lastActivated(record))?.epoch ?? 0;
-  if (published?.[service]?.['readOnly'] !== false || state.notes[key]?.['epoch'] === epoch) return [];
-  // A backup needs its WAL archived, and that waits for a replica.
-  if (peers.length > 0 && !publishedBy(peers, service).some(({ streams }) => streams === true)) return [];
-  const because = 'this server has become the primary, and a backup may be due';
-  const argv = ['systemctl', '--no-block', 'restart', `${backupUnitOf(service, 'backup')}.service`];
+  const by = [published?.[service], ...publishedBy(peers, service)]
+    .map((fields) => fields?.['backupBy'])
+    .find((id) => typeof id === 'string');
+  const isSameEpoch = state.notes[key]?.['epoch'] === epoch;
+  if (by === undefined || (isSameEpoch && state.notes[key]?.['by'] === by)) return [];
+  const because = `it is the turn of ${by}, and a backup may be due`;
+  const argv = ['systemctl', '--no-block', 'start', `${backupUnitOf(service, 'backup')}.service`];
+  const isOwn = by === lastKnown(identity)?.value.instance;
+  // That run may have looked before the turn came.
+  if (isOwn && isRunning) return [];
   return [
-    command(stage, 'first-run', argv, because),
-    note(stage, 'first-run', { notes: { [key]: { epoch } } }, because),
+    ...(isOwn ? [command(stage, 'turn', argv, because)] : []),
+    note(stage, 'turn', { notes: { [key]: { epoch, by } } }, because),
   ];
 };

@@ -8,8 +8,9 @@ import { beginOfRewind } from '../../common/replication/rewind.ts';
 import type { Input } from '../options.ts';
 import { backedOf } from './backed.ts';
 import { beginFiles, beginWants, begunWants } from './desired-begin.ts';
+import { serverLeaves, serverRemoval, serverWants } from './desired-server.ts';
 import { archiveScriptFile, settingsWant } from './desired-settings.ts';
-import { firstRunWants, removal, timers, timerWants, unitPathOf } from './desired-timers.ts';
+import { removal, timers, timerWants, turnWants, unitPathOf } from './desired-timers.ts';
 import type { BackupsSeen } from './observe.ts';
 import { configPathOf } from './options.ts';
 
@@ -63,10 +64,13 @@ export const backupStages = (
           [...(backed.isMember ? [service] : []), `${service}/backups`],
           timerWants(service, 'proof'),
         );
+  const server = backed?.isMember
+    ? stage('pgbackrest', [`${service}/backups`], serverWants(backed, seen.tls))
+    : stage('pgbackrest', [], seen.hasServer ? serverRemoval(input) : []);
   if (backed === undefined) {
     const keys: Want = { kind: 'absent', path: configPathOf(service, config), because: 'it holds keys' };
     const wants = seen.timers.includes('backup') ? [keys, ...removal(service, 'backup')] : [];
-    return [...stage('backups', [service], wants), ...proofs];
+    return [...stage('backups', [service], wants), ...server, ...proofs];
   }
   const wants = [
     ...begunWants(service),
@@ -74,10 +78,10 @@ export const backupStages = (
     settingsWant(backed, facts),
     ...(backed.isMember ? [archiveScriptFile(backed, facts)] : []),
     ...timerWants(service, 'backup'),
-    ...(backed.isMember ? firstRunWants(service, facts) : []),
+    ...(backed.isMember ? turnWants(service, facts, seen.isRunning === true) : []),
   ];
   // A member's server archives long before its stage is ready, which needs the other members.
-  return [...stage('backups', backed.isMember && hasData ? [] : [service], wants), ...proofs];
+  return [...stage('backups', backed.isMember && hasData ? [] : [service], wants), ...server, ...proofs];
 };
 
 /** What `agent remove` takes away. The repository stays. */
@@ -86,8 +90,9 @@ export const backupLeaves = ({ service, options, config }: Input) => {
   const units = timers.flatMap((timer) =>
     ['timer', 'service'].map((end) => `${backupUnitOf(service, timer)}.${end}`),
   );
+  const server = options.replication ? serverLeaves({ service, config }) : { units: [], files: [] };
   return {
-    units: [...units, `${backupUnitOf(service, 'begin')}.service`],
-    files: [...units.map(unitPathOf), ...beginFiles(service), configPathOf(service, config)],
+    units: [...units, ...server.units, `${backupUnitOf(service, 'begin')}.service`],
+    files: [...units.map(unitPathOf), ...server.files, ...beginFiles(service), configPathOf(service, config)],
   };
 };

@@ -2,7 +2,9 @@
 
 import { publishedBy } from '../../../cluster/backup-peers.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
+import { publishTurn } from '../../../failover/members/backup-turn.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { tlsMaterial } from '../../../tls/sources.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { publishRewind } from '../../common/replication/rewind.ts';
 import type { Observed } from '../observed.ts';
@@ -11,6 +13,7 @@ import { backedOf } from './backed.ts';
 import { checkBackups } from './check.ts';
 import { backupLeaves, backupStages } from './desired.ts';
 import { rewindStages } from './desired-rewind-member.ts';
+import { certificateSourceOf } from './desired-server.ts';
 import { observeBackups } from './observe.ts';
 import { backupKeys, backupProblems, repositoryOf } from './options.ts';
 
@@ -28,21 +31,30 @@ export const withBackups = (server: Postgresql): Postgresql => ({
     if (config.foreground !== undefined) return server.observe(input, base, ports, ctx);
     // First, so that a restore that has ended is seen with its data.
     const backups = await observeBackups(service, options.backup !== undefined, base.at, ports, ctx);
-    return { ...(await server.observe(input, base, ports, ctx)), backups };
+    const tls =
+      backedOf(input)?.isMember && (await tlsMaterial(certificateSourceOf(input), base, ports.files));
+    return {
+      ...(await server.observe(input, base, ports, ctx)),
+      backups: { ...backups, ...(tls && { tls }) },
+    };
   },
   desired: (input, facts, observed) =>
     (input.options.replication ? rewindStages(input, facts, observed) : undefined) ?? [
       ...server.desired(input, facts, observed),
       ...backupStages(input, facts, observed.backups, lastKnown(observed.disk)?.value.witness !== undefined),
     ],
-  publish: (input, observed, facts) => ({
-    ...server.publish(input, observed, facts),
-    ...(backedOf(input)?.isMember && {
+  publish: (input, observed, facts) => {
+    const own = server.publish(input, observed, facts);
+    if (!backedOf(input)?.isMember) return own;
+    const fields = {
+      ...own,
       ...observed.backups?.shared,
       ...publishRewind(facts),
       verifies: input.options.backup?.verify !== undefined,
-    }),
-  }),
+      backsUp: observed.backups?.hasServer === true,
+    };
+    return { ...fields, ...publishTurn(input.service, facts, fields) };
+  },
   check: async (input, base, ports, ctx, seen) => {
     const [own, backed] = [await server.check(input, base, ports, ctx, seen), backedOf(input)];
     if (backed === undefined) return own;

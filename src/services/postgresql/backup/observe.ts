@@ -12,11 +12,18 @@ import { type BeginAnswer, backupUnitOf, decodeAnswer, notesOf } from '../../../
 import type { Instant } from '../../../model/time.ts';
 import type { UnitState } from '../../../model/units.ts';
 import { decodeVerificationStatus } from '../../../model/verification-status.ts';
+import type { TlsMaterial } from '../../../tls/sources.ts';
 import { attempt, unitOf } from '../../common/observe.ts';
-import { type Timer, timerPathOf, timers } from './desired-timers.ts';
+import { type Timer, timerPathOf, timers, unitPathOf } from './desired-timers.ts';
 
 export interface BackupsSeen {
   readonly timers: readonly Timer[];
+  /** The unit of pgBackRest's server is installed. */
+  readonly hasServer?: boolean;
+  /** What that server is to have. */
+  readonly tls?: TlsMaterial;
+  /** On a member: the timer's unit is at work. */
+  readonly isRunning?: boolean;
   /** Absent without backups. */
   readonly begin?: { readonly unit: Reading<UnitState>; readonly answer: BeginAnswer | undefined };
   /** What other members need of the timers' notes. */
@@ -43,11 +50,22 @@ export const observeBackups = async (
   const there = await Promise.all(
     timers.map((timer) => files.exists(timerPathOf(service, timer)).catch(() => false)),
   );
-  const seen = { timers: timers.filter((_, i) => there[i]) };
+  const hasServer = await files
+    .exists(unitPathOf(`${backupUnitOf(service, 'pgbackrest')}.service`))
+    .catch(() => false);
+  const seen = { timers: timers.filter((_, i) => there[i]), hasServer };
   if (!isWanted) return seen;
   // In this order, a run that has ended has left its answer.
   const unit = await attempt(at, () => unitOf(units, `${backupUnitOf(service, 'begin')}.service`, ctx));
   const text = await files.read(`${runtimeDirectory}/${notesOf(service).answer}`).catch(() => undefined);
+  const run = hasServer
+    ? await unitOf(units, `${backupUnitOf(service, 'backup')}.service`, ctx).catch(() => undefined)
+    : undefined;
   const { made, proofs } = await readJobNotes(service, files);
-  return { ...seen, begin: { unit, answer: decodeAnswer(text) }, shared: publishBackups(made, proofs) };
+  return {
+    ...seen,
+    begin: { unit, answer: decodeAnswer(text) },
+    shared: publishBackups(made, proofs),
+    isRunning: run?.active === 'activating',
+  };
 };

@@ -1,0 +1,84 @@
+/** `agent backup now` on a member of a cluster: a replica makes the backup, and the primary only if none can. */
+
+import type { BackupJobStatus } from '../../../model/backup-status.ts';
+import { OperatorError } from '../../../model/errors.ts';
+import { backupUnitOf } from '../../../model/repository.ts';
+import type { BackupReport } from '../../report/backup.ts';
+import { runTool } from '../../servers/tool.ts';
+import { type RepositoryCatalog, readRepositoryCatalog } from '../catalog.ts';
+import { carriedOver, type Part, primaryPart, type Request, replicaPart } from '../members.ts';
+import { needServer, primaryOptions, type Source, sourceOf, whileFollowing } from '../standby.ts';
+import { dueHere, isPrimary, type Kind, openRepositoryCatalog, takeBackup } from '../take.ts';
+import { backupNotesPath, failureOf, readBackupNotes, seen, takenReport } from './backup.ts';
+import { type OpenRepository, readVerifyNotes, withServiceLock, writeNote } from './open.ts';
+
+/** Reads the repository, and decides what this member does. */
+const look = async (open: OpenRepository, request: Request, noted: BackupJobStatus) => {
+  const [members, leads, source] = [await open.members(), await isPrimary(open), await sourceOf(open)];
+  const asReplica = leads ? undefined : replicaPart(members, request, source !== undefined);
+  const isIdle = asReplica?.idle !== undefined;
+  const before = await (isIdle ? readRepositoryCatalog(open) : openRepositoryCatalog(open));
+  const due = isIdle ? undefined : await dueHere(open, before);
+  const status = carriedOver(noted, seen(noted, before), leads && due !== undefined);
+  const part: Part = asReplica ?? primaryPart(members, request, status);
+  return { before, status, part, source, kind: request.wanted === 'due' ? due : request.wanted };
+};
+
+const take = async (
+  open: OpenRepository,
+  before: RepositoryCatalog,
+  kind: Kind,
+  source: Source | undefined,
+) => {
+  const verified = (await readVerifyNotes(open)).proved?.id;
+  if (source === undefined) return takeBackup(open, before, kind, verified);
+  await needServer(open, open.service, source);
+  const primary = primaryOptions(open.service, open.repository, source);
+  return whileFollowing(open, source, (work) => takeBackup(work, before, kind, verified, primary));
+};
+
+/** After an upgrade of its package, the running server refuses all replicas. */
+const restartServer = ({ service, signal }: OpenRepository): Promise<unknown> =>
+  runTool(['systemctl', 'try-restart', `${backupUnitOf(service, 'pgbackrest')}.service`], signal).catch(
+    () => undefined,
+  );
+
+const endsWith = (error: unknown, exit: OperatorError['exit']): boolean =>
+  error instanceof OperatorError && error.exit === exit;
+
+/** Undefined if no backup is due on this host. */
+export const backUpMember = (
+  open: OpenRepository,
+  request: Request,
+  doing: (line: string) => void,
+): Promise<BackupReport | undefined> =>
+  withServiceLock(open, 'backup', async () => {
+    const note = (status: object) => writeNote(backupNotesPath(open), status);
+    const noted = await readBackupNotes(open);
+    const { before, status, part, source, kind } = await look(open, request, noted).catch(
+      async (error: unknown) => {
+        if (!open.signal.aborted && !endsWith(error, 'refused'))
+          await note({ ...noted, making: undefined, unseen: failureOf(open, error) }).catch(() => undefined);
+        throw error;
+      },
+    );
+    const { idle, instead } = part;
+    if (idle !== undefined || kind === undefined) return void (await note({ ...status, idle }));
+    await note({ ...status, making: Date.now() });
+    try {
+      const after = await take(open, before, kind, source);
+      await note({ ...seen(status, after), instead });
+      if (instead !== undefined) {
+        doing(`the primary made this backup, because ${instead}`);
+        await restartServer(open);
+      }
+      return takenReport(open, before, after);
+    } catch (error) {
+      const isLocked = endsWith(error, 'tempfail');
+      const failed = { ...failureOf(open, error), source: source?.host ?? '' };
+      const outcome = isLocked ? { idle: 'another backup is running' } : { failed };
+      await note({ ...status, ...outcome }).catch(() => undefined);
+      if (isLocked && request.wanted === 'due') return undefined;
+      throw error;
+    }
+  });
