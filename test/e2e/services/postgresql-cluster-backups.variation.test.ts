@@ -192,8 +192,18 @@ it('a rewind takes all members back, and another undoes it', async () => {
   await untilStored(await primary(), 4);
 }, 900_000);
 
-it('a new cluster begins with all that is archived', async () => {
+it('agents that have lost their state do not rewind again', async () => {
   await sql(await primary(), 'INSERT INTO t VALUES (9)');
+  await onAll(stop);
+  await onAll(async (host) => {
+    await sh(host, 'rm -r /var/lib/hostkeel/*');
+    await start(host);
+  });
+  await untilWhole(cluster.hosts);
+  await untilAllRead('1 2 3 4 5 6 7 9');
+});
+
+it('a new cluster begins with all that is archived', async () => {
   await ok(await primary(), 'backup', 'logs');
   await onAll(stop);
   yaml = yaml.replace('cluster:\n', 'cluster:\n  incarnation: second\n');

@@ -196,6 +196,12 @@ variation(
     expect(undone.code, undone.stdout + undone.stderr).toBe(0);
     await untilRows(present, '5');
     await untilStored(await primaryHostOf(present), 'seq_6_to_2000', () => look(present, 'hostkeel-logs'));
+    // Agents that have lost their state find both rewinds in the record, and must not repeat them.
+    for (const host of present)
+      await host.run(['sh', '-ec', 'systemctl stop hostkeel; rm /var/lib/hostkeel/state.json*']);
+    for (const host of present) await host.run(['systemctl', 'start', '--no-block', 'hostkeel']);
+    await untilAnswered(first, ['status'], 0, 'takes the writes', 200_000);
+    await untilRows(present, '2000');
     await lose({ ...cluster, hosts: present });
     const hosts: Host[] = [];
     for (const n of [1, 2, 3]) {

@@ -2,6 +2,7 @@
  * What all databases share of a rewind (the rewind rule in docs/internals/protocol.md). Once all hosts have put their data aside, each
  * agent restarts in the next incarnation. Pure.
  */
+
 import { countedMembers } from '../../../cluster/members/digest.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -11,7 +12,7 @@ import { descendsFrom, notedRewind, rewindIn, rewindNotes } from '../../../model
 import type { Rewind } from '../../../model/roles.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { ownStage } from '../desired-stage.ts';
-import { waitFor } from '../wants.ts';
+import { refuse, waitFor } from '../wants.ts';
 import { recordStage } from './record-stage.ts';
 import { roleStage } from './role-stages.ts';
 import { command, note } from './steps.ts';
@@ -105,15 +106,37 @@ const readyWants = (input: Input, facts: Facts, rewind: Rewind): readonly Want[]
     : enterWants(input, facts, rewind);
 };
 
+/** Undefined if this rewind is to replace the data. An agent that has lost its state reads all past rewinds again. */
+const keepingWants = (
+  input: Input,
+  facts: Facts,
+  rewind: Rewind,
+  dataOf: string | undefined,
+): readonly Want[] | undefined => {
+  if (dataOf === undefined) return undefined;
+  if (descendsFrom(dataOf, rewind.incarnation)) return enterWants(input, facts, rewind);
+  return descendsFrom(rewind.incarnation, dataOf)
+    ? undefined
+    : [
+        refuse(
+          `the data belongs to incarnation ${dataOf}, and this host's is rewound to ${rewind.incarnation}`,
+          `move the data away, or set cluster.incarnation to ${dataOf} on all hosts when the data moved with them`,
+        ),
+      ];
+};
+
 /** The stages of a rewind, which replace all other stages of the service. Undefined unless a rewind is requested. */
 export const stagesOfRewind = (
   input: Input,
   facts: Facts,
+  dataIncarnation: string | undefined,
   asideWants: () => readonly Want[] | undefined,
 ): readonly DesiredStage[] | undefined => {
   const rewind = rewindIn(lastKnown(facts.roles)?.value);
   if (rewind === undefined) return undefined;
-  const own = { ...ownStage(input, [], asideWants() ?? readyWants(input, facts, rewind)), dependsOn: [] };
+  const wants =
+    keepingWants(input, facts, rewind, dataIncarnation) ?? asideWants() ?? readyWants(input, facts, rewind);
+  const own = { ...ownStage(input, [], wants), dependsOn: [] };
   // Other services may depend on these.
   const waiting = [waitFor('barrier', 'the cluster has begun again', [input.service], because)];
   return [

@@ -1,4 +1,5 @@
 /** A member's part in a rewind (the rewind rule in docs/internals/protocol.md): it stops its server and puts the data aside. Pure. */
+
 import type { Facts } from '../../../model/facts.ts';
 import { backupUnitOf } from '../../../model/repository.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
@@ -11,7 +12,7 @@ import {
 import { command } from '../../common/replication/steps.ts';
 import { waitFor } from '../../common/wants.ts';
 import { memberPlacesOf } from '../cluster/places.ts';
-import { serverOf } from '../cluster/reports.ts';
+import { memberOf, serverOf } from '../cluster/reports.ts';
 import { removeStep } from '../cluster/steps.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
@@ -31,6 +32,9 @@ const asideWants = (input: Input, facts: Facts, observed: Observed): readonly Wa
   const { member, order, role, fillUnit } = memberPlacesOf(input);
   const { disk, backups } = observed;
   if (disk.kind === 'unknown') return [waitFor('local', 'the data directory is read', [data], disk.because)];
+  const files = observed.cluster?.files;
+  if (files?.kind === 'unknown')
+    return [waitFor('local', 'the member file is read', [member], files.because)];
   const begin = backups?.begin?.unit;
   const hasFiles = disk.value.folder.some((name) => [data, member, order].includes(`${folder}/${name}`));
   const isRestoring = begin?.kind === 'known' && begin.value.active === 'active';
@@ -57,4 +61,4 @@ export const rewindStages = (
   facts: Facts,
   observed: Observed,
 ): readonly DesiredStage[] | undefined =>
-  stagesOfRewind(input, facts, () => asideWants(input, facts, observed));
+  stagesOfRewind(input, facts, memberOf(observed)?.incarnation, () => asideWants(input, facts, observed));

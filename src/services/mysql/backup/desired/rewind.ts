@@ -19,6 +19,7 @@ import type { Observed } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
 import { roleContextOf } from '../../replication/desired/context.ts';
 import { fenceWant } from '../../replication/desired/fence.ts';
+import { markerOf } from '../../replication/desired/role-input.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
@@ -60,4 +61,4 @@ export const rewindStages = (
   facts: Facts,
   observed: Observed,
 ): readonly DesiredStage[] | undefined =>
-  stagesOfRewind(input, facts, () => asideWants(input, facts, observed));
+  stagesOfRewind(input, facts, markerOf(observed)?.incarnation, () => asideWants(input, facts, observed));

@@ -41,6 +41,28 @@ describe('the next incarnation', () => {
   });
 });
 
+it.each([
+  [
+    'puts the data of its incarnation aside',
+    incarnation,
+    /unit.stop|command.run|directory/,
+    /restart-agent|refuse/,
+  ],
+  ['keeps the data that came of it', rewind.incarnation, /restart-agent/, /unit.stop/],
+  ['keeps the data of a later rewind', nextIncarnation(rewind.incarnation), /restart-agent/, /unit.stop/],
+  ['refuses the data of another group', 'another', /"refuse"/, /"do"/],
+])('a rewind that the agent has no note of %s', (_, of, wanted, unwanted) => {
+  const marker = { kind: 'ok', value: by.marker('i-1', { incarnation: of }) } as const;
+  const [stage] =
+    rewindStages(
+      input('latest'),
+      by.facts('i-1', { roles }),
+      by.observed('i-1', { datadir: by.datadir({ marker }) }),
+    ) ?? [];
+  expect(JSON.stringify(stage?.wants)).toMatch(wanted);
+  expect(JSON.stringify(stage?.wants)).not.toMatch(unwanted);
+});
+
 it('verification is the default only with every, in a cluster of this release', () => {
   const of = (defaults: number, more: object) => {
     const { backup } = input('latest').options;
