@@ -177,6 +177,18 @@ describe('a running unit', () => {
     expect(planned.pending).toEqual([]);
   });
 
+  it('with a newer program installed waits for the maintenance window, unlike one that hangs', async () => {
+    host.grants.add('db.service');
+    const stepsOf = async (isOpen: boolean, more: { readonly canWait?: true }) => {
+      const again = { restart: 'governed', restartBecause: 'x', because: 'y', ...more } as const;
+      const window = { times: { opens: 0, closes: 3_600_000 }, isOpen };
+      return (await only(service('db', 'c1', 'h1', { again, window }))).steps.map(({ kind }) => kind);
+    };
+    expect(await stepsOf(false, { canWait: true })).toEqual([]);
+    expect(await stepsOf(true, { canWait: true })).toEqual(['unit.restart']);
+    expect(await stepsOf(false, {})).toEqual(['unit.restart']);
+  });
+
   it.each(['db.service', 'another.service'])(
     'that hangs is restarted by the rule of that restart, in the turn of its host for %s',
     async (turn) => {
