@@ -34,6 +34,10 @@ export const sourcesDigest = (root: string = top): string => digestOf(root, ingr
 /** Of all that a host has of the package. */
 export const packageDigest = (): string => digestOf(top, [...ingredients, 'systemd', 'examples']);
 
+/** Of what installs the package and bakes an image with it. */
+export const packagingDigest = (): string =>
+  digestOf(top, ['packaging', 'package.json', 'package-lock.json', 'systemd', 'examples', 'src/image']);
+
 export interface EnsureBuildOptions {
   /** With the fault decorator: for the bed only. Default false. */
   readonly faults?: boolean;

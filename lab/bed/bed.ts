@@ -14,9 +14,8 @@ import {
   namespaceOf,
   setPartition,
 } from './netns.ts';
-import { ensureFreeShare } from './own-disk.ts';
 import { compileCache } from './paths.ts';
-import { newRecord, processFolder, readRecord, stateOf, writeRecord } from './record.ts';
+import { newRecord, type Pair, processFolder, readRecord, stateOf, writeRecord } from './record.ts';
 import { run } from './run.ts';
 import { captureHost, restoreHosts, saveHosts } from './saved.ts';
 import { alone, sweepBed, sweepLeftovers } from './sweep.ts';
@@ -66,8 +65,11 @@ const keepJournals = async ({ record, hosts }: Roster): Promise<void> => {
 
 const toBed = (roster: Roster): Bed => {
   const { name, directory } = roster.record;
-  const cut: (readonly [string, string])[] = [];
-  const refilter = (): Promise<void> => setPartition(name, cut);
+  const setCut = (cut: readonly Pair[]): Promise<void> => {
+    roster.record = { ...roster.record, cut };
+    writeRecord(roster.record);
+    return setPartition(name, cut);
+  };
   return {
     ...{ name, directory, address: bridgeAddress, namespace: namespaceOf(name) },
     get hosts() {
@@ -80,14 +82,17 @@ const toBed = (roster: Roster): Bed => {
       void (await Promise.all([...roster.hosts.values()].map((host) => host.boot(until)))),
     spawnInNamespace: spawner(roster),
     execInNamespace: (argv, options) => run([...enterNamespace(name), ...argv], options),
-    partition: async (a, b) => {
-      cut.push(...a.flatMap((x) => b.map((y) => [addressOf(roster, x), addressOf(roster, y)] as const)));
-      await refilter();
-    },
-    heal: async () => {
-      cut.length = 0;
-      await refilter();
-    },
+    partition: async (a, b) =>
+      setCut([
+        ...(roster.record.cut ?? []),
+        ...a.flatMap((x) => b.map((y) => [addressOf(roster, x), addressOf(roster, y)] as const)),
+      ]),
+    heal: async (endpoint) =>
+      setCut(
+        endpoint === undefined
+          ? []
+          : (roster.record.cut ?? []).filter((pair) => !pair.includes(addressOf(roster, endpoint))),
+      ),
     capture: (host) => captureHost(roster, host),
     save: (key, blob = '') => saveHosts(roster, key, blob),
     restore: (key) => restoreHosts(roster, key),
@@ -124,7 +129,6 @@ export const createBed = async (options: BedOptions): Promise<Bed> => {
     }
     writeRecord(record);
     mkdirSync(record.directory, { recursive: true });
-    await ensureFreeShare(record.directory);
     await createNamespace(name);
   });
   const roster: Roster = { record, hosts: new Map() };

@@ -41,7 +41,7 @@ const make = (tree: Tree, bed: string, host: string, cpu: boolean): string => {
   mkdirSync(group, { recursive: true });
   if (tree.unified) {
     const available = readFileSync(join(tree.point, 'cgroup.controllers'), 'utf8').trim().split(' ');
-    const give = ['memory', 'pids', ...(cpu ? ['cpu'] : [])]
+    const give = ['memory', 'pids', 'io', ...(cpu ? ['cpu'] : [])]
       .filter((c) => available.includes(c))
       .map((c) => `+${c}`);
     for (const up of ['../../..', '../..', '..']) {
@@ -95,6 +95,25 @@ export const killsForMemory = (bed: string, host: string): number => {
   const groups = trees().map((tree) => groupIn(tree, bed, host));
   const file = firstExisting(groups, 'memory.events') ?? firstExisting(groups, 'memory.oom_control') ?? '';
   return Number(/^oom_kill (\d+)$/m.exec(readFileSync(file, 'utf8'))?.[1]);
+};
+
+const legacyThrottle = '/sys/fs/cgroup/blkio/blkio.throttle';
+
+/** Limits a block device (`MAJOR:MINOR`), or ends its limit. Legacy trees count writeback for the root group, so the rule goes there. */
+export const throttle = (bed: string, host: string, device: string, bytesPerSecond?: number): void => {
+  const groups = trees().map((tree) => groupIn(tree, bed, host));
+  const unified = firstExisting(groups, 'io.max');
+  if (unified !== undefined)
+    writeFileSync(unified, `${device} rbps=${bytesPerSecond ?? 'max'} wbps=${bytesPerSecond ?? 'max'}`);
+  else if (existsSync(`${legacyThrottle}.write_bps_device`))
+    for (const file of ['read', 'write'].map((way) => `${legacyThrottle}.${way}_bps_device`)) {
+      if (bytesPerSecond !== undefined || readFileSync(file, 'utf8').includes(`${device} `))
+        writeFileSync(file, `${device} ${bytesPerSecond ?? 0}`);
+    }
+  else if (bytesPerSecond !== undefined)
+    throw new Error(
+      `${host}: no cgroup can limit its disks. The host must be on, and the kernel have I/O throttling.`,
+    );
 };
 
 export const setFrozen = (bed: string, host: string, frozen: boolean): void => {

@@ -10,7 +10,7 @@ const weekMs = 7 * 24 * 3600 * 1000;
 
 /** What `cached` makes is named so; other things in the folder are none of our business. */
 const isOurs = (entry: string): boolean =>
-  /^(base|build|mariadb|mysql|mysql-server|percona|percona-orchestrator|repository|tools|node|agent|programs|launched|image-.+|saved-.+)-[0-9a-f]{12}$/.test(
+  /^(base|build|mariadb|mysql|mysql-server|percona|percona-orchestrator|repository|tools|node|agent|package-.+|kept-package|programs|launched|image-.+|saved-.+)-[0-9a-f]{12}$/.test(
     entry,
   );
 

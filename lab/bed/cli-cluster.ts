@@ -5,6 +5,7 @@ import { Live } from '../demo/screen.ts';
 import { form } from '../demo/steps.ts';
 
 export { agentYamlFor, layCluster, withPostgresql } from '../cluster/cluster.ts';
+export { attachDataDisks } from '../cluster/data-disks.ts';
 export { installingImage } from '../cluster/images.ts';
 
 /** Powers the cluster on and shows what its agents say; answers the ms until it was formed. */

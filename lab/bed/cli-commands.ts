@@ -1,6 +1,7 @@
 /** The verbs of the bed's command line, each with its line of help. */
 import { attachBed } from './bed.ts';
 import { cleanCache } from './clean.ts';
+import { fault, faults, mend } from './cli-faults.ts';
 import { showHosts, up } from './cli-up.ts';
 import { parse, UsageError } from './cli-usage.ts';
 import { readRecord, recordedBeds } from './record.ts';
@@ -87,6 +88,12 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   exec: { usage: 'exec HOST [-- COMMAND …]', about: 'run a command in a host, or a shell', run: exec },
   logs: { usage: 'logs HOST [UNIT]', about: 'print the journal of a host, even if it is off', run: logs },
+  fault: {
+    usage: 'fault HOST KIND [--disk PATH] [--rate MB/s] [--from HOST]',
+    about: `begin a fault: ${Object.keys(faults).join(', ')}`,
+    run: fault,
+  },
+  mend: { usage: 'mend HOST', about: "end the host's faults, and boot it if it is off", run: mend },
   list: { usage: 'list', about: 'list all beds of this machine and their hosts', run: list },
   down: { usage: 'down', about: 'remove the bed, and the leftovers of killed runs', run: down },
   clean: {
@@ -102,5 +109,8 @@ export const help = (): string =>
     '',
     ...Object.values(commands).map(({ usage, about }) => `  ${usage.padEnd(66)} ${about}`),
     '',
+    ...Object.entries(faults).map(([name, { about }]) => `  ${name.padEnd(10)} ${about}`),
+    '',
+    "A cluster's hosts have a disk for the data, one for /var/lib/hostkeel, and one for the rest. --disk defaults to the data's.",
     `Images are built once under .cache/ (or HOSTKEEL_CACHE). Needs root and Debian 12 or 13; missing packages are installed.`,
   ].join('\n');

@@ -56,15 +56,15 @@ const upCluster = async ({ name, hosts, memoryMb }: UpOptions, server: string): 
     throw new UsageError(`--server ${server}: there are mariadb and postgresql`);
   if (!clusterSizes.includes(hosts))
     throw new UsageError(`--cluster --hosts ${hosts}: a cluster has ${clusterSizes.join(', ')} hosts`);
-  const { formInSight, layCluster, agentYamlFor, installingImage, withPostgresql } = await import(
-    './cli-cluster.ts'
-  );
+  const { attachDataDisks, formInSight, layCluster, agentYamlFor, installingImage, withPostgresql } =
+    await import('./cli-cluster.ts');
   const cluster = await layCluster({
     ...{ name, size: hosts, memoryMb, detached: true },
     ...(server === 'postgresql'
       ? { server, yaml: withPostgresql(agentYamlFor(hosts)) }
       : { yaml: agentYamlFor(hosts), image: await installingImage(undefined, ['nftables']) }),
   });
+  for (const host of cluster.hosts) await attachDataDisks(host);
   const look = hints(name, `${cluster.hosts[0]?.name ?? ''} -- agent status`);
   try {
     const ms = await formInSight(cluster);

@@ -61,7 +61,8 @@ umask 077
 cat > "$1.bed-new"
 chown "$3" "$1.bed-new"
 chmod "$4" "$1.bed-new"
-mv "$1.bed-new" "$1"`;
+mv "$1.bed-new" "$1"
+sync "$1" "$2"`;
 
 export const writeIn = async (
   machine: Machine,

@@ -1,8 +1,9 @@
 /** One host of a bed, as tests see it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFrozen } from './cgroup.ts';
-import { readOnlyDisk, smallDisk, undoDisk } from './disks.ts';
+import { attachDisk, cutDisks, diskAt, pathsOf, recoverDisks, releaseDisks } from './disks.ts';
 import { execIn, readIn, spawnIn, writeIn } from './enter.ts';
+import { readOnlyDisk, smallDisk, undoDisk } from './inner-mounts.ts';
 import { linkUnit, unlinkUnit } from './layout.ts';
 import { consoleTail, kill, leaderOf, type Machine, nspawnRef, powerOff, start } from './machine.ts';
 import { setWire } from './netns.ts';
@@ -72,6 +73,20 @@ const journalOf = async (machine: Machine, unit: string | undefined): Promise<st
   ]);
 };
 
+/** The host is frozen first, so that none of its programs lives to see its disks fail. */
+const pullPlug = async (machine: Machine): Promise<void> => {
+  const { bed, host, disks } = machine;
+  if (nspawnRef(machine) === undefined) return;
+  if (leaderOf(machine) !== undefined) await setWire(bed, host.name, 'down');
+  setFrozen(bed, host.name, true);
+  await cutDisks(disks);
+  await kill(machine, async () => {
+    setFrozen(bed, host.name, false);
+    await releaseDisks(disks);
+  });
+  await recoverDisks(disks);
+};
+
 export const createHost = (machine: Machine): Host => {
   const { bed, host, root } = machine;
   let wireCut = false;
@@ -86,10 +101,7 @@ export const createHost = (machine: Machine): Host => {
     leaderPid: () => leaderOf(machine),
     boot: (until = 'reachable') => boot(machine, until, wireCut),
     powerOff: () => powerOff(machine),
-    pullPlug: async () => {
-      if (leaderOf(machine) !== undefined) await setWire(bed, host.name, 'down');
-      await kill(machine, () => setFrozen(bed, host.name, false));
-    },
+    pullPlug: () => pullPlug(machine),
     exec: (argv, options) => execIn(machine, argv, options),
     run: (argv, options) => runIn(machine, argv, options),
     spawn: (argv, options) => spawnIn(machine, argv, options),
@@ -102,6 +114,13 @@ export const createHost = (machine: Machine): Host => {
     mendWire: () => turnWire(false),
     freeze: () => freeze(true),
     thaw: () => freeze(false),
+    attachDisk: async (path, sizeMb = 4_096) => {
+      if (nspawnRef(machine) !== undefined)
+        throw new Error(`host ${host.name} gets a disk only while it is off`);
+      await attachDisk(machine.disks, path, sizeMb);
+    },
+    disk: (path) => diskAt(machine.disks, path),
+    disks: () => pathsOf(machine.disks).map((path) => diskAt(machine.disks, path)),
     mountSmall: (path, sizeMb) => disk(smallDisk(path, sizeMb)),
     mountReadOnly: (path) => disk(readOnlyDisk(path)),
     unmount: (path) => disk(undoDisk(path)),

@@ -1,10 +1,10 @@
 /** The hosts of one bed: laying them out on disk, finding them, throwing them away. */
-import { mkdirSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { disksOf, mountRoot, unmountDisks } from './disks.ts';
 import { createHost } from './host.ts';
 import { layOut } from './layout.ts';
 import type { Machine } from './machine.ts';
-import { mountOverlay, type Overlay, unmountOverlay } from './overlay.ts';
 import type { BedRecord, HostRecord } from './record.ts';
 import { hostProcess, writeRecord } from './record.ts';
 import type { Host, HostSpec } from './types.ts';
@@ -15,24 +15,11 @@ export interface Roster {
   readonly hosts: Map<string, Host>;
 }
 
-const folderOf = (record: BedRecord, host: string): string => join(record.directory, 'hosts', host);
-
-export const overlayOf = (record: BedRecord, host: HostRecord): Overlay => {
-  const folder = folderOf(record, host.name);
-  return {
-    lower: host.lower,
-    upper: join(folder, 'disk'),
-    work: join(folder, 'work'),
-    merged: join(folder, 'root'),
-  };
+const machineOf = (record: BedRecord, host: HostRecord): Machine => {
+  const disks = disksOf(record, host);
+  const console = join(disks.folder, 'console.log');
+  return { bed: record.name, host, disks, root: disks.overlay.merged, console };
 };
-
-const machineOf = (record: BedRecord, host: HostRecord): Machine => ({
-  bed: record.name,
-  host,
-  root: overlayOf(record, host).merged,
-  console: join(folderOf(record, host.name), 'console.log'),
-});
 
 export const setHosts = (roster: Roster, hosts: readonly HostRecord[]): void => {
   roster.record = { ...roster.record, hosts };
@@ -42,8 +29,7 @@ export const setHosts = (roster: Roster, hosts: readonly HostRecord[]): void => 
 /** Makes the host known; its record is written before its disk is mounted. */
 export const mountHost = async (roster: Roster, host: HostRecord): Promise<Host> => {
   setHosts(roster, [...roster.record.hosts.filter((h) => h.name !== host.name), host]);
-  mkdirSync(folderOf(roster.record, host.name), { recursive: true });
-  await mountOverlay(overlayOf(roster.record, host));
+  await mountRoot(disksOf(roster.record, host));
   const made = createHost(machineOf(roster.record, host));
   roster.hosts.set(host.name, made);
   return made;
@@ -100,8 +86,9 @@ export const discardHost = async (roster: Roster, name: string): Promise<void> =
   const host = roster.record.hosts.find((h) => h.name === name);
   if (host === undefined) throw new Error(`no host ${name} in bed ${roster.record.name}`);
   await roster.hosts.get(name)?.pullPlug();
-  await unmountOverlay(overlayOf(roster.record, host));
-  rmSync(folderOf(roster.record, name), { recursive: true, force: true });
+  const disks = disksOf(roster.record, host);
+  await unmountDisks(disks);
+  rmSync(disks.folder, { recursive: true, force: true });
   rmSync(hostProcess(roster.record.name, name), { force: true });
   roster.hosts.delete(name);
   setHosts(

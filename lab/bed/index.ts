@@ -1,5 +1,5 @@
 /** Everything that tests, demo and command line use of the bed. */
-export { withAgent, withPrograms } from './agent-layer.ts';
+export { withAgent, withPackage, withPrograms } from './agent-layer.ts';
 export { attachBed, createBed, withBed } from './bed.ts';
 export { cached, shortHash } from './cache.ts';
 export { type Distribution, distributions } from './distributions.ts';

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createGroups } from './cgroup.ts';
+import { type Disks, syncDisks } from './disks.ts';
 import { launchArgv } from './launch.ts';
 import { bridge, enterNamespace } from './netns.ts';
 import { keepAgentPriority } from './priority.ts';
@@ -12,6 +13,7 @@ import { type HostRecord, hostProcess } from './record.ts';
 export interface Machine {
   readonly bed: string;
   readonly host: HostRecord;
+  readonly disks: Disks;
   readonly root: string;
   /** What systemd prints while it boots. */
   readonly console: string;
@@ -84,6 +86,8 @@ const awaitLeader = async (machine: Machine): Promise<void> => {
 export const start = async (machine: Machine): Promise<void> => {
   const { bed, host } = machine;
   if (nspawnRef(machine) !== undefined) throw new Error(`host ${host.name} is running already`);
+  // What was laid out for the host is as old as its image.
+  await syncDisks(machine.disks);
   const record = hostProcess(bed, host.name);
   rmSync(record, { force: true });
   const groups = createGroups(bed, host.name, host.memoryMb, host.cpuGroup);
@@ -115,11 +119,11 @@ export const powerOff = async (machine: Machine): Promise<void> => {
   );
 };
 
-export const kill = async (machine: Machine, whenKilled: () => void): Promise<void> => {
+export const kill = async (machine: Machine, whenKilled: () => Promise<void>): Promise<void> => {
   const nspawn = nspawnRef(machine);
   const leader = leaderOf(machine);
   if (nspawn === undefined) return;
   process.kill(leader ?? nspawn.pid, 'SIGKILL');
-  whenKilled();
+  await whenKilled();
   if (!(await awaitEnd(nspawn, 10_000))) throw new Error(`host ${machine.host.name} did not die in 10 s`);
 };

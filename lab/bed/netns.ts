@@ -1,5 +1,7 @@
 /** A network of its own: one namespace with one bridge, so that nothing of a bed shows on the machine's interfaces. */
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { stateOf } from './record.ts';
 import { must } from './run.ts';
 
 export const bridgeAddress = '10.77.0.1';
@@ -20,9 +22,13 @@ export const enterNamespace = (bed: string): readonly string[] => [
 export const ip = (bed: string, ...args: readonly string[]): Promise<string> =>
   must(['ip', '-n', namespaceOf(bed), ...args]);
 
+/** The namespace's path leads to it only among the mounts of the process that made it. */
+const inodeFile = (bed: string): string => join(stateOf(bed), 'network');
+
 /** The bridge's own MAC is fixed, or it would change with each host that comes and go stale in the others' caches. */
 export const createNamespace = async (bed: string): Promise<void> => {
   await must(['ip', 'netns', 'add', namespaceOf(bed)]);
+  writeFileSync(inodeFile(bed), String(statSync(namespacePath(bed)).ino));
   await ip(bed, 'link', 'set', 'lo', 'up');
   await ip(
     bed,
@@ -82,7 +88,7 @@ export const setPartition = async (
 /** Whether a process lives in the bed's network. */
 export const isInside = (bed: string, pid: number): boolean => {
   try {
-    return statSync(`/proc/${pid}/ns/net`).ino === statSync(namespacePath(bed)).ino;
+    return statSync(`/proc/${pid}/ns/net`).ino === Number(readFileSync(inodeFile(bed), 'utf8'));
   } catch {
     return false;
   }

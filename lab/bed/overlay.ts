@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from './run.ts';
+import { unmountEverywhere } from './volume.ts';
 
 export interface Overlay {
   /** Uppermost first. */
@@ -22,14 +23,8 @@ const assertPlain = (paths: readonly string[]): void => {
   }
 };
 
-/**
- * A host that loses its power keeps the machine's page cache, so its syncs prove nothing in a test. They would stall the commits of every other
- * host on the same disk, and so would each unmount. Benches and the demo keep them.
- */
-const syncs = process.env['VITEST'] === undefined ? '' : ',volatile';
-
 export const overlayOptions = (overlay: Overlay): string =>
-  `lowerdir=${overlay.lower.join(':')},upperdir=${overlay.upper},workdir=${overlay.work}${syncs}`;
+  `lowerdir=${overlay.lower.join(':')},upperdir=${overlay.upper},workdir=${overlay.work}`;
 
 export const mountOverlay = async (overlay: Overlay): Promise<void> => {
   assertPlain([...overlay.lower, overlay.upper, overlay.work, overlay.merged]);
@@ -38,11 +33,8 @@ export const mountOverlay = async (overlay: Overlay): Promise<void> => {
   await must(['mount', '-t', 'overlay', 'hostkeel', '-o', overlayOptions(overlay), overlay.merged]);
 };
 
-/** A work directory is only good for the upper directory that it was made with. */
-export const unmountOverlay = async (overlay: Overlay): Promise<void> => {
-  await must(['umount', overlay.merged]);
-  rmSync(overlay.work, { recursive: true, force: true });
-};
+/** With all that is mounted in it. */
+export const unmountOverlay = (overlay: Overlay): Promise<void> => unmountEverywhere(overlay.merged);
 
 /** Mount points at or below a directory, the innermost first. */
 export const mountsBelow = (directory: string): readonly string[] =>
@@ -67,7 +59,7 @@ export const layerByScript = async (
   for (const path of [overlay.work, overlay.merged]) mkdirSync(path, { recursive: true });
   const outside = [
     'set -e',
-    `mount -t overlay hostkeel -o '${overlayOptions(overlay)}' '${overlay.merged}'`,
+    `mount -t overlay hostkeel -o '${overlayOptions(overlay)},volatile' '${overlay.merged}'`,
     `mount -t proc proc '${overlay.merged}/proc'`,
     `mount -t tmpfs tmpfs '${overlay.merged}/run'`,
     `cd '${overlay.merged}'`,

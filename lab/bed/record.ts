@@ -17,6 +17,9 @@ export interface HostRecord {
   readonly lower: readonly string[];
 }
 
+/** Two addresses. */
+export type Pair = readonly [string, string];
+
 export interface BedRecord {
   readonly name: string;
   readonly owner: ProcessRef;
@@ -26,6 +29,8 @@ export interface BedRecord {
   readonly directory: string;
   readonly image: Image;
   readonly hosts: readonly HostRecord[];
+  /** Between these no packet passes. */
+  readonly cut?: readonly Pair[];
 }
 
 export const stateOf = (bed: string): string => join(stateRoot, bed);

@@ -2,7 +2,8 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cachedPath } from './cache.ts';
-import { mountHost, overlayOf, type Roster } from './hosts.ts';
+import { disksOf, hasAttachedDisk } from './disks.ts';
+import { mountHost, type Roster } from './hosts.ts';
 import { unmountOverlay } from './overlay.ts';
 import type { BedRecord, HostRecord } from './record.ts';
 import { must } from './run.ts';
@@ -18,10 +19,14 @@ export const savedPath = (record: BedRecord, key: string): string =>
   cachedPath({ name: `saved-${key}`, inputs: record.image.layers });
 
 const moveDisk = async (roster: Roster, host: HostRecord, folder: string): Promise<void> => {
-  const overlay = overlayOf(roster.record, host);
+  const disks = disksOf(roster.record, host);
+  if (hasAttachedDisk(disks))
+    throw new Error(`host ${host.name} has an attached disk, which cannot be saved`);
+  const { overlay } = disks;
   await unmountOverlay(overlay);
-  // The bed may have a file system of its own.
-  await must(['mv', '--no-target-directory', overlay.upper, join(folder, host.name)]);
+  await must(['mv', '--no-target-directory', overlay.upper, join(folder, host.name)], { timeoutMs: 300_000 });
+  // A work directory is only good for the upper directory that it was made with.
+  rmSync(overlay.work, { recursive: true });
 };
 
 /** Turns what was written on the host into a read-only layer. */

@@ -3,6 +3,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { removeGroups, setFrozen } from './cgroup.ts';
+import { disksOf, releaseDisks } from './disks.ts';
 import { withLock } from './lock.ts';
 import { deleteNamespace, isInside } from './netns.ts';
 import { mountsBelow } from './overlay.ts';
@@ -49,8 +50,14 @@ const killHost = async (bed: string, host: string, nspawn: ProcessRef): Promise<
   await awaitEnd(nspawn, 5000);
 };
 
-const killHosts = async (bed: string): Promise<void> => {
+const killHosts = async (record: BedRecord): Promise<void> => {
+  const bed = record.name;
   const hosts = refsIn(join(stateOf(bed), 'hosts'));
+  for (const host of record.hosts) {
+    // A killed test had its mounts in a namespace of its own, which lives on with its hosts.
+    const nspawn = hosts.find(({ name, ref }) => name === host.name && isAlive(ref))?.ref;
+    await releaseDisks(disksOf(record, host), nspawn && ['nsenter', `--target=${nspawn.pid}`, '--mount']);
+  }
   await Promise.all(hosts.map(({ name, ref }) => killHost(bed, name, ref)));
 };
 
@@ -111,7 +118,7 @@ export const sweepBed = async (name: string): Promise<void> => {
   if (record !== undefined) {
     assertOwnDirectory(record);
     if (record.bootId === bootId()) {
-      await killHosts(name);
+      await killHosts(record);
       await killProcesses(name);
       await unmountAll(record.directory);
       await deleteNamespace(name);

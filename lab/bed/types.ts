@@ -69,6 +69,20 @@ export interface WriteOptions {
 /** running: systemd finished its start; reachable: it takes commands and has its address. */
 export type BootUntil = 'running' | 'reachable' | 'started';
 
+/** A power loss ends `slow` and `stall`. */
+export interface Disk {
+  /** Where the host has it. */
+  readonly path: string;
+  /** Limits reads and writes. What stays in the page cache is not held up. */
+  slow(bytesPerSecond: number): Promise<void>;
+  /** Every write waits. */
+  stall(): Promise<void>;
+  /** No block is left. */
+  fill(): Promise<void>;
+  /** Ends all three. */
+  mend(): Promise<void>;
+}
+
 export interface Host {
   readonly name: string;
   readonly address: string;
@@ -82,7 +96,7 @@ export interface Host {
   boot(until?: BootUntil): Promise<void>;
   /** Orderly, as by the power button. */
   powerOff(): Promise<void>;
-  /** No farewell: the wire is cut first, then everything is killed. What was written stays, as in a page cache. */
+  /** The wire is cut first, then everything is killed. Its disks keep only what was synced, and its journal. */
   pullPlug(): Promise<void>;
   exec(argv: readonly string[], options?: ExecOptions): Promise<ExecResult>;
   /** stdout of a command that must succeed; rejects with its stderr otherwise. */
@@ -90,7 +104,7 @@ export interface Host {
   spawn(argv: readonly string[], options?: SpawnOptions): ChildProcess;
   /** Works with the host on or off. */
   readFile(path: string): Promise<string>;
-  /** Creates parents. Works with the host on or off. */
+  /** Creates parents, and syncs. Works with the host on or off. */
   writeFile(path: string, content: string, options?: WriteOptions): Promise<void>;
   /** Wants-link for the next boot (or daemon-reload), as an image would have it. */
   enable(unit: string): Promise<void>;
@@ -104,6 +118,12 @@ export interface Host {
   /** The whole host stands still, as a paused virtual machine. */
   freeze(): Promise<void>;
   thaw(): Promise<void>;
+  /** For a host that is off: a volume of its own at `path`, with its present content. Default 4096 MiB. */
+  attachDisk(path: string, sizeMb?: number): Promise<void>;
+  /** The one on which `path` lies: an attached one, or else the root's. */
+  disk(path: string): Disk;
+  /** All of them, the root's first. */
+  disks(): readonly Disk[];
   /** A disk of its own of this size under `path`, with its present content; gone at power-off. */
   mountSmall(path: string, sizeMb: number): Promise<void>;
   mountReadOnly(path: string): Promise<void>;
@@ -135,8 +155,8 @@ export interface Bed {
   partition(a: readonly Endpoint[], b: readonly Endpoint[]): Promise<void>;
   /** The host, powered off, as an image for others of this bed; it goes on from there itself. */
   capture(host: string): Promise<Image>;
-  /** Ends all partitions. */
-  heal(): Promise<void>;
+  /** Ends the partitions of this endpoint, or all. */
+  heal(endpoint?: Endpoint): Promise<void>;
   /**
    * Keeps all hosts (powered off first) and the caller's blob under a key, beside the image they came from.
    * The hosts stay off and go on from there.

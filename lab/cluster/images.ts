@@ -37,11 +37,13 @@ export const installingImage = async (
   return withRepository(await withAgent(equipped, dist), [deb, ...needed]);
 };
 
-export const bakedCluster = async (distribution: Distribution = 'debian-12'): Promise<Baked> =>
-  baked({ image: 'mysql-orchestrator', distribution, source: await sourceImage(distribution) });
+/** `deb`: the agent's package, as `withPackage` takes it. */
+export const bakedCluster = async (distribution: Distribution = 'debian-12', deb?: string): Promise<Baked> =>
+  baked({ image: 'mysql-orchestrator', distribution, source: await sourceImage(distribution, deb) });
 
 /** MariaDB 11.8 on Debian 13, baked on the packages of a cloud image. */
-export const debian13Image = async (): Promise<Image> => forClusters((await bakedCluster('debian-13')).image);
+export const debian13Image = async (): Promise<Image> =>
+  withPrograms(await forClusters((await bakedCluster('debian-13')).image));
 
 /**
  * A host of the bed sees the memory of the whole machine and has little of it: MySQL takes as much for the book-keeping of a
@@ -87,6 +89,5 @@ export const clusterImage = async (dist?: string, server?: Installation): Promis
     return forClusters(await installingImage(dist, [], server), {
       'etc/hostkeel/conf.d/10-small.yaml': small,
     });
-  const image = await forClusters((await bakedCluster()).image);
-  return dist === undefined ? image : withPrograms(image, dist);
+  return withPrograms(await forClusters((await bakedCluster()).image), dist);
 };

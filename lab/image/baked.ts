@@ -90,7 +90,6 @@ const bakeIn = async (bed: Bed, recipe: Recipe, directory: string): Promise<void
   await aws.stop();
   const { layers } = await bed.capture('maker');
   await bed.removeHost('maker');
-  // The bed may have a file system of its own.
   await must(['mv', '--no-target-directory', layers[0] ?? '', join(directory, 'disk')], {
     timeoutMs: 300_000,
   });

@@ -5,7 +5,7 @@ import {
   distributions,
   type Image,
   packageFiles,
-  withAgent,
+  withPackage,
   withPackages,
   withRepository,
 } from '../bed/index.ts';
@@ -50,8 +50,8 @@ const reachable = async (distribution: Distribution = 'debian-12'): Promise<Imag
     : withPackages(base, 'cloud', [...packages, ...cloud], admin + bootLoader + noCloud);
 };
 
-/** For the image of MySQL and Orchestrator. */
-export const sourceImage = async (distribution?: Distribution): Promise<Image> => {
+/** For the image of MySQL and Orchestrator. `deb`: the agent's package, as `withPackage` takes it. */
+export const sourceImage = async (distribution?: Distribution, deb?: string): Promise<Image> => {
   const image = await reachable(distribution);
   const debs = [
     ...(await packageFiles(image, [
@@ -63,18 +63,19 @@ export const sourceImage = async (distribution?: Distribution): Promise<Image> =
     ])),
     await buildOrchestratorDeb(),
   ];
-  return withRepository(await withAgent(image), debs);
+  return withRepository(await withPackage(image, deb), debs);
 };
 
 /** For that of Pulsar; `tools`: further Debian packages that its hosts shall have. */
 export const javaSourceImage = async (
   tools: readonly string[] = [],
   distribution: Distribution = 'debian-12',
+  deb?: string,
 ): Promise<Image> => {
   const bare = await reachable(distribution);
   const image = tools.length === 0 ? bare : await withPackages(bare, 'tools', tools);
   return withRepository(
-    await withAgent(image),
+    await withPackage(image, deb),
     await packageFiles(image, [distributions[distribution].java]),
   );
 };
@@ -82,8 +83,8 @@ export const javaSourceImage = async (
 /** For that of the agent alone, whose package has to be given to Packer: as a cloud's own images are. */
 export const bareSourceImage = async (): Promise<Image> => withRepository(await reachable(), []);
 
-export const postgresqlSourceImage = async (): Promise<Image> => {
+export const postgresqlSourceImage = async (deb?: string): Promise<Image> => {
   const image = await reachable('debian-13');
   const debs = await packageFiles(image, ['postgresql-17', 'pgbackrest', 'haproxy']);
-  return withRepository(await withAgent(image), debs);
+  return withRepository(await withPackage(image, deb), debs);
 };

@@ -1,38 +1,37 @@
 /** The packages of the sources as they are now, built once for each state of them. */
 
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeProgram } from '../../packaging/link.ts';
 import { commit, version } from '../../packaging/programs.ts';
 import { chunksOf, programIn } from '../../test/support/bundle/program.ts';
-import { withVariations } from '../../test/support/runner/suites.ts';
 import { ensurePackages } from '../apt.ts';
 import { cached } from '../bed/cache.ts';
 import { cacheRoot, top } from '../bed/paths.ts';
 import { must } from '../bed/run.ts';
-import { digestOf, ofSteadySources, packageDigest } from '../build.ts';
+import { digestOf, ofSteadySources, packageDigest, packagingDigest, sourcesDigest } from '../build.ts';
 
 export interface Wanted {
   readonly format: 'deb' | 'rpm';
   readonly processor: 'x64' | 'arm64';
+  /** As it is published. Compression takes half of the time of a build and of an installation. */
+  readonly compressed?: true;
 }
 
-export const rpmTools = ['rpm', '/usr/bin/rpmbuild'] as const;
-
-/** Compression takes half of the time of a build and of an installation. The run before a release has the published bytes. */
-const packing = withVariations ? [] : ['--uncompressed'];
+export const processor = process.arch === 'arm64' ? 'arm64' : 'x64';
 
 /** `npm run package` from a checkout anywhere, which answers a path for each format; `within` is a command that runs it. */
 export const makePackages = async (
   checkout: string,
   formats: readonly Wanted['format'][],
-  processor: Wanted['processor'],
+  { processor, compressed }: Omit<Wanted, 'format'>,
   out: string,
   env: Readonly<Record<string, string>> = {},
   within: readonly string[] = [],
 ): Promise<readonly string[]> => {
-  if (formats.includes('rpm')) await ensurePackages([rpmTools]);
+  if (formats.includes('rpm')) await ensurePackages(['rpm']);
   const wanted = formats.flatMap((format) => ['--format', format]);
+  const packing = compressed ? [] : ['--uncompressed'];
   const argv = ['packaging/package.ts', '--arch', processor, ...wanted, ...packing, '--out', out];
   // The other processor's Node comes from the registry, which a machine may reach by a proxy with a certificate of its own.
   const { PATH = '', NODE_EXTRA_CA_CERTS: trusted } = process.env;
@@ -55,14 +54,36 @@ export const packageOf = async (wanted: Wanted): Promise<string> => {
   const folder = await ofSteadySources(packageDigest, (sources, assertSame) =>
     cached({
       name: `package-${wanted.format}-${wanted.processor}`,
-      inputs: [sources, digestOf(top, ['CHANGELOG.md', 'docs']), commit(), packing],
+      inputs: [sources, digestOf(top, ['CHANGELOG.md', 'docs']), commit(), wanted.compressed],
       build: async (directory) => {
-        await makePackages(top, [wanted.format], wanted.processor, directory);
+        await makePackages(top, [wanted.format], wanted, directory);
         assertSame();
       },
     }),
   );
   return join(folder, readdirSync(folder).find((name) => name.endsWith(`.${wanted.format}`)) ?? '');
+};
+
+/** The .deb for this machine. */
+export const presentDeb = (): Promise<string> => packageOf({ format: 'deb', processor });
+
+/**
+ * A .deb with the present packaging, and the digest of the sources of its programs. An edit in src makes no new one, and so no
+ * new image.
+ */
+export const keptDeb = async (): Promise<{ readonly deb: string; readonly sources: string }> => {
+  const folder = await ofSteadySources(sourcesDigest, (sources, assertSame) =>
+    cached({
+      name: 'kept-package',
+      inputs: [packagingDigest(), processor],
+      build: async (directory) => {
+        linkSync(await presentDeb(), join(directory, 'hostkeel.deb'));
+        writeFileSync(join(directory, 'sources'), sources);
+        assertSame();
+      },
+    }),
+  );
+  return { deb: join(folder, 'hostkeel.deb'), sources: readFileSync(join(folder, 'sources'), 'utf8') };
 };
 
 /** 150 MB are packed and unpacked. */

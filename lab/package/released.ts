@@ -1,16 +1,13 @@
 /** The package of an earlier release, built from this repository's history, and hosts that have it. */
-import { copyFileSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { cached } from '../bed/cache.ts';
-import { type Image, mariadbImage, packageFiles, withRepository } from '../bed/index.ts';
-import { layerByScript } from '../bed/overlay.ts';
+import { type Image, mariadbImage, packageFiles, withPackage, withRepository } from '../bed/index.ts';
 import { top } from '../bed/paths.ts';
 import { must } from '../bed/run.ts';
 import { forClusters } from '../image/baked.ts';
 import { buildOrchestratorDeb, orchestratorNeeds } from '../orchestrator/index.ts';
-import { makePackages } from './packages.ts';
-
-export const processor = process.arch === 'arm64' ? 'arm64' : 'x64';
+import { makePackages, processor } from './packages.ts';
 
 /** It is bundled with the libraries that are installed now. A shallow clone lacks the commit. */
 export const releasedDeb = async (commit: string): Promise<string> => {
@@ -22,7 +19,7 @@ export const releasedDeb = async (commit: string): Promise<string> => {
       await must(['git', 'clone', '--quiet', '--shared', '--no-checkout', top, checkout]);
       await must(['git', '-C', checkout, 'checkout', '--quiet', commit]);
       symlinkSync(join(top, 'node_modules'), join(checkout, 'node_modules'));
-      await makePackages(checkout, ['deb'], processor, directory);
+      await makePackages(checkout, ['deb'], { processor }, directory);
       rmSync(checkout, { recursive: true });
     },
   });
@@ -32,21 +29,9 @@ export const releasedDeb = async (commit: string): Promise<string> => {
 /** MariaDB and that release's agent, which installs Orchestrator from a repository. */
 export const releasedImage = async (commit: string): Promise<Image> => {
   const server = await mariadbImage();
-  const installed = await cached({
-    name: 'installed-release',
-    inputs: [commit, server.layers],
-    build: async (directory) => {
-      copyFileSync(await releasedDeb(commit), join(directory, 'agent.deb'));
-      await layerByScript(
-        server.layers,
-        directory,
-        'dpkg --force-unsafe-io --install /agent.deb; rm /agent.deb',
-      );
-    },
-  });
   const offered = [
     await buildOrchestratorDeb(),
     ...(await packageFiles(server, [...orchestratorNeeds, 'nftables'])),
   ];
-  return forClusters(await withRepository({ ...server, layers: [installed, ...server.layers] }, offered));
+  return forClusters(await withRepository(await withPackage(server, await releasedDeb(commit)), offered));
 };

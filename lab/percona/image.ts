@@ -60,12 +60,11 @@ const orchestratorDeb = async (): Promise<string> => {
 
 export const perconaImage = async (dist?: string): Promise<Image> => {
   const server = await mysqlServerImage();
-  const image = await withAgent(server, dist);
-  const layer = await withoutServer(image);
+  const layer = await withoutServer(server);
   const debs = [
     join(layer, serverDeb),
     await orchestratorDeb(),
     ...(await packageFiles(server, orchestratorNeeds)),
   ];
-  return withRepository({ ...image, layers: [layer, ...image.layers] }, debs);
+  return withRepository(await withAgent({ ...server, layers: [layer, ...server.layers] }, dist), debs);
 };

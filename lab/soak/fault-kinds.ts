@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { dataDisksOf } from '../cluster/data-disks.ts';
 import { unitOf } from '../cluster/server.ts';
 import { sql } from '../cluster/sql.ts';
 import { driverOf } from '../database/index.ts';
-import { fillDisk, freeDisk } from './disk.ts';
 
 type End = () => Promise<unknown>;
 
@@ -14,7 +14,7 @@ export interface Fault {
   /** It lasts this long at most, ms. Absent: until writes are back, or it is clear that they wait for its end. */
   readonly briefMs?: number;
   readonly needsOrchestrator?: true;
-  /** The cluster was laid with `giveDisk`. */
+  /** The cluster was laid with `attachDataDisks`. */
   readonly needsDisk?: true;
   readonly begin: (cluster: Cluster, host: Host) => Promise<End>;
 }
@@ -78,10 +78,13 @@ const useUpLogs = ({ hosts }: Cluster): void => {
   }
 };
 
+const fillDisk = (host: Host) => Promise.all(dataDisksOf(host).map((disk) => disk.fill()));
+const freeDisk = (host: Host) => Promise.all(dataDisksOf(host).map((disk) => disk.mend()));
+
 const full: Fault['begin'] = async (cluster, host) => {
   await fillDisk(host);
   useUpLogs(cluster);
-  return async () => freeDisk(host);
+  return () => freeDisk(host);
 };
 
 /** Another program takes whatever the agent frees. */
@@ -90,7 +93,8 @@ const keptFull: Fault['begin'] = async (cluster, host) => {
   await fillDisk(host);
   useUpLogs(cluster);
   const filling = (async () => {
-    for (; !isOver; await sleep(100)) await fillDisk(host);
+    // The disks of a host without power are being mounted again.
+    for (; !isOver; await sleep(100)) if (host.leaderPid() !== undefined) await fillDisk(host);
   })();
   // The end reports it.
   filling.catch(() => undefined);

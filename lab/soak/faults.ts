@@ -8,10 +8,10 @@ import type { Host } from '../bed/index.ts';
 import { machineLine } from '../bench/machine.ts';
 import { faultsOf, type Load, startLoad } from '../client/load.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { attachDataDisks } from '../cluster/data-disks.ts';
 import { sentenceOf, until, untilAnswered, untilConverged, writableHostsOf } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
 import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
-import { giveDisk } from './disk.ts';
 import { type Fault, faults } from './fault-kinds.ts';
 import { clusterOf, optionsOf, sharedUsage, untilClusterReady } from './options.ts';
 
@@ -150,7 +150,7 @@ export const playFaults = async (args: readonly string[]): Promise<boolean> => {
   if (kinds.first.length === 0)
     throw new Error(`--only ${only} matches none of: ${all.map(({ name }) => name).join(', ')}`);
   console.log(`${machineLine()}\nseed ${seed}`);
-  const cluster = await clusterOf('faults', options, { prepare: giveDisk });
+  const cluster = await clusterOf('faults', options, { prepare: attachDataDisks });
   const [chance, rounds] = [chanceOf(seed), [] as Round[]];
   try {
     await untilClusterReady(cluster, options);

@@ -12,8 +12,8 @@ import { tableOf } from '../table.ts';
 const mib = (bytes: number): string => (bytes / 2 ** 20).toFixed(1);
 
 const weigh = async (): Promise<readonly Result[]> => {
-  const deb = await packageOf({ format: 'deb', processor: 'x64' });
-  const rpm = await packageOf({ format: 'rpm', processor: 'x64' });
+  const deb = await packageOf({ format: 'deb', processor: 'x64', compressed: true });
+  const rpm = await packageOf({ format: 'rpm', processor: 'x64', compressed: true });
   const kib = Number(await must(['dpkg-deb', '--field', deb, 'Installed-Size']));
   const rows = [
     ['hostkeel.deb, amd64', mib(statSync(deb).size)],
@@ -25,7 +25,7 @@ const weigh = async (): Promise<readonly Result[]> => {
 
 /** From a host that runs to its image: SSH, packages, verification, seal. */
 const bake = async (): Promise<readonly Result[]> => {
-  const bed = await createBed({ name: 'bench', image: await sourceImage() });
+  const bed = await createBed({ name: 'bench', image: await sourceImage('debian-12', deb) });
   try {
     const aws = await startAwsIn(bed);
     const maker = await bed.addHost({ name: 'maker', memoryMb: 2048 });

@@ -9,8 +9,8 @@ import type { Host } from '../../../lab/bed/index.ts';
 import { type Cluster, hurried, layCluster, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
 import { agent, sql, untilAnswered } from '../../../lab/cluster/look.ts';
 import { untilEpoch } from '../../../lab/cluster/record.ts';
-import { packageOf } from '../../../lab/package/packages.ts';
-import { processor, releasedDeb } from '../../../lab/package/released.ts';
+import { presentDeb } from '../../../lab/package/packages.ts';
+import { releasedDeb } from '../../../lab/package/released.ts';
 import { patiently, underLoad } from '../../support/postgresql/cluster.ts';
 
 let cluster: Cluster;
@@ -42,7 +42,7 @@ it('stays as it is until its owner asks, and then brings its rows into the clust
   await owner.run(['systemctl', 'restart', 'hostkeel'], { timeoutMs: 120_000 });
   await psql('CREATE TABLE orders AS SELECT 41; CREATE UNLOGGED TABLE carts AS SELECT 42');
   const started = await psql('SELECT pg_postmaster_start_time()');
-  await install(owner, await packageOf({ format: 'deb', processor }));
+  await install(owner, await presentDeb());
   await untilAnswered(owner, ['status'], 0, '');
   expect(await psql('SELECT pg_postmaster_start_time()')).toBe(started);
 

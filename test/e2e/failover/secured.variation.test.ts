@@ -14,8 +14,8 @@ import { agentYaml, type Cluster, formedCluster, hurried } from '../../../lab/cl
 import { agent, sql, untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../lab/cluster/record.ts';
 import { primaryHostOf, replicationOf, untilStreamed } from '../../../lab/cluster/standing.ts';
-import { packageOf } from '../../../lab/package/packages.ts';
-import { processor, releasedImage } from '../../../lab/package/released.ts';
+import { presentDeb } from '../../../lab/package/packages.ts';
+import { releasedImage } from '../../../lab/package/released.ts';
 import { agentKeys, authorityOf, handOutAuthority, untilCluster } from '../../support/failover/operator.ts';
 import { shownOf } from '../../support/failover/restart.ts';
 
@@ -30,7 +30,7 @@ let judged = 0;
 const switchovers: { readonly from: number; readonly to: number }[] = [];
 
 beforeAll(async () => {
-  deb = await packageOf({ format: 'deb', processor });
+  deb = await presentDeb();
   cluster = await formedCluster({ name: 'secured', yaml, image: await releasedImage('713d610') });
   await untilConverged(cluster.hosts, 300_000);
   load = await startLoad(cluster, { idle: false, clients: 2, authority: authorityOf(cluster) });

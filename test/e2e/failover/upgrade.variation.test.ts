@@ -19,7 +19,7 @@ import {
   writableHostsOf,
 } from '../../../lab/cluster/look.ts';
 import { primaryHostOf, settledCluster, write } from '../../../lab/cluster/standing.ts';
-import { nextDeb, packageOf } from '../../../lab/package/packages.ts';
+import { nextDeb, presentDeb } from '../../../lab/package/packages.ts';
 import { expectNoGap, shownOf } from '../../support/failover/restart.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'hostkeel-upgrade-'));
@@ -27,8 +27,7 @@ let cluster: Cluster;
 let next: string;
 
 beforeAll(async () => {
-  const processor = process.arch === 'arm64' ? 'arm64' : 'x64';
-  next = await nextDeb(await packageOf({ format: 'deb', processor }), folder);
+  next = await nextDeb(await presentDeb(), folder);
   cluster = await settledCluster({ name: 'upgrade' });
 }, 900_000);
 afterAll(async () => {

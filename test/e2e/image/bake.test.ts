@@ -1,4 +1,5 @@
 /** What comes of a bake with the real Packer, the hosts that boot from it, and a bake that must not come to its end. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,6 +23,7 @@ import { agent, sql, statusOf, until, untilAnswered, untilConverged } from '../.
 import { amisOf, type Baked, commit } from '../../../lab/image/baked.ts';
 import { bakery } from '../../../lab/image/packer.ts';
 import { publishUpdates, updateMark, upgradeUnattended } from '../../../lab/image/updates.ts';
+import { presentDeb } from '../../../lab/package/packages.ts';
 
 const wanted = { image: 'mysql-orchestrator', distribution: 'debian-13', commit } as const;
 
@@ -31,7 +33,7 @@ let aws: Aws;
 let instance: Instance | undefined;
 
 beforeAll(async () => {
-  made = await bakedCluster(wanted.distribution);
+  made = await bakedCluster(wanted.distribution, await presentDeb());
   bed = await createBed({ name: 'image', image: made.image });
   aws = await startAwsIn(bed);
 }, 900_000);

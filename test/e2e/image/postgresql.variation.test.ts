@@ -1,19 +1,21 @@
 /** The image of PostgreSQL, baked by Packer. By default: bake.test.ts does the same for MariaDB. */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { hurried, layCluster, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
+import { attachDataDisks } from '../../../lab/cluster/data-disks.ts';
 import { agent, untilConverged } from '../../../lab/cluster/look.ts';
 import { primaryHostOf, untilStreamed } from '../../../lab/cluster/standing.ts';
 import { baked, forClusters } from '../../../lab/image/baked.ts';
 import { postgresqlSourceImage } from '../../../lab/image/source.ts';
-import { giveDisk } from '../../../lab/soak/disk.ts';
+import { presentDeb } from '../../../lab/package/packages.ts';
 
 it("its hosts form a cluster on data volumes, without the package's own cluster and key", async () => {
   const { image } = await baked({
     image: 'postgresql',
     distribution: 'debian-13',
-    source: await postgresqlSourceImage(),
+    source: await postgresqlSourceImage(await presentDeb()),
   });
   const { bed, hosts, down } = await layCluster({
     name: 'pg-image',
@@ -23,7 +25,7 @@ it("its hosts form a cluster on data volumes, without the package's own cluster 
   });
   onTestFinished(down, 120_000);
   for (const host of hosts) {
-    await giveDisk(host);
+    await attachDataDisks(host);
     // As on a new volume.
     mkdirSync(join(host.root, 'var/lib/hostkeel-db/lost+found'), { mode: 0o700 });
   }

@@ -1,4 +1,5 @@
 /** The other two images: that of Pulsar with its archive, and that of the agent alone. */
+
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +10,7 @@ import { agent, untilConverged } from '../../../lab/cluster/look.ts';
 import { type Baked, baked } from '../../../lab/image/baked.ts';
 import { bareSourceImage } from '../../../lab/image/source.ts';
 import { ssmAgentDeb, ssmIdentity } from '../../../lab/image/ssm-agent.ts';
-import { packageOf } from '../../../lab/package/packages.ts';
+import { packageOf, presentDeb } from '../../../lab/package/packages.ts';
 import { bakedPulsar } from '../../support/pulsar/hosts.ts';
 import { withVariations } from '../../support/runner/suites.ts';
 
@@ -33,8 +34,7 @@ services: { zookeeper: { profile: zookeeper, options: { heap: 64MiB } } }
 let pulsar: Baked;
 let bed: Bed;
 beforeAll(async () => {
-  // By default: the image that the suite pulsar bakes anyway.
-  pulsar = await bakedPulsar([], withVariations ? 'debian-13' : 'debian-12');
+  pulsar = await bakedPulsar([], 'debian-13', await presentDeb());
   bed = await createBed({ name: 'pulsar-base', image: pulsar.image });
 }, 900_000);
 afterAll(async () => bed?.down(), 120_000);

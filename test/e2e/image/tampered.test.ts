@@ -1,8 +1,10 @@
 /** An image that somebody changed between its making and its seal: each change is named, and nothing is sealed. */
+
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Bed, createBed, type Host } from '../../../lab/bed/index.ts';
 import { agent } from '../../../lab/cluster/look.ts';
 import { sourceImage } from '../../../lab/image/source.ts';
+import { presentDeb } from '../../../lab/package/packages.ts';
 
 const spec = `image: small
 packages: [{ name: orchestrator, version: '1:3.2.6*' }]
@@ -23,7 +25,7 @@ rm -r other other.deb`;
 let bed: Bed;
 let host: Host;
 beforeAll(async () => {
-  bed = await createBed({ name: 'tampered', image: await sourceImage() });
+  bed = await createBed({ name: 'tampered', image: await sourceImage('debian-12', await presentDeb()) });
   host = await bed.addHost({ name: 'maker' });
   await host.boot('running');
 }, 900_000);

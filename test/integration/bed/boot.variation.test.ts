@@ -99,12 +99,12 @@ describe('power', () => {
     expect(await alpha().readFile('/var/lib/ran')).toBe('ran\n');
   });
 
-  it('pulled says no farewell: no unit is stopped, what was written is there', async () => {
+  it('pulled says no farewell: no unit is stopped, what was synced is there', async () => {
     const unit =
       '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\nExecStop=/bin/touch /var/lib/stopped\n';
     await alpha().writeFile('/etc/systemd/system/polite.service', unit);
     await alpha().run(['systemctl', 'start', 'polite.service']);
-    await alpha().run(['sh', '-c', 'echo kept > /var/lib/pulled']);
+    await alpha().run(['sh', '-c', 'echo kept > /var/lib/pulled; sync']);
     await alpha().pullPlug();
     expect(alpha().leaderPid()).toBeUndefined();
     await alpha().boot();

@@ -28,6 +28,23 @@ describe('npm run bed', () => {
     expect((await bed('logs', ...named, 'host1')).stdout).toContain('Startup finished in');
     expect((await bed('list')).stdout).toContain('bed it-cli: stays until down');
 
+    const write = () =>
+      bed('exec', ...named, 'host1', '--', 'sh', '-c', 'head -c 99999 /dev/zero >/root/file');
+    expect(await bed('fault', ...named, 'host1', 'full')).toMatchObject({ code: 0 });
+    expect((await write()).stderr).toContain('No space left on device');
+    expect(await bed('mend', ...named, 'host1')).toMatchObject({ code: 0 });
+    expect(await write()).toMatchObject({ code: 0 });
+    const knock = () =>
+      bed('exec', ...named, 'host1', '--', 'timeout', '2', 'bash', '-c', ': </dev/tcp/10.77.0.12/1');
+    expect(await bed('fault', ...named, 'host1', 'cut', '--from', 'host2')).toMatchObject({ code: 0 });
+    expect(await knock()).toMatchObject({ code: 124 });
+    expect(await bed('fault', ...named, 'host1', 'power')).toMatchObject({ code: 0 });
+    expect((await bed('list')).stdout).toMatch(/host1\s+10\.77\.0\.11\s+off/);
+    expect(await bed('mend', ...named, 'host1')).toMatchObject({ code: 0 });
+    expect((await knock()).stderr).toContain('Connection refused');
+    // The end of a bed must not wait for such a disk.
+    expect(await bed('fault', ...named, 'host2', 'stall')).toMatchObject({ code: 0 });
+
     const again = await bed('up', ...named);
     expect(again.code).toBe(1);
     expect(again.stderr).toContain(
@@ -43,11 +60,11 @@ describe('npm run bed', () => {
   it('explains itself, and what was wrong in how it was called', async () => {
     const help = await bed('help');
     expect(help.code).toBe(0);
-    for (const verb of ['up', 'exec', 'logs', 'list', 'down', 'clean'])
+    for (const verb of ['up', 'exec', 'logs', 'fault', 'mend', 'list', 'down', 'clean'])
       expect(help.stdout).toContain(`\n  ${verb}`);
     expect(await bed('dance')).toMatchObject({
       code: 64,
-      stderr: 'bed: no command dance; there are: up, exec, logs, list, down, clean\n',
+      stderr: 'bed: no command dance; there are: up, exec, logs, fault, mend, list, down, clean\n',
     });
     expect(await bed('up', '--hosts', 'many')).toMatchObject({
       code: 64,
@@ -61,6 +78,10 @@ describe('npm run bed', () => {
     expect(await bed('up', '--cluster', '--hosts', '4')).toMatchObject({
       code: 64,
       stderr: 'bed: --cluster --hosts 4: a cluster has 3, 5, 7 hosts\n',
+    });
+    expect(await bed('fault', 'host1', 'flood')).toMatchObject({
+      code: 64,
+      stderr: 'bed: no fault flood; there are: power, freeze, cut, slow, stall, full\n',
     });
     expect(await bed('list', 'all')).toMatchObject({
       code: 64,

@@ -1,11 +1,13 @@
 /** Packages and the agent come into a host as layers: offline, and at no cost for the next host. */
+
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { baseImage, withAgent, withBed, withRepository } from '../../../lab/bed/index.ts';
+import { baseImage, withAgent, withBed, withPackage, withRepository } from '../../../lab/bed/index.ts';
 import { top } from '../../../lab/bed/paths.ts';
 import { must } from '../../../lab/bed/run.ts';
+import { presentDeb } from '../../../lab/package/packages.ts';
 
 let folder = '';
 beforeAll(() => {
@@ -59,7 +61,7 @@ describe('an agent layer', () => {
   };
 
   it('is the package as it is installed for users; its unit is enabled, and waits for a configuration', async () => {
-    const image = await withAgent(await baseImage());
+    const image = await withPackage(await baseImage(), await presentDeb());
     await withBed({ name: 'it-agent', image }, async (bed) => {
       const host = await bed.addHost({ name: 'alpha' });
       await host.boot('running');

@@ -7,7 +7,7 @@ import { ensurePackages } from '../../../lab/apt.ts';
 import { top } from '../../../lab/bed/paths.ts';
 import { must, run } from '../../../lab/bed/run.ts';
 import { folderInMemory } from '../../../lab/in-memory.ts';
-import { makePackages, packageOf, rpmTools } from '../../../lab/package/packages.ts';
+import { makePackages, packageOf } from '../../../lab/package/packages.ts';
 import { docPage } from '../../../src/model/remedies.ts';
 import { expectGolden } from '../../golden/golden.ts';
 import { variation } from '../../support/runner/variation.ts';
@@ -18,9 +18,9 @@ const slow = { timeoutMs: 300_000 } as const;
 let folder = '';
 let deb = '';
 beforeAll(async () => {
-  await ensurePackages([rpmTools]);
+  await ensurePackages(['rpm']);
   folder = folderInMemory('hostkeel-contents-');
-  deb = await packageOf({ format: 'deb', processor: 'x64' });
+  deb = await packageOf({ format: 'deb', processor: 'x64', compressed: true });
   await must(['dpkg-deb', '--extract', deb, join(folder, 'root')], slow);
 }, 900_000);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -119,7 +119,12 @@ describe('the Debian package', () => {
 
 describe('the package for Amazon Linux', () => {
   it('holds these files with these modes, and nothing else', async () => {
-    expectGolden('package/rpm', 0, 'txt', await inRpm(await packageOf({ format: 'rpm', processor: 'x64' })));
+    expectGolden(
+      'package/rpm',
+      0,
+      'txt',
+      await inRpm(await packageOf({ format: 'rpm', processor: 'x64', compressed: true })),
+    );
   }, 600_000);
 });
 
@@ -142,10 +147,17 @@ variation(
     const checkout = await elsewhere();
     const formats = ['deb', 'rpm'] as const;
     const within = ['sh', '-c', script, 'sh'];
-    const second = await makePackages(checkout, formats, 'x64', again, { TZ: 'Asia/Kolkata' }, within);
+    const second = await makePackages(
+      checkout,
+      formats,
+      { processor: 'x64', compressed: true },
+      again,
+      { TZ: 'Asia/Kolkata' },
+      within,
+    );
     expect(second).toHaveLength(2);
     for (const [i, format] of formats.entries()) {
-      const first = await packageOf({ format, processor: 'x64' });
+      const first = await packageOf({ format, processor: 'x64', compressed: true });
       expect((await run(['cmp', first, second[i] ?? ''])).stdout).toBe('');
     }
   },
@@ -156,8 +168,8 @@ variation(
 variation(
   'the packages for ARM hold the same files, and a Node for that processor',
   async () => {
-    const arm = await packageOf({ format: 'deb', processor: 'arm64' });
-    const rpm = await packageOf({ format: 'rpm', processor: 'arm64' });
+    const arm = await packageOf({ format: 'deb', processor: 'arm64', compressed: true });
+    const rpm = await packageOf({ format: 'rpm', processor: 'arm64', compressed: true });
     expectGolden('package/deb', 0, 'txt', await inDeb(arm));
     expectGolden('package/rpm', 0, 'txt', await inRpm(rpm));
     // Asked for by the programs in it.

@@ -1,7 +1,7 @@
 /** Hosts of the image for Pulsar, and clusters of them. */
 
 import type { Distribution } from '../../../lab/bed/distributions.ts';
-import type { Host, Image } from '../../../lab/bed/index.ts';
+import { type Host, type Image, withPrograms } from '../../../lab/bed/index.ts';
 import { type Cluster, layCluster, prepareHost, secretName } from '../../../lab/cluster/cluster.ts';
 import { agent, statusOf, until } from '../../../lab/cluster/look.ts';
 import { type Baked, baked, forClusters } from '../../../lab/image/baked.ts';
@@ -19,17 +19,20 @@ Environment="${frugalJava}"
 export const bakedPulsar = async (
   tools: readonly string[] = [],
   distribution: Distribution = 'debian-12',
+  deb?: string,
 ): Promise<Baked> =>
   baked({
     image: 'pulsar-base',
     distribution,
-    source: await javaSourceImage(tools, distribution),
+    source: await javaSourceImage(tools, distribution, deb),
     archive: await pulsarArchive(),
   });
 
 export const pulsarImage = async (tools: readonly string[] = []): Promise<Image> => {
   const { image } = await bakedPulsar(tools);
-  return forClusters(image, { 'etc/systemd/system/hostkeel-.service.d/small.conf': small });
+  return withPrograms(
+    await forClusters(image, { 'etc/systemd/system/hostkeel-.service.d/small.conf': small }),
+  );
 };
 
 /** By which the group waits for a host that it takes away. */
