@@ -62,7 +62,7 @@ export interface ReplicationState {
   readonly received: Received;
   /** The GTIDs that the receiver reports. On MariaDB they include what a start of replication has dropped since. */
   readonly retrieved?: string;
-  /** MySQL: the applier cannot read its relay log, which a loss of power has torn. */
+  /** The server cannot read its relay log, which a loss of power has torn. */
   readonly relayDamaged?: true;
   /** Absent: the receiver does not use TLS. */
   readonly tls?: ReceiverTls;

@@ -72,6 +72,11 @@ const readServer = (answers: readonly (readonly Row[])[]): ServerBase => {
   };
 };
 
+/** A server that could not open its relay log at its start counts no space for it, and reports no error. */
+const isRelayDamaged = (row: Row): boolean =>
+  text(row, 'Relay_Log_Space') === '0' &&
+  ['IO', 'SQL'].every((one) => text(row, `Slave_${one}_Running`) === 'No');
+
 const readReplication: Dialect['readReplication'] = (rows, answers) => {
   const row = rows[0];
   if (row === undefined) return undefined;
@@ -92,6 +97,7 @@ const readReplication: Dialect['readReplication'] = (rows, answers) => {
     retrieved: text(row, 'Gtid_IO_Pos').replaceAll(/\s/g, ''),
     persistent: number(row, 'Connect_Retry') <= 1,
     ...(relay === undefined ? {} : { relay }),
+    ...(isRelayDamaged(row) ? { relayDamaged: true as const } : {}),
   };
 };
 

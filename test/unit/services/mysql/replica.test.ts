@@ -17,6 +17,9 @@ describe('a server without replication', () => {
   it('is set up for the primary of the epoch, then waited for', () => {
     const list = wants(replica(null, { blank: true, executed: '' }));
     expect(statementsOf(list, '/follow')).toEqual([
+      // An empty master.info shows as no replication, and refuses a change until it is reset.
+      'STOP SLAVE',
+      'RESET SLAVE ALL',
       "CHANGE MASTER TO MASTER_HOST='10.0.0.1', MASTER_PORT=3306, MASTER_USER='replication', " +
         "MASTER_PASSWORD='[secret orders/replication 1]', MASTER_CONNECT_RETRY=1, MASTER_USE_GTID=slave_pos",
       'START SLAVE',
@@ -33,12 +36,12 @@ describe('a server without replication', () => {
 
   it('that wrote before gives what it wrote as its position', () => {
     const list = wants(replica(null), {}, '0-1-9');
-    expect(statementsOf(list, '/follow')[0]).toMatch(/MASTER_DEMOTE_TO_SLAVE=1$/);
+    expect(statementsOf(list, '/follow')[2]).toMatch(/MASTER_DEMOTE_TO_SLAVE=1$/);
   });
 
   it('goes to the port that the operator named', () => {
     const list = wants(replica(null, { blank: true }), {}, undefined, { port: 3307 });
-    expect(statementsOf(list, '/follow')[0]).toContain('MASTER_PORT=3307');
+    expect(statementsOf(list, '/follow')[2]).toContain('MASTER_PORT=3307');
   });
 
   it('waits for the secret before it is set up', () => {

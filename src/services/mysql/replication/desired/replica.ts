@@ -141,11 +141,10 @@ const setUp = (
   };
   const delay = wantedDelay(follow);
   const statements = [
-    ...(replication === undefined
-      ? []
-      : replication.relayDamaged
-        ? dialect.resetReplication
-        : dialect.stopReplication),
+    // MariaDB shows no source if a power loss has emptied master.info, and takes none before a reset.
+    ...(replication === undefined || replication.relayDamaged
+      ? dialect.resetReplication
+      : dialect.stopReplication),
     ...(delay === undefined ? [] : [dialect.delayBy(delay)]),
     ...dialect.replicateFrom(source, demoted, version),
   ];
