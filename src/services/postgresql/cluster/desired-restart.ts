@@ -1,7 +1,7 @@
 /** Decides when a member's server may restart, and when it must although its files are unchanged. Pure. */
 
 import { isMoving } from '../../../failover/election/outage.ts';
-import { isOpen, windowAt } from '../../../model/maintenance.ts';
+import { isOpen, type WindowTimes, windowAt } from '../../../model/maintenance.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { UnitWant, Want } from '../../../model/want.ts';
 import { placesOf } from '../places.ts';
@@ -74,8 +74,17 @@ const whyAgain = (pass: Pass, server: ServerState): string | undefined => {
     : undefined;
 };
 
+const hourMs = 3_600_000;
+
+/** For a server that cannot load its libraries, each hour is a window: its clients fail until it restarts. */
+const windowOf = ({ input, facts, observed }: Pass): WindowTimes | undefined => {
+  const { maintenance_window: option } = input.options;
+  const hourly = { period: hourMs, offset: 0, length: hourMs };
+  return option && windowAt(observed.cluster?.refusesLibraries ? hourly : option, facts.at.wall);
+};
+
 export const governed = (pass: Pass, unit: UnitWant): UnitWant => {
-  const { input, facts, observed } = pass;
+  const { facts, observed } = pass;
   const server = serverOf(observed);
   const { low = [] } = server?.isReplayPaused ? limitsAgainst(pass, server) : {};
   if (low.length > 0)
@@ -89,8 +98,7 @@ export const governed = (pass: Pass, unit: UnitWant): UnitWant => {
     server,
     because !== undefined || facts.state.loaded[unit.name]?.cold !== unit.cold,
   );
-  const { maintenance_window: option } = input.options;
-  const times = option && rule.restart !== 'free' ? windowAt(option, facts.at.wall) : undefined;
+  const times = rule.restart === 'free' ? undefined : windowOf(pass);
   return {
     ...unit,
     ...rule,

@@ -21,7 +21,7 @@ import { memberPlacesOf } from './places.ts';
 import { parseLsn } from './position.ts';
 import { needsAnswer } from './rejoin.ts';
 import { holderReport } from './reports.ts';
-import { readServerState } from './server-state.ts';
+import { readServerState, refusesLibraries } from './server-state.ts';
 
 const serverMs = 1_500;
 
@@ -113,9 +113,12 @@ export const observeMember = async (
   const isOther =
     single.unit.kind === 'known' &&
     (single.unit.value.active !== 'active' || (single.unit.value.startedAt ?? 0) > at.wall);
+  const [running, installed] = [lastKnown(first.server)?.value.version, single.binaries?.version];
+  const isReplaced = running !== undefined && installed !== undefined && running !== installed;
   const cluster = {
     files,
     isFilling,
+    ...(isReplaced && { refusesLibraries: await refusesLibraries(input, ports, within(ctx, serverMs)) }),
     ...(isOther
       ? { server: unknown<ServerState>('it does not run, or has just started'), isDown: true }
       : first),

@@ -118,6 +118,8 @@ export interface MemberSeen {
   /** It has let a login time out. */
   readonly isSilent?: boolean;
   readonly isFilling: boolean;
+  /** Another version is installed, whose libraries the running server cannot load. */
+  readonly refusesLibraries?: boolean;
   /** Asked after the server, and only if a decision needs it. */
   readonly primary?: Reading<PrimaryAnswer>;
 }
