@@ -7,6 +7,7 @@ import type { CallContext } from '../../../model/call.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { ProviderError } from '../../../model/errors.ts';
 import type { Identity } from '../../../model/membership.ts';
+import { reloadAgent } from '../../../model/remedies.ts';
 import type { Aws, AwsSource } from '../../aws/client.ts';
 import type { Cloud } from '../port.ts';
 import { nameOfSelection, readGroup, readGroupNames, type Selection } from './group.ts';
@@ -52,7 +53,7 @@ const noGroup = (instance: string): ProviderError =>
   new ProviderError(
     'not-found',
     `instance ${instance} is in no Auto Scaling group, according to its tags and the API`,
-    'attach it to the group, or set cluster.group',
+    `attach it to the group or set cluster.group, then: ${reloadAgent}`,
   );
 
 const withoutSelf = (group: string, instance: string): ProviderError =>
