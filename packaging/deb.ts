@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import type { Processor } from './node.ts';
-import { top, version } from './programs.ts';
+import { buildOf, top, version } from './programs.ts';
 import { scriptOf } from './scripts.ts';
 import { layOut, type Places, packed, put, settle } from './tree.ts';
 
@@ -31,13 +31,15 @@ const filesOf = (root: string): readonly string[] =>
 
 const md5 = (file: string): string => createHash('md5').update(readFileSync(file)).digest('hex');
 
-const control = (root: string, files: readonly string[], processor: Processor): void => {
+const versionAt = (epoch: number): string => `${version}+${buildOf(epoch)}`;
+
+const control = (root: string, files: readonly string[], processor: Processor, epoch: number): void => {
   const own = join(top, 'packaging/deb');
   const target = join(root, 'DEBIAN');
   mkdirSync(target);
   const kib = files.reduce((sum, file) => sum + Math.ceil(statSync(join(root, file)).size / 1024), 0);
   const text = readFileSync(join(own, 'control'), 'utf8')
-    .replace('@VERSION@', version)
+    .replace('@VERSION@', versionAt(epoch))
     .replace('@ARCH@', architectures[processor])
     .replace('@SIZE@', String(kib));
   writeFileSync(join(target, 'control'), text, { mode: 0o644 });
@@ -59,7 +61,7 @@ const documents = (root: string, epoch: number): void => {
   put(root, 'usr/share/doc/hostkeel/copyright', readFileSync(join(own, 'copyright')));
   const date = new Date(epoch * 1000).toUTCString().replace('GMT', '+0000');
   const entry = readFileSync(join(own, 'changelog'), 'utf8')
-    .replace('@VERSION@', version)
+    .replace('@VERSION@', versionAt(epoch))
     .replace('@DATE@', date);
   put(root, 'usr/share/doc/hostkeel/changelog.gz', packed(entry));
 };
@@ -89,8 +91,8 @@ export const buildDeb = async (
   await layOut(root, places, contents);
   documents(root, contents.bill.epoch);
   upgradeSettings(root);
-  control(root, filesOf(root), processor);
   const { epoch } = contents.bill;
+  control(root, filesOf(root), processor, epoch);
   settle(root, epoch);
   const file = join(out, `hostkeel_${version}_${architectures[processor]}.deb`);
   // Of the formats that every Debian tool reads this is the quick one; the published Node hardly shrinks further.

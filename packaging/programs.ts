@@ -23,6 +23,13 @@ export const commit = (): string => {
 
 export const { version } = JSON.parse(readFileSync(join(top, 'package.json'), 'utf8')) as { version: string };
 
+/**
+ * Part of a package's version: the time of its commit in UTC, as `20261230092657`. So a later build of one release sorts above
+ * an earlier one for apt and dnf. `epoch`: that time in seconds.
+ */
+export const buildOf = (epoch: number): string =>
+  new Date(epoch * 1000).toISOString().replaceAll(/\D/g, '').slice(0, 14);
+
 /** Folders of the packages of which something is in the output, below `node_modules`. */
 export const bundledPackages = (metafiles: readonly Metafile[]): readonly string[] => {
   const inputs = metafiles.flatMap(({ outputs }) => Object.values(outputs).map((output) => output.inputs));

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Processor } from './node.ts';
-import { version } from './programs.ts';
+import { buildOf, version } from './programs.ts';
 import { scriptOf } from './scripts.ts';
 import { layOut, type Places, settle } from './tree.ts';
 
@@ -61,6 +61,7 @@ export const packRpm = (
 ): string => {
   const spec = scriptOf('rpm/hostkeel.spec', (text) => text.replaceAll('%', '%%'))
     .replaceAll('@VERSION@', version)
+    .replace('@BUILD@', buildOf(epoch))
     .replace('@LICENCES@', licences.join(' AND '))
     .replace('@FILES@', fileList(root));
   const work = `${root}.rpmbuild`;
@@ -81,8 +82,10 @@ export const packRpm = (
     // Printed only when it fails.
     stdio: 'pipe',
   });
+  // The file's name stays the same for all builds of a release, because scripts have it.
   const name = `hostkeel-${version}-1.${architecture}.rpm`;
-  copyFileSync(join(work, 'RPMS', architecture, name), join(out, name));
+  const built = `hostkeel-${version}-1.${buildOf(epoch)}.${architecture}.rpm`;
+  copyFileSync(join(work, 'RPMS', architecture, built), join(out, name));
   rmSync(work, { recursive: true });
   return join(out, name);
 };

@@ -1,6 +1,6 @@
 Name: hostkeel
 Version: @VERSION@
-Release: 1
+Release: 1.@BUILD@
 Summary: Agent that forms, watches and repairs database clusters
 License: @LICENCES@
 Requires: bash, systemd >= 248
