@@ -10,9 +10,21 @@ export interface Gap {
   readonly at: number;
 }
 
+/** Two hosts certainly took writes at once, from and to so many ms after the watch began. */
+export interface Overlap {
+  readonly of: readonly [string, string];
+  readonly from: number;
+  readonly to: number;
+}
+
+export const describeOverlap = ({ of, from, to }: Overlap): string =>
+  `${of.join(' and ')} both took writes from ${from} to ${to} ms`;
+
 export interface Verdict {
   /** Gaps over `reportedGapMs`, longest first. */
   readonly gaps: readonly Gap[];
+  readonly overlaps: readonly Overlap[];
+  /** In words: each overlap, and each node that led a raft of itself alone. */
   readonly violations: readonly string[];
   /** Gaps over `longestGapMs`, in which a violation could have gone unseen. */
   readonly blind: readonly string[];
@@ -84,13 +96,13 @@ const nameOfRun = ({ host, target }: Run): string => (target === 'primary' ? `${
  * A host that answers /primary with 200 counts as writable, because a load balancer sends it writes. One host's server is not
  * compared with another's /primary: that may be half a second old, and a read-only server refuses the write.
  */
-const twoOpen = (runs: readonly Run[], start: number): readonly string[] =>
+const twoOpen = (runs: readonly Run[], start: number): readonly Overlap[] =>
   runs.flatMap((a, i) =>
     runs.slice(i + 1).flatMap((b) => {
       const [from, to] = [Math.max(a.from, b.from), Math.min(a.to, b.to)];
       if (a.host === b.host || a.target !== b.target || from > to) return [];
-      const [x, y] = [Math.round(from - start), Math.round(to - start)];
-      return [`${nameOfRun(a)} and ${nameOfRun(b)} both took writes from ${x} to ${y} ms`];
+      const of = [nameOfRun(a), nameOfRun(b)] as const;
+      return [{ of, from: Math.round(from - start), to: Math.round(to - start) }];
     }),
   );
 
@@ -113,10 +125,11 @@ export const evaluateSamples = (samples: readonly Sample[], from: number, to: nu
   const gaps = Object.entries(targets)
     .flatMap(([of, list]) => gapsOf(of, list, from, to))
     .toSorted((a, b) => b.ms - a.ms);
-  const runs = Object.values(targets).flatMap(runsOf);
+  const overlaps = twoOpen(Object.values(targets).flatMap(runsOf), from);
   return {
     gaps,
-    violations: [...twoOpen(runs, from), ...selfElected(samples, from)],
+    overlaps,
+    violations: [...overlaps.map(describeOverlap), ...selfElected(samples, from)],
     blind: gaps
       .filter((g) => g.ms > (targets[g.of]?.[0]?.target === 'raft' ? longestRaftGapMs : longestGapMs))
       .map((g) => `${g.of} was not seen for ${g.ms} ms until ${g.at} ms`),

@@ -3,11 +3,15 @@ import { randomBytes } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { ensurePackages } from '../../../../lab/apt.ts';
 import { byteReader } from '../../../../src/backup/codec/bytes.ts';
 import { keyFor, newKey } from '../../../../src/backup/codec/key.ts';
 import { decrypted, encrypted } from '../../../../src/backup/codec/records.ts';
 import { compressed, decompressed, hostZstd } from '../../../../src/backup/codec/zstd.ts';
 import { Secret } from '../../../../src/model/secret.ts';
+
+// The tables below look for it as they are made.
+await ensurePackages(['zstd']);
 
 async function* cut(data: Buffer, size = 70_001): AsyncGenerator<Buffer> {
   for (let at = 0; at < data.length; at += size) yield data.subarray(at, at + size);

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
+import { ensurePackages } from '../../../../lab/apt.ts';
 import { packTool } from '../../../../src/backup/codec/packed.ts';
 import { decompressed, hostZstd, type Zstd } from '../../../../src/backup/codec/zstd.ts';
 import { newId } from '../../../../src/backup/full/id.ts';
@@ -10,6 +11,9 @@ import { takeBackup } from '../../../../src/backup/full/take.ts';
 import type { Store } from '../../../../src/backup/store/port.ts';
 import { OperatorError } from '../../../../src/model/errors.ts';
 import { backups } from '../../../support/data/backups.ts';
+
+// The tables below look for it as they are made.
+await ensurePackages(['zstd']);
 
 const { host, incarnationId, secret, catalog, signal: never, top } = backups();
 const own: Zstd = { program: undefined };

@@ -9,9 +9,12 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { Manifest } from '../../../../src/backup/full/manifest.ts';
 import { mysqlKind } from '../../../../src/backup/servers/mysql/kind.ts';
 
+const serverVersion = '8.4.2';
+const server = () => ['echo', `mysqld Ver ${serverVersion}`];
+
 const fill = (directory: string, data: Readable) =>
-  mysqlKind().fill(directory, data, {
-    manifest: {} as Manifest,
+  mysqlKind({ server }).fill(directory, data, {
+    manifest: { serverVersion } as Manifest,
     signal: new AbortController().signal,
     doing: () => undefined,
   });

@@ -168,8 +168,16 @@ it('gives way to a server that is down or falls behind, and not to one slow answ
 
 it('makes a manual restore wait until its disk space is free', async () => {
   const timed = lockScheduledVerify(paths);
-  const person = lockForOperator({ paths, signal, doing: () => timed.release() });
+  const order: string[] = [];
+  const person = lockForOperator({ paths, signal, doing: () => order.push('waits') });
+  const restored = person.then(() => order.push('restores'));
+  // Longer than one look at the lock.
+  await sleep(1_200);
+  order.push('the verification ends');
+  timed.release();
+  await restored;
   (await person).release();
+  expect(order).toEqual(['waits', 'the verification ends', 'restores']);
 });
 
 it('does not start during a manual restore', async () => {

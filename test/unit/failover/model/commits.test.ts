@@ -22,7 +22,7 @@ import {
   unawareVoters,
 } from '../../../support/failover/model/commits/histories.ts';
 import type { CommitRules, CommitWorld } from '../../../support/failover/model/commits/world.ts';
-import { inEach, seed, times } from '../../../support/failover/model/runs.ts';
+import { fixedSeed, inEach, times } from '../../../support/failover/model/runs.ts';
 
 const timeout = 120_000;
 
@@ -47,8 +47,10 @@ const found = (
   rules: CommitRules | undefined,
   isWrong: (world: ReturnType<typeof played>) => boolean,
 ) => {
-  const history = fc.sample(histories, { numRuns: 300, seed }).find((one) => isWrong(played(one, rules)));
-  if (history === undefined) throw new Error(`nothing went wrong in 300 histories of seed ${seed}`);
+  const history = fc
+    .sample(histories, { numRuns: 300, seed: fixedSeed })
+    .find((one) => isWrong(played(one, rules)));
+  if (history === undefined) throw new Error(`nothing went wrong in 300 histories of seed ${fixedSeed}`);
   return history;
 };
 

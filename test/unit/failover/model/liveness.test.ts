@@ -8,7 +8,7 @@ import type { CommitHistory } from '../../../support/failover/model/commits/even
 import { singleLosses, troubles } from '../../../support/failover/model/commits/histories.ts';
 import { recovered, withFailingArbiter } from '../../../support/failover/model/commits/liveness.ts';
 import { histories, play } from '../../../support/failover/model/events.ts';
-import { inEach, seed, times } from '../../../support/failover/model/runs.ts';
+import { fixedSeed, inEach, times } from '../../../support/failover/model/runs.ts';
 import { houseRules } from '../../../support/failover/model/world.ts';
 
 type Histories = fc.Arbitrary<CommitHistory>;
@@ -69,7 +69,7 @@ describe('the model', { timeout: 120_000 * times }, () => {
   it('finds that a cluster stays without a primary if only a failing Orchestrator may replace it', () => {
     const all = fc.sample(withFailingArbiter(singleLosses({ count: 3, elects: 'never' })), {
       numRuns: 30,
-      seed,
+      seed: fixedSeed,
     });
     expect(all.some((history) => recovered(history, false).commitMs === undefined)).toBe(true);
   });

@@ -14,7 +14,7 @@ import {
 } from '../../../support/failover/model/commits/histories.ts';
 import { recovered } from '../../../support/failover/model/commits/liveness.ts';
 import type { Flaw } from '../../../support/failover/model/postgresql/world.ts';
-import { inEach, seed, times } from '../../../support/failover/model/runs.ts';
+import { fixedSeed, inEach, times } from '../../../support/failover/model/runs.ts';
 
 type Histories = fc.Arbitrary<CommitHistory>;
 
@@ -77,7 +77,7 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
   it('is caught if a standby keeps the history file of a timeline that was given up', () => {
     const flaw: Flaw = { server: (state) => ({ ...state, later: [] }) };
     const history = fc
-      .sample(deadEnds(), { numRuns: 100, seed })
+      .sample(deadEnds(), { numRuns: 100, seed: fixedSeed })
       .find((one) => played(one, false, flaw).followMs === undefined);
     expect(history && played(history, false).followMs).toBeDefined();
   });
@@ -110,7 +110,7 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
       return world.violations.join();
     };
     const history = fc
-      .sample(histories, { numRuns: 200, seed })
+      .sample(histories, { numRuns: 200, seed: fixedSeed })
       .find((one) => violations(one, flaw).includes(violation));
     expect(history && violations(history, {}), 'the same history by the rules').toBe('');
   });

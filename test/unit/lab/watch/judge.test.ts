@@ -32,6 +32,7 @@ describe('two writers', () => {
       ...looks('b', 0, 1000, shut),
       ...looks('b', 1000, 2000, open),
     ];
+    expect(evaluateSamples(samples, 0, 2000).overlaps).toEqual([{ of: ['a', 'b'], from: 1002, to: 1950 }]);
     expect(evaluateSamples(samples, 0, 2000).violations).toEqual([
       'a and b both took writes from 1002 to 1950 ms',
     ]);
