@@ -1,0 +1,82 @@
+/** Clusters that release 0.3.0 stored come up, and their agents are upgraded under load. Each step builds on the one before. */
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect } from 'vitest';
+import type { Host } from '../../../lab/bed/index.ts';
+import { must } from '../../../lab/bed/run.ts';
+import { describeSeen, faultsOf, type Load, startLoad } from '../../../lab/client/load.ts';
+import { isAcknowledged } from '../../../lab/client/row.ts';
+import type { Cluster } from '../../../lab/cluster/cluster.ts';
+import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
+import { unitOf } from '../../../lab/cluster/server.ts';
+import { presentDeb } from '../../../lab/package/packages.ts';
+import { storedCluster, storedServers } from '../../../lab/package/stored.ts';
+import { version } from '../../../packaging/programs.ts';
+import { shownOf } from '../../support/failover/restart.ts';
+import { operate, stepsWith } from '../../support/journey/steps.ts';
+import { patiently, rolesOf } from '../../support/postgresql/cluster.ts';
+
+const commit = '289bc3a';
+
+describe.each(storedServers)('%s', (server) => {
+  let cluster: Cluster;
+  let load: Load;
+  let upgraded: Host;
+
+  beforeAll(async () => {
+    const deb = await presentDeb();
+    cluster = await storedCluster(commit, server);
+    for (const { root } of cluster.hosts) copyFileSync(deb, join(root, 'srv/agent.deb'));
+  }, 900_000);
+  afterAll(() => cluster?.down(), 120_000);
+
+  const step = stepsWith(async () => {
+    for (const host of await rolesOf(cluster.hosts))
+      expect(await sql(host, 'SELECT id FROM shop.orders ORDER BY id')).toBe('1\n2\n3');
+  });
+
+  step(
+    'a host of the present release opens its files as they were stored, beside two of the old one',
+    async () => {
+      upgraded = cluster.bed.host('orders-3');
+      await must(['chroot', upgraded.root, 'dpkg', '--force-unsafe-io', '--install', '/srv/agent.deb']);
+      await cluster.bed.bootAll();
+      await rolesOf(cluster.hosts);
+      expect(await operate(upgraded, 'version')).toContain(`hostkeel ${version} `);
+    },
+  );
+
+  step('apt upgrades the others, and no server restarts and no commit fails', async () => {
+    load = await startLoad(cluster, { idle: false, clients: 2 });
+    const starts = () =>
+      Promise.all(cluster.hosts.map((host) => shownOf(host, unitOf(host), 'InvocationID')));
+    const before = await starts();
+    for (const host of cluster.hosts.filter((one) => one !== upgraded)) {
+      expect(await operate(host, 'version')).toContain(commit);
+      const old = await shownOf(host, 'hostkeel', 'MainPID');
+      const said = await host.run(['apt-get', '-qy', 'install', '/srv/agent.deb'], { timeoutMs: 300_000 });
+      expect(said).toContain('1 upgraded');
+      await expect.poll(() => shownOf(host, 'hostkeel', 'MainPID'), patiently).not.toBe(old);
+      await rolesOf(cluster.hosts);
+    }
+    expect(await starts()).toEqual(before);
+    expect(load.rows().filter((row) => !isAcknowledged(row))).toEqual([]);
+  });
+
+  step("the old release's backup and logs restore", async () => {
+    const [primary] = await rolesOf(cluster.hosts);
+    await untilAnswered(primary, ['backup', 'logs'], 0, '');
+    await operate(primary, 'backup verify --logs');
+  });
+
+  step('it fails over, and has lost no row', async () => {
+    const [lost, ...replicas] = await rolesOf(cluster.hosts);
+    await lost.pullPlug();
+    await load.untilAcknowledged(Date.now(), replicas);
+    await lost.boot('started');
+    await rolesOf(cluster.hosts);
+    const seen = await load.stop(cluster.hosts);
+    console.log(describeSeen(`${server} from ${commit}`, seen));
+    expect(faultsOf(seen)).toEqual([]);
+  });
+});
