@@ -1,37 +1,17 @@
 import { defineConfig } from 'vitest/config';
-import { LongFirst } from './test/support/runner/queue.ts';
-import { queueFolder, withVariations } from './test/support/runner/suites.ts';
 
-const exclude = withVariations ? [] : ['**/*.variation.test.ts'];
-
-/** One project per suite, so that the runner can time them apart and `npm run check` stays quick. */
 const suite = (name: string, extra: object = {}) => ({
-  test: { name, include: [`test/${name}/**/*.test.ts`], exclude, ...extra },
+  test: { name, include: [`test/${name}/**/*.test.ts`], ...extra },
 });
 
 /** Real hosts and servers wait half of the time. */
 const pairs = { fileParallelism: true, maxWorkers: 2, testTimeout: 300_000, hookTimeout: 600_000 };
-
-const queued = {
-  ...pairs,
-  maxWorkers: queueFolder === undefined ? 2 : 3,
-  setupFiles: ['test/support/runner/admission.ts'],
-};
-
-/** Whole clusters on real hosts. */
-const onHosts = (name: string) =>
-  suite(name, {
-    ...queued,
-    include: [`test/e2e/${name}/**/*.test.ts`],
-    setupFiles: [...queued.setupFiles, 'test/support/runner/last-words.ts'],
-  });
 
 /** Each worker has one emulator of AWS for all of its files: half of the time one waits for the other. */
 const contract = { ...pairs, isolate: false, globalSetup: ['test/support/contract/ahead.ts'] };
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: LongFirst },
     // The list of failures at the end has only messages: they say what was found.
     chaiConfig: { truncateThreshold: 3_000 },
     projects: [
@@ -49,21 +29,10 @@ export default defineConfig({
         },
       },
       suite('contract', contract),
-      suite('integration', queued),
+      suite('integration', pairs),
       // Each test has three databases and up to four Orchestrators of its own, which keep the recordings' times: half of it is waiting.
-      suite('conformance', {
-        ...pairs,
-        maxWorkers: 3,
-        maxConcurrency: 2,
-        globalSetup: ['lab/orchestrator/lab/ahead.ts'],
-      }),
-      onHosts('image'),
-      onHosts('services'),
-      onHosts('pulsar'),
-      onHosts('pulsar-life'),
-      onHosts('forming'),
-      onHosts('failover'),
-      onHosts('trouble'),
+      suite('conformance', { ...pairs, maxConcurrency: 2, globalSetup: ['lab/orchestrator/lab/ahead.ts'] }),
+      suite('e2e', { ...pairs, setupFiles: ['test/support/runner/last-words.ts'] }),
     ],
   },
 });

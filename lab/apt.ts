@@ -2,6 +2,8 @@
 import { existsSync } from 'node:fs';
 import { step } from './bed/progress.ts';
 import { must } from './bed/run.ts';
+import { type DebianPackage, debianPackages } from './debian-packages.ts';
+import { refreshPrograms, reveal, unhidden } from './hidden.ts';
 
 const script = `
 install() { apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=600 "$@"; }
@@ -19,36 +21,35 @@ install "$@"`;
 export const aptEnvironment = { DEBIAN_FRONTEND: 'noninteractive' } as const;
 
 /** The command that installs them, for whichever way a caller runs programs; it may take minutes. */
-export const aptInstall = (packages: readonly string[]): readonly string[] => [
-  'flock',
-  '/run/lock/hostkeel-apt',
-  'sh',
-  '-c',
-  script,
-  'apt',
-  ...packages,
-];
+export const aptInstall = (packages: readonly string[]): readonly string[] =>
+  unhidden(['flock', '/run/lock/hostkeel-apt', 'sh', '-c', script, 'apt', ...packages]);
 
-const isThere = (file: string): boolean =>
-  existsSync(file) || existsSync(file.replace('/usr/sbin/', '/sbin/'));
+const isThere = (name: DebianPackage): boolean => {
+  const [file] = debianPackages[name];
+  return existsSync(file) || existsSync(file.replace('/usr/sbin/', '/sbin/'));
+};
 
-/** Those only that are missing, by a file that is there once the package is. */
+/** Makes their programs visible, and installs those that are missing. `debs`: the files to install instead, if Debian may lack them. */
 export const ensurePackages = async (
-  packages: readonly (readonly [packageName: string, file: string])[],
+  names: readonly DebianPackage[],
+  debs?: () => Promise<readonly string[]>,
 ): Promise<void> => {
-  const missing = packages.filter(([, file]) => !isThere(file)).map(([name]) => name);
+  reveal(names.flatMap((name) => debianPackages[name]));
+  const missing = names.filter((name) => !isThere(name));
   if (missing.length === 0) return;
   if (process.getuid?.() !== 0)
     throw new Error(`installing ${missing.join(', ')} needs root. Remedy: run this as root.`);
+  const argv = aptInstall((await debs?.()) ?? missing);
   const options = { env: aptEnvironment, timeoutMs: 1_200_000 };
   const shown = `apt-get install ${missing.join(' ')}`;
-  await step(`installing ${missing.join(', ')}`, () => must(aptInstall(missing), options, shown));
+  await step(`installing ${missing.join(', ')}`, () => must(argv, options, shown));
+  refreshPrograms();
 };
 
 /** The plugins come with mariadb-server, which would start a service. So they are only unpacked, in the version of the server. */
 export const ensureMariadbPlugins = async (): Promise<void> => {
   await ensureMariadb();
-  await ensurePackages([['mariadb-client', '/usr/bin/mariadb-dump']]);
+  await ensurePackages(['mariadb-client']);
   const unpack = `[ ! -e /usr/lib/mysql/plugin/ha_archive.so ] || exit 0
 top=$(mktemp -d); trap 'rm -r "$top"' EXIT; cd "$top"
 wanted="mariadb-server=$(dpkg-query -W -f '\${Version}' mariadb-server-core)"
@@ -63,9 +64,4 @@ dpkg-deb --fsys-tarfile ./*.deb | tar -x -C / --no-overwrite-dir ./usr/lib/mysql
 
 /** Programs only: these packages bring no unit and start nothing. */
 export const ensureMariadb = (): Promise<void> =>
-  ensurePackages([
-    ['mariadb-server-core', '/usr/sbin/mariadbd'],
-    ['mariadb-client-core', '/usr/bin/mariadb'],
-    ['mariadb-backup', '/usr/bin/mariadb-backup'],
-    ['zstd', '/usr/bin/zstd'],
-  ]);
+  ensurePackages(['mariadb-server-core', 'mariadb-client-core', 'mariadb-backup', 'zstd']);

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { aptEnvironment, aptInstall } from './apt.ts';
+import { refreshPrograms } from './hidden.ts';
 
 const run = (argv: readonly string[]): { readonly ok: boolean; readonly output: string } => {
   const [file = '', ...args] = argv;
@@ -20,6 +21,7 @@ const makeVenv = (directory: string): void => {
   rmSync(directory, { recursive: true, force: true });
   const remedy = 'Remedy: install python3 and python3-venv by hand.';
   must(aptInstall(['python3', 'python3-venv']), remedy);
+  refreshPrograms();
   must(venv, remedy);
 };
 

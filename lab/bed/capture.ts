@@ -85,7 +85,7 @@ const streamsIn = (file: Buffer): readonly Stream[] => {
 
 /** Resolves once it records. The result ends the capture, and rejects if a packet was missed. */
 export const startCapture = async (bed: Bed): Promise<() => Promise<readonly Stream[]>> => {
-  await ensurePackages([['tcpdump', '/usr/bin/tcpdump']]);
+  await ensurePackages(['tcpdump']);
   const file = join(bed.directory, 'bridge.pcap');
   const child = bed.spawnInNamespace([
     'tcpdump',

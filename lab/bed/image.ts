@@ -1,6 +1,6 @@
 /** The images that hosts boot from: a minimal Debian, and layers of packages on top of it. */
 import { copyFileSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { cached } from './cache.ts';
 import { type Distribution, distributions } from './distributions.ts';
 import { layerByScript } from './overlay.ts';
@@ -114,17 +114,34 @@ const layerOnline = async (image: Image, directory: string, script: string): Pro
   await layerByScript([await listsOf(image), ...image.layers], directory, script);
 };
 
-/** The package files that such a host would install: these and all that they need beyond the image. */
-export const packageFiles = async (image: Image, packages: readonly string[]): Promise<readonly string[]> => {
+/** The package files that such a host would install: these and all that they need beyond the image. `first`: a script. */
+export const packageFiles = async (
+  image: Image,
+  packages: readonly string[],
+  first = '',
+): Promise<readonly string[]> => {
   const directory = await cached({
     name: 'packages',
-    inputs: { below: image.layers, packages, version: 1 },
-    build: (to) => layerOnline(image, to, download(packages)),
+    inputs: { below: image.layers, packages, first: first || undefined, version: 1 },
+    build: (to) => layerOnline(image, to, first + download(packages)),
   });
   const archives = join(directory, 'var/cache/apt/archives');
   const names = readdirSync(archives).filter((name) => name.endsWith('.deb'));
   return names.map((name) => join(archives, name));
 };
+
+const addSecurity = `
+awk '$3 == "bookworm" { sub("/$", "", $2); print $1, $2 "-security", $3 "-security", $4 }' /etc/apt/sources.list >/etc/apt/sources.list.d/security.list
+${apt} update -o Acquire::Check-Valid-Until=false -o Acquire::Languages=none`;
+
+/**
+ * The files of these packages in Debian 12's security updates. Images have those of its last point release, which no longer
+ * catch up.
+ */
+export const securityUpdates = async (packages: readonly string[]): Promise<readonly string[]> =>
+  (await packageFiles(await baseImage(), packages, addSecurity)).filter((file) =>
+    packages.some((name) => basename(file).startsWith(`${name}_`)),
+  );
 
 /** The image with Debian packages added as one more layer. Services are installed, never started. */
 export const withPackages = async (

@@ -9,6 +9,7 @@ export {
   mysqlImage,
   mysqlServerImage,
   packageFiles,
+  securityUpdates,
   withPackages,
 } from './image.ts';
 export { withLock } from './lock.ts';

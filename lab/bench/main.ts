@@ -114,7 +114,7 @@ const write = (): void => {
   );
 };
 
-await ensurePackages([['time', '/usr/bin/time']]);
+await ensurePackages(['time']);
 for (const part of asked) await gather(part, part.here?.(options));
 write();
 if (asked.some((p) => p.alone))

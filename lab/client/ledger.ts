@@ -42,6 +42,8 @@ export interface Ledger {
   readonly writer: Host;
   /** So far, in the order of their answers. */
   rows(): readonly Row[];
+  /** The clients stand still meanwhile, and keep their connections. */
+  whileHeld(work: () => Promise<void>): Promise<void>;
   /** Ends the clients. What has no answer by then is in doubt. */
   stop(): Promise<Notes>;
 }
@@ -107,6 +109,10 @@ export const openLedger = async (
   return {
     writer,
     rows: () => notes.rows,
+    whileHeld: (work) => {
+      child.kill('SIGSTOP');
+      return work().finally(() => child.kill('SIGCONT'));
+    },
     stop: async () => {
       if (child.exitCode !== null || child.signalCode !== null) throw died();
       child.kill('SIGTERM');

@@ -3,10 +3,10 @@ import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { sentenceOf, until } from '../cluster/look.ts';
 import { primaryHostOf, streamsFrom } from '../cluster/standing.ts';
-import type { Verdict } from '../watch/judge.ts';
+import { describeOverlap, type Verdict } from '../watch/judge.ts';
 import { describeGaps, startWatch } from '../watch/watch.ts';
 import { type Books, describeBooks, faultsIn, type Guarantee, type Lost } from './books.ts';
-import { closeBooks, type LedgerOptions, openLedger } from './ledger.ts';
+import { closeBooks, type Ledger, type LedgerOptions, openLedger } from './ledger.ts';
 import { outageOf } from './pauses.ts';
 import { isAcknowledged, type Row } from './row.ts';
 
@@ -22,7 +22,7 @@ export interface Seen {
   readonly verdict: Verdict;
 }
 
-export interface Load {
+export interface Load extends Pick<Ledger, 'whileHeld'> {
   /** The primary at the start. */
   readonly writer: Host;
   rows(): readonly Row[];
@@ -38,6 +38,8 @@ export interface Load {
 export interface LoadOptions extends LedgerOptions {
   /** Two primaries are always watched for; this also watches for a leader that is alone. */
   readonly raft?: boolean;
+  /** Between two looks of the watcher at a server, ms. Default 50. */
+  readonly watchMs?: number;
 }
 
 const said = async (hosts: readonly Host[]): Promise<string> =>
@@ -51,7 +53,11 @@ const followersOf = async (writer: Host, hosts: readonly Host[]): Promise<readon
 /** Resolves once a row is acknowledged. */
 export const startLoad = async (cluster: Cluster, options: LoadOptions = {}): Promise<Load> => {
   const ledger = await openLedger(cluster, options);
-  const watch = await startWatch(cluster, { primary: true, raft: options.raft ?? false });
+  const watch = await startWatch(cluster, {
+    primary: true,
+    raft: options.raft ?? false,
+    ...(options.watchMs && { intervalMs: options.watchMs }),
+  });
   const untilAcknowledged: Load['untilAcknowledged'] = (after, by, timeoutMs = 60_000) =>
     until(
       `a row is acknowledged by ${by.map((h) => h.name).join(' or ')}`,
@@ -64,6 +70,7 @@ export const startLoad = async (cluster: Cluster, options: LoadOptions = {}): Pr
   return {
     writer: ledger.writer,
     rows: ledger.rows,
+    whileHeld: ledger.whileHeld,
     untilAcknowledged,
     stop: async (survivors, catchUpMs) => {
       const notes = await ledger.stop();
@@ -81,7 +88,7 @@ export const startLoad = async (cluster: Cluster, options: LoadOptions = {}): Pr
 /** What the clients and the watcher saw that breaks the guarantee: every scenario expects none. */
 export const faultsOf = ({ books, verdict }: Seen, guarantee: Guarantee = 'lossless'): readonly string[] => [
   ...faultsIn(books, guarantee),
-  ...(guarantee === 'fast' ? [] : verdict.violations.filter((v) => v.includes('took writes'))),
+  ...(guarantee === 'fast' ? [] : verdict.overlaps.map(describeOverlap)),
 ];
 
 /** For the log. */

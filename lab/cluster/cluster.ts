@@ -114,6 +114,8 @@ export interface ClusterOptions {
   /** Further tags of each instance, by its number from 0 on. */
   readonly tags?: (number: number) => { readonly [name: string]: string };
   readonly detached?: boolean;
+  /** Of `worldOf`, instead of a new group and secret. */
+  readonly world?: string;
 }
 
 export const environmentOf = (aws: Aws): string =>
@@ -191,16 +193,35 @@ const started = async (
   }
 };
 
+const newWorld = async ({ world }: Aws, options: ClusterOptions): Promise<Group> => {
+  if (options.server === 'postgresql') await world.putSecret(postgresqlSecretName, postgresqlSecrets);
+  else await world.putSecret(secretName, secrets);
+  const listed = addresses(options.size ?? 3).slice(0, options.listed ?? options.size ?? 3);
+  return world.createGroup({
+    name: 'orders',
+    instances: listed.map((address, i) => ({ address, tags: { Name: 'orders', ...options.tags?.(i) } })),
+  });
+};
+
+/** What AWS holds for a cluster that is about to be shut down. */
+export const worldOf = async ({ aws, group, hosts }: Cluster): Promise<string> => {
+  // A switchover at the shutdown would be missing in the saved role store.
+  await Promise.all(hosts.map((h) => h.exec(['systemctl', 'stop', 'hostkeel.shutdown.service'])));
+  return JSON.stringify({ aws: await aws.world.save(), group });
+};
+
+const restoreWorld = async ({ world }: Aws, saved: string): Promise<Group> => {
+  const { aws, group } = JSON.parse(saved) as { aws: string; group: Group };
+  await world.restore(aws);
+  return group;
+};
+
 /** Blank hosts, laid out and not booted. */
 export const layCluster = (options: ClusterOptions): Promise<Cluster> =>
   started(options, async (bed, aws) => {
-    if (options.server === 'postgresql') await aws.world.putSecret(postgresqlSecretName, postgresqlSecrets);
-    else await aws.world.putSecret(secretName, secrets);
-    const listed = addresses(options.size ?? 3).slice(0, options.listed ?? options.size ?? 3);
-    const group = await aws.world.createGroup({
-      name: 'orders',
-      instances: listed.map((address, i) => ({ address, tags: { Name: 'orders', ...options.tags?.(i) } })),
-    });
+    const group = await (options.world === undefined
+      ? newWorld(aws, options)
+      : restoreWorld(aws, options.world));
     const hosts = await layHosts({ bed, aws, group }, options);
     // In a cluster that is left running, the user may configure anything.
     if (options.detached !== true) await allowOwn(aws, hosts, ['orders']);
@@ -239,10 +260,7 @@ const formAndSave = async (options: ClusterOptions, key: string): Promise<Cluste
   const first = await layCluster(options);
   await first.bed.bootAll();
   await untilConverged(first.hosts);
-  // A switchover at the shutdown would be missing in the saved role store.
-  await Promise.all(first.hosts.map((h) => h.exec(['systemctl', 'stop', 'hostkeel.shutdown.service'])));
-  const blob = JSON.stringify({ aws: await first.aws.world.save(), group: first.group });
-  await first.bed.save(key, blob);
+  await first.bed.save(key, await worldOf(first));
   await bootFormed(first, options);
   return first;
 };
@@ -253,9 +271,7 @@ const restoreCluster = async (options: ClusterOptions, key: string): Promise<Clu
     const saved = await bed.restore(key);
     found = saved !== undefined;
     if (saved === undefined) return { group: { name: '', arn: '', instances: [] }, hosts: [] };
-    const { aws: world, group } = JSON.parse(saved.blob) as { aws: string; group: Group };
-    await aws.world.restore(world);
-    return { group, hosts: bed.hosts };
+    return { group: await restoreWorld(aws, saved.blob), hosts: bed.hosts };
   });
   if (!found) {
     await cluster.down();

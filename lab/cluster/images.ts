@@ -6,6 +6,7 @@ import {
   mariadbImage,
   mysqlServerImage,
   packageFiles,
+  securityUpdates,
   withAgent,
   withPackages,
   withPrograms,
@@ -91,3 +92,28 @@ export const clusterImage = async (dist?: string, server?: Installation): Promis
     });
   return withPrograms(await forClusters((await bakedCluster()).image), dist);
 };
+
+const mariadbPackages = [
+  ...['server', 'server-core', 'client', 'client-core', 'backup', 'common'].map((part) => `mariadb-${part}`),
+  'libmariadb3',
+];
+
+/** MariaDB's baked image, whose repository has a later release of that series. */
+export const updatableMariadbImage = async (): Promise<Image> =>
+  withRepository(await clusterImage(), await securityUpdates(mariadbPackages));
+
+/** Debian 12's PostgreSQL 15 without its cluster `main`, with pgBackRest and HAProxy. */
+export const postgresql15Packages = async (): Promise<Image> =>
+  withPackages(
+    await baseImage(),
+    'postgresql-15',
+    ['postgresql-15', 'perl', 'pgbackrest', 'haproxy'],
+    'pg_dropcluster 15 main; systemctl disable haproxy',
+  );
+
+/** With the agent, and a repository that has a later minor version. */
+export const updatablePostgresqlImage = async (): Promise<Image> =>
+  withRepository(
+    await withAgent(await postgresql15Packages()),
+    await securityUpdates(['postgresql-15', 'postgresql-client-15', 'libpq5']),
+  );

@@ -20,6 +20,6 @@ const allow = async (
 export const allowOwn = (aws: Aws, hosts: readonly Host[], groups?: readonly string[]): Promise<void> =>
   allow(aws, hosts, (file) => [policyOf(file, { groups })]);
 
-/** Adds an operator's right to write the secret. The emulator has one policy for all callers; `allowOwn` takes the right back. */
-export const allowRotation = (aws: Aws, hosts: readonly Host[]): Promise<void> =>
-  allow(aws, hosts, (file) => [policyOf(file, {}), operatorPolicyOf('keys', file, {})]);
+/** Adds an operator's rights for that command. The emulator has one policy for all callers; `allowOwn` takes them back. */
+export const allowOperator = (aws: Aws, hosts: readonly Host[], command: 'keys' | 'compact'): Promise<void> =>
+  allow(aws, hosts, (file) => [policyOf(file, {}), operatorPolicyOf(command, file, {})]);

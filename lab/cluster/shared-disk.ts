@@ -1,5 +1,5 @@
 /** A disk for backups that all hosts of a cluster have, as by NFS. */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Aws } from '../aws/index.ts';
@@ -18,6 +18,8 @@ const units = [
 
 export const sharedDisk = (target: string) => {
   const disk = mkdtempSync(join(tmpdir(), 'hostkeel-shared-'));
+  // PostgreSQL's account has to enter it.
+  chmodSync(disk, 0o755);
   const places: string[] = [];
   const unmount = async (): Promise<void> => {
     for (const place of places.splice(0)) await run(['umount', '--lazy', place]);

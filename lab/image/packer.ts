@@ -1,6 +1,6 @@
 /** Debian's Packer on the templates as they are: its AWS is the emulator, its instance a host of the bed. */
 
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ImportKeyPairCommand } from '@aws-sdk/client-ec2';
 import { ensurePackages } from '../apt.ts';
@@ -14,12 +14,8 @@ import { must } from '../bed/run.ts';
 const templates = join(top, 'packer');
 
 /** Debian 13 has no Packer. Debian 12's package needs only the C library, and has the builder for EC2 built in. */
-export const ensurePacker = async (): Promise<void> => {
-  const program = '/usr/bin/packer';
-  if (existsSync(program)) return;
-  const debs = await packageFiles(await baseImage('debian-12'), ['packer']);
-  await ensurePackages(debs.map((deb) => [deb, program]));
-};
+export const ensurePacker = (): Promise<void> =>
+  ensurePackages(['packer'], async () => packageFiles(await baseImage('debian-12'), ['packer']));
 
 /** Lets Packer's key in, as cloud-init does at the first boot. */
 const letIn = async (bed: Bed, aws: Aws, host: Host): Promise<string> => {
@@ -56,7 +52,7 @@ export type Bake = (variables: { readonly [name: string]: string }) => Promise<E
 /** Answers how to bake on this host; what Packer says and writes stands in `bake/` of the bed's directory. */
 export const bakery = async (bed: Bed, aws: Aws, host: Host): Promise<Bake> => {
   await ensurePacker();
-  await ensurePackages([['openssh-client', '/usr/bin/ssh-keygen']]);
+  await ensurePackages(['openssh-client']);
   const folder = join(bed.directory, 'bake');
   mkdirSync(folder);
   for (const name of ['hostkeel.pkr.hcl', 'prepare.sh', 'images'])

@@ -27,7 +27,7 @@ const layer = (name: string, body: string, given: readonly string[], digest = ''
     name: `series-${name}`,
     inputs: { script, given, digest },
     build: async (cwd) => {
-      await ensurePackages([['patchelf', '/usr/bin/patchelf']]);
+      await ensurePackages(['patchelf']);
       await must(['sh', '-ec', script, 'sh', ...given], { cwd, timeoutMs: 900_000 }, `packaging ${name}`);
     },
   });

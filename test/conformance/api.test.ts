@@ -1,3 +1,4 @@
+/** Orchestrator's API answers as the recordings of the real one do. */
 import { describe, expect, test } from 'vitest';
 import { ensureMariadb } from '../../lab/apt.ts';
 import { Lab } from '../../lab/orchestrator/lab/lab.ts';

@@ -1,3 +1,4 @@
+/** Orchestrator asks for a login as the recordings of the real one do. */
 import { describe, expect, test } from 'vitest';
 import { Lab } from '../../lab/orchestrator/lab/lab.ts';
 import type { Orchestrator } from '../../lab/orchestrator/lab/orchestrator.ts';

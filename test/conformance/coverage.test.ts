@@ -1,3 +1,4 @@
+/** Each recording of the real Orchestrator is replayed by a test, or has a reason why it is not. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';

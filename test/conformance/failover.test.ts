@@ -1,3 +1,4 @@
+/** Orchestrator recovers a dead primary, and calls its hooks, as in the recordings. */
 import { describe, expect, test } from 'vitest';
 import { playsMs } from '../../lab/orchestrator/lab/steady.ts';
 import { sleep, until } from '../../lab/orchestrator/lab/wait.ts';

@@ -1,3 +1,4 @@
+/** Orchestrator's recoveries that leave the promotion to the agents, as in the recordings. */
 import { describe, expect, test } from 'vitest';
 import { playsMs } from '../../lab/orchestrator/lab/steady.ts';
 import { sleep, until } from '../../lab/orchestrator/lab/wait.ts';

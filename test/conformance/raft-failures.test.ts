@@ -1,3 +1,4 @@
+/** Orchestrator's raft loses nodes, yields and takes newcomers, as in the recordings. */
 import { describe, expect, test } from 'vitest';
 import { ensureMariadb } from '../../lab/apt.ts';
 import { Lab } from '../../lab/orchestrator/lab/lab.ts';

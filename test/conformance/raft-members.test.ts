@@ -1,3 +1,4 @@
+/** Orchestrator's raft forms and changes its members, as in the recordings. */
 import { describe, expect, test } from 'vitest';
 import { Lab } from '../../lab/orchestrator/lab/lab.ts';
 import { sleep, until } from '../../lab/orchestrator/lab/wait.ts';

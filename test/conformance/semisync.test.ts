@@ -1,3 +1,4 @@
+/** Orchestrator with semi-sync and a replica that is down, as in the recordings. */
 import { describe, expect, test } from 'vitest';
 import type { Mariadb } from '../../lab/orchestrator/lab/mariadb.ts';
 import { playsMs } from '../../lab/orchestrator/lab/steady.ts';

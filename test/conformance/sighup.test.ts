@@ -1,3 +1,4 @@
+/** What Orchestrator reloads at SIGHUP, as in the recordings. */
 import { chmod, readFile, rm, writeFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { ensureMariadb } from '../../lab/apt.ts';

@@ -1,3 +1,4 @@
+/** Orchestrator's graceful takeover, as in the recordings. */
 import { describe, expect, test } from 'vitest';
 import { playsMs } from '../../lab/orchestrator/lab/steady.ts';
 import { sleep } from '../../lab/orchestrator/lab/wait.ts';

@@ -8,7 +8,7 @@ import { maxValue } from '../../src/failover/hooks/events/event.ts';
 import { phases } from '../../src/failover/hooks/events/phases.ts';
 import { type Hook, installedHook, recovery } from '../support/hook/hook.ts';
 
-beforeAll(() => ensurePackages([['strace', '/usr/bin/strace']]), 600_000);
+beforeAll(() => ensurePackages(['strace']), 600_000);
 
 let hook: Hook;
 beforeEach(async () => {

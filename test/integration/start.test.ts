@@ -10,7 +10,6 @@ import { parse } from 'yaml';
 import { stepsOfPage } from '../../lab/trial/page.ts';
 import { policyOf } from '../../src/cli/wiring/iam-policy.ts';
 import { parseBundle } from '../../src/providers/secrets/parse.ts';
-import { variation } from '../support/runner/variation.ts';
 import { boot, clientsOf, inventory } from '../support/start/account.ts';
 import { changesOf, follow, routes, stateOf } from '../support/start/follow.ts';
 import { type Reader, startReader } from '../support/start/reader.ts';
@@ -120,8 +119,7 @@ describe('MySQL', { timeout }, () => {
     ]);
   });
 
-  // By default contract/volumes.test.ts holds the policy.
-  variation(
+  it(
     'data_max_gb gives new hosts a limit, and the rights that the agent asks for',
     async () => {
       const applied = await changesOf(reader, 'apply -auto-approve -var data_max_gb=900');
@@ -216,15 +214,13 @@ describe('MySQL', { timeout }, () => {
     expect(await inventory(reader)).toEqual(before);
   };
   it('a trial ends in order at Ctrl-C', interruptedAt(/== Versions/));
-  // By default: the test above, and the removal after a failed login.
-  variation(
+  it(
     'a trial removes everything after Ctrl-C in the apply',
     interruptedAt(/aws_vpc.this: Creating/),
     timeout,
   );
 
-  // By default: the removal after a failed login.
-  variation(
+  it(
     'a trial whose apply and removal fail says what is left, and --remove finishes it',
     async () => {
       const before = await inventory(reader);
@@ -242,8 +238,7 @@ describe('MySQL', { timeout }, () => {
     timeout,
   );
 
-  // By default: the trial beside it, which has another name.
-  variation(
+  it(
     'a second state that has failed on the same name removes nothing of the first',
     async () => {
       const before = await inventory(reader);
@@ -267,8 +262,7 @@ it("Terraform plans Pulsar's example", { timeout }, async () => {
   expect(await reader.type('terraform plan')).toMatch(/aws_autoscaling_group.this will be created/);
 });
 
-// By default: the plan above, and MySQL's page, which applies and removes the same modules.
-variation(
+it(
   'the page for Pulsar leads to hosts that have all they need, and back',
   async () => {
     const step = (title: string, input?: string) => follow(reader, 'start-pulsar', title, input);

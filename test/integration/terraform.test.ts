@@ -1,7 +1,6 @@
 /** The step from the example of release 713d610 to the modules, and the edits that they refuse. Each test builds on the one before. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { rowsOf, variation } from '../support/runner/variation.ts';
 import { inventory } from '../support/start/account.ts';
 import { changesOf, routes, stateOf } from '../support/start/follow.ts';
 import { type Reader, startReader } from '../support/start/reader.ts';
@@ -22,17 +21,12 @@ const harmless = { errors: [], destroyed: [] };
 const apply = () => changesOf(reader, 'apply -auto-approve');
 const [direct, primary, replicas] = ['3306 if 8701/primary', '6446 if 6448/ready', '6447 if 6448/ready'];
 
-// By default: a replacement of the group, below.
-variation(
-  'a group that a slow recovery left tainted is not replaced',
-  async () => {
-    await reader.type('terraform taint aws_autoscaling_group.orders');
-    const { errors } = await changesOf(reader, 'plan');
-    await reader.type('terraform untaint aws_autoscaling_group.orders');
-    expect(errors.join()).toMatch(/aws_autoscaling_group.this has .*prevent_destroy/);
-  },
-  300_000,
-);
+it('a group that a slow recovery left tainted is not replaced', async () => {
+  await reader.type('terraform taint aws_autoscaling_group.orders');
+  const { errors } = await changesOf(reader, 'plan');
+  await reader.type('terraform untaint aws_autoscaling_group.orders');
+  expect(errors.join()).toMatch(/aws_autoscaling_group.this has .*prevent_destroy/);
+}, 300_000);
 
 it('the step destroys nothing, keeps the route of clients, and asks the old image for no router', async () => {
   const before = await inventory(reader);
@@ -70,13 +64,11 @@ const edits = [
   { what: 'a replacement of the group', flags: `-replace=${cluster}.aws_autoscaling_group.this` },
   { what: 'another zone', flags: `-var 'zones=["b","a","c"]'` },
   { what: 'a renamed module', edit: `sed -i -E 's/module(\\.| ")mysql/module\\1db/' *.tf; terraform get` },
-  // By default: the three above, which meet the same two protections.
-  { what: 'another name', flags: '-var name=shop', isVariation: true },
-  { what: 'destroy', flags: '-destroy', isVariation: true },
+  { what: 'another name', flags: '-var name=shop' },
+  { what: 'destroy', flags: '-destroy' },
   {
     what: 'a new secret',
     flags: `-replace=${cluster}.aws_secretsmanager_secret_version.this`,
-    isVariation: true,
   },
   {
     what: 'user data without a hook',
@@ -85,42 +77,29 @@ const edits = [
   },
 ];
 
-it.for(rowsOf(edits, ({ isVariation = false }) => isVariation))(
-  'refuses $what',
-  async ({ edit = '', flags = '', error = 'prevent_destroy' }) => {
-    await reader.type(edit);
-    const { errors } = await changesOf(reader, `plan -refresh=false ${flags}`);
-    await reader.type('git checkout -q .; terraform get');
-    expect(errors.join()).toContain(error);
-  },
-);
+it.for(edits)('refuses $what', async ({ edit = '', flags = '', error = 'prevent_destroy' }) => {
+  await reader.type(edit);
+  const { errors } = await changesOf(reader, `plan -refresh=false ${flags}`);
+  await reader.type('git checkout -q .; terraform get');
+  expect(errors.join()).toContain(error);
+});
 
-// By default: the removal in start.test.ts, which also deletes the group behind Terraform's back.
-variation(
-  'a deleted group is recreated, beside the same bucket and secret',
-  async () => {
-    await reader.type(
-      'aws autoscaling delete-auto-scaling-group --auto-scaling-group-name orders --force-delete',
-    );
-    expect(await apply()).toMatchObject(harmless);
-    expect(await reader.groups.hosts('orders')).toHaveLength(3);
-  },
-  300_000,
-);
+it('a deleted group is recreated, beside the same bucket and secret', async () => {
+  await reader.type(
+    'aws autoscaling delete-auto-scaling-group --auto-scaling-group-name orders --force-delete',
+  );
+  expect(await apply()).toMatchObject(harmless);
+  expect(await reader.groups.hosts('orders')).toHaveLength(3);
+}, 300_000);
 
-// By default: the other precondition on the user data, above.
-variation(
-  'read replicas need their key in the user data, and a change of their number replaces no host',
-  async () => {
-    const { errors } = await changesOf(reader, 'plan -refresh=false -var read_replicas=2');
-    expect(errors.join()).toContain('must have cluster.read_replicas');
-    await reader.type("sed -i 's/^\\( *\\)expected: 3$/&\\n\\1read_replicas: true/' user-data.yaml");
-    expect(await changesOf(reader, 'apply -auto-approve -var read_replicas=2')).toMatchObject(harmless);
-    expect(await reader.groups.hosts('orders')).toHaveLength(5);
-    const fewer = await changesOf(reader, 'plan -refresh=false -var read_replicas=1');
-    expect(fewer).toMatchObject(harmless);
-    expect(fewer.updated).toContain('aws_autoscaling_group.this');
-    expect(fewer.updated).not.toContain('aws_launch_template.this');
-  },
-  600_000,
-);
+it('read replicas need their key in the user data, and a change of their number replaces no host', async () => {
+  const { errors } = await changesOf(reader, 'plan -refresh=false -var read_replicas=2');
+  expect(errors.join()).toContain('must have cluster.read_replicas');
+  await reader.type("sed -i 's/^\\( *\\)expected: 3$/&\\n\\1read_replicas: true/' user-data.yaml");
+  expect(await changesOf(reader, 'apply -auto-approve -var read_replicas=2')).toMatchObject(harmless);
+  expect(await reader.groups.hosts('orders')).toHaveLength(5);
+  const fewer = await changesOf(reader, 'plan -refresh=false -var read_replicas=1');
+  expect(fewer).toMatchObject(harmless);
+  expect(fewer.updated).toContain('aws_autoscaling_group.this');
+  expect(fewer.updated).not.toContain('aws_launch_template.this');
+}, 600_000);

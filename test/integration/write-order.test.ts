@@ -6,7 +6,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { ensurePackages } from '../../lab/apt.ts';
 import { ownFolder } from '../support/engine/folder.ts';
 
-beforeAll(() => ensurePackages([['strace', '/usr/bin/strace']]), 600_000);
+beforeAll(() => ensurePackages(['strace']), 600_000);
 
 const disk = join(import.meta.dirname, '../../src/host/files/disk.ts');
 

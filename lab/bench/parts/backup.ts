@@ -176,11 +176,7 @@ interface Filled {
 const withData =
   (measure: (filled: Filled, options: Options) => Promise<readonly Result[]>) =>
   async (options: Options): Promise<readonly Result[]> => {
-    await ensurePackages([
-      ['awscli', '/usr/bin/aws'],
-      ['zstd', '/usr/bin/zstd'],
-      ['socat', '/usr/bin/socat'],
-    ]);
+    await ensurePackages(['awscli', 'zstd', 'socat']);
     const agent = await bundled();
     let started: Alone | undefined;
     try {

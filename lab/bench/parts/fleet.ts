@@ -40,10 +40,7 @@ const sample = async ({ door, env }: Operator, argv: readonly string[]) => {
 };
 
 const measure = async ({ rounds }: Options): Promise<readonly Result[]> => {
-  await ensurePackages([
-    ['awscli', '/usr/bin/aws'],
-    ['time', '/usr/bin/time'],
-  ]);
+  await ensurePackages(['awscli', 'time']);
   const boto3 = ['a boto3 loop', [prepareMoto(), '-c', withBoto3]] as const;
   const cli = ['`aws ssm send-command` with polling', ['sh', '-ec', withCli]] as const;
   const aws = await startAws({ mode: 'loopback', moto: false });

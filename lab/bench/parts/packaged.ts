@@ -5,7 +5,7 @@ import { createBed, step } from '../../bed/index.ts';
 import { must } from '../../bed/run.ts';
 import { bakery } from '../../image/packer.ts';
 import { sourceImage } from '../../image/source.ts';
-import { packageOf } from '../../package/packages.ts';
+import { packageOf, presentDeb } from '../../package/packages.ts';
 import type { Part, Result } from '../part.ts';
 import { tableOf } from '../table.ts';
 
@@ -25,7 +25,7 @@ const weigh = async (): Promise<readonly Result[]> => {
 
 /** From a host that runs to its image: SSH, packages, verification, seal. */
 const bake = async (): Promise<readonly Result[]> => {
-  const bed = await createBed({ name: 'bench', image: await sourceImage('debian-12', deb) });
+  const bed = await createBed({ name: 'bench', image: await sourceImage('debian-12', await presentDeb()) });
   try {
     const aws = await startAwsIn(bed);
     const maker = await bed.addHost({ name: 'maker', memoryMb: 2048 });

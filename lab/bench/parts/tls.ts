@@ -168,7 +168,7 @@ export const tls: Part = {
     'flushed, and waits for the replica. The modes take turns; medians of the rounds. Both ends of each connection share one ' +
     "machine's processors. On a network, a new connection with TLS also takes one more round trip.",
   here: async ({ rounds }) => {
-    await ensurePackages([['socat', '/usr/bin/socat']]);
+    await ensurePackages(['socat']);
     const [top, place, started] = [
       mkdtempSync(join(tmpdir(), 'hostkeel-tls-')),
       await findPlace(),

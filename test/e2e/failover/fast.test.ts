@@ -20,7 +20,6 @@ import { topEpoch } from '../../../lab/cluster/record.ts';
 import { settledCluster } from '../../../lab/cluster/standing.ts';
 import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import { untilDurability } from '../../support/failover/durability.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 /** The agents would elect while raft looks for a new leader, and an elected successor waits for the lease. */
 const yamlAtBoot = agentYaml
@@ -45,13 +44,8 @@ afterAll(async () => {
 const rest = (lost: Host): readonly Host[] => cluster.hosts.filter((h) => h !== lost);
 
 /** ms in which two servers were certainly writable. */
-const overlapOf = ({ verdict }: Seen): number => {
-  const ms = verdict.violations.flatMap((violation) => {
-    const [, from, to] = /both took writes from (\d+) to (\d+) ms$/.exec(violation) ?? [];
-    return from === undefined ? [] : [Number(to) - Number(from)];
-  });
-  return Math.max(0, ...ms);
-};
+const overlapOf = ({ verdict }: Seen): number =>
+  Math.max(0, ...verdict.overlaps.map(({ from, to }) => to - from));
 
 /** One server is writable, and recorded. The time with two writable servers is reported, and within the rule's bound. */
 const end = async (what: string, load: Load, lost: Host): Promise<Host> => {
@@ -68,23 +62,18 @@ const end = async (what: string, load: Load, lost: Host): Promise<Host> => {
 };
 
 describe('fencing: fast', () => {
-  // By default: the next test. To the others, a primary that is cut off is one without power.
-  variation(
-    'after a power loss, the successor takes writes without waiting for the lease',
-    async () => {
-      const load = await startLoad(cluster);
-      const { writer: lost } = load;
-      const at = Date.now();
-      await lost.pullPlug();
-      await load.untilAcknowledged(at, rest(lost));
-      expect(await topEpoch(cluster.aws)).toMatchObject({ previousClosed: 'none' });
-      await lost.boot();
-      await untilSettled(cluster.hosts);
-      await end('power off with fast fencing', load, lost);
-      await untilWhole(cluster.hosts);
-    },
-    300_000,
-  );
+  it('after a power loss, the successor takes writes without waiting for the lease', async () => {
+    const load = await startLoad(cluster);
+    const { writer: lost } = load;
+    const at = Date.now();
+    await lost.pullPlug();
+    await load.untilAcknowledged(at, rest(lost));
+    expect(await topEpoch(cluster.aws)).toMatchObject({ previousClosed: 'none' });
+    await lost.boot();
+    await untilSettled(cluster.hosts);
+    await end('power off with fast fencing', load, lost);
+    await untilWhole(cluster.hosts);
+  }, 300_000);
 
   it('with the primary cut off from its peers but not its clients, two servers may be writable for a while, and one in the end', async () => {
     const load = await startLoad(cluster);

@@ -1,4 +1,4 @@
-/** A PostgreSQL cluster from blank hosts, as its clients see it. Each test builds on the one before. */
+/** A PostgreSQL 17 cluster refuses tablespaces, and keeps commits that only a paused replica has received. Each test builds on the one before. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
@@ -9,8 +9,7 @@ import {
   postgresqlYaml,
 } from '../../../lab/cluster/cluster.ts';
 import { sql, writableHostsOf } from '../../../lab/cluster/look.ts';
-import { primaryHostOf } from '../../../lab/cluster/standing.ts';
-import { fillsOf, rolesOf, succeeds, underLoad } from '../../support/postgresql/cluster.ts';
+import { rolesOf, succeeds, underLoad } from '../../support/postgresql/cluster.ts';
 
 let cluster: Cluster;
 
@@ -21,40 +20,10 @@ beforeAll(async () => {
 afterAll(() => cluster?.down());
 
 describe('three hosts with replication: true', () => {
-  it('form a cluster whose commits wait for a quorum, over TLS', async () => {
-    const [primary] = await rolesOf(cluster.hosts);
-    const replicas =
-      "SELECT string_agg(sync_state || ' ' || ssl, ', ') FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE state = 'streaming'";
-    expect(await sql(primary, replicas)).toBe('quorum true, quorum true');
-    await succeeds(primary, 'check');
-  });
-
   it('refuse a tablespace, which would stop the replicas', async () => {
-    const primary = await primaryHostOf(cluster.hosts);
+    const [primary] = await rolesOf(cluster.hosts);
     await primary.run(['install', '-d', '-o', 'postgres', '/srv/cold']);
     await expect(sql(primary, "CREATE TABLESPACE cold LOCATION '/srv/cold'")).rejects.toThrow('pg_tblspc');
-  });
-
-  it('switch over, and the old primary follows with its data as it is', async () => {
-    await underLoad(cluster, async (load, [primary, , target]) => {
-      await succeeds(primary, 'switchover', '--to', target.address, '--yes');
-      await load.untilAcknowledged(Date.now(), [target]);
-      expect(await fillsOf(primary)).toEqual([]);
-    });
-  });
-
-  it('fence a primary that is cut off with its clients, and rewind what it wrote meanwhile', async () => {
-    const [old] = await rolesOf(cluster.hosts);
-    await underLoad(cluster, async (load, [, ...replicas]) => {
-      await cluster.bed.partition(
-        [old.name],
-        replicas.map(({ name }) => name),
-      );
-      await load.untilAcknowledged(Date.now(), replicas);
-      await expect(sql(old, 'SET synchronous_commit = local; CREATE TABLE late ()')).rejects.toThrow();
-      await cluster.bed.heal();
-    });
-    expect((await fillsOf(old)).at(-1)).toBe('rewound');
   });
 
   it('keep the commits that only a paused replica has received, and not replayed, when the primary loses power', async () => {

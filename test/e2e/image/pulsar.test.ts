@@ -12,7 +12,6 @@ import { bareSourceImage } from '../../../lab/image/source.ts';
 import { ssmAgentDeb, ssmIdentity } from '../../../lab/image/ssm-agent.ts';
 import { packageOf, presentDeb } from '../../../lab/package/packages.ts';
 import { bakedPulsar } from '../../support/pulsar/hosts.ts';
-import { withVariations } from '../../support/runner/suites.ts';
 
 const { version } = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8')) as {
   readonly version: string;

@@ -6,7 +6,6 @@ import { agent, sentenceOf, until, untilAnswered, untilConverged } from '../../.
 import { reloadAgent } from '../../../src/model/remedies.ts';
 import { openOperator } from '../../support/fleet/operator.ts';
 import { frugalJava, layPulsar, replaceHost, startsOf, untilWell, yaml } from '../../support/pulsar/hosts.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 let cluster: Cluster;
 beforeAll(async () => {
@@ -48,20 +47,15 @@ it('form a cluster, start each service once, and give back what a client writes'
   await client('produce', '-m', 'kept through the night', 'greetings');
 }, 600_000);
 
-// By default: unit/status/overview/pulsar and unit/daemon/status/process-starts.
-variation(
-  'report each step of a rolling restart',
-  async () => {
-    const changed = yaml.replace('webSocketServiceEnabled: true', 'maxProducersPerTopic: 99');
-    for (const host of cluster.hosts) await host.writeFile('/etc/hostkeel/agent.yaml', changed);
-    await Promise.all(cluster.hosts.map((host) => host.run(['sh', '-c', reloadAgent])));
-    const third = cluster.bed.host('orders-3');
-    for (const step of [1, 2])
-      await untilAnswered(third, ['status'], 1, `Rolling restart: brokers, ${step} of 2 (orders-`, 200_000);
-    await untilAnswered(third, ['status'], 0, 'would be survived.\n', 200_000);
-  },
-  700_000,
-);
+it('report each step of a rolling restart', async () => {
+  const changed = yaml.replace('webSocketServiceEnabled: true', 'maxProducersPerTopic: 99');
+  for (const host of cluster.hosts) await host.writeFile('/etc/hostkeel/agent.yaml', changed);
+  await Promise.all(cluster.hosts.map((host) => host.run(['sh', '-c', reloadAgent])));
+  const third = cluster.bed.host('orders-3');
+  for (const step of [1, 2])
+    await untilAnswered(third, ['status'], 1, `Rolling restart: brokers, ${step} of 2 (orders-`, 200_000);
+  await untilAnswered(third, ['status'], 0, 'would be survived.\n', 200_000);
+}, 700_000);
 
 it("report a broker's crash on another host", async () => {
   const [first, second] = [cluster.bed.host('orders-1'), cluster.bed.host('orders-2')];
@@ -117,20 +111,15 @@ it('are READY for an operator, also without agents, but not without a bookie', a
   }
 }, 600_000);
 
-// By default: unit/status/overview/pulsar.
-variation(
-  'name the lost majority first when all of them are replaced by blank ones',
-  async () => {
-    const lost = [...cluster.hosts];
-    await Promise.all(lost.map((host) => host.pullPlug()));
-    for (const [n, host] of lost.entries()) await replaceHost(cluster, host, `orders-${n + 4}`);
-    const firstProblem = async () => {
-      const { stdout } = await agent(cluster.bed.host('orders-6'), 'status');
-      return stdout.slice(stdout.indexOf('!! '));
-    };
-    await expect
-      .poll(firstProblem, { timeout: 200_000, interval: 2_000 })
-      .toMatch(/^!! .*the majority is lost for good.*\n( +so: .*\n)+ +remedy: attach the volume/);
-  },
-  500_000,
-);
+it('name the lost majority first when all of them are replaced by blank ones', async () => {
+  const lost = [...cluster.hosts];
+  await Promise.all(lost.map((host) => host.pullPlug()));
+  for (const [n, host] of lost.entries()) await replaceHost(cluster, host, `orders-${n + 4}`);
+  const firstProblem = async () => {
+    const { stdout } = await agent(cluster.bed.host('orders-6'), 'status');
+    return stdout.slice(stdout.indexOf('!! '));
+  };
+  await expect
+    .poll(firstProblem, { timeout: 200_000, interval: 2_000 })
+    .toMatch(/^!! .*the majority is lost for good.*\n( +so: .*\n)+ +remedy: attach the volume/);
+}, 500_000);

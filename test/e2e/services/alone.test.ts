@@ -4,7 +4,6 @@ import { useBed } from '../../../lab/bed/fixture.ts';
 import { baseImage, withAgent } from '../../../lab/bed/index.ts';
 import { reloadFile } from '../../../src/daemon/systemd/ticks.ts';
 import { expectPoliciesKept, jobsOf, servicesOf } from '../../support/restart-policy.ts';
-import { withVariations } from '../../support/runner/suites.ts';
 
 const fixture = useBed('alone', async () => withAgent(await baseImage()), [{ name: 'shop' }]);
 const host = () => fixture.bed.host('shop');
@@ -131,7 +130,7 @@ describe('a host without a cluster', { timeout: 180_000 }, () => {
   it('runs each program as often as its restart policy says, and counts that', {
     timeout: 600_000,
   }, async () => {
-    const jobs = jobsOf(2, withVariations ? 3 : 1);
+    const jobs = jobsOf(2, 3);
     await host().writeFile(
       '/etc/hostkeel/agent.yaml',
       JSON.stringify({ services: servicesOf(jobs, '/srv') }),

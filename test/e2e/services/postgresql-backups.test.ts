@@ -5,7 +5,6 @@ import { startMinioBeside, tlsS3 } from '../../../lab/s3/beside-hosts.ts';
 import { login } from '../../../lab/s3/minio.ts';
 import type { BackupReport } from '../../../src/backup/report/backup.ts';
 import { postgresqlImage } from '../../support/postgresql/index.ts';
-import { rowsOf, variation } from '../../support/runner/variation.ts';
 
 const patiently = { timeout: 90_000, interval: 300 };
 const passphrase = 'a "long" #passphrase=1';
@@ -17,11 +16,10 @@ const secret = {
 
 const targets = [
   { kind: 'directory', place: { target: '/srv/backups' } },
-  // By default the same steps run on a directory.
   { kind: 's3', place: { target: 's3://backups/shop', endpoint: tlsS3.endpoint, ca_file: tlsS3.caFile } },
 ];
 
-describe.for(rowsOf(targets, ({ kind }) => kind === 's3'))('backups in $kind', ({ kind, place }) => {
+describe.for(targets)('backups in $kind', ({ kind, place }) => {
   const fixture = useBed(`pg-backups-${kind}`, postgresqlImage, [{ name: 'b1' }]);
   const host = () => fixture.bed.host('b1');
   const sh = (script: string) => host().run(['sh', '-ec', script], { timeoutMs: 180_000, cwd: '/' });
@@ -161,37 +159,32 @@ describe.for(rowsOf(targets, ({ kind }) => kind === 's3'))('backups in $kind', (
     await backedUp(seen.newest);
   }, 300_000);
 
-  // By default `restore --to` holds the recovery to a moment, and the test above the beginning.
-  variation(
-    'begins at a moment, but not with a wrong key, and its new timeline survives the next loss',
-    async () => {
-      seen.newest = (await report('backup', 'list')).backups.at(-1)?.id ?? '';
-      await loseAll();
-      await setSecret({ ...secret, 'backup-encryption': 'another' });
-      await configure({ begin: `latest to ${seen.moment}` });
-      expect(await agent('once')).toMatchObject({
-        code: 1,
-        said: expect.stringContaining('"backup-encryption"'),
-      });
-      await setSecret(secret);
-      await ok('once');
-      expect(await rows()).toBe(seen.before);
-      await backedUp(seen.newest);
-      expect((await report('backup', 'list')).backups.map(({ type }) => type)).toEqual(['full', 'full']);
-      await add(1001);
-      const later = await rows();
-      seen.newest = (await report('backup', 'list')).backups.at(-1)?.id ?? '';
-      await ok('backup', 'logs');
-      await loseAll();
-      await configure({ begin: 'latest' });
-      // This time the daemon does it, from within its sandbox.
-      await sh('systemctl start hostkeel');
-      await ok('once');
-      expect(await rows()).toBe(later);
-      await backedUp(seen.newest);
-    },
-    600_000,
-  );
+  it('begins at a moment, but not with a wrong key, and its new timeline survives the next loss', async () => {
+    seen.newest = (await report('backup', 'list')).backups.at(-1)?.id ?? '';
+    await loseAll();
+    await setSecret({ ...secret, 'backup-encryption': 'another' });
+    await configure({ begin: `latest to ${seen.moment}` });
+    expect(await agent('once')).toMatchObject({
+      code: 1,
+      said: expect.stringContaining('"backup-encryption"'),
+    });
+    await setSecret(secret);
+    await ok('once');
+    expect(await rows()).toBe(seen.before);
+    await backedUp(seen.newest);
+    expect((await report('backup', 'list')).backups.map(({ type }) => type)).toEqual(['full', 'full']);
+    await add(1001);
+    const later = await rows();
+    seen.newest = (await report('backup', 'list')).backups.at(-1)?.id ?? '';
+    await ok('backup', 'logs');
+    await loseAll();
+    await configure({ begin: 'latest' });
+    // This time the daemon does it, from within its sandbox.
+    await sh('systemctl start hostkeel');
+    await ok('once');
+    expect(await rows()).toBe(later);
+    await backedUp(seen.newest);
+  }, 600_000);
 
   it('rewinds twice in a row, the second time to what the first gave up, also when the agent is killed', async () => {
     const moment = async () => (await sh('sleep 1; date -u "+%F %T"')).trim();
@@ -248,27 +241,22 @@ describe.for(rowsOf(targets, ({ kind }) => kind === 's3'))('backups in $kind', (
     });
   }, 300_000);
 
-  // By default the drill above replays a whole archive.
   if (kind === 'directory')
-    variation(
-      'takes neither an unreadable nor a missing WAL file for the end of the archive',
-      async () => {
-        await add(3001);
-        const middle = (await sql('SELECT pg_walfile_name(pg_switch_wal())')).trim();
-        await add(2001);
-        await ok('backup', 'logs');
-        const each = `find /srv/backups -name '${middle}-*'`;
-        await sh(`${each} -exec chmod 0 {} +`);
-        expect(await agent('backup', 'verify', '--logs')).toMatchObject({
-          code: 1,
-          said: expect.stringContaining(middle),
-        });
-        await sh(`${each} -delete`);
-        expect(await agent('backup', 'verify', '--logs')).toMatchObject({
-          code: 1,
-          said: expect.stringContaining('has a gap'),
-        });
-      },
-      600_000,
-    );
+    it('takes neither an unreadable nor a missing WAL file for the end of the archive', async () => {
+      await add(3001);
+      const middle = (await sql('SELECT pg_walfile_name(pg_switch_wal())')).trim();
+      await add(2001);
+      await ok('backup', 'logs');
+      const each = `find /srv/backups -name '${middle}-*'`;
+      await sh(`${each} -exec chmod 0 {} +`);
+      expect(await agent('backup', 'verify', '--logs')).toMatchObject({
+        code: 1,
+        said: expect.stringContaining(middle),
+      });
+      await sh(`${each} -delete`);
+      expect(await agent('backup', 'verify', '--logs')).toMatchObject({
+        code: 1,
+        said: expect.stringContaining('has a gap'),
+      });
+    }, 600_000);
 });

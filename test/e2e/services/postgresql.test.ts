@@ -1,20 +1,9 @@
 /** PostgreSQL beside an application on a Debian host. Each test builds on the one before. */
 import { describe, expect, it, vi } from 'vitest';
 import { useBed } from '../../../lab/bed/fixture.ts';
-import {
-  blankImage,
-  configure,
-  once,
-  postgresqlImage,
-  secretPath,
-  sql,
-  writeSecret,
-} from '../../support/postgresql/index.ts';
-import { withVariations } from '../../support/runner/suites.ts';
+import { blankImage, configure, once, secretPath, sql, writeSecret } from '../../support/postgresql/index.ts';
 
-// Installing takes long. By default the test of a whole application does it, and would find the port taken by Debian's cluster.
-const image = withVariations ? blankImage : postgresqlImage;
-const fixture = useBed('postgresql', image, [{ name: 'pg1' }]);
+const fixture = useBed('postgresql', blankImage, [{ name: 'pg1' }]);
 const host = () => fixture.bed.host('pg1');
 const sh = async (script: string): Promise<string> => (await host().run(['sh', '-c', script])).trim();
 const patiently = { timeout: 60_000, interval: 200 };
@@ -72,7 +61,6 @@ const expectEditsApplied = async (): Promise<void> => {
   await sh(`rm ${fragment} && agent once && agent remove job --data --confirm job --yes`);
 };
 
-/** By default the tests of `agent up` hold these commands. */
 const expectOperated = async (): Promise<void> => {
   expect(await sh('echo "SELECT user, current_database()" | agent sql -- -At')).toBe('postgres|shop');
   const before = await startedAt();
@@ -102,7 +90,7 @@ describe('PostgreSQL on a host', { timeout: 300_000 }, () => {
     await writeSecret(host(), { db: first });
     await vi.waitFor(async () => expect(await story()).toBe('start ok'), patiently);
     await expectEditsApplied();
-    if (withVariations) await expectOperated();
+    await expectOperated();
     await host().run(['systemctl', 'stop', 'hostkeel']);
     expect(
       await sql(host(), "SELECT left(rolpassword, 13), rolsuper FROM pg_authid WHERE rolname = 'shop'"),

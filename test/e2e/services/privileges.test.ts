@@ -6,7 +6,6 @@ import { useBed } from '../../../lab/bed/fixture.ts';
 import { metadataAddress } from '../../../lab/bed/netns.ts';
 import { doctor } from '../../../lab/cluster/doctor.ts';
 import { configure, once, postgresqlImage, sql, writeSecret } from '../../support/postgresql/index.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 const fixture = useBed('privileges', postgresqlImage, [{ name: 'p1', ipFilters: true }, { name: 'p2' }]);
 const host = () => fixture.bed.host('p1');
@@ -75,19 +74,14 @@ it('changes either way without a restart, and leaves a server of an earlier rele
   expect([await fromServer(), await startedAt()]).toEqual(['denied', before]);
 }, 300_000);
 
-// By default postgresql-backups runs private servers in the same kind of scope.
-variation(
-  'keeps the private server of a backup from the metadata',
-  async () => {
-    await sql(host(), "ALTER SYSTEM SET recovery_end_command = '/opt/reach >/srv/open/private'");
-    await sh('mkdir -m 755 /srv/backups');
-    await converge({ options: { database: 'shop', backup: { target: '/srv/backups' } } });
-    await sh('systemctl stop hostkeel-db.backup.timer; systemctl start hostkeel-db.backup.service');
-    await sh('agent backup verify');
-    expect(await sh('cat /srv/open/private')).toBe('denied');
-  },
-  300_000,
-);
+it('keeps the private server of a backup from the metadata', async () => {
+  await sql(host(), "ALTER SYSTEM SET recovery_end_command = '/opt/reach >/srv/open/private'");
+  await sh('mkdir -m 755 /srv/backups');
+  await converge({ options: { database: 'shop', backup: { target: '/srv/backups' } } });
+  await sh('systemctl stop hostkeel-db.backup.timer; systemctl start hostkeel-db.backup.service');
+  await sh('agent backup verify');
+  expect(await sh('cat /srv/open/private')).toBe('denied');
+}, 300_000);
 
 it('warns where the kernel does not enforce the rule, without failing', async () => {
   const unfiltered = fixture.bed.host('p2');

@@ -48,6 +48,7 @@ it('comes up on a blank host by agent once, and a second run has nothing to do',
 it('comes up by agent up as the first process of a container, and ends in reverse order', async () => {
   await host().run(['systemctl', 'stop', 'hostkeel-web', 'hostkeel-cache', 'hostkeel-db', 'redis-server']);
   expect(await servers()).toBe('');
+  await host().run(['agent', 'up', '--validate', '-c', '/etc/hostkeel/agent.yaml', '--home', '/srv/shop']);
   // An empty /run hides systemd.
   const inside = 'mount -t tmpfs none /run && exec agent up -c /etc/hostkeel/agent.yaml --home /srv/shop';
   const container = `unshare --pid --fork --mount-proc sh -c '${inside}' & echo $! >/run/container; wait $!`;

@@ -12,7 +12,6 @@ import { allowOwn } from '../../../lab/cluster/policy.ts';
 import { sharedDisk } from '../../../lab/cluster/shared-disk.ts';
 import { primaryHostOf, settledCluster, untilStreamed } from '../../../lab/cluster/standing.ts';
 import type { BackupReport } from '../../../src/backup/report/backup.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 const target = '/srv/backups';
 const options = `{ backup: { target: ${target}, every: 24h, logs: 1m, begin: latest } }`;
@@ -150,128 +149,113 @@ const untilRows = async (hosts: readonly Host[], rows: string): Promise<void> =>
 
 let beforeRewind = '';
 
-// By default: the restore of the test above, integration/mysql/moment, and unit/services/mysql/backup/rewind.
-variation(
-  'rewinds the live cluster to before a mistake, though its agents are killed on the way',
-  async () => {
-    const writer = await primaryHostOf(present);
-    const [other = writer] = present.filter((host) => host !== writer);
-    await until(
-      'a replica has made a backup',
-      async () => (await agent(other, 'backup', 'now')).code === 0,
-      async () => (await agent(other, 'backup', 'now')).stderr,
-    );
-    const moment = await nextSecond().then(nextSecond);
-    await sql(writer, 'DELETE FROM shop.orders WHERE id > 10; DELETE FROM shop.orders WHERE id > 5');
-    beforeRewind = await nextSecond();
-    await sql(writer, 'DELETE FROM shop.orders');
-    expect(await rewind(writer, '--to', moment)).toMatchObject({
-      code: 2,
-      stdout: expect.stringContaining('given up: 3 transactions'),
-    });
-    const ordered = rewind(writer, '--to', moment, '--yes', '--timeout', '6m');
-    const killed = present.map(async (host) => {
-      const kept = async (): Promise<boolean> =>
-        (await host.exec(['sh', '-c', 'ls -d /var/lib/mysql/lost+found/hostkeel-*'])).code === 0;
-      await until(`${host.name} has begun to put its data aside`, kept, async () => '', 120_000, 200);
-      await host.exec(['systemctl', 'kill', '--kill-whom=main', '--signal=KILL', 'hostkeel']);
-    });
-    const [{ code, stdout, stderr }] = await Promise.all([ordered, ...killed]);
-    expect(code, stdout + stderr).toBe(0);
-    await untilRows(present, '2000');
-    for (const host of present)
-      await host.run(['sh', '-c', 'ls /var/lib/mysql/lost+found/hostkeel-*/shop/orders.ibd']);
-    await untilAnswered(writer, ['status'], 0, 'would be survived.');
-  },
-  900_000,
-);
+it('rewinds the live cluster to before a mistake, though its agents are killed on the way', async () => {
+  const writer = await primaryHostOf(present);
+  const [other = writer] = present.filter((host) => host !== writer);
+  await until(
+    'a replica has made a backup',
+    async () => (await agent(other, 'backup', 'now')).code === 0,
+    async () => (await agent(other, 'backup', 'now')).stderr,
+  );
+  const moment = await nextSecond().then(nextSecond);
+  await sql(writer, 'DELETE FROM shop.orders WHERE id > 10; DELETE FROM shop.orders WHERE id > 5');
+  beforeRewind = await nextSecond();
+  await sql(writer, 'DELETE FROM shop.orders');
+  expect(await rewind(writer, '--to', moment)).toMatchObject({
+    code: 2,
+    stdout: expect.stringContaining('given up: 3 transactions'),
+  });
+  const ordered = rewind(writer, '--to', moment, '--yes', '--timeout', '6m');
+  const killed = present.map(async (host) => {
+    const kept = async (): Promise<boolean> =>
+      (await host.exec(['sh', '-c', 'ls -d /var/lib/mysql/lost+found/hostkeel-*'])).code === 0;
+    await until(`${host.name} has begun to put its data aside`, kept, async () => '', 120_000, 200);
+    await host.exec(['systemctl', 'kill', '--kill-whom=main', '--signal=KILL', 'hostkeel']);
+  });
+  const [{ code, stdout, stderr }] = await Promise.all([ordered, ...killed]);
+  expect(code, stdout + stderr).toBe(0);
+  await untilRows(present, '2000');
+  for (const host of present)
+    await host.run(['sh', '-c', 'ls /var/lib/mysql/lost+found/hostkeel-*/shop/orders.ibd']);
+  await untilAnswered(writer, ['status'], 0, 'would be survived.');
+}, 900_000);
 
-// By default: unit/services/mysql/backup/rewind.
-variation(
-  'undoes a rewind by another, and begins again in the same group when all hosts are lost',
-  async () => {
-    const [first] = present;
-    if (first === undefined) throw new Error('three hosts are needed');
-    const undone = await rewind(first, '--to', beforeRewind, '--yes', '--timeout', '6m');
-    expect(undone.code, undone.stdout + undone.stderr).toBe(0);
-    await untilRows(present, '5');
-    await untilStored(await primaryHostOf(present), 'seq_6_to_2000', () => look(present, 'hostkeel-logs'));
-    // Agents that have lost their state find both rewinds in the record, and must not repeat them.
-    for (const host of present)
-      await host.run(['sh', '-ec', 'systemctl stop hostkeel; rm /var/lib/hostkeel/state.json*']);
-    for (const host of present) await host.run(['systemctl', 'start', '--no-block', 'hostkeel']);
-    await untilAnswered(first, ['status'], 0, 'takes the writes', 200_000);
-    await untilRows(present, '2000');
-    await lose({ ...cluster, hosts: present });
-    const hosts: Host[] = [];
-    for (const n of [1, 2, 3]) {
-      const address = `10.77.0.3${n}`;
-      hosts.push(
-        await prepare(cluster, `again-${n}`, {
-          ...(await cluster.aws.world.addInstance(anew, { address })),
-          address,
-        }),
-      );
-    }
-    present = hosts;
-    await Promise.all(hosts.map((host) => host.boot('started')));
-    for (const host of hosts) await untilAnswered(host, ['status'], 1, 'agent rewind --to latest', 200_000);
-    const begun = await rewind(hosts[0] ?? first, '--to', 'latest', '--yes', '--timeout', '6m');
-    expect(begun.code, begun.stdout + begun.stderr).toBe(0);
-    await untilRows(hosts, '2000');
-  },
-  1_200_000,
-);
+it('undoes a rewind by another, and begins again in the same group when all hosts are lost', async () => {
+  const [first] = present;
+  if (first === undefined) throw new Error('three hosts are needed');
+  const undone = await rewind(first, '--to', beforeRewind, '--yes', '--timeout', '6m');
+  expect(undone.code, undone.stdout + undone.stderr).toBe(0);
+  await untilRows(present, '5');
+  await untilStored(await primaryHostOf(present), 'seq_6_to_2000', () => look(present, 'hostkeel-logs'));
+  // Agents that have lost their state find both rewinds in the record, and must not repeat them.
+  for (const host of present)
+    await host.run(['sh', '-ec', 'systemctl stop hostkeel; rm /var/lib/hostkeel/state.json*']);
+  for (const host of present) await host.run(['systemctl', 'start', '--no-block', 'hostkeel']);
+  await untilAnswered(first, ['status'], 0, 'takes the writes', 200_000);
+  await untilRows(present, '2000');
+  await lose({ ...cluster, hosts: present });
+  const hosts: Host[] = [];
+  for (const n of [1, 2, 3]) {
+    const address = `10.77.0.3${n}`;
+    hosts.push(
+      await prepare(cluster, `again-${n}`, {
+        ...(await cluster.aws.world.addInstance(anew, { address })),
+        address,
+      }),
+    );
+  }
+  present = hosts;
+  await Promise.all(hosts.map((host) => host.boot('started')));
+  for (const host of hosts) await untilAnswered(host, ['status'], 1, 'agent rewind --to latest', 200_000);
+  const begun = await rewind(hosts[0] ?? first, '--to', 'latest', '--yes', '--timeout', '6m');
+  expect(begun.code, begun.stdout + begun.stderr).toBe(0);
+  await untilRows(hosts, '2000');
+}, 1_200_000);
 
-// It waits 90 s for a clock. By default: unit/services/mysql/datadir/joining, integration/mysql/backup, and lost-zone.test.ts.
-variation(
-  'replaces a host by one that begins with the newest backup, and asks no other server for a copy',
-  async () => {
-    const writer = await primaryHostOf(present);
-    const [lost, replica] = present.filter((host) => host !== writer);
-    if (lost === undefined || replica === undefined) throw new Error('three hosts are needed');
-    const made = async (): Promise<string | undefined> => {
-      const { backups, incarnation } = await stored(writer);
-      return backups.findLast((one) => one.incarnation === incarnation && one.problem === undefined)?.id;
-    };
-    await until(
-      'a host has made a backup of the new cluster',
-      async () => {
-        await look(present, 'hostkeel-backup');
-        return (await made()) !== undefined;
-      },
-      async () => JSON.stringify(await stored(writer)),
-      240_000,
-    );
-    await until(
-      'its agent has watched it for longer than two clocks may differ',
-      async () => Number(await sql(writer, uptime)) > 90,
-      () => sql(writer, uptime),
-      120_000,
-    );
-    // Only one that is begun after that counts. A timer may have made the first one before, and may be looking just now.
-    await until(
-      'a replica has made another',
-      async () => (await agent(replica, 'backup', 'now')).code === 0,
-      async () => (await agent(replica, 'backup', 'now')).stderr,
-    );
-    await sql(writer, 'USE shop; INSERT INTO orders SELECT seq FROM seq_2001_to_3000');
-    await lost.pullPlug();
-    await cluster.aws.world.terminate(lost.instanceId ?? '');
-    const address = '10.77.0.24';
-    const { id } = await cluster.aws.world.addInstance(anew, { address });
-    const joiner = await prepare(cluster, 'anew-4', { id, address });
-    await joiner.boot('started');
-    const now = [...present.filter((host) => host !== lost), joiner];
-    await untilConverged(now, 300_000);
-    expect(await sql(joiner, 'SELECT COUNT(*), MAX(id) FROM shop.orders')).toBe('3000\t3000');
-    await untilStreamed(now, 'after a host was replaced');
-    expect(await joiner.journal('hostkeel.service')).toContain(
-      `the copy from backup ${await made()} is complete`,
-    );
-    for (const host of now)
-      expect(await host.journal('hostkeel.service')).not.toContain(`copy of this host's data to ${address}`);
-    await cluster.aws.assertNoUnknownActions();
-  },
-  900_000,
-);
+it('replaces a host by one that begins with the newest backup, and asks no other server for a copy', async () => {
+  const writer = await primaryHostOf(present);
+  const [lost, replica] = present.filter((host) => host !== writer);
+  if (lost === undefined || replica === undefined) throw new Error('three hosts are needed');
+  const made = async (): Promise<string | undefined> => {
+    const { backups, incarnation } = await stored(writer);
+    return backups.findLast((one) => one.incarnation === incarnation && one.problem === undefined)?.id;
+  };
+  await until(
+    'a host has made a backup of the new cluster',
+    async () => {
+      await look(present, 'hostkeel-backup');
+      return (await made()) !== undefined;
+    },
+    async () => JSON.stringify(await stored(writer)),
+    240_000,
+  );
+  await until(
+    'its agent has watched it for longer than two clocks may differ',
+    async () => Number(await sql(writer, uptime)) > 90,
+    () => sql(writer, uptime),
+    120_000,
+  );
+  // Only one that is begun after that counts. A timer may have made the first one before, and may be looking just now.
+  await until(
+    'a replica has made another',
+    async () => (await agent(replica, 'backup', 'now')).code === 0,
+    async () => (await agent(replica, 'backup', 'now')).stderr,
+  );
+  await sql(writer, 'USE shop; INSERT INTO orders SELECT seq FROM seq_2001_to_3000');
+  await lost.pullPlug();
+  await cluster.aws.world.terminate(lost.instanceId ?? '');
+  const address = '10.77.0.24';
+  const { id } = await cluster.aws.world.addInstance(anew, { address });
+  const joiner = await prepare(cluster, 'anew-4', { id, address });
+  await joiner.boot('started');
+  const now = [...present.filter((host) => host !== lost), joiner];
+  await untilConverged(now, 300_000);
+  expect(await sql(joiner, 'SELECT COUNT(*), MAX(id) FROM shop.orders')).toBe('3000\t3000');
+  await untilStreamed(now, 'after a host was replaced');
+  expect(await joiner.journal('hostkeel.service')).toContain(
+    `the copy from backup ${await made()} is complete`,
+  );
+  for (const host of now)
+    expect(await host.journal('hostkeel.service')).not.toContain(`copy of this host's data to ${address}`);
+  await cluster.aws.assertNoUnknownActions();
+}, 900_000);

@@ -4,8 +4,8 @@ import type { Bed, Host } from '../../../lab/bed/index.ts';
 import { ensureBuild } from '../../../lab/build.ts';
 import { addAlone, layAlone } from '../../../lab/cluster/alone.ts';
 import {
-  boundaries as allBoundaries,
   armCrashes,
+  boundaries,
   type Crossing,
   crossings,
   disarmCrashes,
@@ -17,11 +17,6 @@ import {
 } from '../../../lab/cluster/crashes.ts';
 import { agent, statusOf, until, untilConverged } from '../../../lab/cluster/look.ts';
 import { remainsOf } from '../../../lab/cluster/remains.ts';
-import { rowsOf, variation } from '../../support/runner/variation.ts';
-
-// A death after a step leaves what the next pass reads anyway. By default: the deaths between a step and its record, and those
-// at every boundary in unit/engine/apply/stages-property.
-const boundaries = rowsOf(allBoundaries, (boundary) => boundary === 'after');
 
 /** One host dies nowhere; each other one at every boundary of one kind, once at each. */
 const lives = ['plain', ...boundaries] as const;
@@ -104,34 +99,29 @@ describe('an agent killed at step boundaries', () => {
     },
   );
 
-  // A new host for each step that an earlier death made needless. By default: the deaths above, and integration/mysql/mariadb.
-  variation(
-    'leaves no step of the formation out',
-    async () => {
-      const died = new Map(boundaries.map((b) => [b, crossed.get(b) ?? []] as const));
-      for (const { name } of bed.hosts.filter((h) => h.name !== 'plain')) await bed.removeHost(name);
-      const missed = livesFor(leftOut(steps, died));
-      const queue = missed.map((points, i) => ({ points, name: `life-${i + 1}`, tries: 1 }));
-      const worker = async (): Promise<void> => {
-        for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-          const host = await addAlone(bed, next.name);
-          await armCrashes(host, next.points.map(pointOf).join(' '));
-          await host.boot();
-          const all = await liveThrough(host);
-          const struck = all.filter((c) => c.struck).map(pointOf);
-          const unmet = next.points.filter((point) => !struck.includes(pointOf(point)));
-          // After a death something else may have done it meanwhile: Orchestrator finds a server by itself, for one.
-          if (next.tries < mostTries) {
-            if (unmet.length > 0)
-              queue.push({ points: unmet, name: `${next.name}-${next.tries}`, tries: next.tries + 1 });
-          } else expect(unmet.map(pointOf)).toEqual([]);
-          expect(madeAfterMoved(all)).toBe(false);
-          await expectWhole(host);
-          await bed.removeHost(next.name);
-        }
-      };
-      await Promise.all([worker(), worker(), worker(), worker()]);
-    },
-    400_000,
-  );
+  it('leaves no step of the formation out', async () => {
+    const died = new Map(boundaries.map((b) => [b, crossed.get(b) ?? []] as const));
+    for (const { name } of bed.hosts.filter((h) => h.name !== 'plain')) await bed.removeHost(name);
+    const missed = livesFor(leftOut(steps, died));
+    const queue = missed.map((points, i) => ({ points, name: `life-${i + 1}`, tries: 1 }));
+    const worker = async (): Promise<void> => {
+      for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+        const host = await addAlone(bed, next.name);
+        await armCrashes(host, next.points.map(pointOf).join(' '));
+        await host.boot();
+        const all = await liveThrough(host);
+        const struck = all.filter((c) => c.struck).map(pointOf);
+        const unmet = next.points.filter((point) => !struck.includes(pointOf(point)));
+        // After a death something else may have done it meanwhile: Orchestrator finds a server by itself, for one.
+        if (next.tries < mostTries) {
+          if (unmet.length > 0)
+            queue.push({ points: unmet, name: `${next.name}-${next.tries}`, tries: next.tries + 1 });
+        } else expect(unmet.map(pointOf)).toEqual([]);
+        expect(madeAfterMoved(all)).toBe(false);
+        await expectWhole(host);
+        await bed.removeHost(next.name);
+      }
+    };
+    await Promise.all([worker(), worker(), worker(), worker()]);
+  }, 400_000);
 });

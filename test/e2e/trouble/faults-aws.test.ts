@@ -26,7 +26,6 @@ import { allowOwn } from '../../../lab/cluster/policy.ts';
 import { primaryHostOf, streamsFrom } from '../../../lab/cluster/standing.ts';
 import { type Traces, tracesOf } from '../../../lab/cluster/traces.ts';
 import { tlsPaths } from '../../../src/tls/member-paths.ts';
-import { rowsOf, variation } from '../../support/runner/variation.ts';
 
 let cluster: Cluster;
 let writer: Host;
@@ -71,13 +70,8 @@ afterAll(async () => {
   await cluster?.down();
 }, 120_000);
 
-// By default: the group that is denied and the store that is down; each of the others in contract and unit/providers/aws/errors.
-const tried = rowsOf(awsFaultCases, ({ faults }) =>
-  faults.every(({ service, kind }) => service !== 'autoscaling' && kind !== 'error'),
-);
-
 describe('a formed cluster with', () => {
-  it.each(tried)(
+  it.each(awsFaultCases)(
     '$what: says so with a remedy, does nothing, and heals',
     async ({ faults, once, subject, found, remedy }) => {
       const before = await allTouched();
@@ -232,39 +226,34 @@ describe('a host that boots', () => {
     return Date.now();
   };
 
-  // By default: the next test, and "the metadata service" in contract/cloud/aws.
-  variation(
-    'with a metadata service that answers half a minute late reports what it waits for, and continues by itself',
-    async () => {
-      const { faults } = cluster.aws;
-      const late = await faults.add({
-        service: 'metadata',
-        host: replica.address,
-        kind: 'silence',
-        count: 'always',
-      });
-      const booted = await reboot();
-      const why = /metadata service http:\/\/169\.254\.169\.254: GET \S+ failed for \d+ ms; last: /;
-      const enable = /enable the instance metadata service of this instance/;
-      await until(
-        'the daemon says so',
-        async () => why.test(await sentenceOf(replica)),
-        () => sentenceOf(replica),
-      );
-      const said = await agent(replica, 'once');
-      expect(said).toMatchObject({ code: 69 });
-      expect(said.stderr).toMatch(why);
-      expect(said.stderr).toMatch(enable);
-      expect(await doctor(replica, 'identity')).toMatchObject({ code: 1, ...bad(why, enable) });
-      await new Promise((resolve) => setTimeout(resolve, Math.max(0, booted + lateMs - Date.now())));
-      await faults.assertDelivered();
-      expect((await replica.exec(['systemctl', 'is-active', '-q', 'mariadb'])).code).not.toBe(0);
-      await late.clear();
-      await untilConverged(cluster.hosts);
-      expect(await replica.run(['systemctl', 'show', 'hostkeel', '-P', 'NRestarts'])).toBe('0\n');
-    },
-    240_000,
-  );
+  it('with a metadata service that answers half a minute late reports what it waits for, and continues by itself', async () => {
+    const { faults } = cluster.aws;
+    const late = await faults.add({
+      service: 'metadata',
+      host: replica.address,
+      kind: 'silence',
+      count: 'always',
+    });
+    const booted = await reboot();
+    const why = /metadata service http:\/\/169\.254\.169\.254: GET \S+ failed for \d+ ms; last: /;
+    const enable = /enable the instance metadata service of this instance/;
+    await until(
+      'the daemon says so',
+      async () => why.test(await sentenceOf(replica)),
+      () => sentenceOf(replica),
+    );
+    const said = await agent(replica, 'once');
+    expect(said).toMatchObject({ code: 69 });
+    expect(said.stderr).toMatch(why);
+    expect(said.stderr).toMatch(enable);
+    expect(await doctor(replica, 'identity')).toMatchObject({ code: 1, ...bad(why, enable) });
+    await new Promise((resolve) => setTimeout(resolve, Math.max(0, booted + lateMs - Date.now())));
+    await faults.assertDelivered();
+    expect((await replica.exec(['systemctl', 'is-active', '-q', 'mariadb'])).code).not.toBe(0);
+    await late.clear();
+    await untilConverged(cluster.hosts);
+    expect(await replica.run(['systemctl', 'show', 'hostkeel', '-P', 'NRestarts'])).toBe('0\n');
+  }, 240_000);
 
   it('while the metadata service still starts asks again until it answers', async () => {
     const { faults } = cluster.aws;

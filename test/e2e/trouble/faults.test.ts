@@ -4,7 +4,6 @@ import type { Bed, Host } from '../../../lab/bed/index.ts';
 import { addAlone, layAlone } from '../../../lab/cluster/alone.ts';
 import { agent, sentenceOf, until, untilConverged } from '../../../lab/cluster/look.ts';
 import { type HostFaultCase, hostFaultCases } from '../../../lab/cluster/troubles.ts';
-import { rowsOf } from '../../support/runner/variation.ts';
 
 let bed: Bed;
 
@@ -48,13 +47,9 @@ const sufferAndHeal = async (trouble: HostFaultCase): Promise<void> => {
   await bed.removeHost(host.name);
 };
 
-// Each takes a formation. By default: the two full disks and the data without a marker; for the others, in unit: host/files
-// (EROFS), apply/software, daemon/listeners, and datadir, service-wants and service-unit of services/mysql.
-const tried = rowsOf(hostFaultCases, ({ name }) => !['full', 'state-full', 'no-marker'].includes(name));
-
 // Some at once, so that many waits cost little time.
 vi.setConfig({ maxConcurrency: 3 });
 
 describe('a host with', () => {
-  it.concurrent.each(tried)('$what says so, and heals without a human', sufferAndHeal, 480_000);
+  it.concurrent.each(hostFaultCases)('$what says so, and heals without a human', sufferAndHeal, 480_000);
 });

@@ -21,7 +21,6 @@ import {
   votersOf,
 } from '../../../lab/cluster/replace.ts';
 import { primaryHostOf, settledCluster, untilStreamed } from '../../../lab/cluster/standing.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 let cluster: Cluster | undefined;
 
@@ -74,24 +73,14 @@ it("a refresh that begins with the primary's host moves the writes to the new on
   ]);
 }, 900_000);
 
-// By default: the test above, and the random histories of unit/cluster/members/change-property.
-variation(
-  'replaces all hosts of MySQL at once, and loses no row that was acknowledged',
-  async () => {
-    cluster = await settledCluster({ name: 'mysql-replaced', server: 'mysql', yamlAtBoot: replacingYaml });
-    expect(await replace(cluster, cluster.hosts, replacingYaml)).toEqual([3, 2, 3, 2, 3, 2, 3]);
-  },
-  1_200_000,
-);
+it('replaces all hosts of MySQL at once, and loses no row that was acknowledged', async () => {
+  cluster = await settledCluster({ name: 'mysql-replaced', server: 'mysql', yamlAtBoot: replacingYaml });
+  expect(await replace(cluster, cluster.hosts, replacingYaml)).toEqual([3, 2, 3, 2, 3, 2, 3]);
+}, 1_200_000);
 
-// By default: the first test, and the switchovers of failover/agents.
-variation(
-  "replaces the primary's host without Orchestrator",
-  async () => {
-    const yaml = withoutOrchestrator(hurriedReplacingYaml);
-    cluster = await formedCluster({ name: 'agents-replaced', yamlAtBoot: yaml });
-    await untilConverged(cluster.hosts);
-    expect(await replace(cluster, [await primaryHostOf(cluster.hosts)], yaml, true)).toEqual([3, 4, 3]);
-  },
-  900_000,
-);
+it("replaces the primary's host without Orchestrator", async () => {
+  const yaml = withoutOrchestrator(hurriedReplacingYaml);
+  cluster = await formedCluster({ name: 'agents-replaced', yamlAtBoot: yaml });
+  await untilConverged(cluster.hosts);
+  expect(await replace(cluster, [await primaryHostOf(cluster.hosts)], yaml, true)).toEqual([3, 4, 3]);
+}, 900_000);

@@ -14,7 +14,6 @@ import {
 import { raftGroupState, untilStreamed } from '../../../lab/cluster/standing.ts';
 import type { StageResult } from '../../../src/model/plan.ts';
 import type { VotersEntry } from '../../../src/model/roles.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 const yaml = hurried(agentYaml.replace('expected: 3\n', 'expected: 3\n  bootstrap_timeout: 20s\n'));
 const third = '10.77.0.13';
@@ -145,36 +144,31 @@ describe('a third that is listed and never boots', () => {
   }, 200_000);
 });
 
-// By default: the new group in begun.test.ts, and the incarnations in contract/cloud and contract/roles.
-variation(
-  'a new group of the same name forms from blank hosts with a record of its own, and leaves the old one as it was',
-  async () => {
-    const { bed, aws } = cluster;
-    const old = await record();
-    await aws.world.deleteGroup('orders');
-    for (const { name } of bed.hosts) await bed.removeHost(name);
-    const addresses = ['10.77.0.11', '10.77.0.12', third];
-    const group = await aws.world.createGroup({
-      name: 'orders',
-      instances: addresses.map((address) => ({ address })),
-    });
-    for (const [i, address] of addresses.entries())
-      await prepareHost(await bed.addHost({ name: `orders-${i + 1}`, address }), aws, hurried(agentYaml));
-    await bed.bootAll();
-    await untilConverged(bed.hosts, 240_000);
-    expect(await writableHostsOf(bed.hosts)).toHaveLength(1);
-    await untilStreamed(bed.hosts, 'second incarnation');
-    const now = await record();
-    for (const [key, value] of Object.entries(old)) expect(now[key]).toBe(value);
-    const added = Object.keys(now).filter((key) => !(key in old));
-    const incarnations = new Set(added.map((key) => key.split('/')[3]));
-    expect([...incarnations]).toHaveLength(1);
-    expect(Object.keys(old).some((key) => incarnations.has(key.split('/')[3]))).toBe(false);
-    const voters = JSON.parse(now[added.find((key) => key.endsWith('/voters/1')) ?? ''] ?? '') as VotersEntry;
-    expect(voters.members.map((v) => v.instance).toSorted()).toEqual(
-      group.instances.map((i) => i.id).toSorted(),
-    );
-    await aws.assertNoUnknownActions();
-  },
-  400_000,
-);
+it('a new group of the same name forms from blank hosts with a record of its own, and leaves the old one as it was', async () => {
+  const { bed, aws } = cluster;
+  const old = await record();
+  await aws.world.deleteGroup('orders');
+  for (const { name } of bed.hosts) await bed.removeHost(name);
+  const addresses = ['10.77.0.11', '10.77.0.12', third];
+  const group = await aws.world.createGroup({
+    name: 'orders',
+    instances: addresses.map((address) => ({ address })),
+  });
+  for (const [i, address] of addresses.entries())
+    await prepareHost(await bed.addHost({ name: `orders-${i + 1}`, address }), aws, hurried(agentYaml));
+  await bed.bootAll();
+  await untilConverged(bed.hosts, 240_000);
+  expect(await writableHostsOf(bed.hosts)).toHaveLength(1);
+  await untilStreamed(bed.hosts, 'second incarnation');
+  const now = await record();
+  for (const [key, value] of Object.entries(old)) expect(now[key]).toBe(value);
+  const added = Object.keys(now).filter((key) => !(key in old));
+  const incarnations = new Set(added.map((key) => key.split('/')[3]));
+  expect([...incarnations]).toHaveLength(1);
+  expect(Object.keys(old).some((key) => incarnations.has(key.split('/')[3]))).toBe(false);
+  const voters = JSON.parse(now[added.find((key) => key.endsWith('/voters/1')) ?? ''] ?? '') as VotersEntry;
+  expect(voters.members.map((v) => v.instance).toSorted()).toEqual(
+    group.instances.map((i) => i.id).toSorted(),
+  );
+  await aws.assertNoUnknownActions();
+}, 400_000);

@@ -4,7 +4,6 @@ import { useBed } from '../../../lab/bed/fixture.ts';
 import { mysqlImage } from '../../../lab/bed/index.ts';
 import { mysql } from '../../../src/services/mysql/dialect/mysql.ts';
 import { optionsSchema } from '../../../src/services/mysql/options.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 /** Small, and where the agent has it. */
 const settings = `[mysqld]
@@ -51,24 +50,15 @@ describe('a host of the MySQL image', () => {
     expect(await server.run(['ss', '-Hltn', 'sport = :3306'])).toContain('LISTEN');
   }, 240_000);
 
-  // By default: the clusters of MySQL in e2e run on these hosts, and lose their power.
-  variation(
-    'is held to its memory like any other',
-    async () => {
-      expect(await sid().run(['sh', '-c', 'head -c 500M /dev/zero | tail | wc -c'])).toBe('0\n');
-    },
-    300_000,
-  );
+  it('is held to its memory like any other', async () => {
+    expect(await sid().run(['sh', '-c', 'head -c 500M /dev/zero | tail | wc -c'])).toBe('0\n');
+  }, 300_000);
 
-  variation(
-    'powers off and on, and stands still',
-    async () => {
-      await sid().freeze();
-      await sid().thaw();
-      await sid().powerOff();
-      await sid().boot('running');
-      expect(await sid().run(['hostname'])).toBe('sid\n');
-    },
-    300_000,
-  );
+  it('powers off and on, and stands still', async () => {
+    await sid().freeze();
+    await sid().thaw();
+    await sid().powerOff();
+    await sid().boot('running');
+    expect(await sid().run(['hostname'])).toBe('sid\n');
+  }, 300_000);
 });

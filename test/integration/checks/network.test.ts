@@ -6,7 +6,8 @@ import { createServer as httpsServer } from 'node:https';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { ensurePackages } from '../../../lab/apt.ts';
 import { secretMark } from '../../../src/config/secret-text.ts';
 import { defaultConfig } from '../../support/builders/config.ts';
 import { password, said, serving, units, verdictOf } from './run.ts';
@@ -52,6 +53,7 @@ describe('tcp', () => {
 });
 
 describe('a port that another process holds', () => {
+  beforeAll(() => ensurePackages(['iproute2']), 600_000);
   const foreground = { directory: '/', home: '/nonexistent' };
   const more = { unit: 'app.service', config: { ...defaultConfig, foreground } };
   const group = Number(/\) \S \d+ (\d+)/.exec(readFileSync('/proc/self/stat', 'utf8'))?.[1]);

@@ -9,7 +9,6 @@ import { type Minio, startMinio } from '../../../lab/s3/minio.ts';
 import { sha256 } from '../../../src/lib/sha256.ts';
 import { launch, operator, useOperator } from '../../support/fleet/light.ts';
 import type { LightHost } from '../../support/fleet/machine.ts';
-import { rowsOf, variation } from '../../support/runner/variation.ts';
 
 useOperator();
 
@@ -97,7 +96,7 @@ it('keeps the mode of a file that it replaces, sets mode and owner when told, an
 });
 
 it("keeps the ACL of a file that it replaces, and gives it none of the directory's", async () => {
-  await ensurePackages([['acl', '/usr/bin/setfacl']]);
+  await ensurePackages(['acl']);
   const folder = join(one.srv, 'acl');
   for (const name of ['shared', 'plain']) {
     put(join(folder, name), 'old', 0o600);
@@ -175,17 +174,12 @@ describe('an interruption', () => {
     expect(digestAt(one.srv, 'steady')).toBe(digest);
   });
 
-  // By default: the test above.
-  variation(
-    'of that kind is waited out by a pull, too',
-    async () => {
-      const digest = put(join(one.srv, 'calm'), randomBytes(6 * 17_700));
-      watchParts('skip_bytes', 3, cut);
-      expect(await fleet('pull', 'one:/srv/calm', 'calmly')).toMatchObject({ code: 0 });
-      expect(digestAt(here('calmly/one/calm'))).toBe(digest);
-    },
-    300_000,
-  );
+  it('of that kind is waited out by a pull, too', async () => {
+    const digest = put(join(one.srv, 'calm'), randomBytes(6 * 17_700));
+    watchParts('skip_bytes', 3, cut);
+    expect(await fleet('pull', 'one:/srv/calm', 'calmly')).toMatchObject({ code: 0 });
+    expect(digestAt(here('calmly/one/calm'))).toBe(digest);
+  }, 300_000);
 });
 
 it('ends with one whole file when several pushes meet', async () => {
@@ -201,17 +195,12 @@ const large = [
   ['through a bucket', 300_000_000, ['--bucket', 's3://carrier/some/folder']],
 ] as const;
 
-// By default: two parts through the bucket, and the smaller files above through SSM.
-it.each(rowsOf(large, ([, size]) => size !== 17_000_000))(
-  'carries %s %d bytes',
-  { timeout: 900_000 },
-  async (_, size, bucket) => {
-    const digest = put(here('noise'), randomBytes(size));
-    expect(await fleet('push', ...bucket, 'noise', 'two:/srv/')).toMatchObject({ code: 0 });
-    expect(await fleet('pull', ...bucket, 'two:/srv/noise', 'noisy')).toMatchObject({ code: 0 });
-    expect([digestAt(two.srv, 'noise'), digestAt(here('noisy/two/noise'))]).toEqual([digest, digest]);
-  },
-);
+it.each(large)('carries %s %d bytes', { timeout: 900_000 }, async (_, size, bucket) => {
+  const digest = put(here('noise'), randomBytes(size));
+  expect(await fleet('push', ...bucket, 'noise', 'two:/srv/')).toMatchObject({ code: 0 });
+  expect(await fleet('pull', ...bucket, 'two:/srv/noise', 'noisy')).toMatchObject({ code: 0 });
+  expect([digestAt(two.srv, 'noise'), digestAt(here('noisy/two/noise'))]).toEqual([digest, digest]);
+});
 
 describe('a test', () => {
   it('collects the results of each host, also of one that fails, and cleans up', async () => {

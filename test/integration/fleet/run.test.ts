@@ -6,7 +6,6 @@ import { beforeAll, expect, it } from 'vitest';
 import { sha256 } from '../../../src/lib/sha256.ts';
 import { launch, operator, useOperator } from '../../support/fleet/light.ts';
 import type { LightHost } from '../../support/fleet/machine.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 useOperator();
 
@@ -130,16 +129,11 @@ const expectWhole = async (hosts: readonly LightHost[], team: string, bytes: num
 it('brings output that is longer than SSM keeps, whole and in order', () =>
   expectWhole([one, two], 'web', 200_000));
 
-// By default: the test above.
-variation(
-  'brings 5 MB from each of 20 hosts',
-  async () => {
-    const hosts: LightHost[] = [];
-    for (let n = 0; n < 20; n += 1) hosts.push(await launch({ Name: `loud-${n}`, team: 'loud' }));
-    await expectWhole(hosts, 'loud', 5_000_000);
-  },
-  1_800_000,
-);
+it('brings 5 MB from each of 20 hosts', async () => {
+  const hosts: LightHost[] = [];
+  for (let n = 0; n < 20; n += 1) hosts.push(await launch({ Name: `loud-${n}`, team: 'loud' }));
+  await expectWhole(hosts, 'loud', 5_000_000);
+}, 1_800_000);
 
 it('names the action that is denied, as the doctor does', async () => {
   expect(await operator.agent('doctor', '--fleet', ...web)).toMatchObject({

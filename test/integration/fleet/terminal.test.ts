@@ -46,7 +46,7 @@ const watch = async (rows: number, ...args: readonly string[]): Promise<readonly
 };
 
 beforeAll(async () => {
-  await ensurePackages([['tmux', '/usr/bin/tmux']]);
+  await ensurePackages(['tmux']);
   operator.door.simulate(30, { ping: 'Lost\x1b[2J\n', spawn: () => expect.unreachable('it is not online') });
 });
 

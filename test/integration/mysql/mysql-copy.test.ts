@@ -17,7 +17,6 @@ import { until } from '../../support/mysql/ask.ts';
 import { imagePrograms } from '../../support/mysql/image-programs.ts';
 import { memberOf } from '../../support/mysql/member-files.ts';
 import { ServerProcess } from '../../support/mysql/process.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 const sql = mysql2Sql(systemClock());
 const never = new AbortController().signal;
@@ -138,15 +137,10 @@ it('logs in only to a server that it has verified, and resumes the TLS session',
   await expect(reused(unnamed, member.tls)).rejects.toThrow(/is not in the cert's list/);
 });
 
-// By default: the clone below, which needs the same files to log in.
-variation(
-  'is refused from a donor of another authority',
-  async () => {
-    const files = { ...member.tlsFiles, authority: stranger.tlsFiles.authority };
-    await expect(copy('foreign', never, 0, files)).rejects.toThrow(/SSL connection error/);
-  },
-  240_000,
-);
+it('is refused from a donor of another authority', async () => {
+  const files = { ...member.tlsFiles, authority: stranger.tlsFiles.authority };
+  await expect(copy('foreign', never, 0, files)).rejects.toThrow(/SSL connection error/);
+}, 240_000);
 
 it('has all writes from before and after the clone, and replicates only from the configured source', {
   timeout: 240_000,

@@ -30,7 +30,6 @@ import { until } from '../../support/mysql/ask.ts';
 import { LabHost, sqlPort as sql } from '../../support/mysql/host.ts';
 import { findPlace } from '../../support/mysql/place.ts';
 import { mariadbPrograms } from '../../support/mysql/programs.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 const [place, top, port] = [await findPlace(), folderInMemory('hk-'), 33_306];
 const { signal } = new AbortController();
@@ -219,73 +218,65 @@ it('finishes a demotion and a cutover that ended after their transaction', async
   await passUntil('it is writable', takesWrites);
 }, 240_000);
 
-// By default the tests above hold each step, with a plain source.
-variation(
-  'is the source of a second cluster, hands over to it, and takes over when that is lost',
-  async () => {
-    const [there, folder, list] = [place.address('2'), join(top, 'west'), members(['i-2'])];
-    const own = { socket: join(folder, 's.sock'), datadir: join(folder, 'data'), bind: there };
-    const options = { ...given, ...own, source: { hosts: [address], port } };
-    const world = {
-      members: {
-        ...list,
-        incarnation: 'inc-2',
-        desired: 1,
-        members: list.members.map((one) => ({ ...one, address: there })),
-      },
-      ...{ store: new Map(), published: new Map(), bundle: () => secret },
-    };
-    const other = new LabHost(
-      'i-2',
-      there,
-      folder,
-      config(options, { expected: 1 }),
-      world,
-      await mariadbPrograms(),
-    );
-    const endpoints = [{ ...endpoint, host: address }];
-    const theirs: Sides = {
-      ...{ ...sides, options: optionsSchema.parse(options), endpoints },
-      source: { ...options.source, authority: host.tls.real(tlsPaths.authority) },
-      server: () => readServerState({ sql }, dialect, { socket: own.socket, start: '', boot: '' }, ctx),
-      survey: (some = endpoints) => surveySource(sql, some, signal),
-    };
-    await withProgressFile(folder, 'the source', signal, async (progress) => ({
-      restored: await fillByDump(theirs, folder, progress, signal),
-    }));
-    const marker = {
-      v: 1,
-      cluster: 'orders',
+it('is the source of a second cluster, hands over to it, and takes over when that is lost', async () => {
+  const [there, folder, list] = [place.address('2'), join(top, 'west'), members(['i-2'])];
+  const own = { socket: join(folder, 's.sock'), datadir: join(folder, 'data'), bind: there };
+  const options = { ...given, ...own, source: { hosts: [address], port } };
+  const world = {
+    members: {
+      ...list,
       incarnation: 'inc-2',
-      dialect: 'mariadb',
-      server: serverOf('i-2'),
-      restored: 'a dump',
-    } as const;
-    writeFileSync(
-      join(own.datadir, names.marker),
-      encodeMarker({ ...marker, adopted: true, decided: false }),
-    );
-    west = other;
-    const rowsOn = async (one: LabHost) => JSON.stringify(await one.query('SELECT id FROM shop.orders'));
-    const untilEqual = () =>
-      passUntil('both have the same rows', async () => (await rowsOn(host)) === (await rowsOn(other)));
-    await asApp(insert);
-    await untilEqual();
-    expect((await untilArrived(theirs, 0, () => undefined))[0]?.remedy).toContain('--demote');
-    host.configure({ source: { hosts: [there], port } });
-    await demote(sides, identity);
-    await expect(asApp(insert)).rejects.toThrow('1290');
-    await passUntil(
-      'each follows the other',
-      async () => (await sides.server()).standby?.link?.io === 'running',
-    );
-    expect(await untilArrived(theirs, 60_000, () => undefined)).toEqual([]);
-    await cutOver(theirs, standbyTable(marker), false);
-    await sql.query({ host: there, port, credential: login('app', 'app') }, [[insert]], ctx);
-    await untilEqual();
-    await other.process.stop('SIGKILL');
-    await cutOver(sides, table, true);
-    await asApp(insert);
-  },
-  400_000,
-);
+      desired: 1,
+      members: list.members.map((one) => ({ ...one, address: there })),
+    },
+    ...{ store: new Map(), published: new Map(), bundle: () => secret },
+  };
+  const other = new LabHost(
+    'i-2',
+    there,
+    folder,
+    config(options, { expected: 1 }),
+    world,
+    await mariadbPrograms(),
+  );
+  const endpoints = [{ ...endpoint, host: address }];
+  const theirs: Sides = {
+    ...{ ...sides, options: optionsSchema.parse(options), endpoints },
+    source: { ...options.source, authority: host.tls.real(tlsPaths.authority) },
+    server: () => readServerState({ sql }, dialect, { socket: own.socket, start: '', boot: '' }, ctx),
+    survey: (some = endpoints) => surveySource(sql, some, signal),
+  };
+  await withProgressFile(folder, 'the source', signal, async (progress) => ({
+    restored: await fillByDump(theirs, folder, progress, signal),
+  }));
+  const marker = {
+    v: 1,
+    cluster: 'orders',
+    incarnation: 'inc-2',
+    dialect: 'mariadb',
+    server: serverOf('i-2'),
+    restored: 'a dump',
+  } as const;
+  writeFileSync(join(own.datadir, names.marker), encodeMarker({ ...marker, adopted: true, decided: false }));
+  west = other;
+  const rowsOn = async (one: LabHost) => JSON.stringify(await one.query('SELECT id FROM shop.orders'));
+  const untilEqual = () =>
+    passUntil('both have the same rows', async () => (await rowsOn(host)) === (await rowsOn(other)));
+  await asApp(insert);
+  await untilEqual();
+  expect((await untilArrived(theirs, 0, () => undefined))[0]?.remedy).toContain('--demote');
+  host.configure({ source: { hosts: [there], port } });
+  await demote(sides, identity);
+  await expect(asApp(insert)).rejects.toThrow('1290');
+  await passUntil(
+    'each follows the other',
+    async () => (await sides.server()).standby?.link?.io === 'running',
+  );
+  expect(await untilArrived(theirs, 60_000, () => undefined)).toEqual([]);
+  await cutOver(theirs, standbyTable(marker), false);
+  await sql.query({ host: there, port, credential: login('app', 'app') }, [[insert]], ctx);
+  await untilEqual();
+  await other.process.stop('SIGKILL');
+  await cutOver(sides, table, true);
+  await asApp(insert);
+}, 400_000);

@@ -2,10 +2,8 @@
 import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { backed, nextSecond } from '../../support/data/backed.ts';
-import { rowsOf } from '../../support/runner/variation.ts';
 
-// By default MariaDB holds the transfer, and the histories hold MySQL's restore.
-const dialects = rowsOf(['mariadb', 'mysql'] as const, (dialect) => dialect === 'mysql');
+const dialects = ['mariadb', 'mysql'] as const;
 
 it.each(dialects)(
   'brings a table of %s back beside the live one, and in its place, with large rows, triggers and foreign keys',

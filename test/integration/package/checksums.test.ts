@@ -21,11 +21,7 @@ const isAccepted = (): boolean =>
   ).status === 0;
 
 beforeAll(async () => {
-  await ensurePackages([
-    ['gpg', '/usr/bin/gpg'],
-    ['gpg-agent', '/usr/bin/gpg-agent'],
-    ['gpgv', '/usr/bin/gpgv'],
-  ]);
+  await ensurePackages(['gpg', 'gpg-agent', 'gpgv']);
   vi.stubEnv('GNUPGHOME', folder);
   execFileSync('gpg', ['--batch', '--passphrase', '', '--quick-generate-key', key, 'ed25519'], {
     stdio: 'pipe',

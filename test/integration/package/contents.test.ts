@@ -10,7 +10,6 @@ import { folderInMemory } from '../../../lab/in-memory.ts';
 import { makePackages, packageOf } from '../../../lab/package/packages.ts';
 import { docPage } from '../../../src/model/remedies.ts';
 import { expectGolden } from '../../golden/golden.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 /** 150 MB are unpacked. */
 const slow = { timeoutMs: 300_000 } as const;
@@ -57,24 +56,36 @@ const inRpm = async (file: string): Promise<string> => {
 
 const installed = (path: string): string => readFileSync(join(folder, 'root', path), 'utf8');
 
+it('a later build of the same release sorts above an earlier one, for apt and for dnf', async () => {
+  const env = { SOURCE_DATE_EPOCH: String(Date.UTC(2026, 0, 1) / 1_000) };
+  const [oldDeb = '', oldRpm = ''] = await makePackages(
+    top,
+    ['deb', 'rpm'],
+    { processor: 'x64' },
+    join(folder, 'old'),
+    env,
+  );
+  const ofDeb = async (file: string) => (await must(['dpkg-deb', '--field', file, 'Version'])).trim();
+  await must(['dpkg', '--compare-versions', await ofDeb(deb), 'gt', await ofDeb(oldDeb)]);
+  const ofRpm = (file: string) => must(['rpm', '--query', '--package', '--queryformat', '%{EVR}', file]);
+  const rpm = await packageOf({ format: 'rpm', processor: 'x64', compressed: true });
+  const comparison = `%{lua: print(rpm.vercmp("${await ofRpm(rpm)}", "${await ofRpm(oldRpm)}"))}`;
+  expect(await must(['rpm', '--eval', comparison])).toBe('1\n');
+}, 600_000);
+
 describe('the Debian package', () => {
   it('holds these files with these modes, and nothing else', async () => {
     expectGolden('package/deb', 0, 'txt', await inDeb(deb));
   });
 
-  // By default: the list of files and modes above, and the installations of install.test.ts.
-  variation(
-    'has no error in the eyes of lintian',
-    async () => {
-      await ensurePackages([['lintian', '/usr/bin/lintian']]);
-      // It only advises on the spelling in programs, and would read all of Node's for that.
-      const argv = ['lintian', '--fail-on', 'error', '--dont-check-part', 'binaries/spelling', deb];
-      const { code, stdout } = await run(argv, { timeoutMs: 300_000 });
-      expect(stdout).not.toMatch(/^E:/m);
-      expect(code).toBe(0);
-    },
-    300_000,
-  );
+  it('has no error in the eyes of lintian', async () => {
+    await ensurePackages(['lintian']);
+    // It only advises on the spelling in programs, and would read all of Node's for that.
+    const argv = ['lintian', '--fail-on', 'error', '--dont-check-part', 'binaries/spelling', deb];
+    const { code, stdout } = await run(argv, { timeoutMs: 300_000 });
+    expect(stdout).not.toMatch(/^E:/m);
+    expect(code).toBe(0);
+  }, 300_000);
 
   it('brings an example that is a valid configuration', async () => {
     const agent = join(folder, 'root/usr/lib/hostkeel/agent');
@@ -138,48 +149,38 @@ const elsewhere = async (): Promise<string> => {
   return checkout;
 };
 
-// By default: the first build, above. What differs in a second one changes nothing that the program does.
-variation(
-  'a second build in another directory, later, in another time zone and with another umask, gives the same bytes',
-  async () => {
-    const script = 'umask 077; exec "$@"';
-    const again = join(folder, 'again');
-    const checkout = await elsewhere();
-    const formats = ['deb', 'rpm'] as const;
-    const within = ['sh', '-c', script, 'sh'];
-    const second = await makePackages(
-      checkout,
-      formats,
-      { processor: 'x64', compressed: true },
-      again,
-      { TZ: 'Asia/Kolkata' },
-      within,
-    );
-    expect(second).toHaveLength(2);
-    for (const [i, format] of formats.entries()) {
-      const first = await packageOf({ format, processor: 'x64', compressed: true });
-      expect((await run(['cmp', first, second[i] ?? ''])).stdout).toBe('');
-    }
-  },
-  600_000,
-);
+it('a second build in another directory, later, in another time zone and with another umask, gives the same bytes', async () => {
+  const script = 'umask 077; exec "$@"';
+  const again = join(folder, 'again');
+  const checkout = await elsewhere();
+  const formats = ['deb', 'rpm'] as const;
+  const within = ['sh', '-c', script, 'sh'];
+  const second = await makePackages(
+    checkout,
+    formats,
+    { processor: 'x64', compressed: true },
+    again,
+    { TZ: 'Asia/Kolkata' },
+    within,
+  );
+  expect(second).toHaveLength(2);
+  for (const [i, format] of formats.entries()) {
+    const first = await packageOf({ format, processor: 'x64', compressed: true });
+    expect((await run(['cmp', first, second[i] ?? ''])).stdout).toBe('');
+  }
+}, 600_000);
 
-// By default: the packages for x64 above, which the same code makes.
-variation(
-  'the packages for ARM hold the same files, and a Node for that processor',
-  async () => {
-    const arm = await packageOf({ format: 'deb', processor: 'arm64', compressed: true });
-    const rpm = await packageOf({ format: 'rpm', processor: 'arm64', compressed: true });
-    expectGolden('package/deb', 0, 'txt', await inDeb(arm));
-    expectGolden('package/rpm', 0, 'txt', await inRpm(rpm));
-    // Asked for by the programs in it.
-    expect(await must(['rpm', '--query', '--package', '--requires', rpm])).toContain('ld-linux-aarch64.so.1');
-    expect(await must(['rpm', '--query', '--package', '--queryformat', '%{ARCH}', rpm])).toBe('aarch64');
-    await must(['dpkg-deb', '--extract', arm, join(folder, 'arm')], slow);
-    // e_machine of the ELF header: 183 is AArch64.
-    const header = readFileSync(join(folder, 'arm/usr/lib/hostkeel/node')).subarray(0, 20);
-    expect(header.readUInt16LE(18)).toBe(183);
-    expect(await must(['dpkg-deb', '--field', arm, 'Architecture'])).toBe('arm64\n');
-  },
-  600_000,
-);
+it('the packages for ARM hold the same files, and a Node for that processor', async () => {
+  const arm = await packageOf({ format: 'deb', processor: 'arm64', compressed: true });
+  const rpm = await packageOf({ format: 'rpm', processor: 'arm64', compressed: true });
+  expectGolden('package/deb', 0, 'txt', await inDeb(arm));
+  expectGolden('package/rpm', 0, 'txt', await inRpm(rpm));
+  // Asked for by the programs in it.
+  expect(await must(['rpm', '--query', '--package', '--requires', rpm])).toContain('ld-linux-aarch64.so.1');
+  expect(await must(['rpm', '--query', '--package', '--queryformat', '%{ARCH}', rpm])).toBe('aarch64');
+  await must(['dpkg-deb', '--extract', arm, join(folder, 'arm')], slow);
+  // e_machine of the ELF header: 183 is AArch64.
+  const header = readFileSync(join(folder, 'arm/usr/lib/hostkeel/node')).subarray(0, 20);
+  expect(header.readUInt16LE(18)).toBe(183);
+  expect(await must(['dpkg-deb', '--field', arm, 'Architecture'])).toBe('arm64\n');
+}, 600_000);

@@ -44,6 +44,9 @@ let folder = '';
 let deb = '';
 let bed: Bed;
 let host: Host;
+const versionOfDeb = async (): Promise<string> =>
+  (await must(['dpkg-deb', '--field', deb, 'Version'])).trim();
+
 beforeAll(async () => {
   folder = folderInMemory('hostkeel-install-');
   deb = await packageOf({ format: 'deb', processor: 'x64' });
@@ -169,7 +172,7 @@ describe('the package', () => {
     await apt('install', '/root/hostkeel.deb');
     await untilRestarted(before);
     await untilOpen();
-    expect(await host.run(['dpkg-query', '-W', '-f', '${Version}', 'hostkeel'])).toBe(version);
+    expect(await host.run(['dpkg-query', '-W', '-f', '${Version}', 'hostkeel'])).toBe(await versionOfDeb());
     expect(await sql("SHOW DATABASES LIKE 'kept'")).toBe('kept');
   }, 300_000);
 
@@ -194,7 +197,7 @@ describe('the package', () => {
       expect(code).not.toBe(0);
       expect(stderr).toContain(`hostkeel: ${version}+next is not replaced by the older ${version}`);
       expect(stderr).toContain('agent switchover --yes');
-      expect(await installedVersion()).toBe(`${version}+next install ok installed`);
+      expect(await installedVersion()).toBe(`${await versionOfDeb()}+next install ok installed`);
       await isOpenStill(before);
     }, 300_000);
 

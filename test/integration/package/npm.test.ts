@@ -6,7 +6,6 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { top } from '../../../lab/bed/paths.ts';
 import { must } from '../../../lab/bed/run.ts';
 import { version } from '../../../packaging/programs.ts';
-import { rowsOf } from '../../support/runner/variation.ts';
 
 const room = mkdtempSync(join(tmpdir(), 'hostkeel-npm-'));
 const checkout = join(room, 'checkout');
@@ -52,24 +51,20 @@ const ways = [
   ['globally', ['--global'], 'bin/agent', 'lib/node_modules/hostkeel'],
 ] as const;
 
-// By default: the same tarball in a project.
-it.each(rowsOf(ways, ([name]) => name === 'globally'))(
-  'installs %s',
-  async (name, options, agent, folder) => {
-    const prefix = join(room, name);
-    mkdirSync(prefix);
-    writeFileSync(join(prefix, 'package.json'), '{}');
-    await inShell(
-      ['npm', 'install', ...options, '--prefix', prefix, '--prefer-offline', '--no-audit', tarball],
-      prefix,
-    );
-    const example = join(top, 'packaging/files/agent.yaml.example');
-    expect(await inShell([join(prefix, agent), 'config', 'validate', '--config', example], room)).toMatch(
-      /^valid: /,
-    );
-    expect(await inShell([join(prefix, agent), 'version'], room)).toContain(process.versions.node);
-    expect(readdirSync(join(prefix, folder, 'examples'))).toEqual(readdirSync(join(top, 'examples')));
-    expect(readdirSync(join(prefix, folder, 'packaging/monitoring'))).toContain('alerts.yaml');
-    expect(readdirSync(join(prefix, folder))).not.toContain('src');
-  },
-);
+it.each(ways)('installs %s', async (name, options, agent, folder) => {
+  const prefix = join(room, name);
+  mkdirSync(prefix);
+  writeFileSync(join(prefix, 'package.json'), '{}');
+  await inShell(
+    ['npm', 'install', ...options, '--prefix', prefix, '--prefer-offline', '--no-audit', tarball],
+    prefix,
+  );
+  const example = join(top, 'packaging/files/agent.yaml.example');
+  expect(await inShell([join(prefix, agent), 'config', 'validate', '--config', example], room)).toMatch(
+    /^valid: /,
+  );
+  expect(await inShell([join(prefix, agent), 'version'], room)).toContain(process.versions.node);
+  expect(readdirSync(join(prefix, folder, 'examples'))).toEqual(readdirSync(join(top, 'examples')));
+  expect(readdirSync(join(prefix, folder, 'packaging/monitoring'))).toContain('alerts.yaml');
+  expect(readdirSync(join(prefix, folder))).not.toContain('src');
+});

@@ -8,7 +8,6 @@ import { must, run } from '../../../lab/bed/run.ts';
 import { amazonLinux } from '../../../lab/package/amazon.ts';
 import { nextRpm, packageOf } from '../../../lab/package/packages.ts';
 import { version } from '../../../packaging/programs.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 let folder = '';
 let rpm = '';
@@ -68,8 +67,7 @@ describe('the package for Amazon Linux', slow, () => {
     expect(await asRpm('--verify', '--nodeps', 'hostkeel')).toBe('');
   });
 
-  // By default: install.test.ts upgrades, refuses and goes back with the .deb, whose scripts are made of the same parts.
-  variation(
+  it(
     'is upgraded: no file of the version before is left, and an agent that was disabled stays so',
     async () => {
       const next = await nextRpm(root, folder);
@@ -82,7 +80,7 @@ describe('the package for Amazon Linux', slow, () => {
     slow.timeout,
   );
 
-  variation(
+  it(
     'does not go back while the server takes the writes and may have a successor',
     async () => {
       const lease = join(root, 'run/hostkeel/lease');
@@ -99,7 +97,7 @@ describe('the package for Amazon Linux', slow, () => {
     slow.timeout,
   );
 
-  variation(
+  it(
     'goes back to the version before in one step',
     async () => {
       await asRpm('--upgrade', '--oldpackage', rpm);
@@ -109,7 +107,7 @@ describe('the package for Amazon Linux', slow, () => {
     slow.timeout,
   );
 
-  variation(
+  it(
     'is repaired by installing it over itself',
     async () => {
       await inRoot('rm', '/usr/lib/hostkeel/node');

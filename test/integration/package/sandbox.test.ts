@@ -3,7 +3,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Bed, Host } from '../../../lab/bed/index.ts';
 import { layAlone, serviceDropIn, withoutDropIn } from '../../../lab/cluster/alone.ts';
 import { untilConverged } from '../../../lab/cluster/look.ts';
-import { rowsOf } from '../../support/runner/variation.ts';
 
 const folder = '/usr/local/orchestrator/conf';
 
@@ -61,18 +60,14 @@ describe('the agent in its sandbox', () => {
     );
   });
 
-  // By default: the list above, and that the last of them is needed.
-  it.each(rowsOf(rights, ({ right }) => right.startsWith('CAP_')))(
-    'needs $right',
-    async ({ less, damage, says }) => {
-      await host.run(['systemctl', 'stop', 'hostkeel.service']);
-      await host.run(['sh', '-c', damage]);
-      await serviceDropIn(host, 'less', [less]);
-      await host.run(['systemctl', 'daemon-reload']);
-      await host.run(['systemctl', 'start', '--no-block', 'hostkeel.service']);
-      await expect.poll(said, { timeout: 30_000 }).toMatch(says);
-      await withoutDropIn(host, 'less');
-      await untilConverged([host]);
-    },
-  );
+  it.each(rights)('needs $right', async ({ less, damage, says }) => {
+    await host.run(['systemctl', 'stop', 'hostkeel.service']);
+    await host.run(['sh', '-c', damage]);
+    await serviceDropIn(host, 'less', [less]);
+    await host.run(['systemctl', 'daemon-reload']);
+    await host.run(['systemctl', 'start', '--no-block', 'hostkeel.service']);
+    await expect.poll(said, { timeout: 30_000 }).toMatch(says);
+    await withoutDropIn(host, 'less');
+    await untilConverged([host]);
+  });
 });

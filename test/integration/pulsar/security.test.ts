@@ -24,7 +24,6 @@ import {
   servers,
   setSecret,
 } from '../../support/pulsar/secure.ts';
-import { variation } from '../../support/runner/variation.ts';
 
 const keys = {
   'pulsar-tls': 'a'.repeat(32),
@@ -65,30 +64,25 @@ it('passes the check of the whole cluster', async () => {
   await expect.poll(ailing, { timeout: 60_000, interval: 1_000 }).toEqual([]);
 }, 120_000);
 
-// By default: unit/cli/commands/authority.test.ts, and the tokens' test below, which trusts the same file.
-variation(
-  'is verified by its address, with what agent authority prints',
-  async () => {
-    const [host, cli] = [lab.host(1), testHost()];
-    onTestFinished(() => cli.remove());
-    await cli.configure(
-      'services: { zookeeper: { profile: zookeeper }, bookkeeper: { profile: bookkeeper }, broker: { profile: broker } }',
-    );
-    cpSync(join(host.dir, 'home/conf/security'), join(cli.root, '/opt/pulsar/conf/security'), {
-      recursive: true,
-    });
-    const printed = await cli.agent(['authority']);
-    expect(printed).toMatchObject({ code: 0, stderr: '' });
-    const file = join(cli.root, 'ca.pem');
-    writeFileSync(file, printed.stdout);
-    const place = `${host.address}:${optionOf(host, 'broker', 'tls_port')}`;
-    const verify = async (...name: string[]) =>
-      (await run(['openssl', 's_client', '-connect', place, '-CAfile', file, ...name], { input: '' })).stdout;
-    expect(await verify('-verify_ip', host.address)).toMatch(/BEGIN CERTIFICATE.*Verification: OK/s);
-    expect(await verify('-verify_hostname', 'other.example')).toContain('hostname mismatch');
-  },
-  60_000,
-);
+it('is verified by its address, with what agent authority prints', async () => {
+  const [host, cli] = [lab.host(1), testHost()];
+  onTestFinished(() => cli.remove());
+  await cli.configure(
+    'services: { zookeeper: { profile: zookeeper }, bookkeeper: { profile: bookkeeper }, broker: { profile: broker } }',
+  );
+  cpSync(join(host.dir, 'home/conf/security'), join(cli.root, '/opt/pulsar/conf/security'), {
+    recursive: true,
+  });
+  const printed = await cli.agent(['authority']);
+  expect(printed).toMatchObject({ code: 0, stderr: '' });
+  const file = join(cli.root, 'ca.pem');
+  writeFileSync(file, printed.stdout);
+  const place = `${host.address}:${optionOf(host, 'broker', 'tls_port')}`;
+  const verify = async (...name: string[]) =>
+    (await run(['openssl', 's_client', '-connect', place, '-CAfile', file, ...name], { input: '' })).stdout;
+  expect(await verify('-verify_ip', host.address)).toMatch(/BEGIN CERTIFICATE.*Verification: OK/s);
+  expect(await verify('-verify_hostname', 'other.example')).toContain('hostname mismatch');
+}, 60_000);
 
 it('answers no client without TLS', async () => {
   const host = lab.host(1);

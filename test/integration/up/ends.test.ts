@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { expectPoliciesKept, jobsOf, servicesOf } from '../../support/restart-policy.ts';
-import { withVariations } from '../../support/runner/suites.ts';
 import { install, project, soon } from './project.ts';
 
 let installed = '';
@@ -23,7 +22,7 @@ const withServices = (services: object) =>
 describe('agent up', { timeout: 300_000 }, () => {
   it('runs each program as often as its restart policy says, and counts that', async () => {
     const here = project(installed, {});
-    const jobs = jobsOf(1, withVariations ? 6 : 2);
+    const jobs = jobsOf(1, 6);
     here.write('hostkeel.yaml', JSON.stringify({ services: servicesOf(jobs, here.folder) }));
     const up = here.agent('up');
     const reload = async (): Promise<void> => {

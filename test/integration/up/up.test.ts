@@ -1,3 +1,4 @@
+/** `agent up` as built runs a project's services as a plain user. */
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { Cluster } from '../../../lab/cluster/cluster.ts';
 import { agent, until } from '../../../lab/cluster/look.ts';
-import { allowOwn, allowRotation } from '../../../lab/cluster/policy.ts';
+import { allowOperator, allowOwn } from '../../../lab/cluster/policy.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 
 /** The file that the ledger's clients trust. */
@@ -24,7 +24,7 @@ export const agentKeys = async (
   args: readonly string[],
   code = 0,
 ): Promise<void> => {
-  await allowRotation(aws, hosts);
+  await allowOperator(aws, hosts, 'keys');
   const argv = ['agent', 'keys', ...args, '--timeout', '7m'];
   const said = await (await primaryHostOf(hosts)).exec(argv, { timeoutMs: 480_000 });
   await allowOwn(aws, hosts);

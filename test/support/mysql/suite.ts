@@ -4,7 +4,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { encode } from '../../../src/cluster/record/entries.ts';
 import { encodeMarker, parseMarker } from '../../../src/services/mysql/datadir/marker.ts';
 import { bundle, openedEntry, writerEntry } from '../builders/mysql.ts';
-import { withVariations } from '../runner/suites.ts';
 import { first, isReadOnly, outcomes, until } from './ask.ts';
 import { type LabHost, sqlPort } from './host.ts';
 import { formingMs, type Lab, startLab } from './lab.ts';
@@ -226,8 +225,6 @@ export const describeServers = (name: string, programs: () => Promise<Programs>)
     });
   });
 
-  // A variation with MySQL, whose servers take longest to make. By default: the same steps with MariaDB.
-  if (name === 'MySQL' && !withVariations) return;
   describe(`one server of ${name} whose agent is killed at every step`, () => {
     it('forms all the same, and does nothing twice that must not be', { timeout: 300_000 }, async () => {
       const lab = await startLab(await programs());

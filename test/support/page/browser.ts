@@ -15,10 +15,7 @@ const onPath = (): string | undefined =>
 
 export const startBrowser = async (): Promise<Browser> => {
   const executablePath = onPath() ?? '/usr/bin/chromium';
-  await ensurePackages([
-    ['chromium', executablePath],
-    ['fonts-inter', '/usr/share/fonts/opentype/inter'],
-  ]);
+  await ensurePackages(['chromium', 'fonts-inter']);
   return chromium.launch({
     executablePath,
     args: [

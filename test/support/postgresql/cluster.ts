@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { describeSeen, faultsOf, type Load, type Seen, startLoad } from '../../../lab/client/load.ts';
 import type { Cluster } from '../../../lab/cluster/cluster.ts';
-import { agent, sentenceOf, until, untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
+import { agent, sentenceOf, sql, until, untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
 import { primaryHostOf, streamsFrom } from '../../../lab/cluster/standing.ts';
 
 /** Returns the primary, once all others stream from it and its loss would be survived. */
@@ -60,6 +60,14 @@ export const underLoad = async (
 /** How the host's data was replaced so far: `copied` or `rewound`, in order. */
 export const fillsOf = async (host: Host): Promise<readonly string[]> =>
   (await host.journal('hostkeel-db.fill.service')).match(/(copied|rewound)$/gm) ?? [];
+
+/** A server that is stopped, stopping or in recovery. Any other error, such as a timeout, proves no fence. */
+const fenced =
+  /ERROR (25006|57P0[13])\b|ECONNREFUSED|ENOENT|the database system is (shutting down|starting up|not (yet )?accepting)/;
+
+/** A client on its own host cannot commit, even without waiting for a replica. */
+export const expectFenced = (host: Host): Promise<void> =>
+  expect(sql(host, 'SET synchronous_commit = local; CREATE TABLE late ()')).rejects.toThrow(fenced);
 
 export const patiently = { timeout: 120_000, interval: 1_000 };
 

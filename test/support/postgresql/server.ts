@@ -1,13 +1,11 @@
-/** A PostgreSQL server on this machine that listens on a socket: Debian's if it is installed, or else conda-forge's. */
-import { chownSync, globSync, mkdtempSync, rmSync } from 'node:fs';
+/** A PostgreSQL server on this machine that listens on a socket: conda-forge's. */
+import { chownSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { must } from '../../../lab/bed/run.ts';
 
-/** The folder of PostgreSQL's programs. If they have to be installed, it is below `top`. */
+/** The folder of PostgreSQL's programs. Other users run them, so they cannot lie in a checkout's cache. */
 export const programs = async (top: string): Promise<string> => {
-  const [installed] = globSync('/usr/lib/postgresql/*/bin/initdb');
-  if (installed !== undefined) return dirname(installed);
   const into = ['-p', join(top, 'pg'), '--override-channels', '-c', 'conda-forge', 'postgresql=17'];
   const env = process.env as Readonly<Record<string, string>>;
   await must(['micromamba', 'create', '-y', '-q', ...into], { env, timeoutMs: 600_000 });

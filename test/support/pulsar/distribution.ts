@@ -8,6 +8,9 @@ import { must } from '../../../lab/bed/run.ts';
 /** ZooKeeper 3.9.4 and BookKeeper 4.17.2 are in it. */
 const tested = '4.0.8';
 
+/** For upgrades to it, and from it. */
+export const [older, newer] = ['3.0.16', '4.2.4'];
+
 const artifactOf = (version: string): string =>
   `org.apache.pulsar:pulsar-server-distribution:${version}:tar.gz:bin`;
 
@@ -28,7 +31,7 @@ export const pulsarArchive = async (version: string = tested): Promise<string> =
     name: 'pulsar-archive',
     inputs: artifact,
     build: async (draft) => {
-      await ensurePackages([['maven', '/usr/bin/mvn']]);
+      await ensurePackages(['maven', 'default-jre-headless']);
       await must(fetch(artifact, draft), { timeoutMs: 600_000 });
     },
   });
@@ -42,7 +45,7 @@ export const offloadersArchive = async (): Promise<string> => {
     name: 'pulsar-offloaders',
     inputs: artifact,
     build: async (draft) => {
-      await ensurePackages([['maven', '/usr/bin/mvn']]);
+      await ensurePackages(['maven', 'default-jre-headless']);
       await must(fetch(artifact, draft), { timeoutMs: 600_000 });
     },
   });
@@ -51,7 +54,7 @@ export const offloadersArchive = async (): Promise<string> => {
 
 /** The directory in which it is unpacked; `bin/pulsar` is in it. */
 export const pulsarHome = async (): Promise<string> => {
-  await ensurePackages([['default-jre-headless', '/usr/bin/java']]);
+  await ensurePackages(['default-jre-headless']);
   return cached({
     name: 'pulsar',
     inputs: artifactOf(tested),
@@ -96,7 +99,7 @@ export const assembledArchive = async (version: string): Promise<string> => {
     name: 'pulsar-assembled',
     inputs: projectOf(version),
     build: async (draft) => {
-      await ensurePackages([['maven', '/usr/bin/mvn']]);
+      await ensurePackages(['maven', 'default-jre-headless']);
       const [project, libraries] = [join(draft, 'pom.xml'), join(draft, name, 'lib')];
       writeFileSync(project, projectOf(version));
       mkdirSync(libraries, { recursive: true });

@@ -2,17 +2,17 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { Host } from '../../../lab/bed/index.ts';
 import { bridgeAddress } from '../../../lab/bed/netns.ts';
 import { type Cluster, idOf, layCluster, secretName, secrets } from '../../../lab/cluster/cluster.ts';
+import { stepsWith } from '../journey/steps.ts';
 import { type Requests, startClient } from './client.ts';
-import { pulsarArchive } from './distribution.ts';
 import { pulsarImage, tagsOf, yaml } from './hosts.ts';
 import { untilAtRest, whileProgressing } from './rolls.ts';
+import { tokenOf } from './token.ts';
 
-export const [older, newer] = ['3.0.16', '4.2.4'];
 export const tokenKey = 'S3cret-pulsar-tokens-5d1e07b4a9c3f268';
 export const zones = ['eu-west-1a', 'eu-west-1b', 'eu-west-1c'] as const;
 /** A new ledger every five seconds. */
@@ -43,7 +43,8 @@ export const yamlOf = ({ version, tls, tokens, brokerSettings, brokerStage }: Wa
 
 export interface Journey {
   readonly cluster: Cluster;
-  readonly client: Requests;
+  /** It is there once the cluster has formed. */
+  client: Requests;
   readonly brokers: readonly Host[];
   /** The members at present. */
   hosts: readonly Host[];
@@ -95,69 +96,63 @@ export const secretWith = (keys: object): object => ({
   ...keys,
 });
 
-const secondsSince = (at: number): number => Math.round((Date.now() - at) / 1000);
+export const authority = async (): Promise<string> =>
+  (await journey.brokers[0]?.run(['agent', 'authority'])) ?? '';
 
-const form = async (cluster: Cluster, archive: string, wanted: Wanted): Promise<void> => {
-  const { bed, aws, hosts } = cluster;
-  const began = Date.now();
-  mkdirSync(archivesOf(cluster));
-  offer(cluster, archive);
-  bed.spawnInNamespace(['python3', '-m', 'http.server', String(archivePort), '--bind', bridgeAddress], {
-    cwd: archivesOf(cluster),
-    logFile: join(bed.directory, 'archives.log'),
-  });
-  await aws.world.putSecret(secretName, secretWith({ 'pulsar-tokens': tokenKey }));
-  for (const [at, host] of hosts.entries()) await aws.world.setZone(idOf(host), zones[at] ?? '');
-  await bed.bootAll();
-  await untilAtRest(hosts);
-  const brokers = hosts.slice(0, 2);
-  const client = startClient(
-    bed,
-    brokers.map(({ address }) => address),
-  );
-  journey = { cluster, client, brokers, hosts, wanted };
+/** The client goes on with TLS, and with a token of this key. */
+export const logIn = async (key: string): Promise<void> => {
+  await journey.client.secure({ authority: await authority(), token: tokenOf(Buffer.from(key)) });
   await untilFlowing(perLedger);
-  // The first send waited for the topic to be made.
-  await client.lap();
-  console.log(`the cluster forms: ${secondsSince(began)} s`);
 };
 
-/** For the top of the test file, before it imports its scenarios. */
-export const beginJourney = (): void => {
+/** Gives the blank hosts power, and starts the client once they are a cluster. */
+export const form = async (): Promise<void> => {
+  const { cluster, brokers, hosts, wanted } = journey;
+  await cluster.bed.bootAll();
+  await untilAtRest(hosts);
+  journey.client = startClient(
+    cluster.bed,
+    brokers.map(({ address }) => address),
+  );
+  await (wanted.tokens === undefined ? untilFlowing(perLedger) : logIn(tokenKey));
+};
+
+/** For the top of the test file, before its steps. `first` gives what the hosts' file has at first. */
+export const beginJourney = (name: string, first: (cluster: Cluster) => Promise<Wanted>): void => {
   let cluster: Cluster | undefined;
   beforeAll(async () => {
-    const archive = await pulsarArchive(older);
-    const wanted = { version: versionOf(archive) };
-    const image = await pulsarImage();
     cluster = await layCluster({
-      name: 'journey',
-      yaml: yamlOf(wanted),
-      image,
+      name,
+      yaml: yamlOf({}),
+      image: await pulsarImage(),
       tags: tagsOf,
       memoryMb: 1536,
     });
-    await form(cluster, archive, wanted);
+    const { bed, aws, hosts } = cluster;
+    mkdirSync(archivesOf(cluster));
+    bed.spawnInNamespace(['python3', '-m', 'http.server', String(archivePort), '--bind', bridgeAddress], {
+      cwd: archivesOf(cluster),
+      logFile: join(bed.directory, 'archives.log'),
+    });
+    await aws.world.putSecret(secretName, secretWith({ 'pulsar-tokens': tokenKey }));
+    const wanted = await first(cluster);
+    for (const [at, host] of hosts.entries()) {
+      await aws.world.setZone(idOf(host), zones[at] ?? '');
+      await host.writeFile('/etc/hostkeel/agent.yaml', yamlOf(wanted));
+    }
+    const brokers: readonly Host[] = hosts.slice(0, 2);
+    journey = { cluster, brokers, hosts, wanted } as Journey;
   }, 1_800_000);
-  afterAll(async () => {
-    await cluster?.down();
-  }, 120_000);
+  afterAll(() => cluster?.down(), 120_000);
 };
 
-let unfinished: string | undefined;
-
-/** A test after which messages flow and none is lost. It tells how long it took, and the longest send. */
-export const step = (title: string, act: () => Promise<void>): void =>
-  it(title, { timeout: 2_400_000 }, async ({ skip }) => {
-    if (unfinished !== undefined) skip(`the cluster is as this step left it: ${unfinished}`);
-    unfinished = title;
-    const began = Date.now();
-    await act();
-    const running = journey.hosts.filter((host) => host.leaderPid() !== undefined);
-    await untilFlowing(5, running);
-    const { acknowledged, longestSendMs, resent, skipped, lost } = await journey.client.lap();
-    console.log(
-      `${title}: ${secondsSince(began)} s, ${acknowledged} messages, ${resent} sent again, longest send ${longestSendMs} ms`,
-    );
-    expect({ lost, skipped }).toEqual({ lost: [], skipped: [] });
-    unfinished = undefined;
-  });
+/** After each step messages flow, and none is lost. */
+export const step = stepsWith(async (title) => {
+  await untilFlowing(
+    5,
+    journey.hosts.filter((host) => host.leaderPid() !== undefined),
+  );
+  const { acknowledged, longestSendMs, resent, skipped, lost } = await journey.client.lap();
+  console.log(`${title}: ${acknowledged} messages, ${resent} sent again, longest send ${longestSendMs} ms`);
+  expect({ lost, skipped }).toEqual({ lost: [], skipped: [] });
+}, 2_400_000);

@@ -1,4 +1,4 @@
-/** The truth tables of docs/internals/pulsar-checks.md. With the variations, HOSTKEEL_GOLDEN=write writes them again. Read them before you commit. */
+/** The truth tables of docs/internals/pulsar-checks.md. HOSTKEEL_GOLDEN=write writes them again. Read them before you commit. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';

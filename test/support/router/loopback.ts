@@ -60,7 +60,7 @@ const clientOf = (host: string, port: number) => {
 };
 
 export const startRouter = async (members: readonly Member[], more: object = {}) => {
-  await ensurePackages([['haproxy', '/usr/sbin/haproxy']]);
+  await ensurePackages(['haproxy']);
   const [host, runtime] = [addressOf(100), folderInMemory('hostkeel-router-')];
   const options = optionsSchema.parse({ group: 'orders', bind: host, ...ports, ...more });
   const input = { service: 'router', options, config: {} as AgentConfig };

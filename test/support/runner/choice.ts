@@ -1,46 +1,60 @@
 /** What the arguments of `npm test` ask for. */
-import { type Suite, suites } from './suites.ts';
+import { parseArgs } from 'node:util';
+import { dueWithin, isLong, type Scenario } from './catalog.ts';
+import { check, type Suite, suites, unit } from './suites.ts';
 
 export interface Choice {
   readonly suites: readonly Suite[];
-  readonly variations: boolean;
-  /** For the closing lines: what this run leaves out although nobody asked for less. */
-  readonly left: readonly string[];
+  readonly scenarios: readonly Scenario[];
+  /** Whether the catalog gets the results. A default run leaves the checkout as it is. */
+  readonly records: boolean;
+  /** No scenario begins after this time. */
+  readonly minutes?: number;
 }
 
-const flag = '--variations';
+export const usage = `npm test                     the default run: fast suites, then the journeys
+npm test -- quick            types, lint and all unit tests
+npm test -- NAME…            suites (${suites.map(({ name }) => name).join(', ')}), scenarios or folders of them
+npm test -- due --minutes N  the long scenarios that passed longest ago
+npm test -- all              everything; it takes hours
+npm test -- list             the catalog of scenarios
+npm test -- --record         the default run, which also writes its costs to the catalog`;
 
-const groups = new Map<string, (suite: Suite) => boolean>([
-  ['quick', ({ quick }) => quick === true],
-  ['all', () => true],
-]);
+/** By whole parts of its path, which may be typed as the file's. */
+const isNamed = ({ name }: Scenario, given: string): boolean =>
+  `/${name}/`.includes(`/${given.replace(/^(\.\/)?test\//, '').replace(/(\.test\.ts|\/)$/, '')}/`);
 
-/** A string is what is wrong with them. */
-export const choiceOf = (args: readonly string[]): Choice | string => {
-  const names = args.filter((arg) => arg !== flag);
-  const known = [...groups.keys(), ...suites.map(({ name }) => name)];
-  const unknown = names.filter((name) => !known.includes(name));
-  if (unknown.length > 0)
-    return `no suite ${unknown.join(', ')}; there are: ${known.join(', ')}, and ${flag}`;
-  const isWanted = (suite: Suite): boolean =>
-    names.length === 0 ? !suite.onlyNamed : names.some((n) => n === suite.name || groups.get(n)?.(suite));
-  const chosen = suites.filter(isWanted);
-  const variations = args.includes(flag) || names.includes('all');
-  const named = suites
-    .filter(({ onlyNamed }) => onlyNamed && names.length === 0)
-    .map(({ name }) => `${name.padEnd(12)} not run: npm test -- ${name}`);
-  const varied = !variations && chosen.some((suite) => suite.varies);
-  const command = ['npm test --', ...names, flag].join(' ');
-  return {
-    suites: chosen,
-    variations,
-    left: [...named, ...(varied ? [`variations   not run: ${command}`] : [])],
-  };
+const parsed = (args: readonly string[]) => {
+  try {
+    const options = { minutes: { type: 'string' }, record: { type: 'boolean' } } as const;
+    return parseArgs({ args: [...args], options, allowPositionals: true });
+  } catch (error) {
+    return `${(error as Error).message.split('. ')[0]}\n\n${usage}`;
+  }
 };
 
-/** What runs at one time: each suite by itself, and last all that share the queue. */
-export const stepsOf = (chosen: readonly Suite[]): readonly (readonly Suite[])[] =>
-  [
-    ...chosen.filter(({ queued }) => !queued).map((suite) => [suite]),
-    chosen.filter(({ queued }) => queued),
-  ].filter((step) => step.length > 0);
+/** A string is what is wrong with them. */
+export const choiceOf = (args: readonly string[], all: readonly Scenario[]): Choice | string => {
+  const given = parsed(args);
+  if (typeof given === 'string') return given;
+  const { values, positionals: names } = given;
+  if (names.includes('due') || values.minutes !== undefined) {
+    const minutes = Number(values.minutes);
+    if (names.join() !== 'due' || !(minutes > 0))
+      return 'due stands alone and needs a time, as in: npm test -- due --minutes 30';
+    return { suites: [], scenarios: dueWithin(all, minutes * 60), records: true, minutes };
+  }
+  if (names.length === 0)
+    return { suites, scenarios: all.filter((one) => !isLong(one)), records: values.record === true };
+  const suitesOf = (name: string): readonly Suite[] =>
+    name === 'quick' ? [check, unit] : suites.filter((suite) => name === 'all' || suite.name === name);
+  const scenariosOf = (name: string): readonly Scenario[] =>
+    all.filter((one) => name === 'all' || (suitesOf(name).length === 0 && isNamed(one, name)));
+  const unknown = names.filter((name) => suitesOf(name).length + scenariosOf(name).length === 0);
+  if (unknown.length > 0) return `no suite or scenario ${unknown.join(', ')}\n\n${usage}`;
+  return {
+    suites: suites.filter((suite) => names.flatMap(suitesOf).includes(suite)),
+    scenarios: [...new Set(names.flatMap(scenariosOf))],
+    records: true,
+  };
+};

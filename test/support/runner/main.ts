@@ -1,121 +1,137 @@
-/** `npm test [-- quick | all | SUITE… [--variations]]`: runs the suites, with their times, and one closing sum. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+/** `npm test` and `npm run check`: runs what the arguments ask for (choice.ts), and ends with the times and one sum. */
 import { offerForks } from '../../../lab/aws/forks.ts';
-import { type Choice, choiceOf, stepsOf } from './choice.ts';
-import { busyShare, processors } from './processors.ts';
-import { type Count, countReport, inShort, type Report, slowestFiles } from './report.ts';
-import { budgetMinutes, type Need, type Suite } from './suites.ts';
+import { alone, sweepLeftovers } from '../../../lab/bed/sweep.ts';
+import {
+  catalogPath,
+  fileOf,
+  isLong,
+  queueSeconds,
+  readCatalog,
+  type Scenario,
+  setUp,
+  withRun,
+  writeCatalog,
+} from './catalog.ts';
+import { changedSince, changedSuites, headCommit } from './changed.ts';
+import { type Choice, choiceOf, usage } from './choice.ts';
+import { hides, prepare, runTools, runVitest } from './processes.ts';
+import { runQueue } from './queue.ts';
+import { type Count, inShort } from './report.ts';
+import { budgetMinutes, defaultScenarios, type Need, suites } from './suites.ts';
 
-const strict = process.env['CI'] === 'true';
+interface Ended extends Count {
+  readonly name: string;
+  readonly seconds: number;
+}
 
-/** Not spawnSync: the set-up goes on meanwhile, and its output passes through this process. */
-const succeeds = async ([command = '', ...args]: readonly string[]): Promise<boolean> =>
-  once(spawn(command, args, { stdio: 'inherit' }), 'close').then(
-    ([code]) => code === 0,
-    () => false,
-  );
-
-const runTool = async (argvs: readonly (readonly string[])[]): Promise<Count> => {
-  const failures: string[] = [];
-  for (const argv of argvs) if (!(await succeeds(argv))) failures.push(argv.join(' '));
-  return { passed: argvs.length - failures.length, failed: failures.length, failures };
+const timed = async (name: string, work: () => Promise<Count>): Promise<Ended> => {
+  const began = Date.now();
+  return { ...(await work()), name, seconds: Math.ceil((Date.now() - began) / 1_000) };
 };
 
-const runVitest = async (suites: readonly Suite[]): Promise<Count> => {
-  const folder = mkdtempSync(join(tmpdir(), 'hostkeel-report-'));
-  const file = join(folder, 'report.json');
-  const projects = suites.map(({ name }) => `--project=${name}`);
-  process.env['HOSTKEEL_QUEUE'] = suites.some(({ queued }) => queued) ? folder : '';
-  await succeeds([
-    'vitest',
-    'run',
-    ...projects,
-    '--reporter=default',
-    '--reporter=json',
-    `--outputFile.json=${file}`,
-  ]);
-  try {
-    const report = JSON.parse(readFileSync(file, 'utf8')) as Report;
-    console.log(`longest: ${slowestFiles(report, 12).join(', ')}`);
-    return countReport(report, strict);
-  } catch (error) {
-    return { passed: 0, failed: 1, failures: [`no report: ${String(error)}`] };
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+/** Undefined if more than the catalog differs from it. */
+const cleanCommit = (): string | undefined =>
+  changedSince('HEAD').every((file) => file === catalogPath) ? headCommit() : undefined;
+
+const runScenario = async ({ name, about }: Scenario, records: boolean): Promise<Ended> => {
+  console.log(`── ${name}: ${about}`);
+  const before = records ? cleanCommit() : undefined;
+  const label = name.slice(name.indexOf('/') + 1);
+  const ended = await timed(name, () => runVitest(name.split('/')[0] ?? '', [fileOf(name)], label));
+  const hasPassed = ended.failed === 0;
+  console.log(`── ${name} has ${hasPassed ? 'passed' : 'FAILED'} after ${ended.seconds} s`);
+  if (!records) return ended;
+  const commit = cleanCommit() === before ? before : undefined;
+  if (commit === undefined) console.log('   the catalog names no commit for it: the checkout has changes');
+  writeCatalog(withRun(readCatalog(), { name, hasPassed, seconds: ended.seconds, commit, at: new Date() }));
+  return ended;
 };
 
-/**
- * Fetches or builds one thing beside the suites that do not need it, with the processor time that they leave. One that fails
- * here is tried again by the test that needs it, which then says why.
- */
-const prepare = (need: Need): Promise<unknown> => {
-  const argv = [
-    process.execPath,
-    '--disable-warning=ExperimentalWarning',
-    join(import.meta.dirname, 'prepare.ts'),
-    need,
-  ];
-  // Through a pipe each says whole lines; on a terminal all would rewrite the same one.
-  const child = spawn('nice', ['-n', '5', ...argv], { stdio: ['ignore', 'inherit', 'pipe'] });
-  child.stderr.pipe(process.stderr, { end: false });
-  return once(child, 'close');
-};
+/** Any scenario may start an emulator of AWS. Long ones build their images themselves. */
+const needsOf = ({ name }: Scenario): readonly Need[] => defaultScenarios.get(name) ?? ['aws'];
 
-const needsOf = (suites: readonly Suite[]): readonly Need[] => [
-  ...new Set(suites.flatMap(({ needs }) => needs ?? [])),
-];
-
-const secondsSince = (started: number): string => ((Date.now() - started) / 1000).toFixed(1).padStart(8);
-
-/** Answers its count, and its line for the end. Its time includes the wait for its set-up. */
-const runStep = async (step: readonly Suite[], ready: Promise<unknown>) => {
-  const [started, before] = [Date.now(), processors()];
-  console.log(`\n${step.map(({ name, about }) => `── ${name}: ${about}`).join('\n')}`);
-  await ready;
-  const tool = step[0]?.tool;
-  const count = await (tool ? runTool(tool) : runVitest(step));
-  const busy = Math.round(100 * busyShare(before));
-  const counts = `${String(count.passed).padStart(5)} passed ${String(count.failed).padStart(4)} failed`;
-  const names = step.map(({ name }) => name).join(', ');
-  return {
-    ...count,
-    line: `${counts} ${secondsSince(started)} s, processors ${String(busy).padStart(3)} % busy: ${names}`,
-  };
-};
-
-const main = async (choice: Choice): Promise<void> => {
-  const started = Date.now();
-  process.env['HOSTKEEL_VARIATIONS'] = choice.variations ? '1' : '0';
-  const prepared = new Map(needsOf(choice.suites).map((need) => [need, prepare(need)]));
+const runAll = async (choice: Choice): Promise<{ ended: readonly Ended[]; left: readonly Scenario[] }> => {
+  const { scenarios, records, minutes } = choice;
+  const needs = new Set([...choice.suites.flatMap((suite) => suite.needs), ...scenarios.flatMap(needsOf)]);
+  const prepared = new Map([...needs].map((need) => [need, prepare(need)]));
   const aws = prepared.get('aws');
   if (aws !== undefined) prepared.set('aws', aws.then(offerForks).catch(console.error));
-  if (prepared.size > 0)
-    console.log(`set-up, where the cache lacks them: ${[...prepared.keys()].join(', ')}`);
-  const results = [];
-  for (const step of stepsOf(choice.suites))
-    results.push(await runStep(step, Promise.all(needsOf(step).map((need) => prepared.get(need)))));
-  const failures = results.flatMap((result) => result.failures);
-  const passed = results.reduce((sum, result) => sum + result.passed, 0);
-  const failed = results.reduce((sum, result) => sum + result.failed, 0);
-  const minutes = ((Date.now() - started) / 60_000).toFixed(1);
+  const ended: Ended[] = [];
+  for (const { name, about, needs: own, tools, files = [] } of choice.suites) {
+    console.log(`\n── ${name}: ${about}`);
+    const ready = Promise.all(own.map((need) => prepared.get(need)));
+    ended.push(await timed(name, () => ready.then(() => (tools ? runTools(tools) : runVitest(name, files)))));
+  }
+  if (scenarios.length === 0) return { ended, left: [] };
+  console.log(`\n${scenarios.length} to run, in about ${Math.ceil(queueSeconds(scenarios) / 60)} min`);
+  const nothing = { passed: 0, failed: 0, failures: [] };
+  ended.push(await timed(setUp, () => Promise.all(prepared.values()).then(() => nothing)));
+  if (records && choice.suites === suites && ended.every(({ failed }) => failed === 0)) {
+    const before = Object.fromEntries(ended.map(({ name, seconds }) => [name, seconds]));
+    writeCatalog({ ...readCatalog(), before });
+  }
+  const run = async (scenario: Scenario) => void ended.push(await runScenario(scenario, records));
+  const left = await runQueue(scenarios, run, minutes);
+  // A scenario that timed out has left its hosts running.
+  if (process.getuid?.() === 0) await alone(sweepLeftovers);
+  return { ended, left };
+};
+
+const lineOf = ({ name, passed, failed, seconds }: Ended): string =>
+  `${String(passed).padStart(5)} passed ${String(failed).padStart(3)} failed ${String(seconds).padStart(5)} s  ${name}`;
+
+const main = async (choice: Choice): Promise<void> => {
+  const began = Date.now();
+  const { ended, left } = await runAll(choice);
+  const failures = ended.flatMap((one) => one.failures);
+  const passed = ended.reduce((sum, one) => sum + one.passed, 0);
+  const failed = ended.reduce((sum, one) => sum + one.failed, 0);
+  const long = readCatalog().scenarios.filter(isLong).length;
   const lines = [
-    ...results.map(({ line }) => line),
-    `${minutes} min in all; the default run has a budget of ${budgetMinutes}`,
-    ...choice.left,
+    ...ended.map(lineOf),
+    ...left.map(({ name }) => `not begun within ${choice.minutes} min: ${name}`),
+    ...(hides
+      ? []
+      : ["without root, tests saw this machine's programs also where they did not ask for them"]),
+    `${((Date.now() - began) / 60_000).toFixed(1)} min in all`,
+    ...(choice.suites === suites
+      ? [`its budget is ${budgetMinutes} min; not run: ${long} long scenarios (npm test -- due --minutes 30)`]
+      : []),
   ];
   if (failures.length > 0) console.log(`\n${failures.join('\n')}\n\n${failures.map(inShort).join('\n')}`);
   console.log(`\n${lines.join('\n')}\n\n${passed} passed, ${failed} failed`);
   process.exitCode = failed === 0 && passed > 0 ? 0 : 1;
 };
 
-const choice = choiceOf(process.argv.slice(2));
-if (typeof choice === 'string') {
-  console.error(choice);
-  process.exit(64);
+const stateOf = (scenario: Scenario): string => {
+  const { passed, failed } = scenario;
+  if (failed !== undefined) return `FAILED on ${failed}`;
+  if (!isLong(scenario)) return 'in the default run';
+  return passed === undefined
+    ? 'has not passed yet'
+    : `passed on ${passed.commit}, ${passed.at.slice(0, 10)}`;
+};
+
+/** Also brings the stored catalog up to date with the files. */
+const list = (): void => {
+  const catalog = readCatalog();
+  writeCatalog(catalog);
+  for (const scenario of catalog.scenarios) {
+    const { name, seconds, about } = scenario;
+    console.log(
+      `${name} (${seconds === undefined ? '' : `${seconds} s, `}${stateOf(scenario)})\n    ${about}`,
+    );
+  }
+};
+
+const args = process.argv.slice(2);
+if (args.join() === 'list') list();
+else if (['help', '--help', '-h'].includes(args.join())) console.log(usage);
+else if (args[0] === 'changed') await main({ suites: changedSuites(args[1]), scenarios: [], records: false });
+else {
+  const choice = choiceOf(args, readCatalog().scenarios);
+  if (typeof choice === 'string') {
+    console.error(choice);
+    process.exitCode = 64;
+  } else await main(choice);
 }
-await main(choice);

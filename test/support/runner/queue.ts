@@ -1,62 +1,42 @@
 /**
- * The order of test files. Those that take minutes begin first: one that began last would run alone. Those that mostly wait for
- * timers take turns with those that mostly compute.
+ * Runs scenarios two at a time, the longest first. The shortest join them as a third while the processors have time over: on a
+ * quick machine scenarios mostly wait for timers, and on a slow one a third would take the time that their deadlines count on.
  */
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { costOf, longestFirst, type Scenario } from './catalog.ts';
+import { busyShare, processors } from './processors.ts';
+import { lanes } from './suites.ts';
 
-const long = [
-  'trouble/crash-group.variation',
-  'trouble/second-loss.variation',
-  'failover/losses',
-  'integration/pulsar/cluster.variation',
-  'integration/package/install',
-  'forming/mysql',
-  'failover/agents',
-  'failover/guards',
-  'image/bake',
-  'integration/start',
-  'trouble/begun',
-  'pulsar/together',
-  'failover/switchovers',
-  'integration/mysql/backup',
-  'trouble/faults-aws',
-  'services/postgresql-backups',
-  'trouble/adopted.variation',
-  'failover/successors',
-  'integration/terraform',
-  'trouble/lost-zone',
-  'image/pulsar',
-  'forming/formed',
-  'integration/package/contents',
-  'trouble/replaced',
-  'integration/mysql/mysql-failover',
-  'integration/pulsar/security',
-  'integration/mysql/waiting',
-  'trouble/secrets',
-  'integration/mysql/moments',
-  'trouble/crash',
-  'services/postgresql',
-  'trouble/waiting',
-  'integration/zookeeper/truth',
-  'trouble/faults',
-  'services/shop',
-  'failover/fast',
-  'integration/mysql/mysql-backup',
-  'forming/preinstalled',
-  'integration/mysql/mysql-copy',
-  'integration/mysql/takeover',
-  'integration/mysql/mysql-join.variation',
-  'conformance/failover',
-  'conformance/no-promotion',
-];
+const spareBelow = 0.75;
+/** A scenario is quiet for a moment between two of its steps. */
+const lookMs = 5_000;
+const shortSeconds = 120;
 
-const rankOf = ({ moduleId }: TestSpecification): number => {
-  const at = long.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`));
-  return at === -1 ? long.length : at;
+/** Returns those that had not begun when the time was over. */
+export const runQueue = async (
+  scenarios: readonly Scenario[],
+  run: (scenario: Scenario) => Promise<void>,
+  minutes = Number.POSITIVE_INFINITY,
+): Promise<readonly Scenario[]> => {
+  const waiting = [...longestFirst(scenarios)];
+  const end = Date.now() + minutes * 60_000;
+  const lane = async (): Promise<void> => {
+    while (Date.now() < end) {
+      const next = waiting.shift();
+      if (next === undefined) return;
+      await run(next);
+    }
+  };
+  const spareLane = async (): Promise<void> => {
+    while (waiting.length > 0 && Date.now() < end) {
+      const before = processors();
+      await sleep(lookMs);
+      const last = waiting.at(-1);
+      if (last === undefined || costOf(last) > shortSeconds || busyShare(before) >= spareBelow) continue;
+      waiting.pop();
+      await run(last);
+    }
+  };
+  await Promise.all([...Array.from({ length: lanes }, lane), spareLane()]);
+  return waiting;
 };
-
-export class LongFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
-  }
-}

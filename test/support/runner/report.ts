@@ -19,9 +19,6 @@ export interface Report {
   readonly testResults?: readonly {
     readonly name: string;
     readonly status: string;
-    /** Of the wall clock, ms. */
-    readonly startTime?: number;
-    readonly endTime?: number;
     readonly message?: string;
     readonly assertionResults: readonly Assertion[];
   }[];
@@ -35,14 +32,6 @@ export interface Count {
 }
 
 const nameOf = (path: string): string => path.replace(/^.*?\/(?=test\/)/, '');
-
-/** The files that took longest, with their seconds: where a suite's time goes. */
-export const slowestFiles = ({ testResults = [] }: Report, most: number): readonly string[] =>
-  testResults
-    .map(({ name, startTime = 0, endTime = 0 }) => ({ name: nameOf(name), ms: endTime - startTime }))
-    .toSorted((a, b) => b.ms - a.ms)
-    .slice(0, most)
-    .map(({ name, ms }) => `${Math.round(ms / 1000)} s ${name}`);
 
 /** Long enough for a reason, short enough for a list. */
 const longest = 400;
@@ -84,7 +73,7 @@ export const countReport = (report: Report, strict: boolean): Count => {
   const skipped = report.numPendingTests + report.numTodoTests;
   const nothing = report.numPassedTests + report.numFailedTests === 0 ? 1 : 0;
   const broken = !report.success && report.numFailedTests === 0 ? 1 : 0;
-  const skips = skipped === 0 ? [] : [`${skipped} skipped${strict ? ': in CI that is a failure' : ''}`];
+  const skips = skipped === 0 ? [] : [`${skipped} skipped${strict ? ', which counts as a failure' : ''}`];
   return {
     passed: report.numPassedTests,
     failed: report.numFailedTests + Math.max(nothing, broken) + (strict ? skipped : 0),

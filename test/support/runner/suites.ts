@@ -1,106 +1,63 @@
-/** The suites in the order in which they run. */
+/** What the default run consists of, and what it may cost. */
 
-/** Whether the tests of this process include the variations (variation.ts). */
-export const withVariations: boolean = process.env['HOSTKEEL_VARIATIONS'] === '1';
-
-/** Where the files of the queue wait for their turn (admission.ts). Only `npm test` names one. */
-export const queueFolder: string | undefined = process.env['HOSTKEEL_QUEUE'] || undefined;
-
-/** What the default run may take on two cores, from cold caches. */
+/** From a blank clone, on two cores of a 2 GHz Xeon. */
 export const budgetMinutes = 35;
 
-/** What is fetched or built once for a machine (prepare.ts). */
-export type Need = 'aws' | 'baked' | 'mariadb' | 'mysql' | 'orchestrator' | 'pulsar';
+/** How many scenarios always run at once. */
+export const lanes = 2;
 
+/** What is fetched or built once for a machine (prepare.ts). */
+export type Need = 'aws' | 'base' | 'build' | 'mariadb' | 'mysql' | 'postgresql' | 'pulsar';
+
+/** The fast suites run first, one after another. */
 export interface Suite {
   readonly name: string;
   readonly about: string;
-  /** It takes too long for each change: it runs when it is named. */
-  readonly onlyNamed?: true;
-  /** Part of `npm test -- quick`. */
-  readonly quick?: true;
-  /** Its files join those of the other such suites in one queue (queue.ts), so that no processor waits for a suite's last file. */
-  readonly queued?: true;
-  /** It has variations. */
-  readonly varies?: true;
-  readonly needs?: readonly Need[];
-  /** argv of a tool whose exit code is the result, instead of a vitest project. */
-  readonly tool?: readonly (readonly string[])[];
+  readonly needs: readonly Need[];
+  /** Commands whose exit codes are the result, instead of a vitest project. */
+  readonly tools?: readonly (readonly string[])[];
+  /** Only these files of the project. */
+  readonly files?: readonly string[];
 }
 
-const clusters = ['aws', 'baked', 'mariadb', 'mysql', 'orchestrator'] as const;
+export const typeChecks = [
+  ['tsc', '--noEmit'],
+  ['tsc', '-p', 'src/status/page/browser'],
+] as const;
+
+export const check: Suite = {
+  name: 'check',
+  about: 'types, lint, format',
+  needs: [],
+  tools: [...typeChecks, ['biome', 'check', '.']],
+};
+
+export const unit: Suite = { name: 'unit', about: 'pure code, architecture, golden files', needs: [] };
 
 export const suites: readonly Suite[] = [
-  {
-    name: 'check',
-    quick: true,
-    about: 'types, lint, format',
-    tool: [
-      ['tsc', '--noEmit'],
-      ['tsc', '-p', 'src/status/page/browser'],
-      ['biome', 'check', '.'],
-    ],
-  },
-  { name: 'unit', quick: true, about: 'pure code, architecture, golden files' },
+  check,
+  unit,
   {
     name: 'contract',
-    needs: ['aws'],
     about: 'one suite per port, on the fake and on the real adapter',
-  },
-  {
-    name: 'conformance',
-    needs: ['orchestrator'],
-    about: 'the Orchestrator in use against recordings of the real one',
-  },
-  {
-    name: 'integration',
-    queued: true,
-    varies: true,
-    needs: [...clusters, 'pulsar'],
-    about: 'real MariaDB, AWS emulator, bed of systemd hosts',
-  },
-  {
-    name: 'image',
-    queued: true,
-    varies: true,
-    about: 'images baked by the real Packer, and hosts that boot from them',
-  },
-  {
-    name: 'services',
-    queued: true,
-    varies: true,
-    about: 'described services and PostgreSQL on hosts without a cluster',
-  },
-  {
-    name: 'pulsar',
-    queued: true,
-    varies: true,
-    about: 'Pulsar clusters on hosts: they form, and come back from a power cut',
-  },
-  {
-    name: 'pulsar-life',
-    about: 'a Pulsar cluster that loses a host under traffic, is changed, and lets one go',
-    onlyNamed: true,
-  },
-  {
-    name: 'forming',
-    queued: true,
-    varies: true,
-    needs: clusters,
-    about: 'clusters that form from blank hosts, and are left alone then',
-  },
-  {
-    name: 'failover',
-    queued: true,
-    varies: true,
-    needs: clusters,
-    about: 'clusters that lose their primary',
-  },
-  {
-    name: 'trouble',
-    queued: true,
-    varies: true,
-    needs: clusters,
-    about: 'what goes wrong around a host or a cluster, and crashes',
+    needs: ['aws', 'base'],
   },
 ];
+
+/** The scenarios of the default run, with what is set up for them beside the fast suites. All others are long scenarios. */
+export const defaultScenarios: ReadonlyMap<string, readonly Need[]> = new Map([
+  ['e2e/journeys/mariadb', ['aws', 'build', 'mariadb']],
+  ['e2e/journeys/mysql', ['aws', 'mysql']],
+  ['e2e/journeys/postgresql', ['aws', 'postgresql']],
+  ['e2e/journeys/pulsar', ['aws', 'pulsar']],
+  ['e2e/services/shop', []],
+  ['integration/bundle', ['aws', 'build']],
+  ['integration/checks/local', []],
+  ['integration/checks/network', []],
+  ['integration/hook', ['build']],
+  ['integration/mysql/released', ['build']],
+  ['integration/mysql/standby', ['build']],
+  ['integration/postgresql/migrations', []],
+  ['integration/up/procfile', ['build']],
+  ['integration/write-order', []],
+]);

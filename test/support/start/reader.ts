@@ -69,7 +69,7 @@ const accountAt = (aws: Aws, moto: string, ec2: string): Readonly<Record<string,
 });
 
 export const startReader = async (): Promise<Reader> => {
-  const programs = ensurePackages([['openssh-client', '/usr/bin/ssh']]).then(ensurePacker);
+  const programs = ensurePackages(['openssh-client']).then(ensurePacker);
   const [tools, build] = await Promise.all([ensureTools(), ensureBuild(), programs]);
   const room = mkdtempSync(join(tmpdir(), 'hostkeel-start-'));
   const [host, shell] = [join(room, 'host'), join(room, 'shell')];

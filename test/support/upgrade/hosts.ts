@@ -17,6 +17,7 @@ import {
 import { sharedDisk } from '../../../lab/cluster/shared-disk.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { upgradableImage } from '../../../lab/series/image.ts';
+import { operate } from '../journey/steps.ts';
 import { loadSakila, playOdd } from './schemas.ts';
 
 const target = '/srv/backups';
@@ -47,15 +48,6 @@ export const formAndFill = async ({ bed, hosts, withBackups }: OldCluster, serve
   const primary = await primaryHostOf(hosts);
   await loadSakila(primary);
   await playOdd(primary, server, 1, 80);
-};
-
-/** Runs `agent …`, which has to exit with `code`. Returns all that it printed. */
-export const operate = async (host: Host, line: string, code = 0): Promise<string> => {
-  const result = await host.exec(['agent', ...line.split(' ')], { timeoutMs: 900_000 });
-  const printed = result.stderr + result.stdout;
-  console.log(`${host.name}# agent ${line}\n${printed}`);
-  expect(result.code, printed).toBe(code);
-  return printed;
 };
 
 export const versionsOf = (hosts: readonly Host[], parts = 2): Promise<readonly string[]> =>

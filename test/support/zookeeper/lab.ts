@@ -8,10 +8,7 @@ import { type Lab, type LabPlace, makeLab } from '../pulsar/lab.ts';
 
 /** Debian's ZooKeeper 3.8: jars only, no unit. */
 export const installZookeeper = (): Promise<void> =>
-  ensurePackages([
-    ['libzookeeper-java', '/usr/share/java/zookeeper.jar'],
-    ['default-jre-headless', '/usr/bin/java'],
-  ]);
+  ensurePackages(['libzookeeper-java', 'default-jre-headless']);
 
 export const clientPort = 32_181;
 

@@ -10,7 +10,7 @@ import { acquireLock } from '../../../src/host/lock/agent.ts';
 import { notifier, unixAddress } from '../../../src/host/native/notify.ts';
 import { ownFolder } from '../../support/engine/folder.ts';
 
-beforeAll(() => ensurePackages([['python3', '/usr/bin/python3']]), 600_000);
+beforeAll(() => ensurePackages(['python3']), 600_000);
 
 const src = (path: string): string => join(import.meta.dirname, '../../../src', path);
 

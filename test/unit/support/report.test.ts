@@ -1,6 +1,6 @@
 /** The end of a run names what failed; what ran nothing, and what was skipped where nothing may be, did not pass. */
 import { describe, expect, it } from 'vitest';
-import { countReport, type Report, slowestFiles } from '../../support/runner/report.ts';
+import { countReport, type Report } from '../../support/runner/report.ts';
 
 const report = (more: Partial<Report>): Report => ({
   success: true,
@@ -67,22 +67,7 @@ describe("a suite's report", () => {
     });
     expect(countReport(report({ numPendingTests: 2 }), true)).toMatchObject({
       failed: 2,
-      failures: ['2 skipped: in CI that is a failure'],
+      failures: ['2 skipped, which counts as a failure'],
     });
   });
-});
-
-it('names the files that took longest', () => {
-  const file = (name: string, endTime: number) => ({
-    name: `/x/test/unit/${name}.test.ts`,
-    status: 'passed',
-    startTime: 1_000,
-    endTime,
-    assertionResults: [],
-  });
-  const testResults = [file('a', 2_000), file('b', 9_400), file('c', 5_000)];
-  expect(slowestFiles(report({ testResults }), 2)).toEqual([
-    '8 s test/unit/b.test.ts',
-    '4 s test/unit/c.test.ts',
-  ]);
 });

@@ -5,7 +5,6 @@ import { untilAnswered } from '../../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../../lab/cluster/record.ts';
 import { shutDownPrimary } from '../../../support/failover/announced.ts';
 import { losses, twoOf } from '../../../support/failover/shared.ts';
-import { variation } from '../../../support/runner/variation.ts';
 
 describe('an announced loss', () => {
   it('by a Spot notice moves the writes once, to the replica without a scheduled event', async () => {
@@ -29,32 +28,22 @@ describe('an announced loss', () => {
     await untilAnswered(writer, ['switchover', '--to', before.name, '--dry-run'], 0, 'move');
   }, 300_000);
 
-  // By default: the shutdown in scenarios/switchover.ts, with Orchestrator.
-  variation(
-    'by a shutdown moves the writes before the server stops',
-    async () => {
-      const loss = await losses.begin();
-      await shutDownPrimary(loss.cluster, loss.load);
-      expect(await topEpoch(loss.cluster.aws)).toMatchObject({ elected: 'switchover' });
-      await losses.end('a shutdown', loss);
-    },
-    300_000,
-  );
+  it('by a shutdown moves the writes before the server stops', async () => {
+    const loss = await losses.begin();
+    await shutDownPrimary(loss.cluster, loss.load);
+    expect(await topEpoch(loss.cluster.aws)).toMatchObject({ elected: 'switchover' });
+    await losses.end('a shutdown', loss);
+  }, 300_000);
 
-  // By default: unit/daemon/operations/shutdown, and every cluster that is saved.
-  variation(
-    'of all hosts at once causes no switchover, and the primary is writable again afterwards',
-    async () => {
-      const loss = await losses.begin();
-      const { before, cluster, load } = loss;
-      await Promise.all(cluster.hosts.map((host) => host.powerOff()));
-      const said = (await before.journal()).match(/the shutdown goes on: .*/g)?.at(-1);
-      expect(said).toMatch(/no other voter answers|the other voters shut down too/);
-      expect((await topEpoch(cluster.aws)).epoch).toBe(loss.epoch);
-      await cluster.bed.bootAll();
-      await load.untilAcknowledged(Date.now(), cluster.hosts, 180_000);
-      await losses.end('all shut down', loss);
-    },
-    400_000,
-  );
+  it('of all hosts at once causes no switchover, and the primary is writable again afterwards', async () => {
+    const loss = await losses.begin();
+    const { before, cluster, load } = loss;
+    await Promise.all(cluster.hosts.map((host) => host.powerOff()));
+    const said = (await before.journal()).match(/the shutdown goes on: .*/g)?.at(-1);
+    expect(said).toMatch(/no other voter answers|the other voters shut down too/);
+    expect((await topEpoch(cluster.aws)).epoch).toBe(loss.epoch);
+    await cluster.bed.bootAll();
+    await load.untilAcknowledged(Date.now(), cluster.hosts, 180_000);
+    await losses.end('all shut down', loss);
+  }, 400_000);
 });

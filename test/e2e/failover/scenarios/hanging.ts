@@ -1,12 +1,11 @@
 /** Other work of the agents hangs while the primary is lost. */
-import { expect } from 'vitest';
+import { expect, it } from 'vitest';
 import type { Host } from '../../../../lab/bed/index.ts';
 import { isAcknowledged } from '../../../../lab/client/row.ts';
 import type { Cluster } from '../../../../lab/cluster/cluster.ts';
 import { sentenceOf, until } from '../../../../lab/cluster/look.ts';
 import { shellGet } from '../../../../lab/cluster/shell-http.ts';
 import { losses } from '../../../support/failover/shared.ts';
-import { variation } from '../../../support/runner/variation.ts';
 
 const [hang, hung, setting] = ['/run/hang', '/run/hung', '/etc/apt/apt.conf.d/99hang'];
 
@@ -32,32 +31,26 @@ const hangInApt = async (host: Host): Promise<void> => {
 const replicaAnswer = async ({ bed }: Cluster, { address }: Host): Promise<string> =>
   (await shellGet((argv) => bed.execInNamespace(argv), `http://${address}:8701/replica`)).text.trim();
 
-// By default: unit/engine/cycle/role-passes and unit/daemon/status/serving.
-variation(
-  'another primary takes writes while apt-get hangs on both replicas, and reads go on',
-  async () => {
-    const loss = await losses.begin();
-    const { before, others, load } = loss;
-    await Promise.all(others.map(hangInApt));
-    const answers = new Map(others.map((host) => [host, new Set<string>()]));
-    const probe = async (): Promise<void> => {
-      for (const [host, seen] of answers) seen.add(await replicaAnswer(loss.cluster, host));
-    };
-    await probe();
-    await before.pullPlug();
-    const successor = () =>
-      load.rows().find((row) => isAcknowledged(row) && row.host !== before.address)?.host;
-    await until(
-      'a successor takes writes',
-      () => probe().then(() => successor() !== undefined),
-      async () => 'none does',
-    );
-    const readers = others.filter((host) => host.address !== successor());
-    expect(readers.map((host) => [...(answers.get(host) ?? [])])).toEqual([['replica']]);
-    expect(await Promise.all(others.map(isHung))).toEqual([true, true]);
-    for (const host of others) await host.run(['rm', setting, hang]);
-    await before.boot();
-    await losses.end('power off while apt hangs', loss);
-  },
-  300_000,
-);
+it('another primary takes writes while apt-get hangs on both replicas, and reads go on', async () => {
+  const loss = await losses.begin();
+  const { before, others, load } = loss;
+  await Promise.all(others.map(hangInApt));
+  const answers = new Map(others.map((host) => [host, new Set<string>()]));
+  const probe = async (): Promise<void> => {
+    for (const [host, seen] of answers) seen.add(await replicaAnswer(loss.cluster, host));
+  };
+  await probe();
+  await before.pullPlug();
+  const successor = () => load.rows().find((row) => isAcknowledged(row) && row.host !== before.address)?.host;
+  await until(
+    'a successor takes writes',
+    () => probe().then(() => successor() !== undefined),
+    async () => 'none does',
+  );
+  const readers = others.filter((host) => host.address !== successor());
+  expect(readers.map((host) => [...(answers.get(host) ?? [])])).toEqual([['replica']]);
+  expect(await Promise.all(others.map(isHung))).toEqual([true, true]);
+  for (const host of others) await host.run(['rm', setting, hang]);
+  await before.boot();
+  await losses.end('power off while apt hangs', loss);
+}, 300_000);

@@ -8,13 +8,11 @@ import { topEpoch } from '../../../../lab/cluster/record.ts';
 import { cluster } from '../../../../lab/cluster/shared.ts';
 import { primaryHostOf } from '../../../../lab/cluster/standing.ts';
 import type { DrillReport } from '../../../../src/failover/drill/report.ts';
-import { withVariations } from '../../../support/runner/suites.ts';
-import { variation } from '../../../support/runner/variation.ts';
 
 // Built before any load runs.
 beforeAll(async () => {
   await nextBuild('adds a field');
-  if (withVariations) await nextBuild('raises the formats');
+  await nextBuild('raises the formats');
 }, 600_000);
 
 const rest = (lost: Host): readonly Host[] => cluster.hosts.filter((h) => h !== lost);
@@ -84,33 +82,28 @@ describe('agents of two versions', () => {
     expect([v, added]).toEqual([1, (await primaryHostOf(cluster.hosts)) === one ? 'next' : undefined]);
   }, 300_000);
 
-  // By default: the test above, and unit/cluster/record/mixed-versions.
-  variation(
-    'promote only a host whose entries the others can read, if the newer version changes the formats',
-    async () => {
-      const load = await startLoad(cluster);
-      const { writer: old, untilAcknowledged } = load;
-      const { epoch } = await topEpoch(cluster.aws);
-      await upgrade(rest(old), 'raises the formats');
-      // No peer answers in a format that it reads, and SSM cannot renew a lease.
-      const closed = (): Promise<string> => sql(old, 'SELECT @@read_only');
-      await until(`${old.name} is closed`, async () => (await closed()) === '1', closed);
-      const at = Date.now();
-      await old.pullPlug();
-      await untilAcknowledged(at, rest(old));
-      expect((await topEpoch(cluster.aws)).epoch).toBeGreaterThan(epoch);
-      expect((await topEntry()).v).toBe(2);
-      await old.boot();
-      await until(
-        `${old.name} says that it cannot read the record`,
-        async () => (await sentenceOf(old)).includes('newer version'),
-        () => sentenceOf(old),
-      );
-      expect(await sql(old, 'SELECT @@read_only').catch(() => 'stopped')).not.toBe('0');
-      await upgrade([old], 'raises the formats');
-      await end('two hosts with raised formats', load);
-      expect((await primaryHostOf(cluster.hosts)).name).not.toBe(old.name);
-    },
-    300_000,
-  );
+  it('promote only a host whose entries the others can read, if the newer version changes the formats', async () => {
+    const load = await startLoad(cluster);
+    const { writer: old, untilAcknowledged } = load;
+    const { epoch } = await topEpoch(cluster.aws);
+    await upgrade(rest(old), 'raises the formats');
+    // No peer answers in a format that it reads, and SSM cannot renew a lease.
+    const closed = (): Promise<string> => sql(old, 'SELECT @@read_only');
+    await until(`${old.name} is closed`, async () => (await closed()) === '1', closed);
+    const at = Date.now();
+    await old.pullPlug();
+    await untilAcknowledged(at, rest(old));
+    expect((await topEpoch(cluster.aws)).epoch).toBeGreaterThan(epoch);
+    expect((await topEntry()).v).toBe(2);
+    await old.boot();
+    await until(
+      `${old.name} says that it cannot read the record`,
+      async () => (await sentenceOf(old)).includes('newer version'),
+      () => sentenceOf(old),
+    );
+    expect(await sql(old, 'SELECT @@read_only').catch(() => 'stopped')).not.toBe('0');
+    await upgrade([old], 'raises the formats');
+    await end('two hosts with raised formats', load);
+    expect((await primaryHostOf(cluster.hosts)).name).not.toBe(old.name);
+  }, 300_000);
 });

@@ -6,7 +6,6 @@ import { sentenceOf, until } from '../../../../lab/cluster/look.ts';
 import { topEpoch, untilEpoch } from '../../../../lab/cluster/record.ts';
 import { failoversOutputOf } from '../../../../lab/cluster/timeline.ts';
 import { cutOff, losses } from '../../../support/failover/shared.ts';
-import { variation } from '../../../support/runner/variation.ts';
 
 describe('a primary that is cut off', () => {
   it('from the role store alone stays the only primary', async () => {
@@ -47,42 +46,32 @@ describe('a primary that is cut off', () => {
     expect(told).toMatchObject({ verdict: { kind: 'nothing-lost' } });
   }, 300_000);
 
-  // By default: the test above, and unit/failover/model/histories, where links come back at any moment.
-  variation(
-    'from everything until a successor has claimed becomes a replica',
-    async () => {
-      const loss = await losses.begin();
-      const { cluster, others, load } = loss;
-      const at = Date.now();
-      await cutOff(loss);
-      await untilEpoch(cluster.aws, loss.epoch + 1);
-      await cluster.bed.heal();
-      await load.untilAcknowledged(at, others);
-      const { writer, epoch } = await losses.end('cut off until another one claimed', loss);
-      expect(others).toContain(writer);
-      expect(epoch).toBe(loss.epoch + 1);
-    },
-    300_000,
-  );
+  it('from everything until a successor has claimed becomes a replica', async () => {
+    const loss = await losses.begin();
+    const { cluster, others, load } = loss;
+    const at = Date.now();
+    await cutOff(loss);
+    await untilEpoch(cluster.aws, loss.epoch + 1);
+    await cluster.bed.heal();
+    await load.untilAcknowledged(at, others);
+    const { writer, epoch } = await losses.end('cut off until another one claimed', loss);
+    expect(others).toContain(writer);
+    expect(epoch).toBe(loss.epoch + 1);
+  }, 300_000);
 
-  // By default: the cut from everybody above, and unit/failover/model/commits, where any link breaks.
-  variation(
-    'from its peers, but not from the store and its clients, is fenced too, and acknowledges nothing meanwhile',
-    async () => {
-      const loss = await losses.begin();
-      const { cluster, before, others, load } = loss;
-      const at = Date.now();
-      await cluster.bed.partition(
-        [before.name],
-        others.map((h) => h.name),
-      );
-      const cut = Date.now();
-      await load.untilAcknowledged(at, others);
-      await cluster.bed.heal();
-      const { writer, rows } = await losses.end('cut off from its peers', loss);
-      expect(others).toContain(writer);
-      expect(rows.filter((r) => r.host === before.address && isAcknowledged(r) && r.sent > cut)).toEqual([]);
-    },
-    300_000,
-  );
+  it('from its peers, but not from the store and its clients, is fenced too, and acknowledges nothing meanwhile', async () => {
+    const loss = await losses.begin();
+    const { cluster, before, others, load } = loss;
+    const at = Date.now();
+    await cluster.bed.partition(
+      [before.name],
+      others.map((h) => h.name),
+    );
+    const cut = Date.now();
+    await load.untilAcknowledged(at, others);
+    await cluster.bed.heal();
+    const { writer, rows } = await losses.end('cut off from its peers', loss);
+    expect(others).toContain(writer);
+    expect(rows.filter((r) => r.host === before.address && isAcknowledged(r) && r.sent > cut)).toEqual([]);
+  }, 300_000);
 });

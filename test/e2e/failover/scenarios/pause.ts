@@ -7,7 +7,6 @@ import { topEpoch } from '../../../../lab/cluster/record.ts';
 import { signalServer } from '../../../../lab/cluster/server.ts';
 import { orchestratorApi, untilStreamed } from '../../../../lab/cluster/standing.ts';
 import { losses, twoOf } from '../../../support/failover/shared.ts';
-import { variation } from '../../../support/runner/variation.ts';
 
 describe('a cluster that is paused', () => {
   const pause = async (on: Host, time: string): Promise<number> => {
@@ -44,28 +43,23 @@ describe('a cluster that is paused', () => {
     expect(others).toContain(writer);
   }, 300_000);
 
-  // It waits 80 s for the end. By default: the test above, and unit/failover/hooks/events/pause.
-  variation(
-    'stays paused until the pause expires, even if the host that paused it is off',
-    async () => {
-      const loss = await losses.begin();
-      const { before, load } = loss;
-      const [on, other] = twoOf(loss);
-      const end = await pause(on, '80s');
-      await on.pullPlug();
-      await signalServer(before, 'STOP');
-      await untilSeenDead(other);
-      expect(Date.now()).toBeLessThan(end);
-      // The recovery names the only replica left, which cannot prove that it has all commits.
-      const isNamed = async (): Promise<boolean> =>
-        (await sentenceOf(other)).includes('makes this server the next primary');
-      await until('a recovery has run', isNamed, () => sentenceOf(other), 120_000);
-      expect(Date.now()).toBeGreaterThan(end);
-      await signalServer(before, 'CONT');
-      await on.boot();
-      await load.untilAcknowledged(Date.now(), loss.cluster.hosts, 120_000);
-      await losses.end('paused by a host that is off', loss);
-    },
-    300_000,
-  );
+  it('stays paused until the pause expires, even if the host that paused it is off', async () => {
+    const loss = await losses.begin();
+    const { before, load } = loss;
+    const [on, other] = twoOf(loss);
+    const end = await pause(on, '80s');
+    await on.pullPlug();
+    await signalServer(before, 'STOP');
+    await untilSeenDead(other);
+    expect(Date.now()).toBeLessThan(end);
+    // The recovery names the only replica left, which cannot prove that it has all commits.
+    const isNamed = async (): Promise<boolean> =>
+      (await sentenceOf(other)).includes('makes this server the next primary');
+    await until('a recovery has run', isNamed, () => sentenceOf(other), 120_000);
+    expect(Date.now()).toBeGreaterThan(end);
+    await signalServer(before, 'CONT');
+    await on.boot();
+    await load.untilAcknowledged(Date.now(), loss.cluster.hosts, 120_000);
+    await losses.end('paused by a host that is off', loss);
+  }, 300_000);
 });

@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { sql, until } from '../../../../lab/cluster/look.ts';
 import { delayStart, expectNoGap, shownOf } from '../../../support/failover/restart.ts';
 import { cutOff, losses } from '../../../support/failover/shared.ts';
-import { variation } from '../../../support/runner/variation.ts';
 
 const restart = ['systemctl', 'restart', '--no-block', 'hostkeel'];
 
@@ -17,45 +16,35 @@ describe('a primary whose agent restarts', () => {
     expect((await losses.end('a slow restart of the agent', loss)).epoch).toBe(loss.epoch);
   }, 300_000);
 
-  // By default: integration/close and unit/failover/guard/restart-renewal.
-  variation(
-    'is fenced before a successor is writable, if it is cut off during the restart',
-    async () => {
-      const loss = await losses.begin({ local: 1 });
-      const { before, others, load, cluster } = loss;
-      const undo = await delayStart(before, 'hostkeel', 600);
-      await before.run(restart);
-      const state = () => shownOf(before, 'hostkeel', 'SubState');
-      await until('no agent runs', async () => (await state()) === 'start-pre', state);
-      await load.untilAcknowledged(Date.now() + 4_000, [before]);
-      await cutOff(loss);
-      await load.untilAcknowledged(Date.now(), others);
-      await cluster.bed.heal();
-      await undo();
-      await before.run(['sh', '-ec', 'systemctl stop hostkeel; systemctl start --no-block hostkeel']);
-      await losses.end('cut off between two agents', loss);
-    },
-    300_000,
-  );
+  it('is fenced before a successor is writable, if it is cut off during the restart', async () => {
+    const loss = await losses.begin({ local: 1 });
+    const { before, others, load, cluster } = loss;
+    const undo = await delayStart(before, 'hostkeel', 600);
+    await before.run(restart);
+    const state = () => shownOf(before, 'hostkeel', 'SubState');
+    await until('no agent runs', async () => (await state()) === 'start-pre', state);
+    await load.untilAcknowledged(Date.now() + 4_000, [before]);
+    await cutOff(loss);
+    await load.untilAcknowledged(Date.now(), others);
+    await cluster.bed.heal();
+    await undo();
+    await before.run(['sh', '-ec', 'systemctl stop hostkeel; systemctl start --no-block hostkeel']);
+    await losses.end('cut off between two agents', loss);
+  }, 300_000);
 
-  // By default: unit/daemon/systemd/notify, and the stopped agent of living.ts.
-  variation(
-    'is fenced if the old agent hangs while it waits for the renewer',
-    async () => {
-      const loss = await losses.begin();
-      const { before } = loss;
-      const undo = [await delayStart(before, 'hostkeel.renew', 15), await delayStart(before, 'hostkeel', 8)];
-      const pid = await shownOf(before, 'hostkeel', 'MainPID');
-      await before.run(restart);
-      const state = () => shownOf(before, 'hostkeel.renew', 'SubState');
-      await until('the renewer starts', async () => (await state()) === 'start-pre', state);
-      await before.run(['kill', '-STOP', pid]);
-      const readOnly = () => sql(before, 'SELECT @@read_only').catch(() => 'killed');
-      await until(`${before.name} is closed`, async () => (await readOnly()) !== '0', readOnly);
-      expect(await before.journal('hostkeel.service')).toMatch(/Watchdog timeout/);
-      for (const one of undo) await one();
-      await losses.end('an agent that hangs in its restart', loss);
-    },
-    300_000,
-  );
+  it('is fenced if the old agent hangs while it waits for the renewer', async () => {
+    const loss = await losses.begin();
+    const { before } = loss;
+    const undo = [await delayStart(before, 'hostkeel.renew', 15), await delayStart(before, 'hostkeel', 8)];
+    const pid = await shownOf(before, 'hostkeel', 'MainPID');
+    await before.run(restart);
+    const state = () => shownOf(before, 'hostkeel.renew', 'SubState');
+    await until('the renewer starts', async () => (await state()) === 'start-pre', state);
+    await before.run(['kill', '-STOP', pid]);
+    const readOnly = () => sql(before, 'SELECT @@read_only').catch(() => 'killed');
+    await until(`${before.name} is closed`, async () => (await readOnly()) !== '0', readOnly);
+    expect(await before.journal('hostkeel.service')).toMatch(/Watchdog timeout/);
+    for (const one of undo) await one();
+    await losses.end('an agent that hangs in its restart', loss);
+  }, 300_000);
 });

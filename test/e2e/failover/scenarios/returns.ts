@@ -21,7 +21,6 @@ import {
 } from '../../../../lab/cluster/standing.ts';
 import { withNames } from '../../../../src/cluster/members/names.ts';
 import { countSet, parseGtidSet } from '../../../../src/lib/gtid-set.ts';
-import { variation } from '../../../support/runner/variation.ts';
 
 const rest = (lost: Host): readonly Host[] => cluster.hosts.filter((h) => h !== lost);
 
@@ -111,143 +110,132 @@ describe('agent switchover', () => {
   }, 240_000);
 });
 
-// By default: the errant replica of switchover.ts, the rejoin of partition.ts, integration/mysql/mysql-copy and unit/daemon/rebuild.
-variation(
-  'a lost primary with errant transactions is refused with their GTIDs and a remedy, and rejoins once it starts blank',
-  async () => {
-    const load = await startLoad(cluster);
-    const { lost, since } = await loseWithRows(load);
-    await load.untilAcknowledged(Date.now(), rest(lost));
-    const writer = await primaryHostOf(rest(lost));
-    await lost.boot();
-    const refusal = await untilTold(() => refusalOn(lost), ['transactions that the primary']);
+it('a lost primary with errant transactions is refused with their GTIDs and a remedy, and rejoins once it starts blank', async () => {
+  const load = await startLoad(cluster);
+  const { lost, since } = await loseWithRows(load);
+  await load.untilAcknowledged(Date.now(), rest(lost));
+  const writer = await primaryHostOf(rest(lost));
+  await lost.boot();
+  const refusal = await untilTold(() => refusalOn(lost), ['transactions that the primary']);
 
-    // Which, since when, and what to do, wherever somebody looks.
-    const [server = '', all = ''] = (await sql(lost, 'SELECT @@server_uuid, @@gtid_executed')).split('\t');
-    const [, newest = 'none'] = new RegExp(`${server}:[\\d:-]*?(\\d+)(?=,|$)`).exec(all) ?? [];
-    expect(refusal).toContain(`the primary ${writer.instanceId} lacks: ${server}:`);
-    expect(refusal).toContain(newest);
-    expect(refusal).toMatch(/seen since 20\d\d-\S+Z\n/);
-    expect(refusal).toContain(`--include-gtids=${server}:`);
-    const lines = refusal.split('\n');
-    await untilTold(async () => (await agent(lost, 'status', '--verbose')).stdout, lines);
-    const names = Object.fromEntries(cluster.hosts.map((host) => [idOf(host), host.name]));
-    await untilTold(
-      async () => (await agent(lost, 'failovers')).stdout,
-      lines.map((line) => withNames(line, names)),
-    );
-    const check = async () => {
-      const { code, stdout } = await agent(lost, 'check', 'mysql');
-      return `${code} ${stdout}`;
-    };
-    const named = new RegExp(`^[1-9].*errant.*${server}:`, 's');
-    const overruled = `${dropIn} changes how the server is started`;
-    // What takes too long on a busy machine is unknown.
-    await until(
-      'the check names them, and who changes the start',
-      async () => {
-        const told = await check();
-        return named.test(told) && told.includes(overruled);
-      },
-      check,
-    );
+  // Which, since when, and what to do, wherever somebody looks.
+  const [server = '', all = ''] = (await sql(lost, 'SELECT @@server_uuid, @@gtid_executed')).split('\t');
+  const [, newest = 'none'] = new RegExp(`${server}:[\\d:-]*?(\\d+)(?=,|$)`).exec(all) ?? [];
+  expect(refusal).toContain(`the primary ${writer.instanceId} lacks: ${server}:`);
+  expect(refusal).toContain(newest);
+  expect(refusal).toMatch(/seen since 20\d\d-\S+Z\n/);
+  expect(refusal).toContain(`--include-gtids=${server}:`);
+  const lines = refusal.split('\n');
+  await untilTold(async () => (await agent(lost, 'status', '--verbose')).stdout, lines);
+  const names = Object.fromEntries(cluster.hosts.map((host) => [idOf(host), host.name]));
+  await untilTold(
+    async () => (await agent(lost, 'failovers')).stdout,
+    lines.map((line) => withNames(line, names)),
+  );
+  const check = async () => {
+    const { code, stdout } = await agent(lost, 'check', 'mysql');
+    return `${code} ${stdout}`;
+  };
+  const named = new RegExp(`^[1-9].*errant.*${server}:`, 's');
+  const overruled = `${dropIn} changes how the server is started`;
+  // What takes too long on a busy machine is unknown.
+  await until(
+    'the check names them, and who changes the start',
+    async () => {
+      const told = await check();
+      return named.test(told) && told.includes(overruled);
+    },
+    check,
+  );
 
-    // It is not a successor, and stays read-only.
-    const [asked] = rest(lost).filter((h) => h !== writer);
-    if (asked === undefined) throw new Error('no other host is left');
-    const codes: (number | null)[] = [];
-    const plan = async () => {
-      const { code, stdout } = await agent(asked, 'switchover', '--to', idOf(lost), '--dry-run');
-      codes.push(code);
-      return stdout;
-    };
-    await untilTold(plan, ['errant transactions, which the primary lacks']);
-    expect(codes).not.toContain(0);
-    expect(codes.at(-1)).toBe(4);
-    // Only Orchestrator's recovery sets a downtime. If raft has lost its leader too, the agents may elect first.
-    if ((await topEpoch(cluster.aws)).elected === undefined) await untilDowntime(asked, lost, true);
-    expect(await sql(lost, 'SELECT @@read_only')).toBe('1');
-    expect(await isClosedAtStart(lost)).toBe(true);
-    const told = await load.stop();
-    console.log(describeSeen('returned with rows of its own', told));
-    expect(told.writer).toBe(writer);
-    expect(faultsOf(told, 'async')).toEqual([]);
-    // They are what is refused: all there, and nowhere else.
-    const { ofOld } = told.losses;
-    expect(ofOld.length).toBeGreaterThan(0);
-    expect(told.rows.filter(({ n, at }) => ofOld.includes(n) && at < since)).toEqual([]);
-    // Each row is a transaction; one that was not acknowledged may be there as well.
-    const lacked = parseGtidSet(/ lacks: ([^;]+);/.exec(refusal)?.[1] ?? '');
-    expect(countSet(lacked ?? new Map())).toBeGreaterThanOrEqual(ofOld.length);
-    const kept = await numbersOn(lost);
-    expect(ofOld.filter((n) => !kept.has(n))).toEqual([]);
+  // It is not a successor, and stays read-only.
+  const [asked] = rest(lost).filter((h) => h !== writer);
+  if (asked === undefined) throw new Error('no other host is left');
+  const codes: (number | null)[] = [];
+  const plan = async () => {
+    const { code, stdout } = await agent(asked, 'switchover', '--to', idOf(lost), '--dry-run');
+    codes.push(code);
+    return stdout;
+  };
+  await untilTold(plan, ['errant transactions, which the primary lacks']);
+  expect(codes).not.toContain(0);
+  expect(codes.at(-1)).toBe(4);
+  // Only Orchestrator's recovery sets a downtime. If raft has lost its leader too, the agents may elect first.
+  if ((await topEpoch(cluster.aws)).elected === undefined) await untilDowntime(asked, lost, true);
+  expect(await sql(lost, 'SELECT @@read_only')).toBe('1');
+  expect(await isClosedAtStart(lost)).toBe(true);
+  const told = await load.stop();
+  console.log(describeSeen('returned with rows of its own', told));
+  expect(told.writer).toBe(writer);
+  expect(faultsOf(told, 'async')).toEqual([]);
+  // They are what is refused: all there, and nowhere else.
+  const { ofOld } = told.losses;
+  expect(ofOld.length).toBeGreaterThan(0);
+  expect(told.rows.filter(({ n, at }) => ofOld.includes(n) && at < since)).toEqual([]);
+  // Each row is a transaction; one that was not acknowledged may be there as well.
+  const lacked = parseGtidSet(/ lacks: ([^;]+);/.exec(refusal)?.[1] ?? '');
+  expect(countSet(lacked ?? new Map())).toBeGreaterThanOrEqual(ofOld.length);
+  const kept = await numbersOn(lost);
+  expect(ofOld.filter((n) => !kept.has(n))).toEqual([]);
 
-    // What it was told to do.
-    expect(refusal).toContain('agent rebuild');
-    const would = await untilAnswered(lost, ['rebuild'], 2, `${server}:`);
-    // Stopped, put aside, copied, caught up: minutes where the machine is busy.
-    const argv = ['agent', 'rebuild', '--yes', '--timeout', '5m'];
-    const rebuilt = await lost.exec(argv, { timeoutMs: 330_000 });
-    console.log(`${would}${rebuilt.stderr}${rebuilt.stdout}`);
-    expect(rebuilt).toMatchObject({
-      code: 0,
-      stdout: expect.stringContaining('this server replicates from the primary again'),
-    });
-    await untilConverged(cluster.hosts);
-    await untilStreamed(cluster.hosts, 'after it started blank');
-    expect(await streamsFrom(lost)).toBe(writer.address);
-    await untilTopologyIs(cluster, writer);
-    await untilDowntime(asked, lost, false);
-    expect((await agent(lost, 'failovers')).stdout).not.toContain("this host's server");
-    const there = await numbersOn(lost);
-    expect([...(await numbersOn(writer))].filter((n) => !there.has(n))).toEqual([]);
+  // What it was told to do.
+  expect(refusal).toContain('agent rebuild');
+  const would = await untilAnswered(lost, ['rebuild'], 2, `${server}:`);
+  // Stopped, put aside, copied, caught up: minutes where the machine is busy.
+  const argv = ['agent', 'rebuild', '--yes', '--timeout', '5m'];
+  const rebuilt = await lost.exec(argv, { timeoutMs: 330_000 });
+  console.log(`${would}${rebuilt.stderr}${rebuilt.stdout}`);
+  expect(rebuilt).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('this server replicates from the primary again'),
+  });
+  await untilConverged(cluster.hosts);
+  await untilStreamed(cluster.hosts, 'after it started blank');
+  expect(await streamsFrom(lost)).toBe(writer.address);
+  await untilTopologyIs(cluster, writer);
+  await untilDowntime(asked, lost, false);
+  expect((await agent(lost, 'failovers')).stdout).not.toContain("this host's server");
+  const there = await numbersOn(lost);
+  expect([...(await numbersOn(writer))].filter((n) => !there.has(n))).toEqual([]);
 
-    // The old data is whole beside the new, and gone when nobody needs it any more.
-    const [place = 'nothing'] = /\/var\/lib\/mysql\/lost\+found\/hostkeel-\w+/.exec(rebuilt.stdout) ?? [];
-    await lost.run(['test', '-e', `${place}/binlog.index`, '-a', '-e', `${place}/ibdata1`]);
-    // Refused for a moment when the primary's agent does not answer in time.
-    let forgotten = await agent(lost, 'rebuild', '--forget', '--yes');
-    await until(
-      'the old data may go',
-      async () => {
-        if (forgotten.code !== 0) forgotten = await agent(lost, 'rebuild', '--forget', '--yes');
-        return forgotten.code === 0;
-      },
-      async () => forgotten.stdout,
-    );
-    expect(forgotten.stdout).toContain(place);
-    await until(
-      'the old data is gone',
-      async () => (await lost.exec(['test', '-e', place])).code !== 0,
-      async () => `${place} is there`,
-    );
-    await cluster.aws.assertNoUnknownActions();
-  },
-  900_000,
-);
+  // The old data is whole beside the new, and gone when nobody needs it any more.
+  const [place = 'nothing'] = /\/var\/lib\/mysql\/lost\+found\/hostkeel-\w+/.exec(rebuilt.stdout) ?? [];
+  await lost.run(['test', '-e', `${place}/binlog.index`, '-a', '-e', `${place}/ibdata1`]);
+  // Refused for a moment when the primary's agent does not answer in time.
+  let forgotten = await agent(lost, 'rebuild', '--forget', '--yes');
+  await until(
+    'the old data may go',
+    async () => {
+      if (forgotten.code !== 0) forgotten = await agent(lost, 'rebuild', '--forget', '--yes');
+      return forgotten.code === 0;
+    },
+    async () => forgotten.stdout,
+  );
+  expect(forgotten.stdout).toContain(place);
+  await until(
+    'the old data is gone',
+    async () => (await lost.exec(['test', '-e', place])).code !== 0,
+    async () => `${place} is there`,
+  );
+  await cluster.aws.assertNoUnknownActions();
+}, 900_000);
 
-// By default: mixed.ts on MariaDB, and "take the old writer back" in
-// integration/mysql/mysql-failover.
-variation(
-  'a lost primary whose rows were all received replicates from the new primary by itself, and its downtime ends',
-  async () => {
-    const load = await startLoad(cluster);
-    const { writer: lost } = load;
-    await load.stop();
-    await untilStreamed(cluster.hosts, 'before the power goes');
-    await lost.pullPlug();
-    await until(
-      'another is open',
-      async () => (await primaryHostOf(rest(lost))) !== lost,
-      async () => 'nobody',
-    );
-    await lost.boot();
-    await untilConverged(cluster.hosts);
-    const writer = await primaryHostOf(cluster.hosts);
-    expect(await streamsFrom(lost)).toBe(writer.address);
-    await untilTopologyIs(cluster, writer);
-    await untilDowntime(writer, lost, false);
-    expect((await agent(lost, 'check', 'mysql')).code).toBe(0);
-  },
-  180_000,
-);
+it('a lost primary whose rows were all received replicates from the new primary by itself, and its downtime ends', async () => {
+  const load = await startLoad(cluster);
+  const { writer: lost } = load;
+  await load.stop();
+  await untilStreamed(cluster.hosts, 'before the power goes');
+  await lost.pullPlug();
+  await until(
+    'another is open',
+    async () => (await primaryHostOf(rest(lost))) !== lost,
+    async () => 'nobody',
+  );
+  await lost.boot();
+  await untilConverged(cluster.hosts);
+  const writer = await primaryHostOf(cluster.hosts);
+  expect(await streamsFrom(lost)).toBe(writer.address);
+  await untilTopologyIs(cluster, writer);
+  await untilDowntime(writer, lost, false);
+  expect((await agent(lost, 'check', 'mysql')).code).toBe(0);
+}, 180_000);

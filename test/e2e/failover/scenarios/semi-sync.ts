@@ -8,7 +8,6 @@ import { signalServer } from '../../../../lab/cluster/server.ts';
 import { cluster } from '../../../../lab/cluster/shared.ts';
 import { primaryHostOf, streamsFrom } from '../../../../lab/cluster/standing.ts';
 import { changeDurability } from '../../../support/failover/durability.ts';
-import { variation } from '../../../support/runner/variation.ts';
 
 const numberOf = (host: Host, status: string): Promise<string> =>
   sql(
@@ -45,27 +44,22 @@ const end = async (what: string, load: Load): Promise<Host> => {
   return writer;
 };
 
-// By default: partition.ts and durability.ts on MariaDB, and integration/mysql/waiting on MySQL.
-variation(
-  'a primary that became lossless under load gives local clients no OK when it is cut off, and rejoins by itself',
-  async () => {
-    const load = await startLoad(cluster, { local: 3 });
-    const { writer: lost } = load;
-    const rest = cluster.hosts.filter((h) => h !== lost);
-    await changeDurability(cluster, 'lossless');
-    await load.untilAcknowledged(Date.now(), [lost]);
-    await lost.cutWire();
-    await load.untilAcknowledged(Date.now(), rest);
-    await lost.mendWire();
-    const source = async (): Promise<string> => `${await streamsFrom(lost)}: ${await sentenceOf(lost)}`;
-    await until(`${lost.name} follows`, async () => (await streamsFrom(lost)) !== undefined, source, 300_000);
-    await untilConverged(cluster.hosts);
-    await changeDurability(cluster, 'semi-sync');
-    expect(rest).toContain(await primaryHostOf(cluster.hosts));
-    await endMoved(cluster, 'MySQL cut off', load);
-  },
-  600_000,
-);
+it('a primary that became lossless under load gives local clients no OK when it is cut off, and rejoins by itself', async () => {
+  const load = await startLoad(cluster, { local: 3 });
+  const { writer: lost } = load;
+  const rest = cluster.hosts.filter((h) => h !== lost);
+  await changeDurability(cluster, 'lossless');
+  await load.untilAcknowledged(Date.now(), [lost]);
+  await lost.cutWire();
+  await load.untilAcknowledged(Date.now(), rest);
+  await lost.mendWire();
+  const source = async (): Promise<string> => `${await streamsFrom(lost)}: ${await sentenceOf(lost)}`;
+  await until(`${lost.name} follows`, async () => (await streamsFrom(lost)) !== undefined, source, 300_000);
+  await untilConverged(cluster.hosts);
+  await changeDurability(cluster, 'semi-sync');
+  expect(rest).toContain(await primaryHostOf(cluster.hosts));
+  await endMoved(cluster, 'MySQL cut off', load);
+}, 600_000);
 
 /**
  * The lost primary may have written a row that it acknowledged to no client: then it is refused, as any that differs. So nothing

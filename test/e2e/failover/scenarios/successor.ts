@@ -8,7 +8,6 @@ import { signalServer } from '../../../../lab/cluster/server.ts';
 import { dying } from '../../../support/failover/deadly.ts';
 import type { Loss } from '../../../support/failover/loss.ts';
 import { losses } from '../../../support/failover/shared.ts';
-import { rowsOf, variation } from '../../../support/runner/variation.ts';
 
 /**
  * ms. On a busy machine the next agent may come too late for the lease: its server is fenced, and another one succeeds in turn,
@@ -53,9 +52,7 @@ describe("the successor's agent", () => {
     ['has opened', 'after:mysql/role/sql.run/open'],
   ] as const;
 
-  // By default: the death after the claim, those at any moment in unit/failover/model/histories, and for an epoch that is
-  // recorded as open, "opens as long as the proof holds" in unit/failover/role/activate.
-  it.each(rowsOf(points, ([, point]) => !point.includes('/store.create/writer/')))(
+  it.each(points)(
     'is killed as soon as it %s, and goes on',
     async (_, point) => {
       const loss = await losses.begin();
@@ -81,46 +78,36 @@ describe("the successor's agent", () => {
     expect((await Promise.all(others.map(struckOn))).flat()).toContain(point);
   }, 300_000);
 
-  // By default: the test above, and the model in unit/failover.
-  variation(
-    'hangs from its claim until after the fence wait, and activates its epoch when it runs again',
-    async () => {
-      const loss = await losses.begin();
-      const { before, others, load, cluster } = loss;
-      for (const host of others) await strikeAt(host, ['stop@after:mysql/role/store.create/writer/*']);
-      const at = Date.now();
-      await before.pullPlug();
-      await untilEpoch(cluster.aws, loss.epoch + 1);
-      const successor = await holderOf(loss);
-      await sleep(13_000);
-      expect((await topEpoch(cluster.aws)).opened).toBe(false);
-      await successor.run(['systemctl', 'kill', '-s', 'CONT', 'hostkeel']);
-      await load.untilAcknowledged(at, [successor]);
-      await before.boot();
-      const { writer } = await losses.end('stopped from the claim on', loss);
-      expect(writer).toBe(successor);
-    },
-    300_000,
-  );
-});
-
-// By default: unit/failover/model/histories, where any host loses its power at any moment, and unit/failover/claim/decide.
-variation(
-  'the successor loses power before its activation, and the old primary returns: exactly one becomes writable',
-  async () => {
+  it('hangs from its claim until after the fence wait, and activates its epoch when it runs again', async () => {
     const loss = await losses.begin();
     const { before, others, load, cluster } = loss;
+    for (const host of others) await strikeAt(host, ['stop@after:mysql/role/store.create/writer/*']);
     const at = Date.now();
-    await cluster.bed.partition([before.name], [...others.map((h) => h.name), 'bridge']);
+    await before.pullPlug();
     await untilEpoch(cluster.aws, loss.epoch + 1);
     const successor = await holderOf(loss);
-    await successor.pullPlug();
+    await sleep(13_000);
     expect((await topEpoch(cluster.aws)).opened).toBe(false);
-    await cluster.bed.heal();
-    await sleep(5_000);
-    await successor.boot();
-    await load.untilAcknowledged(at, cluster.hosts);
-    await losses.end('the successor lost its power', loss);
-  },
-  300_000,
-);
+    await successor.run(['systemctl', 'kill', '-s', 'CONT', 'hostkeel']);
+    await load.untilAcknowledged(at, [successor]);
+    await before.boot();
+    const { writer } = await losses.end('stopped from the claim on', loss);
+    expect(writer).toBe(successor);
+  }, 300_000);
+});
+
+it('the successor loses power before its activation, and the old primary returns: exactly one becomes writable', async () => {
+  const loss = await losses.begin();
+  const { before, others, load, cluster } = loss;
+  const at = Date.now();
+  await cluster.bed.partition([before.name], [...others.map((h) => h.name), 'bridge']);
+  await untilEpoch(cluster.aws, loss.epoch + 1);
+  const successor = await holderOf(loss);
+  await successor.pullPlug();
+  expect((await topEpoch(cluster.aws)).opened).toBe(false);
+  await cluster.bed.heal();
+  await sleep(5_000);
+  await successor.boot();
+  await load.untilAcknowledged(at, cluster.hosts);
+  await losses.end('the successor lost its power', loss);
+}, 300_000);

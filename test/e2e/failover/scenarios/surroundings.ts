@@ -6,7 +6,6 @@ import { isClosedAtStart, openEverywhere } from '../../../../lab/cluster/opening
 import { signalServer } from '../../../../lab/cluster/server.ts';
 import type { PeerStatus } from '../../../../src/model/peer.ts';
 import { cutOff, losses } from '../../../support/failover/shared.ts';
-import { variation } from '../../../support/runner/variation.ts';
 
 const sh = (host: Host, script: string): Promise<string> => host.run(['sh', '-ec', script]);
 
@@ -57,39 +56,29 @@ describe('a primary', () => {
     if (!wasFenced) expect(epoch).toBe(loss.epoch);
   }, 300_000);
 
-  // By default: integration/mysql/boot.
-  variation(
-    'boots read-only although all other option files turn read_only off',
-    async () => {
-      const loss = await losses.begin();
-      const { before, others, load } = loss;
-      await openEverywhere(before);
-      await before.pullPlug();
-      await load.untilAcknowledged(Date.now(), others);
-      await before.boot();
-      await losses.end('opened by files', loss);
-      expect(await isClosedAtStart(before)).toBe(true);
-      await untilSaid(before, /zzz-orders\.conf changes how the server is started/, 'check', 'mysql');
-    },
-    300_000,
-  );
+  it('boots read-only although all other option files turn read_only off', async () => {
+    const loss = await losses.begin();
+    const { before, others, load } = loss;
+    await openEverywhere(before);
+    await before.pullPlug();
+    await load.untilAcknowledged(Date.now(), others);
+    await before.boot();
+    await losses.end('opened by files', loss);
+    expect(await isClosedAtStart(before)).toBe(true);
+    await untilSaid(before, /zzz-orders\.conf changes how the server is started/, 'check', 'mysql');
+  }, 300_000);
 
-  // By default: "its package restarts the server" in unit/surroundings/host, and the SIGKILL in loss.ts.
-  variation(
-    'stays writable through an upgrade of its package, and is fenced when it is cut off afterwards',
-    async () => {
-      const loss = await losses.begin();
-      const { before, others, load, cluster } = loss;
-      await sh(before, 'deb-systemd-invoke restart mariadb.service');
-      const restarted = Date.now();
-      await load.untilAcknowledged(restarted, cluster.hosts);
-      await cutOff(loss);
-      await load.untilAcknowledged(Date.now(), others);
-      await cluster.bed.heal();
-      await losses.end('restarted by its package', loss);
-    },
-    300_000,
-  );
+  it('stays writable through an upgrade of its package, and is fenced when it is cut off afterwards', async () => {
+    const loss = await losses.begin();
+    const { before, others, load, cluster } = loss;
+    await sh(before, 'deb-systemd-invoke restart mariadb.service');
+    const restarted = Date.now();
+    await load.untilAcknowledged(restarted, cluster.hosts);
+    await cutOff(loss);
+    await load.untilAcknowledged(Date.now(), others);
+    await cluster.bed.heal();
+    await losses.end('restarted by its package', loss);
+  }, 300_000);
 
   it('gets no lease if nothing would fence it without its agent', async () => {
     const loss = await losses.begin();

@@ -16,7 +16,6 @@ import {
   untilStreamed,
 } from '../../../../lab/cluster/standing.ts';
 import { shutDownPrimary } from '../../../support/failover/announced.ts';
-import { variation } from '../../../support/runner/variation.ts';
 
 /** A follower's host differs most, and each takes most of a minute: all of them only where a real Orchestrator is tried. */
 const askedOn =
@@ -98,30 +97,25 @@ describe('agent switchover', () => {
     expect(await primaryHostOf(cluster.hosts)).toBe(writer);
   }, 180_000);
 
-  // By default: the next test, integration/hook-trouble, and unit/failover/hooks/events/veto.
-  variation(
-    'is vetoed by a declared maintenance before the primary is read-only, and the topology stays',
-    async () => {
-      const { writer, target, third } = await castOf(cluster);
-      const before = await topEpoch(cluster.aws);
-      const load = await startLoad(cluster);
-      await untilSeenCaughtUp();
-      await pauseCluster(writer);
-      const { code, stdout, stderr } = await switchover(third, target, '--yes');
-      await writer.run(['agent', 'resume', '--cluster']);
-      expect({ code, stdout, stderr }).toMatchObject({
-        code: 1,
-        stdout: expect.stringContaining(`${writer.name} remains the primary of epoch ${before.epoch}`),
-        stderr: expect.stringContaining(`${writer.name} (${writer.address}) is writable again`),
-      });
-      expect(stdout).toContain('root: new disks');
-      const seen = await end('stopped by a maintenance', load);
-      expect(seen.writer).toBe(writer);
-      expect(seen.rows.filter(({ because = '' }) => /read.only/i.test(because))).toEqual([]);
-      expect(await topEpoch(cluster.aws)).toEqual(before);
-    },
-    180_000,
-  );
+  it('is vetoed by a declared maintenance before the primary is read-only, and the topology stays', async () => {
+    const { writer, target, third } = await castOf(cluster);
+    const before = await topEpoch(cluster.aws);
+    const load = await startLoad(cluster);
+    await untilSeenCaughtUp();
+    await pauseCluster(writer);
+    const { code, stdout, stderr } = await switchover(third, target, '--yes');
+    await writer.run(['agent', 'resume', '--cluster']);
+    expect({ code, stdout, stderr }).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining(`${writer.name} remains the primary of epoch ${before.epoch}`),
+      stderr: expect.stringContaining(`${writer.name} (${writer.address}) is writable again`),
+    });
+    expect(stdout).toContain('root: new disks');
+    const seen = await end('stopped by a maintenance', load);
+    expect(seen.writer).toBe(writer);
+    expect(seen.rows.filter(({ because = '' }) => /read.only/i.test(because))).toEqual([]);
+    expect(await topEpoch(cluster.aws)).toEqual(before);
+  }, 180_000);
 
   it('that meets a lock which the plan did not foresee is given up, and no write fails', async () => {
     const { writer, target, third } = await castOf(cluster);

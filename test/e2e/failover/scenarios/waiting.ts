@@ -7,7 +7,6 @@ import { signalServer } from '../../../../lab/cluster/server.ts';
 import { shellGet } from '../../../../lab/cluster/shell-http.ts';
 import { orderOfLeader } from '../../../../lab/cluster/standing.ts';
 import { losses } from '../../../support/failover/shared.ts';
-import { variation } from '../../../support/runner/variation.ts';
 
 /** Longer than semi-sync waits before it falls back, ms. */
 const awayMs = 11_000;
@@ -27,27 +26,22 @@ it('commits wait while both replicas are away, status and the check say so, and 
   expect([writer, epoch]).toEqual([before, loss.epoch]);
 }, 300_000);
 
-// By default: the test below, and unit/services/mysql/replication/full.
-variation(
-  'a primary without a free connection stays the primary, and status says why',
-  async () => {
-    const loss = await losses.begin({ clients: 12, betweenMs: 400 });
-    const { before, cluster, load } = loss;
-    const clients = () =>
-      sql(before, "SELECT COUNT(*) FROM information_schema.processlist WHERE user = 'client'");
-    await until('all clients are connected', async () => Number(await clients()) >= 12, clients);
-    const root = before.spawn(['mariadb', '--unbuffered']);
-    root.stdin?.write('SET GLOBAL max_connections = 10;\n');
-    await untilAnswered(before, ['status'], 1, 'too many connections');
-    const exec = (argv: readonly string[]) => cluster.bed.execInNamespace(argv, { timeoutMs: 10_000 });
-    expect((await shellGet(exec, `http://${before.address}:8701/primary`))?.status).toBe(200);
-    await load.untilAcknowledged(Date.now() + 20_000, [before]);
-    root.stdin?.end('SET GLOBAL max_connections = DEFAULT;\n');
-    const { writer, epoch } = await losses.end('no free connection', loss);
-    expect([writer, epoch]).toEqual([before, loss.epoch]);
-  },
-  300_000,
-);
+it('a primary without a free connection stays the primary, and status says why', async () => {
+  const loss = await losses.begin({ clients: 12, betweenMs: 400 });
+  const { before, cluster, load } = loss;
+  const clients = () =>
+    sql(before, "SELECT COUNT(*) FROM information_schema.processlist WHERE user = 'client'");
+  await until('all clients are connected', async () => Number(await clients()) >= 12, clients);
+  const root = before.spawn(['mariadb', '--unbuffered']);
+  root.stdin?.write('SET GLOBAL max_connections = 10;\n');
+  await untilAnswered(before, ['status'], 1, 'too many connections');
+  const exec = (argv: readonly string[]) => cluster.bed.execInNamespace(argv, { timeoutMs: 10_000 });
+  expect((await shellGet(exec, `http://${before.address}:8701/primary`))?.status).toBe(200);
+  await load.untilAcknowledged(Date.now() + 20_000, [before]);
+  root.stdin?.end('SET GLOBAL max_connections = DEFAULT;\n');
+  const { writer, epoch } = await losses.end('no free connection', loss);
+  expect([writer, epoch]).toEqual([before, loss.epoch]);
+}, 300_000);
 
 it('commits go on when they have used up the connections that the replicas need, with no operator', async () => {
   const loss = await losses.begin({ clients: 12, betweenMs: 400 });

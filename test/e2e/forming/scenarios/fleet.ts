@@ -5,7 +5,6 @@ import { agent } from '../../../../lab/cluster/look.ts';
 import { cluster } from '../../../../lab/cluster/shared.ts';
 import { primaryHostOf } from '../../../../lab/cluster/standing.ts';
 import { type Operator, openOperator } from '../../../support/fleet/operator.ts';
-import { variation } from '../../../support/runner/variation.ts';
 
 let operator: Operator;
 
@@ -42,30 +41,25 @@ describe('an operator', () => {
     expect(stdout).toMatch(/ of 1 cluster without a problem\n$/);
   }, 240_000);
 
-  // It takes seven looks at all hosts. By default: the roll in integration/fleet/wait, and its order in unit/fleet/levels.
-  variation(
-    'restarts every server, not during a pause, the primary last and after a switchover, and no row is lost',
-    async () => {
-      const load = await startLoad(cluster);
-      await agent(load.writer, 'pause', '--reason', 'new disks');
-      expect(await roll('--timeout', '20s', '--', 'restart', 'mysql')).toMatchObject({
-        code: 75,
-        stdout: expect.stringContaining('3 hosts left'),
-      });
-      await agent(load.writer, 'resume');
-      const rolled = await roll('--resume', '--', 'restart', 'mysql');
-      expect(rolled).toMatchObject({ code: 0, stdout: expect.stringContaining('DONE on 3 hosts') });
-      const steps = [...rolled.stderr.matchAll(/^\S+ \((replica|primary).*\): (.*)$/gm)];
-      expect(steps.map(([, role, what]) => `${role} ${what}`)).toEqual([
-        'replica 3 to go',
-        'replica 2 to go',
-        'primary switchover first',
-        'replica 1 to go',
-      ]);
-      const seen = await load.stop(cluster.hosts);
-      expect(seen.writer).not.toBe(load.writer);
-      expect(faultsOf(seen)).toEqual([]);
-    },
-    900_000,
-  );
+  it('restarts every server, not during a pause, the primary last and after a switchover, and no row is lost', async () => {
+    const load = await startLoad(cluster);
+    await agent(load.writer, 'pause', '--reason', 'new disks');
+    expect(await roll('--timeout', '20s', '--', 'restart', 'mysql')).toMatchObject({
+      code: 75,
+      stdout: expect.stringContaining('3 hosts left'),
+    });
+    await agent(load.writer, 'resume');
+    const rolled = await roll('--resume', '--', 'restart', 'mysql');
+    expect(rolled).toMatchObject({ code: 0, stdout: expect.stringContaining('DONE on 3 hosts') });
+    const steps = [...rolled.stderr.matchAll(/^\S+ \((replica|primary).*\): (.*)$/gm)];
+    expect(steps.map(([, role, what]) => `${role} ${what}`)).toEqual([
+      'replica 3 to go',
+      'replica 2 to go',
+      'primary switchover first',
+      'replica 1 to go',
+    ]);
+    const seen = await load.stop(cluster.hosts);
+    expect(seen.writer).not.toBe(load.writer);
+    expect(faultsOf(seen)).toEqual([]);
+  }, 900_000);
 });

@@ -12,7 +12,6 @@ import {
 } from '../../../../lab/cluster/look.ts';
 import { cluster } from '../../../../lab/cluster/shared.ts';
 import { primaryHostOf } from '../../../../lab/cluster/standing.ts';
-import { withVariations } from '../../../support/runner/suites.ts';
 
 const intervalMs = 5_000;
 const unit = 'orchestrator.service';
@@ -79,43 +78,41 @@ describe('a governed restart', () => {
     });
   }, 120_000);
 
-  // By default the first test holds the turns, and those of `agent up` the commands.
-  if (withVariations)
-    it('takes turns when an operator asks on both replicas at once', async () => {
-      const primary = await primaryHostOf(cluster.hosts);
-      const replicas = cluster.hosts.filter((host) => host !== primary);
-      const starts = () =>
-        Promise.all(
-          replicas.map(async (host) =>
-            Number(await host.run(['systemctl', 'show', '-P', 'ExecMainStartTimestampMonotonic', 'mariadb'])),
-          ),
-        );
-      const before = await starts();
-      const results = await Promise.all(
-        replicas.map((host) => host.exec(['agent', 'restart', 'mysql'], { timeoutMs: 200_000 })),
+  it('takes turns when an operator asks on both replicas at once', async () => {
+    const primary = await primaryHostOf(cluster.hosts);
+    const replicas = cluster.hosts.filter((host) => host !== primary);
+    const starts = () =>
+      Promise.all(
+        replicas.map(async (host) =>
+          Number(await host.run(['systemctl', 'show', '-P', 'ExecMainStartTimestampMonotonic', 'mariadb'])),
+        ),
       );
-      expect.soft(results).toMatchObject([{ code: 0 }, { code: 0 }]);
-      expect.soft(results.map(({ stderr }) => stderr).join()).toContain('waits for its turn');
-      const [one = 0, other = 0] = await starts();
-      expect.soft(Math.min(one, other)).toBeGreaterThan(Math.max(...before));
-      expect.soft(Math.abs(one - other) / 1_000).toBeGreaterThan(intervalMs);
-      const [replica = primary] = replicas;
-      expect
-        .soft(await agent(replica, 'sql', '-e', 'CREATE DATABASE typo'))
-        .toMatchObject({ code: 1, stderr: expect.stringMatching(/write on the primary.*ERROR 1792/s) });
-      expect.soft(await agent(replica, 'sql', '--', '--init-command=DO 1')).toMatchObject({ code: 4 });
-      expect
-        .soft((await agent(replica, 'status', 'mysql')).stdout)
-        .toMatch(/^mysql: running · mariadb.service/);
-      expect.soft((await agent(replica, 'logs', 'mysql')).stdout).toContain('ready for connections');
-      expect
-        .soft((await agent(replica, 'logs', '-n', 'all')).stdout)
-        .toMatch(/Started hostkeel.*ready for connections/s);
-      expect.soft(await agent(replica, 'restart', 'mysql', '--cancel')).toMatchObject({ code: 0 });
-      await untilConverged(cluster.hosts);
-      expect(await starts()).toEqual([one, other]);
-      expect(await primaryHostOf(cluster.hosts)).toBe(primary);
-    }, 300_000);
+    const before = await starts();
+    const results = await Promise.all(
+      replicas.map((host) => host.exec(['agent', 'restart', 'mysql'], { timeoutMs: 200_000 })),
+    );
+    expect.soft(results).toMatchObject([{ code: 0 }, { code: 0 }]);
+    expect.soft(results.map(({ stderr }) => stderr).join()).toContain('waits for its turn');
+    const [one = 0, other = 0] = await starts();
+    expect.soft(Math.min(one, other)).toBeGreaterThan(Math.max(...before));
+    expect.soft(Math.abs(one - other) / 1_000).toBeGreaterThan(intervalMs);
+    const [replica = primary] = replicas;
+    expect
+      .soft(await agent(replica, 'sql', '-e', 'CREATE DATABASE typo'))
+      .toMatchObject({ code: 1, stderr: expect.stringMatching(/write on the primary.*ERROR 1792/s) });
+    expect.soft(await agent(replica, 'sql', '--', '--init-command=DO 1')).toMatchObject({ code: 4 });
+    expect
+      .soft((await agent(replica, 'status', 'mysql')).stdout)
+      .toMatch(/^mysql: running · mariadb.service/);
+    expect.soft((await agent(replica, 'logs', 'mysql')).stdout).toContain('ready for connections');
+    expect
+      .soft((await agent(replica, 'logs', '-n', 'all')).stdout)
+      .toMatch(/Started hostkeel.*ready for connections/s);
+    expect.soft(await agent(replica, 'restart', 'mysql', '--cancel')).toMatchObject({ code: 0 });
+    await untilConverged(cluster.hosts);
+    expect(await starts()).toEqual([one, other]);
+    expect(await primaryHostOf(cluster.hosts)).toBe(primary);
+  }, 300_000);
 
   it('leaves a host that has nothing more to do', async () => {
     for (const host of cluster.hosts) {

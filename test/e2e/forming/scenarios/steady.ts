@@ -14,7 +14,6 @@ import {
 import { cluster } from '../../../../lab/cluster/shared.ts';
 import { primaryHostOf, raftGroupState } from '../../../../lab/cluster/standing.ts';
 import { tracesOf } from '../../../../lab/cluster/traces.ts';
-import { rowsOf } from '../../../support/runner/variation.ts';
 
 // A test that failed does not leave its fault to the next.
 afterEach(() => cluster?.aws.faults.clear());
@@ -143,8 +142,7 @@ describe('a group that is read often and answers badly', () => {
     await until('all know their members', () => known(true), seen);
   }, 120_000);
 
-  // By default: the partial answer, and each of the others in contract/cloud/aws.
-  it.each(rowsOf(bad, ([, { kind }]) => kind !== 'partial'))(
+  it.each(bad)(
     '%s: nothing changes, and the age of the last good list is shown',
     (_, effect, why) =>
       expectUnchangedBy(async () => {

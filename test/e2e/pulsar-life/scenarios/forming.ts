@@ -1,11 +1,13 @@
 /** The cluster has formed with an older Pulsar, which its hosts downloaded. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect } from 'vitest';
+import { older } from '../../../support/pulsar/distribution.ts';
 import { ailing, foundBy } from '../../../support/pulsar/hosts.ts';
-import { journey, older } from '../../../support/pulsar/journey.ts';
+import { form, journey, step } from '../../../support/pulsar/journey.ts';
 import { restartsOf } from '../../../support/pulsar/rolls.ts';
 
 describe('forming', () => {
-  it('takes the version that the options name, never that of the image, and three zones', async () => {
+  step('takes the version that the options name, never that of the image, and three zones', async () => {
+    await form();
     const { hosts, brokers } = journey;
     for (const host of hosts) expect(await ailing(host)).toEqual([]);
     for (const host of brokers) {

@@ -6,9 +6,10 @@ import { describe, expect } from 'vitest';
 import { secretName } from '../../../../lab/cluster/cluster.ts';
 import { ailing } from '../../../support/pulsar/hosts.ts';
 import {
+  authority,
   change,
   journey,
-  perLedger,
+  logIn,
   secretWith,
   step,
   tokenKey,
@@ -46,13 +47,6 @@ const roll = async (plain: 'open' | 'closed', anonymous: 'allowed' | 'refused'):
 
 const fileOf = async (name: string): Promise<string> =>
   (await journey.brokers[0]?.readFile(`/opt/pulsar/conf/security/broker/${name}`)) ?? '';
-
-const authority = async (): Promise<string> => (await journey.brokers[0]?.run(['agent', 'authority'])) ?? '';
-
-const logIn = async (key: string): Promise<void> => {
-  await journey.client.secure({ authority: await authority(), token: tokenOf(Buffer.from(key)) });
-  await untilFlowing(perLedger);
-};
 
 /** A reload makes the agents read the secret at once. */
 const rotate = async (keys: object): Promise<void> => {

@@ -5,8 +5,9 @@ import { describe, expect } from 'vitest';
 import type { Host } from '../../../../lab/bed/index.ts';
 import { must } from '../../../../lab/bed/run.ts';
 import { agent } from '../../../../lab/cluster/look.ts';
+import { older } from '../../../support/pulsar/distribution.ts';
 import { ailing, propertyOf } from '../../../support/pulsar/hosts.ts';
-import { change, journey, offer, older, step } from '../../../support/pulsar/journey.ts';
+import { change, journey, offer, step } from '../../../support/pulsar/journey.ts';
 import { restartsOf, untilRejected } from '../../../support/pulsar/rolls.ts';
 import { upgrade, versions } from '../../../support/pulsar/upgrade.ts';
 

@@ -189,7 +189,7 @@ export const describeDeclared = (name: 'MariaDB' | 'MySQL', programs: () => Prom
       await declare({ users });
     });
 
-    // MySQL caches logins. MariaDB has its pool in e2e/trouble/users.variation.test.ts.
+    // MySQL caches logins. MariaDB has its pool in e2e/trouble/users.test.ts.
     if (!isMariadb)
       it('refuses a pool no login through two rotations', async () => {
         const outcomes: string[] = [];

@@ -1,0 +1,31 @@
+/** Five hosts: one acknowledgement is enough for MariaDB, so all four replicas have to tell what they received. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { describeSeen, faultsOf, startLoad } from '../../../lab/client/load.ts';
+import { agentYamlFor, type Cluster } from '../../../lab/cluster/cluster.ts';
+import { untilConverged } from '../../../lab/cluster/look.ts';
+import { settledCluster } from '../../../lab/cluster/standing.ts';
+import { isLossless } from '../../support/failover/durability.ts';
+import { loseWithUnapplied, releaseInRecovery } from '../../support/failover/unapplied.ts';
+
+let cluster: Cluster;
+
+beforeAll(async () => {
+  cluster = await settledCluster({ name: 'five', size: 5, yaml: agentYamlFor(5) });
+}, 900_000);
+
+afterAll(() => cluster?.down(), 120_000);
+
+it('loses no row that one of four replicas had received and not applied, and the old primary rejoins', async () => {
+  expect(await isLossless(cluster)).toBe(true);
+  const load = await startLoad(cluster);
+  const { writer: lost } = load;
+  const [keeper, ...others] = cluster.hosts.filter((host) => host !== lost);
+  if (keeper === undefined) throw new Error('there is no replica');
+  await releaseInRecovery(keeper, await loseWithUnapplied(load, keeper, others));
+  await load.untilAcknowledged(Date.now(), [keeper, ...others], 120_000);
+  await lost.boot();
+  await untilConverged(cluster.hosts, 180_000);
+  const seen = await load.stop(cluster.hosts);
+  console.log(describeSeen('power off among five', seen));
+  expect(faultsOf(seen)).toEqual([]);
+}, 600_000);

@@ -1,0 +1,117 @@
+/** MariaDB 10.11 to 11.8 under load, and back. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Host } from '../../../lab/bed/index.ts';
+import { startLoad } from '../../../lab/client/load.ts';
+import { agentYaml, hurried } from '../../../lab/cluster/cluster.ts';
+import { sql, untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
+import { primaryHostOf } from '../../../lab/cluster/standing.ts';
+import { operate } from '../../support/journey/steps.ts';
+import {
+  beginArchive,
+  expectNothingLost,
+  expectOneSwitchover,
+  expectRestorable,
+  failOverBeside,
+  formAndFill,
+  layOldCluster,
+  type OldCluster,
+  rowsOn,
+  versionsOf,
+} from '../../support/upgrade/hosts.ts';
+import { sakila } from '../../support/upgrade/schemas.ts';
+
+/** As docs/upgrades.md advises. */
+const collations = `services:
+  mysql:
+    options:
+      settings:
+        loose_character_set_collations: ""
+        character_set_server: utf8mb4
+        collation_server: utf8mb4_general_ci`;
+
+/** The new default collation would take these rows for duplicates. */
+const withTwins = (name: string): string =>
+  `CREATE TABLE shop.${name} (k CHAR(9) KEY) CHARSET utf8mb4; INSERT INTO shop.${name} VALUES ('ß'), ('ss')`;
+
+describe(`MariaDB with Orchestrator, ${sakila ? 'with' : 'without'} sakila`, { timeout: 1_200_000 }, () => {
+  let cluster: OldCluster;
+  let old: Host;
+  let rows: object;
+
+  beforeAll(async () => {
+    cluster = await layOldCluster('series-maria', 'mariadb', hurried(agentYaml));
+    await formAndFill(cluster, 'mariadb');
+    old = await primaryHostOf(cluster.hosts);
+    rows = await rowsOn(old);
+  }, 1_800_000);
+  afterAll(() => cluster?.down(), 120_000);
+
+  const underLoad = async (line: string): Promise<string> => {
+    const load = await startLoad(cluster, { idle: false });
+    const printed = await operate(old, line);
+    const seen = await expectNothingLost(line, load, cluster.hosts);
+    expectOneSwitchover(seen, load.writer);
+    expect(await rowsOn(seen.writer)).toEqual(rows);
+    return printed;
+  };
+
+  it('waits until the default collations are kept', async () => {
+    const { hosts } = cluster;
+    expect(await operate(old, 'upgrade --to 11.8 --yes', 1)).toContain('loose_character_set_collations');
+    expect(await versionsOf(hosts)).toEqual(['10.11', '10.11', '10.11']);
+    for (const host of hosts) {
+      await host.writeFile('/etc/hostkeel/conf.d/collations.yaml', collations);
+      await host.run(['systemctl', 'reload', 'hostkeel']);
+    }
+  });
+
+  it('is upgraded with one switchover, and the old primary follows', async () => {
+    const { hosts } = cluster;
+    expect(await underLoad('upgrade --to 11.8 --yes')).toContain('the way back is open');
+    expect(await versionsOf(hosts)).toEqual(hosts.map((host) => (host === old ? '10.11' : '11.8')));
+  });
+
+  it('gives new tables the collation of the old ones, on both series', async () => {
+    const create =
+      'CREATE DATABASE later; USE later; CREATE TABLE a (k CHAR(9) KEY); CREATE TABLE b (k CHAR(9) KEY) CHARSET utf8mb4';
+    await sql(await primaryHostOf(cluster.hosts), create);
+    const ask = "SELECT table_collation FROM information_schema.tables WHERE table_schema = 'later'";
+    for (const host of cluster.hosts)
+      await expect
+        .poll(() => sql(host, ask), { timeout: 30_000 })
+        .toBe('utf8mb4_general_ci\nutf8mb4_general_ci');
+  });
+
+  it('fails over past the old series', async () => {
+    const load = await startLoad(cluster, { idle: false });
+    await failOverBeside(old, load, cluster.hosts);
+    await load.writer.boot('started');
+    await untilConverged(cluster.hosts, 400_000);
+    await expectNothingLost('a failover beside the old series', load, cluster.hosts);
+  });
+
+  it('is taken back with what the new series wrote', async () => {
+    expect(await underLoad('upgrade --rollback --yes')).toContain('was rolled back');
+    expect(await versionsOf(cluster.hosts)).toEqual(['10.11', '10.11', '10.11']);
+    // The odd schemas have tables that are not transactional.
+    await untilAnswered(old, ['status'], 1, 'would be survived.');
+    await operate(old, 'backup verify --logs');
+  });
+
+  it('says when the way back has ended, and finishes all the same', async () => {
+    const { hosts } = cluster;
+    const load = await startLoad(cluster, { idle: false });
+    const oldBackup = await beginArchive(old);
+    await sql(old, withTwins('by_old'));
+    await operate(old, 'upgrade --to 11.8 --yes');
+    await sql(await primaryHostOf(hosts), withTwins('by_new'));
+    await sql(await primaryHostOf(hosts), 'CREATE TABLE shop.vectors (id INT PRIMARY KEY, v VECTOR(2))');
+    await untilAnswered(old, ['upgrade'], 0, 'NO way back');
+    expect(await operate(old, 'upgrade --rollback --yes', 4)).toContain('there is no way back');
+    await operate(old, 'upgrade --finish --yes');
+    expectOneSwitchover(await expectNothingLost('finished', load, hosts), old);
+    expect(await versionsOf(hosts)).toEqual(['11.8', '11.8', '11.8']);
+    await untilConverged(hosts);
+    await expectRestorable(await primaryHostOf(cluster.hosts), oldBackup);
+  });
+});

@@ -1,0 +1,251 @@
+/** The life of a MariaDB cluster with Orchestrator, from an image that Packer baked, under one ledger. */
+import { expect } from 'vitest';
+import { addressesIn, createZone } from '../../../lab/aws/world/zones.ts';
+import type { Host } from '../../../lab/bed/index.ts';
+import { agentYaml, hurried, idOf } from '../../../lab/cluster/cluster.ts';
+import { updatableMariadbImage } from '../../../lab/cluster/images.ts';
+import { sql, untilAnswered, untilConverged, writableHostsOf } from '../../../lab/cluster/look.ts';
+import { allowOperator, allowOwn } from '../../../lab/cluster/policy.ts';
+import { untilAllVote } from '../../../lab/cluster/replace.ts';
+import { primaryHostOf, streamsFrom, untilTopologyIs } from '../../../lab/cluster/standing.ts';
+import { openOperator } from '../../support/fleet/operator.ts';
+import {
+  application,
+  appUrlOn,
+  backupTarget,
+  beginJourney,
+  configure,
+  endJourney,
+  form,
+  life,
+  nextMoment,
+  roles,
+  windowIn,
+} from '../../support/journey/database.ts';
+import { operate } from '../../support/journey/steps.ts';
+import { patiently } from '../../support/postgresql/cluster.ts';
+
+/** The id of the emulator's first hosted zone. */
+const hostedZone = 'Z000000000001';
+
+const options = `    options:
+      databases: [shop]
+      users: { app: { database: shop, url_variable: APP_URL, require_tls: true } }
+      backup: { target: ${backupTarget} }
+      route53: { zone_id: ${hostedZone}, name: db.orders.internal }
+`;
+
+const yaml = hurried(
+  `${agentYaml.replace('expected: 3\n', '$&  read_replicas: true\n').replace('profile: mysql\n', `$&${options}`)}  router: { profile: router }
+${application('mysql')}notify: { webhook: true, after: 5s }
+`,
+  'cycle: 6s',
+  'discovery: 4s',
+  'restart_interval: 1s',
+);
+
+const step = beginJourney({ name: 'journey-mariadb', yaml, image: updatableMariadbImage });
+
+/** As the application on this host logs in: through its router, and with the cluster's authority. */
+const asApp = async (host: Host, statement: string, url?: URL): Promise<string> => {
+  const { username, password, hostname, port, pathname } = url ?? (await appUrlOn(host));
+  const login = [`-u${username}`, `-h${hostname}`, `-P${port}`, '--ssl-ca=/root/ca.pem', pathname.slice(1)];
+  const env = { MYSQL_PWD: decodeURIComponent(password) };
+  const { stdout, stderr } = await host.exec(['mariadb', ...login, '-NBe', statement], { env });
+  return (stdout + stderr).trim();
+};
+
+const onAll = (statement: string) =>
+  Promise.all(life.hosts.map((host) => sql(host, statement).catch(String)));
+const untilAllRead = (statement: string, value: string) =>
+  expect.poll(() => onAll(statement), patiently).toEqual(life.hosts.map(() => value));
+
+const orders = 'SELECT COUNT(*), SUM(CRC32(what)) FROM shop.orders';
+let filled = '';
+
+step('three blank hosts form a lossless cluster with TLS', async () => {
+  expect(await createZone(life.cluster.aws.world.clients, 'orders.internal')).toBe(hostedZone);
+  await form();
+  const [primary, one] = await roles();
+  expect(await operate(one, 'status')).toContain(`${primary.name} takes the writes, 2 of 2 replicas stream`);
+  expect(await sql(primary, "SHOW STATUS LIKE 'Rpl_semi_sync_master_clients'")).toMatch(/\t2$/);
+  expect(await sql(one, 'SHOW SLAVE STATUS')).toContain('.pem');
+});
+
+step('the everyday commands describe it', async () => {
+  const [primary, one, other] = await roles();
+  expect(await operate(one, 'check --cluster')).toContain('pass');
+  expect(await operate(one, 'peers')).toContain(other.address);
+  expect(await operate(one, 'stages')).toContain('mysql/role');
+  expect(await operate(one, 'explain mysql')).toContain('mysql/role');
+  await operate(one, 'plan --detailed-exitcode');
+  expect(await operate(one, 'logs mysql -n all')).toContain('ready for connections');
+  expect(await operate(one, 'sql -e SELECT(@@report_host)')).toContain(one.address);
+  expect(await operate(one, 'drill')).toContain('ends with one primary');
+  expect(await operate(primary, 'doctor')).toContain('db.orders.internal');
+  expect(await operate(one, 'config show')).toContain('read_replicas: true');
+  expect(await operate(one, 'iam-policy')).toContain('route53:ChangeResourceRecordSets');
+  expect(await operate(one, 'help restart')).toContain('--cancel');
+  expect(await operate(one, 'completion bash')).toContain('switchover');
+  expect(await operate(one, 'run', 75)).toContain('another agent');
+  await operate(one, 'report --output /root/report.tar.gz');
+  expect(await one.run(['tar', '-tf', '/root/report.tar.gz'])).toContain('status');
+});
+
+step("a hook's event reaches the journal", async () => {
+  const [primary] = await roles();
+  const env = {
+    ...{ ORC_FAILURE_TYPE: 'DeadMaster', ORC_FAILED_HOST: '10.77.0.99', ORC_FAILED_PORT: '3306' },
+    ...{ ORC_FAILURE_CLUSTER_ALIAS: 'orders', ORC_RECOVERY_UID: 'of-the-journey' },
+  };
+  await primary.run(['agent', 'failover-hook', '--phase', 'detection'], { env });
+  await untilAnswered(primary, ['failovers'], 0, 'of-the-journey');
+});
+
+step('an operator sees it through SSM', async () => {
+  const operator = await openOperator(life.cluster.aws, life.hosts);
+  await allowOperator(life.cluster.aws, life.hosts, 'keys');
+  const ready = await operator
+    .agent('fleet', 'wait', '--select', 'asg=orders', '--interval', '1s')
+    .finally(operator.close);
+  expect(ready).toMatchObject({ code: 0, stdout: expect.stringMatching(/^READY: 3 hosts healthy/) });
+});
+
+step('a declared user writes through the router, and the DNS name leads to the primary', async () => {
+  const [primary, one] = await roles();
+  const authority = await primary.run(['agent', 'authority']);
+  for (const host of life.hosts) await host.writeFile('/root/ca.pem', authority);
+  expect(await asApp(one, 'SELECT @@report_host')).toBe(primary.address);
+  const fill = `CREATE TABLE orders (id INT PRIMARY KEY, what VARCHAR(200));
+    INSERT INTO orders SELECT seq, REPEAT(MD5(seq), 6) FROM seq_1_to_20000`;
+  expect(await asApp(one, fill)).toBe('');
+  expect(await asApp(one, 'SELECT * FROM client.numbers')).toContain('denied');
+  filled = await sql(primary, orders);
+  expect(filled).toMatch(/^20000\t/);
+  expect(await addressesIn(life.cluster.aws.world.clients, hostedZone)).toEqual([primary.address]);
+});
+
+step('a replica makes a backup, which restores', async () => {
+  const [, one, other] = await roles();
+  await untilAllRead(orders, filled);
+  const [, id = 'none'] = /backup (\S+) is in/.exec(await operate(one, 'backup now')) ?? [];
+  expect(await operate(other, 'backup verify')).toContain(id);
+});
+
+step('a table comes back from before a mistake', async () => {
+  const [primary] = await roles();
+  const moment = await nextMoment();
+  await sql(primary, 'DELETE FROM shop.orders WHERE id > 10');
+  await operate(primary, 'backup logs');
+  await operate(primary, `restore --table shop.orders --to ${moment} --replace --yes`);
+  await untilAllRead(orders, filled);
+});
+
+step("the user's password is rotated, and the application gets the new one", async () => {
+  const [primary, one] = await roles();
+  const old = await appUrlOn(one);
+  await operate(primary, 'keys rotate app --ready --timeout 3m');
+  expect(await asApp(one, 'SELECT 1')).toBe('1');
+  expect(await asApp(one, 'SELECT 1', old)).toContain('Access denied');
+  await allowOwn(life.cluster.aws, life.hosts, ['orders']);
+});
+
+step('a setting waits for the maintenance window, and then reaches every server', async () => {
+  const [old, one] = await roles();
+  const opensIn = (hours: number) => {
+    const options = { maintenance_window: windowIn(hours), settings: { back_log: 77 } };
+    return configure('window', { services: { mysql: { options } } });
+  };
+  await opensIn(6);
+  await untilAnswered(one, ['status'], 0, `${old.name} switches over and restarts`);
+  expect(await onAll('SELECT @@back_log')).not.toContain('77');
+  await opensIn(-1);
+  await expect
+    .poll(() => onAll('SELECT @@back_log'), { ...patiently, timeout: 240_000 })
+    .toEqual(['77', '77', '77']);
+  expect((await roles())[0]).not.toBe(old);
+});
+
+step('a switchover moves the writes, the router and the DNS name', async () => {
+  const [old, target, other] = await roles();
+  await untilTopologyIs(life, old);
+  await untilAnswered(other, ['switchover', '--to', target.name, '--dry-run'], 0, `to ${target.name}`);
+  await operate(other, `switchover --to ${target.name} --yes`);
+  await life.load.untilAcknowledged(Date.now(), [target]);
+  expect(await asApp(old, 'SELECT @@report_host')).toBe(target.address);
+  await expect
+    .poll(() => addressesIn(life.cluster.aws.world.clients, hostedZone), patiently)
+    .toEqual([target.address]);
+});
+
+step('the primary loses power: a replica succeeds it, a webhook hears of it, and it rejoins', async () => {
+  const [lost, ...replicas] = await roles();
+  await untilTopologyIs(life, lost);
+  await lost.pullPlug();
+  await life.load.untilAcknowledged(Date.now(), replicas);
+  const successor = await primaryHostOf(replicas);
+  expect((await life.receiver.fires('failover')).text).toContain(successor.name);
+  await lost.boot('started');
+  expect((await roles())[0]).toBe(successor);
+  expect(await operate(lost, 'failovers')).toContain('fence wait');
+  expect(await operate(lost, 'notify list')).toContain(`failed over from ${lost.name}`);
+});
+
+step('a rewind takes the whole cluster back to before a mistake', async () => {
+  const [primary] = await roles();
+  // What the clients wrote after the moment would be given up with the mistake.
+  await life.load.whileHeld(async () => {
+    const moment = await nextMoment().then(nextMoment);
+    await sql(primary, 'DROP TABLE shop.orders');
+    expect(await operate(primary, `rewind --to ${moment}`, 2)).toContain('given up: 1 transaction');
+    await operate(primary, `rewind --to ${moment} --yes --timeout 6m`);
+  });
+  await untilAllRead(orders, filled);
+});
+
+step('a fourth host copies the data, and serves as a read replica', async () => {
+  const [primary] = await roles();
+  const { cluster, newcomer } = life;
+  await cluster.aws.world.setDesired('orders', 4);
+  await cluster.aws.world.attach('orders', idOf(newcomer));
+  await newcomer.boot('started');
+  await untilConverged([newcomer], 240_000);
+  expect(await streamsFrom(newcomer)).toBe(primary.address);
+  expect(await sql(newcomer, orders)).toBe(filled);
+  expect(await operate(newcomer, 'status')).toMatch(new RegExp(`${newcomer.address} +read replica,`));
+  expect(await sql(primary, "SHOW STATUS LIKE 'Rpl_semi_sync_master_clients'")).toMatch(/\t2$/);
+});
+
+step('a host is lost for good, and the read replica takes its place', async () => {
+  const { cluster, newcomer } = life;
+  const primary = await primaryHostOf(life.hosts);
+  const [lost = primary] = life.hosts.filter((host) => host !== primary);
+  await lost.pullPlug();
+  await cluster.aws.world.setDesired('orders', 3);
+  await cluster.aws.world.terminate(idOf(lost));
+  life.hosts = [...life.hosts.filter((host) => host !== lost), newcomer];
+  await untilAllVote(cluster, life.hosts);
+  await roles();
+  expect(await writableHostsOf(life.hosts)).toEqual([primary.name]);
+});
+
+step('agent compact takes nothing from the role record that the cluster needs', async () => {
+  const [primary] = await roles();
+  await allowOperator(life.cluster.aws, life.hosts, 'compact');
+  expect(await operate(primary, 'compact --yes')).toMatch(/: \d+ entries, .*\d+ removed; /s);
+  await operate(primary, 'once');
+  await roles();
+});
+
+step('a minor upgrade moves the writes to the new version, and keeps the way back', async () => {
+  const [old, ...replicas] = await roles();
+  const release = async (host: Host) =>
+    Number(/^10\.11\.(\d+)/.exec(await sql(host, 'SELECT @@version'))?.[1]);
+  const before = await release(old);
+  expect(await operate(old, 'upgrade --yes --no-backup')).toContain('the way back is open');
+  expect(replicas).toContain(await primaryHostOf(life.hosts));
+  for (const host of replicas) expect(await release(host)).toBeGreaterThan(before);
+  expect(await release(old)).toBe(before);
+});
+
+endJourney();

@@ -1,0 +1,38 @@
+/** The short life of a MySQL cluster whose agents fail over without Orchestrator, under one ledger. */
+import { expect } from 'vitest';
+import { agentYaml, hurried, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
+import { sql } from '../../../lab/cluster/look.ts';
+import { backupTarget, beginJourney, endJourney, form, life, roles } from '../../support/journey/database.ts';
+import { operate } from '../../support/journey/steps.ts';
+
+const options = `profile: mysql\n    options:\n      backup: { target: ${backupTarget} }\n`;
+const yaml = hurried(withoutOrchestrator(agentYaml.replace('profile: mysql\n', options)));
+
+const step = beginJourney({ name: 'journey-mysql', server: 'mysql', yaml });
+
+step('three blank hosts form a cluster', async () => {
+  await form();
+  const [primary, one] = await roles();
+  expect(await sql(primary, 'SELECT @@version_comment')).not.toMatch(/mariadb/i);
+  expect(await operate(one, 'status')).toContain('2 of 2 replicas stream');
+});
+
+step('a replica makes a backup, which restores', async () => {
+  const [, one] = await roles();
+  const [, id = 'none'] = /backup (\S+) is in/.exec(await operate(one, 'backup now')) ?? [];
+  expect(await operate(one, 'backup verify')).toContain(id);
+});
+
+step('a primary that is cut off from its peers is fenced and replaced, and rejoins', async () => {
+  const [old, ...replicas] = await roles();
+  const { bed } = life.cluster;
+  await bed.partition(
+    [old.name],
+    replicas.map(({ name }) => name),
+  );
+  await life.load.untilAcknowledged(Date.now(), replicas);
+  await bed.heal();
+  expect((await roles())[0]).not.toBe(old);
+});
+
+endJourney();

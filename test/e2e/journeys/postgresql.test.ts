@@ -1,0 +1,198 @@
+/** The life of a PostgreSQL cluster, under one ledger. */
+import { expect } from 'vitest';
+import type { Host } from '../../../lab/bed/index.ts';
+import { hurried, idOf, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
+import { updatablePostgresqlImage } from '../../../lab/cluster/images.ts';
+import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
+import { allowOperator } from '../../../lab/cluster/policy.ts';
+import { untilListed } from '../../../lab/cluster/replace.ts';
+import { primaryHostOf } from '../../../lab/cluster/standing.ts';
+import type { BackupReport } from '../../../src/backup/report/backup.ts';
+import {
+  application,
+  appUrlOn,
+  backupTarget,
+  beginJourney,
+  configure,
+  endJourney,
+  form,
+  life,
+  nextMoment,
+  roles,
+  windowIn,
+} from '../../support/journey/database.ts';
+import { operate } from '../../support/journey/steps.ts';
+import { expectFenced, fillsOf, patiently } from '../../support/postgresql/cluster.ts';
+
+const yaml = hurried(
+  `${postgresqlYaml}      databases: [crm]
+      users: { app: { database: crm, url_variable: APP_URL, require_tls: true } }
+      backup: { target: ${backupTarget}, incremental: never }
+  router: { profile: router }
+${application('db')}notify: { webhook: true, after: 5s }
+`,
+  'cycle: 6s',
+  'discovery: 4s',
+  'restart_interval: 1s',
+);
+
+const step = beginJourney({
+  name: 'journey-pg',
+  server: 'postgresql',
+  yaml,
+  image: updatablePostgresqlImage,
+});
+
+/** As the application on this host logs in: through its router. */
+const asApp = async (host: Host, statement: string, url?: URL): Promise<string> => {
+  const { stdout, stderr } = await host.exec([
+    'psql',
+    '-XwqAt',
+    String(url ?? (await appUrlOn(host))),
+    '-c',
+    statement,
+  ]);
+  return (stdout + stderr).trim();
+};
+
+const onAll = (statement: string, database?: string) =>
+  Promise.all(life.hosts.map((host) => sql(host, statement, database).catch(String)));
+
+const leads = 'SELECT count(*) FROM leads';
+const untilAllHaveLeads = () =>
+  expect.poll(() => onAll(leads, 'crm'), patiently).toEqual(['20000', '20000', '20000']);
+
+const install = (host: Host) =>
+  host.run(['sh', '-ec', 'apt-get -q update; apt-get -qy install postgresql-15'], { timeoutMs: 180_000 });
+
+step('three blank hosts form a cluster whose commits wait for a quorum, over TLS', async () => {
+  await form();
+  const [primary] = await roles();
+  const replicas = `SELECT string_agg(sync_state || ' ' || ssl, ', ')
+    FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE state = 'streaming'`;
+  expect(await sql(primary, replicas)).toBe('quorum true, quorum true');
+});
+
+step('a declared user writes through the router', async () => {
+  const [primary, one] = await roles();
+  expect(await asApp(one, 'SELECT host(inet_server_addr())')).toBe(primary.address);
+  expect(
+    await asApp(one, 'CREATE TABLE leads AS SELECT n, md5(n::text) FROM generate_series(1, 20000) n'),
+  ).toBe('');
+  await untilAllHaveLeads();
+});
+
+step('the timers make a backup, which restores', async () => {
+  const [primary] = await roles();
+  const stored = async () =>
+    (JSON.parse(await primary.run(['agent', 'backup', 'list', '--format=json'])) as BackupReport).backups;
+  await expect.poll(stored, { ...patiently, interval: 3_000 }).toHaveLength(1);
+  await untilAnswered(primary, ['backup', 'verify'], 0, (await stored())[0]?.id ?? 'none');
+});
+
+step('a table is read from before a mistake', async () => {
+  const [primary, one] = await roles();
+  const moment = await nextMoment();
+  await sql(primary, 'ALTER TABLE leads RENAME TO mislaid', 'crm');
+  await operate(primary, 'backup logs');
+  const printed = await one.run(['agent', 'restore', '--to', moment, '--into', '/srv/back'], {
+    timeoutMs: 180_000,
+  });
+  const [start, , stop] = printed.split('\n').filter((line) => line.startsWith('  '));
+  const read = `runuser -u postgres -- psql -XAt -h /srv/back -d crm -c '${leads}'`;
+  expect(await one.run(['sh', '-ec', `${start} >&2; ${read}; ${stop} >&2`], { cwd: '/' })).toBe('20000\n');
+  await sql(primary, 'ALTER TABLE mislaid RENAME TO leads', 'crm');
+});
+
+step("the user's password is rotated, and the application gets the new one", async () => {
+  const [primary, one] = await roles();
+  const old = await appUrlOn(one);
+  await allowOperator(life.cluster.aws, life.hosts, 'keys');
+  await operate(primary, 'keys rotate app --ready --timeout 3m');
+  expect(await asApp(one, 'SELECT 1')).toBe('1');
+  expect(await asApp(one, 'SELECT 1', old)).toContain('password authentication failed');
+});
+
+step('a switchover moves the writes, and the old primary follows with its data as it is', async () => {
+  const [old, target] = await roles();
+  const fills = await fillsOf(old);
+  await operate(old, `switchover --to ${target.name} --yes`);
+  expect((await roles())[0]).toBe(target);
+  expect(await asApp(old, 'SELECT host(inet_server_addr())')).toBe(target.address);
+  expect(await fillsOf(old)).toEqual(fills);
+});
+
+step(
+  'a primary that is cut off is fenced and replaced, a webhook hears of it, and it is rewound',
+  async () => {
+    const [old, ...replicas] = await roles();
+    const { bed } = life.cluster;
+    await bed.partition(
+      [old.name],
+      replicas.map(({ name }) => name),
+    );
+    await life.load.untilAcknowledged(Date.now(), replicas);
+    await expectFenced(old);
+    await bed.heal();
+    const [successor] = await roles();
+    expect((await fillsOf(old)).at(-1)).toBe('rewound');
+    expect((await life.receiver.fires('failover')).text).toContain(successor.name);
+  },
+);
+
+step('a rewind takes the whole cluster back to before a mistake', async () => {
+  const [primary] = await roles();
+  // What the clients wrote after the moment would be given up with the mistake.
+  await life.load.whileHeld(async () => {
+    const moment = await nextMoment().then(nextMoment);
+    await sql(primary, 'DROP TABLE leads', 'crm');
+    await operate(primary, `rewind --to ${moment} --yes --timeout 6m`);
+  });
+  await untilAllHaveLeads();
+});
+
+step(
+  "the primary's host is lost for good: a replica succeeds it, and a blank host takes its place",
+  async () => {
+    const [lost, ...replicas] = await roles();
+    const { cluster, newcomer } = life;
+    await lost.pullPlug();
+    await life.load.untilAcknowledged(Date.now(), replicas);
+    const successor = await primaryHostOf(replicas);
+    await cluster.aws.world.terminate(idOf(lost));
+    await cluster.aws.world.attach('orders', idOf(newcomer));
+    await newcomer.boot('started');
+    life.hosts = [...replicas, newcomer];
+    await untilListed(cluster, life.hosts);
+    expect((await roles())[0]).toBe(successor);
+    await untilAllHaveLeads();
+  },
+);
+
+const setting = 'SHOW max_files_per_process';
+
+step('a setting waits for the maintenance window', async () => {
+  const [primary, one] = await roles();
+  const options = { maintenance_window: windowIn(6), settings: { max_files_per_process: 777 } };
+  await configure('window', { services: { db: { options } } });
+  await untilAnswered(one, ['status'], 0, `${primary.name} switches over and restarts`);
+  expect(await onAll(setting)).toEqual(['1000', '1000', '1000']);
+});
+
+step(
+  'a minor upgrade whose PL/pgSQL the running servers cannot load restarts them at once, with that setting',
+  async () => {
+    const [primary] = await roles();
+    const version = 'SHOW server_version_num';
+    const old = Number(await sql(primary, version));
+    await Promise.all(life.hosts.map(install));
+    await expect
+      .poll(() => onAll(setting), { ...patiently, timeout: 300_000 })
+      .toEqual(['777', '777', '777']);
+    const [, one] = await roles();
+    for (const now of await onAll(version)) expect(Number(now)).toBeGreaterThan(old);
+    expect(await asApp(one, 'DO $$ BEGIN END $$')).toBe('');
+  },
+);
+
+endJourney();

@@ -1,7 +1,0 @@
-/** A failover while a replica sets its replication up again. By default the unit test replication/lossless.test.ts holds the note. */
-import { imagePrograms } from '../../support/mysql/image-programs.ts';
-import { mariadbPrograms } from '../../support/mysql/programs.ts';
-import { describeChangingReplica } from './scenarios/lossless.ts';
-
-describeChangingReplica('MariaDB', mariadbPrograms);
-describeChangingReplica('MySQL', imagePrograms);

@@ -1,0 +1,220 @@
+/**
+ * The archive of a cluster, in orders of events that agents cannot be made to keep.
+ * test/e2e/services/postgresql-cluster-backups.test.ts has the same script under agents.
+ */
+
+import { appendFileSync, existsSync, globSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ensurePackages } from '../../../lab/apt.ts';
+import { must } from '../../../lab/bed/run.ts';
+import { readRepositoryCatalog } from '../../../src/backup/pgbackrest/catalog.ts';
+import { restoreWith } from '../../../src/backup/pgbackrest/restore.ts';
+import { primaryOptions } from '../../../src/backup/pgbackrest/standby.ts';
+import {
+  archiveNow,
+  dueHere,
+  openRepositoryCatalog,
+  takeBackup,
+} from '../../../src/backup/pgbackrest/take.ts';
+import { type End, routeTo } from '../../../src/backup/pgbackrest/timelines.ts';
+import { ask, runAsServer } from '../../../src/backup/pgbackrest/tool.ts';
+import { reveal } from '../../../src/host/reveal.ts';
+import type { AgentConfig } from '../../../src/model/config.ts';
+import { backupServerOf } from '../../../src/model/repository.ts';
+import {
+  archiveNotesOf,
+  archiveScript,
+  archiveScriptPath,
+} from '../../../src/services/postgresql/backup/archive-script.ts';
+import { restoreScript } from '../../../src/services/postgresql/backup/desired-fill.ts';
+import { certificateSourceOf, serverArgv } from '../../../src/services/postgresql/backup/desired-server.ts';
+import { backupSchema } from '../../../src/services/postgresql/backup/options.ts';
+import { withTag } from '../../../src/services/postgresql/cluster/position.ts';
+import { authorityCertificate, issue, validityAt } from '../../../src/tls/authority.ts';
+import { secretFor } from '../../../src/tls/keys.ts';
+import { freePort } from '../../support/builders/host.ts';
+import { type ArchivingServer, startArchivingServers } from '../../support/postgresql/archiving.ts';
+
+const patiently = { timeout: 40_000, interval: 200 };
+const query = "SELECT string_agg(n::text, ' ' ORDER BY n) FROM t";
+
+const backedUp = async () => {
+  const servers = await startArchivingServers();
+  const { work, sql } = servers.a;
+  await sql('CREATE TABLE t (n int)');
+  await takeBackup(work, await openRepositoryCatalog(work), 'full', undefined);
+  return servers;
+};
+
+const restored = async ({ work, home }: ArchivingServer, to: End): Promise<string> => {
+  const route = await routeTo(work, await readRepositoryCatalog(work), { id: undefined, to });
+  const places = { directory: join(home, 'back'), runtime: join(home, 'run') };
+  const restore = { ...work, ...route, ...places, to, service: 'db', doing: () => undefined };
+  return (await restoreWith(restore, async (at) => ({ rows: await ask(work, at, query) }))).rows;
+};
+
+const untilReplayed = (server: ArchivingServer, rows: string) =>
+  vi.waitFor(async () => expect(await server.sql(query)).toBe(rows), patiently);
+
+await ensurePackages(['pgbackrest']);
+
+describe("a cluster's archive", { timeout: 200_000 }, () => {
+  it('has what a dead primary did not archive, far beyond wal_keep_size, and each moment around the failover', async () => {
+    const { a, b, c } = await backedUp();
+    a.useRepository('unreachable');
+    for (let n = 1; n <= 8; n++) {
+      await a.sql(`INSERT INTO t VALUES (${n})`);
+      await a.sql('SELECT pg_switch_wal(); CHECKPOINT');
+      await b.sql('CHECKPOINT');
+    }
+    await a.sql('INSERT INTO t VALUES (9)');
+    const moment = Date.now();
+    await a.sql('INSERT INTO t VALUES (10)');
+    await untilReplayed(b, await a.sql(query));
+    await a.kill();
+    await b.promote();
+    await c.follow(b);
+    await b.sql('INSERT INTO t VALUES (11)');
+    await archiveNow(b.work);
+    expect(await restored(c, 'latest')).toBe('1 2 3 4 5 6 7 8 9 10 11');
+    expect(await restored(c, { moment })).toBe('1 2 3 4 5 6 7 8 9');
+    expect(await dueHere(b.work, await readRepositoryCatalog(b.work))).toBeUndefined();
+    await takeBackup(b.work, await readRepositoryCatalog(b.work), 'incr', undefined);
+    expect(await restored(c, undefined)).toBe('1 2 3 4 5 6 7 8 9 10 11');
+    await vi.waitFor(() => expect(c.waiting()).toEqual([]), patiently);
+  });
+
+  it('has nothing of a timeline that no replica has, so that a successor can take its number', async () => {
+    const { a, b, c, archived } = await backedUp();
+    await a.sql('INSERT INTO t VALUES (1)');
+    await a.run('pg_ctl', 'stop');
+    await b.promote();
+    await b.sql('SET synchronous_commit = local; INSERT INTO t VALUES (666)');
+    await b.sql('SELECT pg_switch_wal()');
+    await sleep(4_000);
+    await b.kill();
+    expect(archived().filter((name) => name.startsWith('00000003'))).toEqual([]);
+    await c.promote();
+    await a.start();
+    await a.follow(c);
+    await c.sql('INSERT INTO t VALUES (2)');
+    await archiveNow(c.work);
+    expect(archived()).toContain('00000003.history');
+    expect(await restored(a, 'latest')).toBe('1 2');
+  });
+
+  it('takes nothing of a second timeline with the same number, nor of its successor, until the repository is new', async () => {
+    const { a, b, c, archived } = await backedUp();
+    await a.run('pg_ctl', 'stop');
+    await c.run('pg_ctl', 'stop');
+    await b.promote();
+    await a.start();
+    await a.follow(b);
+    await b.sql('INSERT INTO t VALUES (1)');
+    await archiveNow(b.work);
+    await Promise.all([a.kill(), b.kill()]);
+    const [before, { repository }] = [archived(), c.work];
+    const mark = `${archiveNotesOf(repository.server)}.diverged`;
+    writeFileSync(archiveScriptPath(repository), archiveScript(repository, true));
+    appendFileSync(join(c.home, 'data/pg_wal/00000002.history'), withTag('', 'other'));
+    appendFileSync(join(c.home, 'data/postgresql.conf'), 'synchronous_commit = local\n');
+    for (const n of [2, 3]) {
+      rmSync(mark, { force: true });
+      await c.start();
+      await c.promote();
+      await c.sql(`INSERT INTO t VALUES (${n}); SELECT pg_switch_wal()`);
+      await vi.waitFor(() => expect(existsSync(mark)).toBe(true), patiently);
+      if (n === 2) await c.run('pg_ctl', 'stop');
+    }
+    expect(archived()).toEqual(before);
+    expect(await restored(a, 'latest')).toBe('1');
+    c.useRepository('repo/new');
+    await takeBackup(c.work, await readRepositoryCatalog(c.work), 'full', undefined);
+    expect([await restored(c, 'latest'), existsSync(mark)]).toEqual(['2 3', false]);
+  });
+
+  it("gets a standby's backup, and admits no other certificate of the same authority", async () => {
+    const { a, b } = await backedUp();
+    const seed = secretFor('tls', 'a'.repeat(64));
+    const of = (name: string) => ({ service: 'db', config: { cluster: { name } } as AgentConfig });
+    const give = async ({ work }: ArchivingServer, name: string, more = {}) => {
+      const { authority, certificate } = backupServerOf('db', work.repository.configPath);
+      const request = { service: '', ...certificateSourceOf(of(name)).server, names: ['127.0.0.1'], ...more };
+      const { key, chain } = issue(seed, { ...request, ...validityAt(Date.now(), 86_400_000) });
+      writeFileSync(authority, authorityCertificate(seed));
+      writeFileSync(certificate, reveal([key, chain]), { mode: 0o600 });
+      await must(['chown', 'postgres:', certificate]);
+    };
+    const port = await freePort();
+    const local = (word: string) =>
+      word.replace('=8432', `=${port}`).replace('0.0.0.0', '127.0.0.1').replace('/etc/hostkeel-db', a.home);
+    const backed = {
+      ...of('orders'),
+      ...a.work.repository,
+      backup: backupSchema.parse({ target: '/b' }),
+      isMember: true,
+    };
+    await give(a, 'orders');
+    const end = new AbortController();
+    onTestFinished(() => end.abort());
+    runAsServer({ ...a.work, signal: end.signal }, serverArgv(backed).map(local)).catch(() => undefined);
+    const primary = primaryOptions('db', a.work.repository, { host: '127.0.0.1', port: '5432' }).map(
+      (word) => (word.endsWith('.pem') ? word.replace(a.home, b.home) : local(word)),
+    );
+    const take = async () =>
+      takeBackup(b.work, await readRepositoryCatalog(b.work), 'incr', undefined, primary);
+    for (const [name, more] of [['billing'], ['orders', { service: 'mysql' }]] as const) {
+      await give(b, name, more);
+      await expect(take()).rejects.toThrow('access denied');
+    }
+    await give(b, 'orders');
+    await a.sql('INSERT INTO t VALUES (1)');
+    expect(await dueHere(b.work, await take())).toBeUndefined();
+    expect(await restored(b, undefined)).toBe('1');
+  });
+
+  it('fills a standby across a failover, but not across a gap', async () => {
+    const { a, b, c } = await backedUp();
+    const segment = await a.sql('INSERT INTO t VALUES (1); SELECT pg_walfile_name(pg_switch_wal())');
+    await a.run('pg_ctl', 'stop');
+    await b.promote();
+    await c.follow(b);
+    await archiveNow(b.work);
+    await b.sql('INSERT INTO t VALUES (2)');
+    const { datadir, bin = '' } = a.work.repository.server;
+    const fill = () => {
+      rmSync(datadir, { recursive: true });
+      return runAsServer(a.work, [
+        'bash',
+        '-c',
+        restoreScript(a.work.repository),
+        'fill',
+        bin,
+        `host=${b.home}`,
+        datadir,
+      ]);
+    };
+    expect(await fill()).toMatchObject({ code: 0, stderr: '' });
+    rmSync(join(datadir, 'postgresql.auto.conf'));
+    await a.start();
+    await a.follow(b);
+    await untilReplayed(a, '1 2');
+    await a.kill();
+    for (const path of globSync(`${a.home}/../repo/archive/**/${segment.slice(-24)}-*`)) rmSync(path);
+    expect(await fill()).toMatchObject({ code: 1, stderr: expect.stringContaining('does not replay up to') });
+  });
+
+  it('holds up no stop and no promotion while the repository hangs', async () => {
+    const { a, b } = await backedUp();
+    const info = join(a.home, '../repo/archive/db/archive.info');
+    await must(['sh', '-c', 'rm "$0"; mkfifo -m 666 "$0"', info]);
+    await a.sql('INSERT INTO t VALUES (1); SELECT pg_switch_wal()');
+    await sleep(2_000);
+    expect(a.waiting()).not.toEqual([]);
+    await a.run('pg_ctl', 'stop', '--timeout=5');
+    await b.run('pg_ctl', 'promote', '--timeout=5');
+    expect(await b.sql(query)).toBe('1');
+  });
+});

@@ -1,0 +1,61 @@
+/** The example's option `engine`. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { changesOf, routes, stateOf } from '../support/start/follow.ts';
+import { type Reader, startReader } from '../support/start/reader.ts';
+
+let reader: Reader;
+beforeAll(async () => {
+  reader = await startReader();
+  await reader.type(`export AWS_REGION=eu-west-1; cd packer/examples
+    ssh-keygen -q -t ed25519 -N '' -f orders.key
+    printf 'engine = "postgresql"\\nname = "billing"\\nimage = "ami-0d1a6e8f2b7c94a01"\\npublic_key = "%s"\\n' "$(cat orders.key.pub)" > terraform.tfvars
+    terraform init`);
+});
+afterAll(() => reader?.stop());
+
+it('gives the hosts the secret, ports, volume and bucket of PostgreSQL', async () => {
+  expect((await changesOf(reader, 'apply -auto-approve')).errors).toEqual([]);
+  expect(await routes(reader)).toEqual({ 5432: '5432 if 8701/primary' });
+
+  const state = await stateOf(reader);
+  const amongHosts = state('vpc_security_group_ingress_rule').filter((rule) =>
+    String(rule['referenced_security_group_id']).endsWith(String(rule['security_group_id'])),
+  );
+  expect(amongHosts.map((rule) => rule['from_port']).toSorted()).toEqual([5432, 8432, 8701]);
+
+  const { bootcmd, write_files: files } = parse(atob(String(state('launch_template')[0]?.['user_data'])));
+  const { secrets, services } = parse(files[0].content);
+  const bucket = state('s3_bucket')[0]?.['bucket'];
+  expect(bootcmd[0]).toContain('/var/lib/hostkeel-db');
+  expect(services.db.options).toMatchObject({
+    replication: true,
+    backup: { target: `s3://${bucket}/databases` },
+  });
+
+  const granted = state('iam_role_policy')
+    .map(({ policy }) => policy)
+    .join();
+  expect(granted).toContain(`:secret:${secrets.credentials}-`);
+  expect(granted).toContain(`:::${bucket}/databases/`);
+  const secret = await reader.type(
+    `aws secretsmanager get-secret-value --secret-id ${secrets.credentials} --query SecretString --output text`,
+  );
+  expect(Object.keys(JSON.parse(secret))).toEqual(['db', 'peer', 'replication', 'tls']);
+}, 600_000);
+
+it('port 5432 leads to the routers once every host has one', async () => {
+  await reader.type("echo 'routers = true' >> terraform.tfvars; terraform apply -auto-approve");
+  for (const host of await reader.groups.hosts('billing')) await reader.groups.replace(host);
+  await reader.type('terraform apply -auto-approve');
+  const [primary, replicas] = ['6446 if 6448/ready', '6447 if 6448/ready'];
+  expect(await routes(reader)).toEqual({ 5432: primary, 6446: primary, 6447: replicas });
+}, 600_000);
+
+it.for([
+  { engine: 'mysql', error: 'prevent_destroy' },
+  { engine: 'postgres', error: 'must be mysql or postgresql' },
+])('refuses a change to $engine', async ({ engine, error }) => {
+  const { errors } = await changesOf(reader, `plan -refresh=false -var engine=${engine}`);
+  expect(errors.join()).toContain(error);
+});
