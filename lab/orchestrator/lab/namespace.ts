@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import http from 'node:http';
 import { join } from 'node:path';
+import { ensurePackages } from '../../apt.ts';
 
 export interface Answer {
   /** 599: no connection; `text` is the reason. */
@@ -61,6 +62,7 @@ const stop = async (child: ChildProcess): Promise<void> => {
 
 /** Makes the namespace; needs root. `dir` holds the relay's socket. */
 export const openNamespace = async (dir: string): Promise<Namespace> => {
+  await ensurePackages(['iproute2']);
   const socketPath = join(dir, 'relay.sock');
   const script = join(import.meta.dirname, 'relay.mjs');
   const relay = spawn(

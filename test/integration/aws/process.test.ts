@@ -4,9 +4,12 @@ import { existsSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { ensurePackages } from '../../../lab/apt.ts';
 import { forksVariable } from '../../../lab/aws/forks.ts';
 import { attachAws, type Spawn, startAws } from '../../../lab/aws/index.ts';
+
+beforeAll(() => ensurePackages(['iproute2', 'procps']));
 
 const children: ChildProcess[] = [];
 

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ensurePackages } from '../../../lab/apt.ts';
 import { type Bed, baseImage, createBed } from '../../../lab/bed/index.ts';
 import { must, run } from '../../../lab/bed/run.ts';
 import { amazonLinux } from '../../../lab/package/amazon.ts';
@@ -14,6 +15,7 @@ let rpm = '';
 let bed: Bed;
 let root = '';
 beforeAll(async () => {
+  await ensurePackages(['rpm']);
   folder = mkdtempSync(join(tmpdir(), 'hostkeel-rpm-'));
   rpm = await packageOf({ format: 'rpm', processor: 'x64' });
   bed = await createBed({ name: 'it-rpm', image: await baseImage() });

@@ -12,7 +12,7 @@ const knock = `for user in root daemon nobody; do
   setpriv --reuid=$user bash -c ': </dev/tcp/127.0.0.1/8000' 2>/dev/null && printf '%s ' $user; done; echo`;
 
 it('admits only root and the users of http_users', async () => {
-  await ensurePackages(['nftables']);
+  await ensurePackages(['nftables', 'iproute2']);
   const { files } = firewallOf({ http_port: 8_000, http_users: ['daemon'] }, '');
   const inside = ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', '-', process.execPath];
   const argv = [...inside, '-e', listener, `${knock}; cat | ${nft} -f -; ${knock}`];
