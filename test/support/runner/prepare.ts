@@ -7,8 +7,6 @@ import {
   updatableMariadbImage,
   updatablePostgresqlImage,
 } from '../../../lab/cluster/images.ts';
-import { assembledArchive, newer } from '../pulsar/distribution.ts';
-import { pulsarImage } from '../pulsar/hosts.ts';
 import type { Need } from './suites.ts';
 
 const makers: { readonly [need in Need]: () => unknown } = {
@@ -18,7 +16,6 @@ const makers: { readonly [need in Need]: () => unknown } = {
   mariadb: updatableMariadbImage,
   mysql: () => clusterImage(undefined, 'mysql'),
   postgresql: updatablePostgresqlImage,
-  pulsar: () => Promise.all([pulsarImage(), assembledArchive(newer)]),
 };
 
 await makers[process.argv[2] as Need]();
