@@ -15,10 +15,16 @@ export interface Roster {
   readonly hosts: Map<string, Host>;
 }
 
-const machineOf = (record: BedRecord, host: HostRecord): Machine => {
-  const disks = disksOf(record, host);
-  const console = join(disks.folder, 'console.log');
-  return { bed: record.name, host, disks, root: disks.overlay.merged, console };
+const machineOf = (roster: Roster, host: HostRecord): Machine => {
+  const { folder, overlay } = disksOf(roster.record, host);
+  return {
+    ...{ bed: roster.record.name, host, root: overlay.merged, console: join(folder, 'console.log') },
+    // A save or a capture puts a layer below a host that callers still hold.
+    get disks() {
+      const { record } = roster;
+      return disksOf(record, record.hosts.find(({ name }) => name === host.name) ?? host);
+    },
+  };
 };
 
 export const setHosts = (roster: Roster, hosts: readonly HostRecord[]): void => {
@@ -30,15 +36,14 @@ export const setHosts = (roster: Roster, hosts: readonly HostRecord[]): void => 
 export const mountHost = async (roster: Roster, host: HostRecord): Promise<Host> => {
   setHosts(roster, [...roster.record.hosts.filter((h) => h.name !== host.name), host]);
   await mountRoot(disksOf(roster.record, host));
-  const made = createHost(machineOf(roster.record, host));
+  const made = createHost(machineOf(roster, host));
   roster.hosts.set(host.name, made);
   return made;
 };
 
 /** Finds again the hosts that another process laid out. */
 export const findHosts = (roster: Roster): void => {
-  for (const host of roster.record.hosts)
-    roster.hosts.set(host.name, createHost(machineOf(roster.record, host)));
+  for (const host of roster.record.hosts) roster.hosts.set(host.name, createHost(machineOf(roster, host)));
 };
 
 const freeAddress = (record: BedRecord): string => {

@@ -1,8 +1,8 @@
 /** `npm run bed` leaves a bed behind that later commands find, and takes it away again. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
-import { sweepBed } from '../../../lab/bed/index.ts';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ensureBedTools, sweepBed } from '../../../lab/bed/index.ts';
 import { run } from '../../../lab/bed/run.ts';
 
 const cli = join(import.meta.dirname, '../../../lab/bed/cli.ts');
@@ -13,6 +13,7 @@ const bed = (...args: readonly string[]) =>
 const named = ['--name', 'it-cli'];
 
 describe('npm run bed', () => {
+  beforeAll(ensureBedTools);
   afterAll(() => sweepBed('it-cli'));
 
   it('up boots hosts that survive it, exec and logs reach them, down ends them', async () => {

@@ -78,3 +78,12 @@ it('a power loss ends a stall, and spares the journal, older content and what is
   });
   expect(await host.journal()).toContain('last words');
 });
+
+it('a host that was captured keeps that layer through a power loss', async () => {
+  const beta = fixture.bed.host('beta');
+  await beta.writeFile('/root/early', 'from before the capture\n');
+  await fixture.bed.capture('beta');
+  await beta.boot();
+  await beta.pullPlug();
+  expect(await beta.readFile('/root/early')).toBe('from before the capture\n');
+});
