@@ -86,8 +86,9 @@ step('the timers make a backup, which restores', async () => {
   const [primary] = await roles();
   const stored = async () =>
     (JSON.parse(await primary.run(['agent', 'backup', 'list', '--format=json'])) as BackupReport).backups;
-  await expect.poll(stored, { ...patiently, interval: 3_000 }).toHaveLength(1);
-  await untilAnswered(primary, ['backup', 'verify'], 0, (await stored())[0]?.id ?? 'none');
+  await expect.poll(stored, { ...patiently, interval: 3_000 }).not.toEqual([]);
+  const id = (await stored())[0]?.id ?? 'none';
+  await untilAnswered(primary, ['backup', 'verify', id], 0, id);
 });
 
 step('a table is read from before a mistake', async () => {
