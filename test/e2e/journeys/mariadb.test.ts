@@ -67,22 +67,22 @@ step('three blank hosts form a lossless cluster with TLS', async () => {
   expect(await createZone(life.cluster.aws.world.clients, 'orders.internal')).toBe(hostedZone);
   await form();
   const [primary, one] = await roles();
-  expect(await operate(one, 'status')).toContain(`${primary.name} takes the writes, 2 of 2 replicas stream`);
+  await untilAnswered(one, ['status'], 0, `${primary.name} takes the writes, 2 of 2 replicas stream`);
   expect(await sql(primary, "SHOW STATUS LIKE 'Rpl_semi_sync_master_clients'")).toMatch(/\t2$/);
   expect(await sql(one, 'SHOW SLAVE STATUS')).toContain('.pem');
 });
 
 step('the everyday commands describe it', async () => {
   const [primary, one, other] = await roles();
-  expect(await operate(one, 'check --cluster')).toContain('pass');
-  expect(await operate(one, 'peers')).toContain(other.address);
+  await untilAnswered(one, ['check', '--cluster'], 0, 'pass');
+  await untilAnswered(one, ['peers'], 0, other.address);
   expect(await operate(one, 'stages')).toContain('mysql/role');
   expect(await operate(one, 'explain mysql')).toContain('mysql/role');
-  await operate(one, 'plan --detailed-exitcode');
+  await untilAnswered(one, ['plan', '--detailed-exitcode'], 0, '');
   expect(await operate(one, 'logs mysql -n all')).toContain('ready for connections');
   expect(await operate(one, 'sql -e SELECT(@@report_host)')).toContain(one.address);
-  expect(await operate(one, 'drill')).toContain('ends with one primary');
-  expect(await operate(primary, 'doctor')).toContain('db.orders.internal');
+  await untilAnswered(one, ['drill'], 0, 'ends with one primary');
+  await untilAnswered(primary, ['doctor'], 0, 'db.orders.internal');
   expect(await operate(one, 'config show')).toContain('read_replicas: true');
   expect(await operate(one, 'iam-policy')).toContain('route53:ChangeResourceRecordSets');
   expect(await operate(one, 'help restart')).toContain('--cancel');
@@ -122,7 +122,9 @@ step('a declared user writes through the router, and the DNS name leads to the p
   expect(await asApp(one, 'SELECT * FROM client.numbers')).toContain('denied');
   filled = await sql(primary, orders);
   expect(filled).toMatch(/^20000\t/);
-  expect(await addressesIn(life.cluster.aws.world.clients, hostedZone)).toEqual([primary.address]);
+  await expect
+    .poll(() => addressesIn(life.cluster.aws.world.clients, hostedZone), patiently)
+    .toEqual([primary.address]);
 });
 
 step('a replica makes a backup, which restores', async () => {
@@ -212,7 +214,9 @@ step('a fourth host copies the data, and serves as a read replica', async () => 
   await untilConverged([newcomer], 240_000);
   expect(await streamsFrom(newcomer)).toBe(primary.address);
   expect(await sql(newcomer, orders)).toBe(filled);
-  expect(await operate(newcomer, 'status')).toMatch(new RegExp(`${newcomer.address} +read replica,`));
+  expect(await untilAnswered(newcomer, ['status'], 0, 'read replica')).toMatch(
+    new RegExp(`${newcomer.address} +read replica,`),
+  );
   expect(await sql(primary, "SHOW STATUS LIKE 'Rpl_semi_sync_master_clients'")).toMatch(/\t2$/);
 });
 
@@ -233,7 +237,7 @@ step('agent compact takes nothing from the role record that the cluster needs', 
   const [primary] = await roles();
   await allowOperator(life.cluster.aws, life.hosts, 'compact');
   expect(await operate(primary, 'compact --yes')).toMatch(/: \d+ entries, .*\d+ removed; /s);
-  await operate(primary, 'once');
+  await untilAnswered(primary, ['once'], 0, '');
   await roles();
 });
 

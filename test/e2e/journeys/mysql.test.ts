@@ -1,7 +1,7 @@
 /** The short life of a MySQL cluster whose agents fail over without Orchestrator, under one ledger. */
 import { expect } from 'vitest';
 import { agentYaml, hurried, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
-import { sql } from '../../../lab/cluster/look.ts';
+import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
 import { backupTarget, beginJourney, endJourney, form, life, roles } from '../../support/journey/database.ts';
 import { operate } from '../../support/journey/steps.ts';
 
@@ -14,7 +14,7 @@ step('three blank hosts form a cluster', async () => {
   await form();
   const [primary, one] = await roles();
   expect(await sql(primary, 'SELECT @@version_comment')).not.toMatch(/mariadb/i);
-  expect(await operate(one, 'status')).toContain('2 of 2 replicas stream');
+  await untilAnswered(one, ['status'], 0, '2 of 2 replicas stream');
 });
 
 step('a replica makes a backup, which restores', async () => {
