@@ -1,16 +1,6 @@
-/**
- * Runs scenarios two at a time, the longest first. The shortest join them as a third while the processors have time over: on a
- * quick machine scenarios mostly wait for timers, and on a slow one a third would take the time that their deadlines count on.
- */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { costOf, longestFirst, type Scenario } from './catalog.ts';
-import { busyShare, processors } from './processors.ts';
+/** Runs scenarios two at a time, the longest first. A third would take the processor time that their deadlines count on. */
+import { longestFirst, type Scenario } from './catalog.ts';
 import { lanes } from './suites.ts';
-
-const spareBelow = 0.75;
-/** A scenario is quiet for a moment between two of its steps. */
-const lookMs = 5_000;
-const shortSeconds = 120;
 
 /** Returns those that had not begun when the time was over. */
 export const runQueue = async (
@@ -27,16 +17,6 @@ export const runQueue = async (
       await run(next);
     }
   };
-  const spareLane = async (): Promise<void> => {
-    while (waiting.length > 0 && Date.now() < end) {
-      const before = processors();
-      await sleep(lookMs);
-      const last = waiting.at(-1);
-      if (last === undefined || costOf(last) > shortSeconds || busyShare(before) >= spareBelow) continue;
-      waiting.pop();
-      await run(last);
-    }
-  };
-  await Promise.all([...Array.from({ length: lanes }, lane), spareLane()]);
+  await Promise.all(Array.from({ length: lanes }, lane));
   return waiting;
 };

@@ -3,7 +3,7 @@
 /** From a blank clone, on two cores of a 2 GHz Xeon. */
 export const budgetMinutes = 35;
 
-/** How many scenarios always run at once. */
+/** How many scenarios run at once. */
 export const lanes = 2;
 
 /** What is fetched or built once for a machine (prepare.ts). */
