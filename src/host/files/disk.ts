@@ -76,8 +76,8 @@ const directoryMaker =
       const permissions = { mode, ...(await owners.ids(owner, group, path)) };
       if (now.type === 'absent') {
         await makeParents(real);
-        // Mode 0700 keeps others out until the directory has its owner.
-        await mkdir(real, { mode: 0o700 });
+        // Mode 0700 keeps others out until the directory has its owner. Another stage may have made it meanwhile.
+        await mkdir(real, { mode: 0o700, recursive: true });
       }
       await setPermissionsInPlace(real, permissions, constants.O_DIRECTORY);
       await syncDirectory(dirname(real));

@@ -136,6 +136,12 @@ export const filesContract = (name: string, make: () => Promise<FilesSubject>): 
       await expect(files.remove('/srv/data')).rejects.toMatchObject({ name: 'OperatorError' });
     });
 
+    it('two stages can make one directory at the same time', async () => {
+      const look = { path: '/srv/shared', mode: 0o750, owner: subject.owner, group: subject.group };
+      await Promise.all([files.ensureDirectory(look), files.ensureDirectory(look)]);
+      expect(await files.inspect(look.path)).toMatchObject({ type: 'directory', mode: 0o750 });
+    });
+
     it('names are listed sorted', async () => {
       for (const one of ['b', 'a', 'c']) await files.write({ ...request('x'), path: `/list/${one}` });
       expect(await files.list('/list')).toEqual(['a', 'b', 'c']);
