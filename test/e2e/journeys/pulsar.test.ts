@@ -25,6 +25,7 @@ import { upgrade } from '../../support/pulsar/upgrade.ts';
 
 beginJourney('journey-pulsar', async () => ({
   tls: { plain: 'closed' },
+  tlsOfBrokersOnly: true,
   tokens: { anonymous: 'refused', super_users: ['admin'] },
 }));
 

@@ -23,17 +23,21 @@ const archivePort = 8_099;
 export interface Wanted {
   readonly version?: { readonly url: string; readonly sha256: string } | undefined;
   readonly tls?: { readonly plain: 'open' | 'closed'; readonly lifetime?: string };
+  /** ZooKeeper and the bookies stay plain. Their handshakes take more than a machine with a second cluster can spare. */
+  readonly tlsOfBrokersOnly?: true;
   readonly tokens?: { readonly anonymous: 'allowed' | 'refused'; readonly super_users: readonly string[] };
   readonly brokerSettings?: object | undefined;
   readonly brokerStage?: { readonly timeout: string } | undefined;
 }
 
-export const yamlOf = ({ version, tls, tokens, brokerSettings, brokerStage }: Wanted): string => {
+export const yamlOf = (wanted: Wanted): string => {
+  const { version, tls, tlsOfBrokersOnly, tokens, brokerSettings, brokerStage } = wanted;
   const file = parse(yaml);
   const { zookeeper, bookkeeper, broker } = file.services;
   file.cluster.settle = '2s';
   file.timing = { cycle: '5s', forming_cycle: '2s', discovery: '10s', restart_interval: '1s' };
-  for (const { options } of [zookeeper, bookkeeper, broker]) Object.assign(options, { version, tls });
+  for (const { options } of [zookeeper, bookkeeper, broker]) options.version = version;
+  for (const { options } of tlsOfBrokersOnly ? [broker] : [zookeeper, bookkeeper, broker]) options.tls = tls;
   bookkeeper.options.racks = 'zone';
   broker.stage = brokerStage;
   broker.options.tokens = tokens;

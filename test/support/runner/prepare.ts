@@ -7,6 +7,8 @@ import {
   updatableMariadbImage,
   updatablePostgresqlImage,
 } from '../../../lab/cluster/images.ts';
+import { assembledArchive, newer } from '../pulsar/distribution.ts';
+import { pulsarImage } from '../pulsar/hosts.ts';
 import type { Need } from './suites.ts';
 
 const makers: { readonly [need in Need]: () => unknown } = {
@@ -16,6 +18,7 @@ const makers: { readonly [need in Need]: () => unknown } = {
   mariadb: updatableMariadbImage,
   mysql: () => clusterImage(undefined, 'mysql'),
   postgresql: updatablePostgresqlImage,
+  pulsar: () => Promise.all([pulsarImage(), assembledArchive(newer)]),
 };
 
 await makers[process.argv[2] as Need]();

@@ -7,7 +7,7 @@ export const budgetMinutes = 35;
 export const lanes = 2;
 
 /** What is fetched or built once for a machine (prepare.ts). */
-export type Need = 'aws' | 'base' | 'build' | 'mariadb' | 'mysql' | 'postgresql';
+export type Need = 'aws' | 'base' | 'build' | 'mariadb' | 'mysql' | 'postgresql' | 'pulsar';
 
 /** The fast suites run first, one after another. */
 export interface Suite {
@@ -49,6 +49,7 @@ export const defaultScenarios: ReadonlyMap<string, readonly Need[]> = new Map([
   ['e2e/journeys/mariadb', ['aws', 'build', 'mariadb']],
   ['e2e/journeys/mysql', ['aws', 'mysql']],
   ['e2e/journeys/postgresql', ['aws', 'postgresql']],
+  ['e2e/journeys/pulsar', ['aws', 'pulsar']],
   ['e2e/services/shop', []],
   ['integration/bundle', ['aws', 'build']],
   ['integration/checks/local', []],
