@@ -40,7 +40,7 @@ const yamlAtBoot = agentYaml
     options:
       tags: true
       actions:
-        - { name: told, argv: [/bin/sh, -c, '! touch /usr/told 2>/dev/null && echo "$HOSTKEEL_KEY" >> ${toldFile}'] }
+        - { name: told, argv: [/bin/sh, -c, '! touch /usr/told 2>/dev/null && echo "$HOSTKEEL_KEY" >> ${toldFile} && sync ${toldFile}'] }
 `,
   )
   .replace('profile: orchestrator\n', 'profile: orchestrator\n    options: { poll_seconds: 1 }\n');
