@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { startAws } from '../../../lab/aws/index.ts';
 import { errorName, useAws } from './harness.ts';
 
-const use = useAws();
+const use = useAws({ requestTimeout: 2_000 });
 const groups = new DescribeAutoScalingGroupsCommand({});
 
 describe('throttling', () => {

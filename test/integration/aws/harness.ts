@@ -16,13 +16,20 @@ export interface Bench {
   readonly dynamodb: DynamoDBClient;
 }
 
-const clientsAt = (endpoint: string, maxAttempts: number): Omit<Bench, 'aws'> => {
+interface ClientOptions {
+  /** 1 unless told: what a test orders is then what it sees. */
+  readonly maxAttempts?: number;
+  /** Short for a test that waits for it, ms. */
+  readonly requestTimeout?: number;
+}
+
+const clientsAt = (endpoint: string, maxAttempts: number, requestTimeout: number): Omit<Bench, 'aws'> => {
   const settings = {
     endpoint,
     region: 'eu-west-1',
     credentials: { accessKeyId: 'AKIAEXAMPLE', secretAccessKey: 'dummy' },
     maxAttempts,
-    requestHandler: { requestTimeout: 2000, throwOnRequestTimeout: true },
+    requestHandler: { requestTimeout, throwOnRequestTimeout: true },
   };
   return {
     ec2: new EC2Client(settings),
@@ -33,17 +40,16 @@ const clientsAt = (endpoint: string, maxAttempts: number): Omit<Bench, 'aws'> =>
   };
 };
 
-/** `maxAttempts` 1 unless told: what a test orders is then what it sees. */
-export function useAws(options: Partial<AwsOptions> & { readonly maxAttempts?: number } = {}): () => Bench {
+export function useAws(options: Partial<AwsOptions> & ClientOptions = {}): () => Bench {
   let bench: Bench | undefined;
-  const { maxAttempts = 1, ...rest } = options;
+  const { maxAttempts = 1, requestTimeout = 60_000, ...rest } = options;
   const given = (): Bench => {
     if (bench === undefined) throw new Error('the emulator is not started yet');
     return bench;
   };
   beforeAll(async () => {
     const aws = await startAws({ mode: 'loopback', ...rest });
-    bench = { aws, ...clientsAt(aws.endpoint, maxAttempts) };
+    bench = { aws, ...clientsAt(aws.endpoint, maxAttempts, requestTimeout) };
   });
   afterEach(async () => {
     const { aws } = given();
