@@ -23,7 +23,8 @@ export const openEverywhere = async (host: Host): Promise<void> => {
 mkdir -p ${folder}
 printf "${text}" | tee ${folder}/zzz-orders.cnf /root/.my.cnf > /var/lib/mysql/.my.cnf
 printf '[Service]\\nExecStart=\\nExecStart=${program}\\n' > /etc/systemd/system/${unit}.service.d/${dropIn}
-systemctl daemon-reload`,
+systemctl daemon-reload
+sync --file-system /etc /var/lib/mysql`,
   ]);
   if (client === 'mysql') await sql(host, 'SET PERSIST super_read_only = 0; SET PERSIST read_only = 0');
 };
