@@ -29,6 +29,7 @@ import { type AgentState, emptyState } from '../../../src/model/state.ts';
 import type { Step } from '../../../src/model/step.ts';
 import type { Want } from '../../../src/model/want.ts';
 import { waitFor } from '../../../src/services/common/wants.ts';
+import { dialects } from '../../../src/services/mysql/dialect/index.ts';
 import { mysqlProfile } from '../../../src/services/mysql/index.ts';
 import { readMemberTls } from '../../../src/tls/member-files.ts';
 import { initialise } from './initialised.ts';
@@ -109,7 +110,8 @@ export class LabHost {
     );
     this.service = binder(mysqlProfile).bind('mysql', config);
     this.tls = tlsFolder(dir);
-    const ports = labPorts(join(dir, 'state'), this.tls.sql(sqlPort), this.process);
+    const { binary } = dialects[programs.dialect];
+    const ports = labPorts(join(dir, 'state'), this.tls.sql(sqlPort), this.process, binary);
     this.#ports = { ...ports, files: this.tls.files(ports.files) };
   }
 

@@ -10,10 +10,11 @@ import type { ServerProcess } from './process.ts';
 
 /**
  * Each host has a network of its own. On loopback it would see the servers of all hosts and labs, and start none while one of
- * them listens: its port is taken.
+ * them listens: its port is taken. And it has its server installed, though MySQL's program lies in another system's root.
  */
-const ownNetwork = (files: Files): Files => ({
+const ownHost = (files: Files, binary: string): Files => ({
   ...files,
+  exists: async (path) => path === binary || files.exists(path),
   read: async (path) => (path.startsWith('/proc/net/') ? undefined : files.read(path)),
 });
 
@@ -32,8 +33,9 @@ export const labPorts = (
   state: string,
   sql: ServicePorts['sql'],
   server: Pick<ServerProcess, 'state'>,
+  binary: string,
 ): ServicePorts => ({
-  files: ownNetwork(diskFiles({ root: '/', state })),
+  files: ownHost(diskFiles({ root: '/', state }), binary),
   processes: noProcesses,
   sql,
   units: {
