@@ -52,6 +52,7 @@ export const writeAsServer = async (work: Work, path: string, input: string): Pr
 const remedies: readonly (readonly [RegExp, string])[] = [
   [/unable to acquire lock/, 'wait until the other run has ended'],
   [/^unable to check pg2/, 'members need the same version of pgBackRest, and the same directory'],
+  [/VersionNotSupportedError/, 'install a pgBackRest that is newer than this major version of PostgreSQL'],
   [
     /archive_mode must be enabled/,
     'the primary has yet to restart with backups; in a cluster, run agent switchover',
@@ -76,7 +77,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 
 /** pgBackRest names the cause first. Hints, retries and the headers of a request follow. */
 export const pgbackrestError = (repository: Repository, stderr: string): OperatorError => {
-  const from = stderr.slice(Math.max(0, stderr.search(/ERROR: |unable to check pg2/)));
+  const from = stderr.slice(Math.max(0, stderr.search(/ERROR: |unable to check pg\d/)));
   const lines = from.split(/\*\*\* |HINT: /)[0] ?? '';
   const cause = lines
     .replace(/^ERROR: \[\d+\]: /, '')

@@ -61,6 +61,16 @@ const untilReplayed = (server: ArchivingServer, rows: string) =>
 await ensurePackages(['pgbackrest']);
 
 describe("a cluster's archive", { timeout: 200_000 }, () => {
+  it('is not made by a pgBackRest that is older than the server, which says so', async () => {
+    const { work } = (await startArchivingServers(17)).a;
+    await expect(
+      takeBackup(work, await openRepositoryCatalog(work), 'full', undefined),
+    ).rejects.toMatchObject({
+      message: expect.stringContaining('unexpected control version = 1700'),
+      remedy: expect.stringContaining('install a pgBackRest that is newer'),
+    });
+  });
+
   it('has what a dead primary did not archive, far beyond wal_keep_size, and each moment around the failover', async () => {
     const { a, b, c } = await backedUp();
     a.useRepository('unreachable');

@@ -52,12 +52,12 @@ const serverIn = async (top: string, bin: string, name: string) => {
 
 export type ArchivingServer = Awaited<ReturnType<typeof serverIn>>;
 
-/** The first is the primary, on timeline 2. A commit waits for one of the others. */
-export const startArchivingServers = async () => {
+/** The first is the primary, on timeline 2. A commit waits for one of the others. Debian 12's pgBackRest knows no version above 15. */
+export const startArchivingServers = async (version = 15) => {
   const top = mkdtempSync(join(tmpdir(), 'hostkeel-pg-'));
   chmodSync(top, 0o755);
   onTestFinished(() => rmSync(top, { recursive: true, force: true, maxRetries: 5 }));
-  const bin = await programs(top);
+  const bin = await programs(top, version);
   const [a, b, c] = [
     await serverIn(top, bin, 'a'),
     await serverIn(top, bin, 'b'),

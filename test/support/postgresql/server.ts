@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { must } from '../../../lab/bed/run.ts';
 
 /** The folder of PostgreSQL's programs. Other users run them, so they cannot lie in a checkout's cache. */
-export const programs = async (top: string): Promise<string> => {
-  const into = ['-p', join(top, 'pg'), '--override-channels', '-c', 'conda-forge', 'postgresql=17'];
+export const programs = async (top: string, version = 17): Promise<string> => {
+  const into = ['-p', join(top, 'pg'), '--override-channels', '-c', 'conda-forge', `postgresql=${version}`];
   const env = process.env as Readonly<Record<string, string>>;
   await must(['micromamba', 'create', '-y', '-q', ...into], { env, timeoutMs: 600_000 });
   return join(top, 'pg/bin');
