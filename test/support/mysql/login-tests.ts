@@ -4,6 +4,7 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
+import { ensurePackages } from '../../../lab/apt.ts';
 import { kindOf, newValue } from '../../../src/cli/keys/kinds.ts';
 import type { SqlTls } from '../../../src/host/sql/port.ts';
 import { Secret } from '../../../src/model/secret.ts';
@@ -91,6 +92,7 @@ export const loginTests = (labOf: () => Lab, wordsOf: () => Words): void => {
       '-NBe',
       'SELECT 7',
     ];
+    await ensurePackages(['mariadb-client-core']);
     const client = (...tls: string[]) =>
       promisify(execFile)('mariadb', [...place, ...tls], { env: { ...process.env, MYSQL_PWD: monitor[1] } });
     expect((await client('--ssl-verify-server-cert', `--ssl-ca=${ca}`)).stdout).toBe('7\n');

@@ -1,5 +1,6 @@
 /** The session of `agent sql`, with MariaDB's client against either server. */
 import { expect } from 'vitest';
+import { ensurePackages } from '../../../lab/apt.ts';
 import { run } from '../../../lab/bed/run.ts';
 import { clientOf } from '../../../src/services/mysql/sql-client.ts';
 import { first } from './ask.ts';
@@ -8,6 +9,7 @@ import { words } from './words.ts';
 
 /** The primary is i-1, and hostkeel.t has the row 7. */
 export const makesNoErrantTransaction = async (lab: Lab, dialect: 'mariadb' | 'mysql'): Promise<void> => {
+  await ensurePackages(['mariadb-client-core']);
   const type = (id: string, statements: readonly string[]) =>
     run(['mariadb', ...clientOf(dialect, lab.host(id).socket).argv.slice(1), '-N', '--force'], {
       input: `${statements.join(';\n')};\n`,
