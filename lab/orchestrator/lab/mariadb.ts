@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { cp, mkdir, open, rm } from 'node:fs/promises';
+import { cp, mkdir, open, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Connection, createConnection } from 'mysql2/promise';
 import { cached } from '../../bed/cache.ts';
@@ -74,7 +74,10 @@ export class Mariadb {
     const [command = '', ...args] = this.#namespace.inside([...this.#argv()]);
     this.#process = spawn(command, args, { stdio: ['ignore', log.fd, log.fd] });
     await log.close();
-    await until(`MariaDB ${this.host} answers`, 30, () => this.sql('select 1').catch(() => undefined));
+    await until(`MariaDB ${this.host} answers`, 120, async () => {
+      if (!this.up) throw new Error(`MariaDB has ended:\n${await readFile(join(this.#dir, 'log'), 'utf8')}`);
+      return this.sql('select 1').catch(() => undefined);
+    });
     if (fresh) await this.run('set sql_log_bin=0', ...accounts, 'set sql_log_bin=1');
   }
 
