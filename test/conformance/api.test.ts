@@ -1,6 +1,5 @@
 /** Orchestrator's API answers as the recordings of the real one do. */
 import { describe, expect, test } from 'vitest';
-import { ensureMariadb } from '../../lab/apt.ts';
 import { Lab } from '../../lab/orchestrator/lab/lab.ts';
 import type { Orchestrator } from '../../lab/orchestrator/lab/orchestrator.ts';
 import { playsMs, underOneLeader } from '../../lab/orchestrator/lab/steady.ts';
@@ -34,7 +33,6 @@ const compare = async (node: Orchestrator, step: Step, path: string): Promise<st
 
 describe.concurrent('the API', () => {
   test('raft-endpoints: on the leader and on a follower', { timeout: playsMs }, async () => {
-    await ensureMariadb();
     await underOneLeader(async (lab) => {
       await Promise.all([lab.startNodes(3), lab.startDatabases(3)]);
       await settled(lab, lab.nodes, '1,2,3');
@@ -58,7 +56,6 @@ describe.concurrent('the API', () => {
   });
 
   test('keeps a promotion rule for a server that it has not seen yet', { timeout: 3 * minute }, async () => {
-    await ensureMariadb();
     await using lab = await Lab.open();
     await Promise.all([lab.startNodes(1), lab.startDatabases(2)]);
     const leader = await lab.leader();
@@ -70,7 +67,6 @@ describe.concurrent('the API', () => {
   test('master-api: a master that is closed is no writable master, and no failure', {
     timeout: 3 * minute,
   }, async () => {
-    await ensureMariadb();
     await using lab = await Lab.open();
     await Promise.all([lab.startNodes(1), lab.startDatabases(3)]);
     const leader = await lab.leader();
@@ -94,7 +90,6 @@ describe.concurrent('the API', () => {
   test('master-api: an empty database beside a living master learns everything from one replica', {
     timeout: 3 * minute,
   }, async () => {
-    await ensureMariadb();
     await using lab = await Lab.open();
     await Promise.all([lab.startNodes(1), lab.startDatabases(3)]);
     const leader = await lab.leader();
@@ -106,7 +101,6 @@ describe.concurrent('the API', () => {
   test('discover: every member reads a new server at once, not with its next polling', {
     timeout: 3 * minute,
   }, async () => {
-    await ensureMariadb();
     await using lab = await Lab.open();
     await Promise.all([lab.startNodes(3, { InstancePollSeconds: 60 }), lab.startDatabases(1)]);
     const leader = await lab.leader();
@@ -122,7 +116,6 @@ describe.concurrent('the API', () => {
   test('hooks-api-timeline-during-failover: what each endpoint shows while hooks run', {
     timeout: playsMs,
   }, async () => {
-    await ensureMariadb();
     await underOneLeader(async (lab) => {
       const hook = `${lab.dir}/hook`;
       const slow = {

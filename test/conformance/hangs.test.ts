@@ -1,6 +1,5 @@
 /** What the real 3.2.6-20 does while something hangs. No recording shows it: it was looked for by hand. */
 import { describe, expect, test } from 'vitest';
-import { ensureMariadb } from '../../lab/apt.ts';
 import { Lab } from '../../lab/orchestrator/lab/lab.ts';
 import { playsMs, underOneLeader } from '../../lab/orchestrator/lab/steady.ts';
 import { until } from '../../lab/orchestrator/lab/wait.ts';
@@ -9,7 +8,6 @@ const minute = 60_000;
 
 describe.concurrent('while something hangs', () => {
   test('a follower waits 5 s for the leader, who goes on', { timeout: playsMs }, async () => {
-    await ensureMariadb();
     await underOneLeader(async (lab) => {
       const hooks = {
         PreGracefulTakeoverProcesses: [`${lab.dir}/hook PreGracefulTakeoverProcesses`],
@@ -34,7 +32,6 @@ describe.concurrent('while something hangs', () => {
   test('the last check of a silent master stays valid, though the analysis knows better', {
     timeout: 3 * minute,
   }, async () => {
-    await ensureMariadb();
     await using lab = await Lab.open();
     // A check that hangs may do so for long.
     await Promise.all([lab.startNodes(1, { MySQLDiscoveryReadTimeoutSeconds: 25 }), lab.startDatabases(3)]);

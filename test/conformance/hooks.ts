@@ -1,7 +1,6 @@
 /** Replaying a scenario of hooks: same configuration, same trigger, then the same hooks with the same facts. */
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { ensureMariadb } from '../../lab/apt.ts';
 import type { HookRun, Lab } from '../../lab/orchestrator/lab/lab.ts';
 import type { Config, Orchestrator } from '../../lab/orchestrator/lab/orchestrator.ts';
 import { underOneLeader } from '../../lab/orchestrator/lab/steady.ts';
@@ -51,7 +50,6 @@ export const onStage = async (
   setting: Setting,
   play: (stage: Stage) => Promise<void>,
 ): Promise<void> => {
-  await ensureMariadb();
   const made = recording(name);
   await underOneLeader(async (lab) => {
     await Promise.all([

@@ -1,6 +1,5 @@
 /** Orchestrator's raft loses nodes, yields and takes newcomers, as in the recordings. */
 import { describe, expect, test } from 'vitest';
-import { ensureMariadb } from '../../lab/apt.ts';
 import { Lab } from '../../lab/orchestrator/lab/lab.ts';
 import type { Orchestrator } from '../../lab/orchestrator/lab/orchestrator.ts';
 import { sleep, until } from '../../lab/orchestrator/lab/wait.ts';
@@ -28,7 +27,6 @@ describe.concurrent('losing nodes', () => {
   });
 
   test('raft-quorum-lost: what the survivor still says and refuses', { timeout: 3 * minute }, async () => {
-    await ensureMariadb();
     await using lab = await Lab.open();
     await Promise.all([lab.startNodes(3), lab.startDatabases(3)]);
     const leader = await settled(lab, lab.nodes, '1,2,3');

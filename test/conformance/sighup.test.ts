@@ -1,7 +1,6 @@
 /** What Orchestrator reloads at SIGHUP, as in the recordings. */
 import { chmod, readFile, rm, writeFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import { ensureMariadb } from '../../lab/apt.ts';
 import { Lab } from '../../lab/orchestrator/lab/lab.ts';
 import type { Orchestrator } from '../../lab/orchestrator/lab/orchestrator.ts';
 import { sleep, until } from '../../lab/orchestrator/lab/wait.ts';
@@ -148,7 +147,6 @@ describe.concurrent('SIGHUP', () => {
   test('sighup: hook lists and credentials are hot; an absent key keeps its value, [] clears it', {
     timeout: 3 * minute,
   }, async () => {
-    await ensureMariadb();
     await using lab = await Lab.open();
     const hook = `${lab.dir}/hook`;
     const node = lab.node(1);

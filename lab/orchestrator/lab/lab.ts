@@ -2,6 +2,7 @@
 import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ensureMariadb } from '../../apt.ts';
 import { Mariadb } from './mariadb.ts';
 import { type Namespace, openNamespace } from './namespace.ts';
 import { type Config, Orchestrator, programUnderTest } from './orchestrator.ts';
@@ -90,6 +91,7 @@ export class Lab implements AsyncDisposable {
 
   /** Starts databases 1..count; `masterOf` tells whom each follows (by number), default: all follow the first. */
   async startDatabases(count = 3, options: readonly string[] = [], chain = false): Promise<void> {
+    await ensureMariadb();
     for (let number = 1; number <= count; number += 1) {
       this.databases.push(new Mariadb(number, this.dir, this.namespace, options));
     }

@@ -69,7 +69,8 @@ const accountAt = (aws: Aws, moto: string, ec2: string): Readonly<Record<string,
 });
 
 export const startReader = async (): Promise<Reader> => {
-  const programs = ensurePackages(['openssh-client']).then(ensurePacker);
+  // This machine stands for a host, on which `agent doctor` looks for the backup tool.
+  const programs = ensurePackages(['openssh-client', 'mariadb-backup']).then(ensurePacker);
   const [tools, build] = await Promise.all([ensureTools(), ensureBuild(), programs]);
   const room = mkdtempSync(join(tmpdir(), 'hostkeel-start-'));
   const [host, shell] = [join(room, 'host'), join(room, 'shell')];
