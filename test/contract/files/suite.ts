@@ -59,6 +59,15 @@ export const filesContract = (name: string, make: () => Promise<FilesSubject>): 
       });
     });
 
+    it('a file of several megabytes has its hash too', async () => {
+      const long = 'x'.repeat(5 * 1024 * 1024);
+      await files.write(request(long));
+      expect(await files.inspect(path)).toMatchObject({
+        size: long.length,
+        sha256: files.fingerprint([long]),
+      });
+    });
+
     it('text is given only where it is asked for', async () => {
       await files.write(request('x'));
       expect(await files.inspect(path)).not.toHaveProperty('text');

@@ -23,6 +23,13 @@ describe('packages of rpm', () => {
     expect([...found]).toEqual([['server', '8.4.1-1.el9']]);
   });
 
+  it('are available if a repository has exactly their name', async () => {
+    const processes = new FakeProcesses().on('dnf -q repoquery', {
+      stdout: 'server\n\nserver\n\nother-devel\n',
+    });
+    expect(await dnfPackages('/', processes).available(['other', 'server'], ctx)).toEqual(['server']);
+  });
+
   it('are installed by name, version or path, in a unit of their own', async () => {
     const processes = new FakeProcesses();
     await dnfPackages('/', processes, ['/var/lib/mysql']).install(['server=8.4*', '/tmp/a.rpm'], ctx);

@@ -178,6 +178,12 @@ describe('below another root', () => {
     ]);
   });
 
+  it('units have no commands, because no systemd has read them', async () => {
+    expect(await offline('masked\n').units.commands(['a.service'], ctx)).toEqual([
+      { load: 'masked', start: [], stopPost: [] },
+    ]);
+  });
+
   it('units are enabled there, and never started here', async () => {
     const { units, processes } = offline('');
     await units.enable('a.service', ctx);

@@ -74,6 +74,7 @@ describe('a failed backup leaves no file and no process', () => {
 
   const take = async ({ script = endless, zstd, signal = never, store = {} }: Ending) => {
     const tool = pack(script, zstd ?? (await hostZstd()), signal);
+    await expect.poll(tool.stderr, { timeout: 30_000 }).toMatch(/^\d+\n/);
     const taking = takeBackup({
       catalog: { ...catalog, store: { ...catalog.store, ...store } },
       source: { ...tool, position: () => '0-1-5', close: tool.end },

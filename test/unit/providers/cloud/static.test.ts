@@ -69,6 +69,10 @@ describe('a static cluster', () => {
     expect(error.message).toBe('static members of orders have no incarnation');
   });
 
+  it('never takes a member away', async () => {
+    expect(await createStatic(cluster, () => local({})).departs(soon())).toBe(false);
+  });
+
   it('knows this machine: its name, its addresses, no machine-id that is empty', () => {
     expect(readLocal('').machineId).toBeUndefined();
     expect(readLocal(machine).machineId).toBe(machine);

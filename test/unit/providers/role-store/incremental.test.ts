@@ -19,6 +19,7 @@ const storeOf = (keys: string[], copy?: RecordCopy, value = 'x') => {
     mono: 0,
     callsLeft: Number.POSITIVE_INFINITY,
     fault: 'throttled' as ProviderFault,
+    deniesNames: false,
   };
   const entries = (found: readonly string[]) => {
     seen.calls += 1;
@@ -37,6 +38,7 @@ const storeOf = (keys: string[], copy?: RecordCopy, value = 'x') => {
       },
       named: async (names) => {
         expect(names.length).toBeLessThanOrEqual(pageSize);
+        if (seen.deniesNames) throw new ProviderError('denied', 'not authorized', '');
         return entries(names.filter((name) => keys.includes(name)));
       },
     }),
@@ -84,6 +86,14 @@ it('finds unpredictable keys by reading a page a minute, and then reads the reco
   expect(await list()).toHaveLength(21);
   keys.push('of-a-later-release/2');
   expect(await list()).toHaveLength(22);
+});
+
+it('answers what it has read by name when only the page of that minute fails', async () => {
+  const keys = epochs(50);
+  const { seen, list } = storeOf(keys);
+  await list();
+  Object.assign(seen, { calls: 0, callsLeft: 1, mono: 60_000 });
+  expect([await list(), seen.calls]).toEqual([keys.toSorted(), 2]);
 });
 
 it('asks by name again as soon as credentials work that had failed', async () => {
@@ -218,6 +228,14 @@ describe('an agent that restarts', () => {
     expect(await callsFor(epochs(60), copyOf('/a', false), 'begun anew')).toBe(13);
     writeFileSync(join(folder, 'record.json'), '{"v":1,"prefix":"/a","entries":[null]}');
     expect(await callsFor(epochs(60), copyOf('/a', false))).toBe(12);
+  });
+
+  it('reads all pages if its policy does not let it confirm its copy by name', async () => {
+    const keys = epochs(60);
+    await callsFor(keys, copyOf('/a'));
+    const { seen, list } = storeOf(keys, copyOf('/a', false), 'begun anew');
+    seen.deniesNames = true;
+    expect([await list(), seen.calls]).toEqual([keys.toSorted(), 12]);
   });
 
   it('keeps no copy of a short record, nor after a read-only command', async () => {
