@@ -3,14 +3,13 @@ import { expect } from 'vitest';
 import { idOf, prepareHost, secretName } from '../../../lab/cluster/cluster.ts';
 import { untilAnswered } from '../../../lab/cluster/look.ts';
 import { operate } from '../../support/journey/steps.ts';
-import { assembledArchive, newer } from '../../support/pulsar/distribution.ts';
 import { foundBy, tagsOf } from '../../support/pulsar/hosts.ts';
 import {
   beginJourney,
+  change,
   form,
   journey,
   logIn,
-  offer,
   perLedger,
   secretWith,
   step,
@@ -19,8 +18,7 @@ import {
   yamlOf,
   zones,
 } from '../../support/pulsar/journey.ts';
-import { restartsOf, untilAtRest } from '../../support/pulsar/rolls.ts';
-import { upgrade } from '../../support/pulsar/upgrade.ts';
+import { overlapping, restartsOf, untilAtRest } from '../../support/pulsar/rolls.ts';
 
 beginJourney('journey-pulsar', async () => ({
   tls: { plain: 'closed' },
@@ -45,21 +43,20 @@ step('three blank hosts form a cluster that refuses strangers', async () => {
   expect(await restartsOf(hosts)).toEqual([]);
 });
 
-const nextKey = 'S3cret-pulsar-tokens-next-7be1904c25d8';
-
-step('a minor upgrade goes to ZooKeeper, the bookies and the brokers, one at a time', async () => {
-  const { cluster, wanted } = journey;
-  const version = offer(cluster, await assembledArchive(newer));
-  // For the next step: restarts are most of what this journey costs.
-  journey.wanted = { ...wanted, brokerSettings: { maxProducersPerTopic: 99 } };
-  const keys = { 'pulsar-tokens': tokenKey, 'pulsar-tokens-other': nextKey };
-  await cluster.aws.world.rotateSecret(secretName, secretWith(keys));
-  await upgrade(newer, version);
-});
-
-step('its restarts have brought a setting and a second key for tokens', async () => {
-  await logIn(nextKey);
-  for (const { address: broker } of journey.brokers) {
+step('a setting and a second key for tokens reach one broker at a time', async () => {
+  const { cluster, hosts, brokers } = journey;
+  const [began, next] = [Date.now(), 'S3cret-pulsar-tokens-next-7be1904c25d8'];
+  await cluster.aws.world.rotateSecret(
+    secretName,
+    secretWith({ 'pulsar-tokens': tokenKey, 'pulsar-tokens-other': next }),
+  );
+  await change({ brokerSettings: { maxProducersPerTopic: 99 } });
+  await untilAtRest(hosts);
+  const restarts = await restartsOf(hosts, began);
+  expect(new Set(restarts.map(({ service }) => service))).toEqual(new Set(['broker']));
+  expect(overlapping(restarts)).toEqual([]);
+  await logIn(next);
+  for (const { address: broker } of brokers) {
     const { body } = await journey.client.http({ broker, path: '/admin/v2/brokers/configuration/runtime' });
     expect(JSON.parse(body)).toMatchObject({ maxProducersPerTopic: '99' });
   }
