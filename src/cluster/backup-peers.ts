@@ -24,6 +24,15 @@ export const publishBackups = (
 export const publishedBy = (peers: readonly PeerAnswer[], service: string): readonly JsonObject[] =>
   peers.map(({ status }) => status?.services[service] ?? {});
 
+/** The member that the primary names for the next backup, and the repository that it archives to. 0.3.0 names none. */
+export const turnIn = (
+  published: readonly JsonObject[],
+): { readonly by: string; readonly location?: string } | undefined => {
+  for (const { backupBy: by, backupRepository: location } of published)
+    if (typeof by === 'string') return { by, ...(typeof location === 'string' && { location }) };
+  return undefined;
+};
+
 export const datedIn = (
   fields: JsonObject | undefined,
   key: 'newestBackup' | 'provedBackup' | 'unprovedBackup',

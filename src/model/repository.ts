@@ -1,5 +1,5 @@
 /** A pgBackRest repository as the backup commands see it, and the notes that they leave for the agent. */
-import type { BackupTarget, Retention, Schedule } from './backup.ts';
+import { type BackupTarget, describeTarget, type Retention, type Schedule } from './backup.ts';
 import type { Exit } from './errors.ts';
 
 export interface Repository {
@@ -32,6 +32,10 @@ export interface Repository {
 }
 
 export const repositoryFolderOf = (name: string): string => `pgbackrest/${name}/repo1`;
+
+/** Tells two repositories apart, also where only the S3 server differs. */
+export const locationOf = ({ target, folder }: Repository): string =>
+  `${describeTarget(target)}/${folder}${target.kind === 's3' && target.endpoint ? ` on ${target.endpoint}` : ''}`;
 
 /** `20261224-020000F`, or `20261224-020000F_20261224-030000I` for an incremental backup. */
 export const isLabel = (text: string): boolean => /^\d{8}-\d{6}F(_\d{8}-\d{6}[DI])?$/.test(text);

@@ -1,6 +1,6 @@
 /** Which member of a cluster does what: replicas make the backups and verify them, and the primary stands in. Pure. */
 
-import { datedIn } from '../../cluster/backup-peers.ts';
+import { datedIn, turnIn } from '../../cluster/backup-peers.ts';
 import { turnAmong } from '../../failover/members/backup-turn.ts';
 import { publishedIn } from '../../failover/role/voters.ts';
 import type { BackupJobStatus } from '../../model/backup-status.ts';
@@ -34,7 +34,12 @@ export interface Request {
 export type Part = Pick<BackupJobStatus, 'idle' | 'instead'>;
 
 /** Lag does no harm, because pgBackRest waits until the replica has replayed the backup's start. */
-export const replicaPart = ({ self, peers }: Members, { wanted }: Request, streams: boolean): Part => {
+export const replicaPart = (
+  { self, peers }: Members,
+  { wanted }: Request,
+  streams: boolean,
+  location: string,
+): Part => {
   const stopped = 'replication does not run';
   if (!streams && wanted !== 'due')
     throw new OperatorError(
@@ -43,8 +48,10 @@ export const replicaPart = ({ self, peers }: Members, { wanted }: Request, strea
       'run it on another host',
     );
   if (!streams) return { idle: stopped };
-  const named = [...peers.values()].map(({ backupBy }) => backupBy).find((id) => typeof id === 'string');
-  return wanted !== 'due' || named === self ? {} : { idle: `it is the turn of ${named ?? 'the primary'}` };
+  if (wanted !== 'due') return {};
+  const { by = 'the primary', location: archive = location } = turnIn([...peers.values()]) ?? {};
+  if (by !== self) return { idle: `it is the turn of ${by}` };
+  return archive === location ? {} : { idle: `the primary archives to ${archive}, not to ${location}` };
 };
 
 /** The primary's third run after the one that found a backup due, ms. */

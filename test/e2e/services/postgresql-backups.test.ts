@@ -259,4 +259,28 @@ describe.for(targets)('backups in $kind', ({ kind, place }) => {
         said: expect.stringContaining('has a gap'),
       });
     }, 600_000);
+
+  it('gives up a backup to the previous repository, and makes one in a new repository at once', async () => {
+    const newest = (await report('backup', 'list')).backups.at(-1)?.id;
+    // A backup waits for its WAL, which a stopped archiver does not send.
+    const archiver = (await sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'")).trim();
+    await sh(`kill -STOP ${archiver}`);
+    await configure({ name: 'second' });
+    await ok('once');
+    await vi.waitFor(
+      () =>
+        sh(
+          'ls /var/lib/hostkeel-db/data/pg_wal/archive_status/*.ready; grep making /var/lib/hostkeel/backups-db.json',
+        ),
+      patiently,
+    );
+    await configure({ name: 'third' });
+    await ok('once');
+    await sh(`kill -CONT ${archiver}`);
+    await backedUp(newest);
+    expect(await report('backup', 'verify', '--logs')).toMatchObject({
+      target: expect.stringContaining('/third/'),
+      tables: 2,
+    });
+  }, 600_000);
 });

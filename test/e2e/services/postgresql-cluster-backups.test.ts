@@ -69,11 +69,6 @@ const untilBlocked = (host: Host) =>
 /** A new repository makes a backup due. */
 const named = (name: string) =>
   yaml.replace('backup: {', `backup: { name: ${name},`).replace('verify: 7d, ', '');
-const untilNamed = (name: string) =>
-  vi.waitFor(
-    () => onAll((host) => sh(host, `grep -q /${name}/ /etc/hostkeel-db/pgbackrest.conf`)),
-    patiently,
-  );
 
 /** The replicas restart by themselves, and the primary after a switchover. */
 const changeArchiveMode = async (text: string, mode: string): Promise<Host> => {
@@ -252,8 +247,6 @@ it('a backup that a failover cuts short is made again, and restores all acknowle
     await markData();
     await blockData(first);
     await reconfigure(cluster.hosts, named('cut'));
-    await untilNamed('cut');
-    await onAll((host) => sh(host, 'systemctl start --no-block hostkeel-db.backup'));
     await untilBlocked(first);
     await old.pullPlug();
     await markData([first]);
@@ -273,8 +266,6 @@ it('the primary makes the backup if all replicas fail, and says why', async () =
   await sh(lead, `mkdir ${dropIn}; printf '[Service]\\nPrivateNetwork=yes' >${dropIn}/closed.conf`);
   await sh(lead, 'systemctl daemon-reload; systemctl restart hostkeel-db.pgbackrest');
   await reconfigure(cluster.hosts, named('closed'));
-  await untilNamed('closed');
-  await onAll((host) => sh(host, 'systemctl start --no-block hostkeel-db.backup'));
   await vi.waitFor(
     async () =>
       expect((await agent(lead, 'check', '--format=json')).stdout).toMatch(

@@ -2,7 +2,7 @@
 
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import { OperatorError } from '../../../model/errors.ts';
-import { backupUnitOf } from '../../../model/repository.ts';
+import { backupUnitOf, locationOf } from '../../../model/repository.ts';
 import type { BackupReport } from '../../report/backup.ts';
 import { runTool } from '../../servers/tool.ts';
 import { type RepositoryCatalog, readRepositoryCatalog } from '../catalog.ts';
@@ -15,7 +15,9 @@ import { type OpenRepository, readVerifyNotes, withServiceLock, writeNote } from
 /** Reads the repository, and decides what this member does. */
 const look = async (open: OpenRepository, request: Request, noted: BackupJobStatus) => {
   const [members, leads, source] = [await open.members(), await isPrimary(open), await sourceOf(open)];
-  const asReplica = leads ? undefined : replicaPart(members, request, source !== undefined);
+  const asReplica = leads
+    ? undefined
+    : replicaPart(members, request, source !== undefined, locationOf(open.repository));
   const isIdle = asReplica?.idle !== undefined;
   const before = await (isIdle ? readRepositoryCatalog(open) : openRepositoryCatalog(open));
   const due = isIdle ? undefined : await dueHere(open, before);

@@ -1,6 +1,6 @@
 /** The systemd timers that make a service's backups and verify them, outside the agent. Pure. */
 
-import { publishedBy } from '../../../cluster/backup-peers.ts';
+import { publishedBy, turnIn } from '../../../cluster/backup-peers.ts';
 import { lastActivated } from '../../../cluster/record/epochs.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -86,24 +86,39 @@ export const timerWants = (service: string, timer: Timer): readonly Want[] => [
   timerOf(service, timer),
 ];
 
+const runNow = (service: string, verb: 'start' | 'restart', because: string): Want => {
+  const argv = ['systemctl', '--no-block', verb, `${backupUnitOf(service, 'backup')}.service`];
+  return command(`${service}/backups`, verb, argv, because);
+};
+
+/** A new repository takes no WAL before its first backup begins, and a backup to the previous one would wait for its WAL in vain. */
+export const repositoryWants = (service: string, location: string, { state }: Facts): readonly Want[] => {
+  const key = `${service}.backupRepository`;
+  const previous = state.notes[key]?.['location'];
+  if (previous === location) return [];
+  const because = `backups go to ${location}`;
+  return [
+    ...(previous === undefined ? [] : [runNow(service, 'restart', because)]),
+    note(`${service}/backups`, 'repository', { notes: { [key]: { location } } }, because),
+  ];
+};
+
 /** A member does not wait for its timer when it gets the turn: a failover may have cut a backup short, or another has failed at it. */
 export const turnWants = (service: string, facts: Facts, isRunning: boolean): readonly Want[] => {
   const { state, published, peers, identity } = facts;
-  const [key, stage] = [`${service}.backupStarted`, `${service}/backups`];
+  const key = `${service}.backupStarted`;
   const record = lastKnown(facts.roles)?.value;
   const epoch = (record && lastActivated(record))?.epoch ?? 0;
-  const by = [published?.[service], ...publishedBy(peers, service)]
-    .map((fields) => fields?.['backupBy'])
-    .find((id) => typeof id === 'string');
-  const isSameEpoch = state.notes[key]?.['epoch'] === epoch;
-  if (by === undefined || (isSameEpoch && state.notes[key]?.['by'] === by)) return [];
-  const because = `it is the turn of ${by}, and a backup may be due`;
-  const argv = ['systemctl', '--no-block', 'start', `${backupUnitOf(service, 'backup')}.service`];
-  const isOwn = by === lastKnown(identity)?.value.instance;
+  const turn = turnIn([published?.[service] ?? {}, ...publishedBy(peers, service)]);
+  if (turn === undefined) return [];
+  const started = { epoch, ...turn };
+  if (Object.entries(started).every(([field, value]) => state.notes[key]?.[field] === value)) return [];
+  const because = `it is the turn of ${turn.by}, and a backup may be due`;
+  const isOwn = turn.by === lastKnown(identity)?.value.instance;
   // That run may have looked before the turn came.
   if (isOwn && isRunning) return [];
   return [
-    ...(isOwn ? [command(stage, 'turn', argv, because)] : []),
-    note(stage, 'turn', { notes: { [key]: { epoch, by } } }, because),
+    ...(isOwn ? [runNow(service, 'start', because)] : []),
+    note(`${service}/backups`, 'turn', { notes: { [key]: started } }, because),
   ];
 };

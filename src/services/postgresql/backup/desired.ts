@@ -1,7 +1,7 @@
 /** What backups add to a PostgreSQL service: their stages, and what comes before a new database. Pure. */
 
 import type { Facts } from '../../../model/facts.ts';
-import { backupUnitOf } from '../../../model/repository.ts';
+import { backupUnitOf, locationOf } from '../../../model/repository.ts';
 import type { DesiredStage, PackageWant, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { beginOfRewind } from '../../common/replication/rewind.ts';
@@ -10,9 +10,9 @@ import { backedOf } from './backed.ts';
 import { beginFiles, beginWants, begunWants } from './desired-begin.ts';
 import { serverLeaves, serverRemoval, serverWants } from './desired-server.ts';
 import { archiveScriptFile, settingsWant } from './desired-settings.ts';
-import { removal, timers, timerWants, turnWants, unitPathOf } from './desired-timers.ts';
+import { removal, repositoryWants, timers, timerWants, turnWants, unitPathOf } from './desired-timers.ts';
 import type { BackupsSeen } from './observe.ts';
-import { configPathOf } from './options.ts';
+import { configPathOf, repositoryOf } from './options.ts';
 
 export const pgbackrest: PackageWant = {
   kind: 'package',
@@ -78,6 +78,7 @@ export const backupStages = (
     settingsWant(backed, facts),
     ...(backed.isMember ? [archiveScriptFile(backed, facts)] : []),
     ...timerWants(service, 'backup'),
+    ...repositoryWants(service, locationOf(repositoryOf(backed)), facts),
     ...(backed.isMember ? turnWants(service, facts, seen.isRunning === true) : []),
   ];
   // A member's server archives long before its stage is ready, which needs the other members.

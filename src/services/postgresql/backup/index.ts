@@ -4,6 +4,7 @@ import { publishedBy } from '../../../cluster/backup-peers.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { publishTurn } from '../../../failover/members/backup-turn.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { locationOf } from '../../../model/repository.ts';
 import { tlsMaterial } from '../../../tls/sources.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { publishRewind } from '../../common/replication/rewind.ts';
@@ -45,11 +46,13 @@ export const withBackups = (server: Postgresql): Postgresql => ({
     ],
   publish: (input, observed, facts) => {
     const own = server.publish(input, observed, facts);
-    if (!backedOf(input)?.isMember) return own;
+    const backed = backedOf(input);
+    if (!backed?.isMember) return own;
     const fields = {
       ...own,
       ...observed.backups?.shared,
       ...publishRewind(facts),
+      backupRepository: locationOf(repositoryOf(backed)),
       verifies: input.options.backup?.verify !== undefined,
       backsUp: observed.backups?.hasServer === true,
     };

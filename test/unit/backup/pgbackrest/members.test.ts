@@ -55,12 +55,18 @@ describe("who makes a cluster's backup", () => {
   });
 
   it("a replica's timer needs the primary's word, and a person only replication", () => {
-    expect(replicaPart(among({ p: { backupBy: 'a' } }), byTimer, true)).toEqual({});
-    expect(replicaPart(among({ p: { backupBy: 'b' } }), byTimer, true)).toEqual({
+    expect(replicaPart(among({ p: { backupBy: 'a' } }), byTimer, true, '/new')).toEqual({});
+    expect(replicaPart(among({ p: { backupBy: 'b' } }), byTimer, true, '/new')).toEqual({
       idle: 'it is the turn of b',
     });
-    expect(replicaPart(among({}), byHand, true)).toEqual({});
-    expect(() => replicaPart(among({}), byHand, false)).toThrow('replication does not run');
+    expect(replicaPart(among({}), byHand, true, '/new')).toEqual({});
+    expect(() => replicaPart(among({}), byHand, false, '/new')).toThrow('replication does not run');
+  });
+
+  it("a replica's timer waits until the primary archives to the same repository", () => {
+    const part = (backupRepository: string) =>
+      replicaPart(among({ p: { backupBy: 'a', backupRepository } }), byTimer, true, '/new');
+    expect([part('/old'), part('/new')]).toEqual([{ idle: 'the primary archives to /old, not to /new' }, {}]);
   });
 
   it('a run that was killed counts as failed until there is a newer backup', () => {
