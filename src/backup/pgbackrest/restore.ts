@@ -127,7 +127,12 @@ export const restoreWith = async <T extends object>(
 
 /** Reads every row of every database, and counts the tables. */
 export const readAll = async (work: Work, at: Socket): Promise<{ readonly tables: number }> => {
-  const names = await ask(work, at, 'SELECT json_agg(datname) FROM pg_database WHERE datallowconn');
+  // -2: a DROP DATABASE was interrupted.
+  const names = await ask(
+    work,
+    at,
+    'SELECT json_agg(datname) FROM pg_database WHERE datallowconn AND datconnlimit <> -2',
+  );
   let tables = 0;
   for (const name of JSON.parse(names) as readonly string[]) {
     await client(work, at, ['pg_dump', '--no-sync', '--file=/dev/null'], name);

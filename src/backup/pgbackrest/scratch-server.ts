@@ -102,7 +102,7 @@ export const withScratchServer = async <T>(
   await rm(join(runtime, `.s.PGSQL.${port}.lock`), { force: true });
   await writeAsServer(apart, join(runtime, 'empty.conf'), '');
   await writeAsServer(apart, join(runtime, 'hba.conf'), 'local all all trust\n');
-  const prefix = [...(apart.prefix ?? []), ...(await metadataLike(unitNameOf(apart.service)))];
+  const prefix = [...(await metadataLike(unitNameOf(apart.service))), ...(apart.prefix ?? [])];
   const stop = new AbortController();
   const until = { ...apart, signal: AbortSignal.any([signal, stop.signal]) };
   const running = runAsServer(until, argv, { death: 'QUIT', prefix });

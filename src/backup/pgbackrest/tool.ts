@@ -4,6 +4,7 @@ import { complaint, succeeded } from '../../host/processes/failed.ts';
 import type { RunResult } from '../../host/processes/port.ts';
 import { describeTarget } from '../../model/backup.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { superuserSession } from '../../model/postgresql-session.ts';
 import type { Repository } from '../../model/repository.ts';
 import { isAccessible } from '../servers/tool.ts';
 
@@ -29,7 +30,7 @@ export const runAsServer = (
   const { user } = repository.server;
   const account = [`--reuid=${user}`, `--regid=${user}`, '--init-groups', `--pdeathsig=${death}`];
   // The account may not be allowed into the caller's working directory.
-  const whole = ['env', '--chdir=/', ...prefix, 'setpriv', ...account, '--', ...argv];
+  const whole = ['env', '--chdir=/', ...prefix, 'setpriv', ...account, '--no-new-privs', '--', ...argv];
   return runChild(whole, { ...more, signal, deadlineMs: Number.POSITIVE_INFINITY });
 };
 
@@ -123,7 +124,12 @@ export interface Socket {
 /** Runs a client program as the superuser. A database's name in an argument could be taken for connection settings. */
 export const client = async (work: Work, at: Socket, argv: readonly string[], database = 'postgres') => {
   const [name = '', ...args] = argv;
-  const env = { PGHOST: at.socketDirectory, PGPORT: `${at.port}`, PGDATABASE: database };
+  const env = {
+    PGHOST: at.socketDirectory,
+    PGPORT: `${at.port}`,
+    PGDATABASE: database,
+    PGOPTIONS: superuserSession,
+  };
   return (
     await outputOf(work, [await programOf(work, at.version, name), '--no-password', ...args], { env })
   ).trim();

@@ -4,6 +4,7 @@ import { basename, dirname } from 'node:path';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
 import { messageOf } from '../../lib/message.ts';
 import { ProviderError } from '../../model/errors.ts';
+import { superuserSession } from '../../model/postgresql-session.ts';
 import { Secret, type Text, withoutSecrets } from '../../model/secret.ts';
 import { reveal } from '../reveal.ts';
 import type { Row, Sql, SqlEndpoint } from './port.ts';
@@ -13,20 +14,6 @@ type Local = Extract<SqlEndpoint, { readonly socket: string }>;
 /** PostgreSQL names its socket by its port. */
 const portOf = (socket: string): number => Number(/^\.s\.PGSQL\.(\d+)$/.exec(basename(socket))?.[1]);
 
-/** They override what people have set for the server, a database or the role. Statements may hold a password's verifier. */
-const session = [
-  'search_path=pg_catalog',
-  'standard_conforming_strings=on',
-  'default_transaction_read_only=off',
-  String.raw`default_transaction_isolation=read\ committed`,
-  'statement_timeout=0',
-  'log_statement=none',
-  'log_min_error_statement=panic',
-  'log_min_duration_statement=-1',
-  'log_min_duration_sample=-1',
-  'log_transaction_sample_rate=0',
-];
-
 const overSocket = ({ socket, user = 'postgres', database = 'postgres', replication }: Local) => ({
   host: dirname(socket),
   port: portOf(socket),
@@ -34,7 +21,7 @@ const overSocket = ({ socket, user = 'postgres', database = 'postgres', replicat
   database,
   password: () => Promise.reject(new Error('pg_hba.conf demands a password')),
   ssl: false,
-  options: session.map((setting) => `-c ${setting}`).join(' '),
+  options: superuserSession,
   ...(replication && { replication: 'database' }),
 });
 

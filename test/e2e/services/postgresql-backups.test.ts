@@ -109,6 +109,30 @@ describe.for(targets)('backups in $kind', ({ kind, place }) => {
     );
   }, 300_000);
 
+  it("verifies without anything that the database's owner has defined or set", async () => {
+    await sql(`SET ROLE shop;
+      CREATE VIEW public.pg_stat_user_tables AS SELECT generate_series(1, 4242) WHERE current_setting('is_superuser') = 'on';
+      ALTER DATABASE shop SET search_path = public, pg_catalog`);
+    await ok('backup', 'logs');
+    expect(await report('backup', 'verify', '--logs')).toMatchObject({ tables: 1 });
+    await sql(`SET ROLE shop; DROP VIEW public.pg_stat_user_tables;
+      ALTER DATABASE shop SET role = shop; ALTER DATABASE shop SET local_preload_libraries = nosuch`);
+    await ok('backup', 'logs');
+    expect(await report('backup', 'verify', '--logs')).toMatchObject({ tables: 1 });
+    await sh("runuser -u postgres -- psql -c 'ALTER DATABASE shop RESET ALL'");
+  }, 300_000);
+
+  it("confines a private server, and mounts nothing over root's directories for it", async () => {
+    const [links, pid] = ['/var/lib/hostkeel-db/data/pg_tblspc', '/var/tmp/hostkeel-proof-db/postmaster.pid'];
+    const server =
+      await sh(`mkdir -p /srv/probe/inner; mv ${links} ${links}.own; runuser -u postgres -- ln -s /srv/probe ${links}
+      agent backup verify >&2 & until [ -s ${pid} ]; do kill -0 $!; sleep 0.01; done
+      read -r pid <${pid}; cat /proc/$pid/status /proc/$pid/mountinfo
+      wait $!; rm ${links}; mv ${links}.own ${links}`);
+    expect(server).not.toContain('/srv/probe');
+    expect(server).toMatch(/^NoNewPrivs:\s+1$/m);
+  }, 300_000);
+
   it('restores to a moment beside the server, and the commands that it prints work', async () => {
     const printed = await ok('restore', '--to', seen.moment, '--into', '/srv/back');
     const [start = '', dump = '', stop = ''] = printed.split('\n').filter((line) => line.startsWith('  '));

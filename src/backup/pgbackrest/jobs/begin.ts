@@ -6,8 +6,9 @@ import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { parseBegin } from '../../../config/begin.ts';
 import { syncDirectory } from '../../../host/files/atomic.ts';
-import { rename, rm } from '../../../host/files/guarded.ts';
-import { isFields } from '../../../lib/json.ts';
+import { ignoreMissing } from '../../../host/files/errors.ts';
+import { readFile, rename, rm } from '../../../host/files/guarded.ts';
+import { isFields, parseJson } from '../../../lib/json.ts';
 import { messageOf } from '../../../lib/message.ts';
 import { showMoment } from '../../../lib/moment.ts';
 import { counted } from '../../../lib/style.ts';
@@ -32,7 +33,7 @@ interface Wanted {
 export const claim = async (open: OpenRepository, directory: string): Promise<void> => {
   const { repository, service } = open;
   const path = join(directory, repository.server.marker);
-  const marker: unknown = JSON.parse((await readNote(path)) ?? 'null');
+  const marker: unknown = parseJson((await readFile(path, 'utf8').catch(ignoreMissing)) ?? '');
   if (!isFields(marker))
     throw new OperatorError(
       'refused',

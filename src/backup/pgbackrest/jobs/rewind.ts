@@ -41,7 +41,7 @@ export const restoreFor = async (open: OpenRepository, wanted: Wanted): Promise<
       `${service} has no data to rewind`,
       'set backup.begin, which restores into an empty directory',
     );
-  const [tablespace] = await tablespacesOf(repository.server.datadir);
+  const [tablespace] = await tablespacesOf(open, repository.server.datadir);
   if (tablespace !== undefined)
     throw new OperatorError(
       'refused',

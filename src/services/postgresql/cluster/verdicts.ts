@@ -64,7 +64,7 @@ const replication = ({ server, role, answer }: Checked): Finding => {
     server.source === undefined ? 'no replication' : `from ${server.source}`,
   ];
   if (server.isReplayPaused)
-    return ['fail', found, `${because}: agent sql -e 'SELECT pg_wal_replay_resume()'`];
+    return ['fail', found, `${because}: agent sql -e 'SELECT pg_catalog.pg_wal_replay_resume()'`];
   return replica
     ? ['pass', found, 'it streams']
     : ['fail', found, answer?.kind === 'unknown' ? answer.because : because];
@@ -182,7 +182,7 @@ const slotsVerdict = ({ readOnly: isStandby, idleSlots }: ServerState): CheckVer
   if (!isStandby || slot === undefined)
     return say('pass', isStandby ? 'none' : 'the primary', 'the server was asked');
   const because = `nobody reads the slot ${slot.name}, which ${slot.pinsRows ? "holds up the primary's VACUUM" : 'keeps WAL'}`;
-  const remedy = `agent sql -e "SELECT pg_drop_replication_slot('${slot.name}')"`;
+  const remedy = `agent sql -e "SELECT pg_catalog.pg_drop_replication_slot('${slot.name}')"`;
   return {
     ...say(slot.pinsRows ? 'degraded' : 'pass', because, remedy),
     warning: { kind: 'limits', because, remedy },
