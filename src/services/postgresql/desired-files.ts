@@ -2,6 +2,7 @@
 
 import { sha256 } from '../../lib/sha256.ts';
 import type { Facts } from '../../model/facts.ts';
+import type { FileState } from '../../model/files.ts';
 import type { Step } from '../../model/step.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { FileWant, Want } from '../../model/want.ts';
@@ -54,6 +55,9 @@ const merged = (input: Input, texts: Texts, before: Lines, now: Lines): Texts =>
   };
 };
 
+/** A link, or a file that is not UTF-8, is a person's doing. */
+const isUneditable = ({ type, text }: FileState): boolean => type !== 'absent' && text === undefined;
+
 /** The texts that the files should have, and the record of them. */
 const settled = (input: Input, disk: Disk, now: Lines, unit: UnitState | undefined): [Texts, Written] => {
   const texts = textsOf(disk);
@@ -61,13 +65,16 @@ const settled = (input: Input, disk: Disk, now: Lines, unit: UnitState | undefin
   const kept = merged(input, texts, before, now);
   const edits = editsIn(kept, now);
   const { corrections, restarts } = before;
+  // Rules that cannot be written stay due.
+  const written = isUneditable(disk.files.hba) ? { ...now, hba: before.hba } : now;
+  const isRestored = texts.hba !== undefined && mergeRules(texts.hba, before.hba, before.hba) !== texts.hba;
   if (input.options.drift !== 'correct' || describeEdits(edits) === '')
-    return [kept, { ...now, corrections, restarts }];
+    return [kept, { ...written, corrections: corrections + (isRestored ? 1 : 0), restarts }];
   // The files do not tell whether the server has started with such an edit, so that is assumed.
   const isCold = unit?.active === 'active' && [...edits.settings, ...edits.auto].some(needsRestart);
   return [
     { ...wholeTexts(now), auto: kept.auto && withoutSettings(kept.auto, edits.auto) },
-    { ...now, corrections: corrections + 1, restarts: restarts + (isCold ? 1 : 0) },
+    { ...written, corrections: corrections + 1, restarts: restarts + (isCold ? 1 : 0) },
   ];
 };
 
@@ -77,8 +84,7 @@ const settingsFiles = (input: Input, texts: Texts, disk?: Disk): readonly FileWa
     const [text, found] = [texts[key], disk?.files[key]];
     // The server writes postgresql.auto.conf too, so the agent touches it only to take a line out.
     if (text === undefined || (key === 'auto' && text === found?.text)) return [];
-    // A link, or a file that is no text, is a person's doing.
-    if (found !== undefined && found.type !== 'absent' && found.text === undefined) return [];
+    if (found !== undefined && isUneditable(found)) return [];
     const { mode = 0o600, owner = own.owner, group = own.group } = found ?? {};
     const path = `${data}/${fileNames[key]}`;
     return [{ kind: 'file', path, mode, owner, group, content: [text], because: "the server's settings" }];

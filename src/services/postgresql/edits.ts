@@ -82,11 +82,12 @@ export const mergeSettings = (
 
 /**
  * New rules go to the end, because the first rule that matches counts, and people's rules are meant to. A rule for one user goes
- * before those of the agent that it must win over.
+ * before those of the agent that it must win over, and comes back if it is deleted.
  */
 export const mergeRules = (text: string, before: readonly string[], now: readonly string[]): string => {
   const gone = before.filter((rule) => !now.includes(rule));
-  const added = now.filter((rule) => !before.includes(rule) && !active(text).includes(rule));
+  const present = new Set(active(text));
+  const added = now.filter((rule) => (isUserRule(rule) || !before.includes(rule)) && !present.has(rule));
   if (gone.length + added.length === 0) return text;
   const insert = (lines: readonly string[], rule: string): readonly string[] => {
     const later = isUserRule(rule) ? now.slice(now.indexOf(rule) + 1) : [];

@@ -127,7 +127,7 @@ const restartOf = (host: Host, service: string, { failover, database }: Overview
     return `${onHost('agent rebuild --yes', host)} # agent explain shows the error, if you would rather fix that`;
   if (database?.protocol === 'postgresql')
     return onHost(
-      halted === 'stopped' ? "agent sql -e 'SELECT pg_wal_replay_resume()'" : 'agent explain',
+      halted === 'stopped' ? "agent sql -e 'SELECT pg_catalog.pg_wal_replay_resume()'" : 'agent explain',
       host,
     );
   if (halted === 'stopped' && client !== undefined) return onHost(`${client} 'START REPLICA'`, host);

@@ -3,6 +3,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pg from 'pg';
 import { afterAll, expect, it, vi } from 'vitest';
+import { diskFiles } from '../../../src/host/files/disk.ts';
+import { verdictOf } from '../../../src/services/postgresql/declared/verdict.ts';
+import { publishLimits } from '../../../src/services/postgresql/declared/limits.ts';
+import { usersOf } from '../../../src/services/postgresql/declared/options.ts';
 import type { Sql } from '../../../src/host/sql/port.ts';
 import { withPostgres } from '../../../src/host/sql/postgres.ts';
 import type { Facts } from '../../../src/model/facts.ts';
@@ -30,6 +34,7 @@ const sql: Sql = {
   query: (endpoint, ...rest) =>
     withPostgres({} as Sql).query({ ...endpoint, socket: join(server.top, '.s.PGSQL.5432') }, ...rest),
 };
+const ports = { sql, files: diskFiles({ root: '/', stateDirectory: server.top }) };
 const keys: Record<string, string> = {
   peer: 'p'.repeat(32),
   shop: 'shop',
@@ -39,7 +44,10 @@ const keys: Record<string, string> = {
 };
 const odd = `We"ird 'db`;
 const peersWith = (db: object) => ['i-2', 'i-3'].map((id) => by.peer(id, { services: { db: { ...db } } }));
+const closed = { path: '', rules: [], isLoaded: true, isEditable: true };
 let rules: readonly string[] = [];
+/** The check `declared`, for the last declaration. */
+let check: () => Promise<string>;
 
 /** Runs passes until one has no step, and returns its refusals. */
 const converge = async (users: object, more: Partial<Facts> = {}): Promise<readonly string[]> => {
@@ -52,15 +60,19 @@ const converge = async (users: object, more: Partial<Facts> = {}): Promise<reado
   const facts = by.facts('i-1', {
     secrets,
     published: { db: { readOnly: false } },
-    peers: peersWith({}),
+    peers: peersWith(publishLimits(usersOf(input.options), { hba: closed })),
     ...more,
   });
   const before = rules;
   rules = linesOf(input, facts.host).hba;
   writeFileSync(hba, mergeRules(readFileSync(hba, 'utf8'), before, rules));
   await server.sql('SELECT pg_reload_conf()');
+  check = async () => {
+    const { outcome, found } = verdictOf(input, facts, known(await readCatalog(ports, input, call), by.now));
+    return `${outcome}: ${found}`;
+  };
   for (let pass = 0; pass < 4; pass += 1) {
-    const wants = changeStages(input, facts, await readCatalog(sql, input, call)).flatMap((one) => one.wants);
+    const wants = changeStages(input, facts, await readCatalog(ports, input, call)).flatMap((one) => one.wants);
     const steps = wants.flatMap((want) =>
       want.kind === 'do' && want.step.kind === 'sql.run' ? [want.step] : [],
     );
@@ -146,6 +158,71 @@ it.for([
   await reports({}, more);
   await vi.waitFor(async () => expect(await as('reports', 'shop')).toContain(answer));
   expect(await as('app', 'crm')).toBe('ok');
+});
+
+const limited = { allow: ['192.0.2.0/24'] };
+
+/** Puts a person's line before all others. */
+const withLine = async (line: string, test: () => Promise<void>): Promise<void> => {
+  writeFileSync(hba, `${line}\n${readFileSync(hba, 'utf8')}`);
+  await test().finally(() => writeFileSync(hba, readFileSync(hba, 'utf8').slice(line.length + 1)));
+};
+
+it.for([
+  ['host all all 127.0.0.0/8 scram-sha-256', limited, 'from outside 192.0.2.0/24'],
+  ['host shop reports samehost scram-sha-256', limited, 'from outside'],
+  ['host all /^rep 127.0.0.0 255.0.0.0 scram-sha-256', limited, 'from outside'],
+  ['host all +reports all scram-sha-256', { require_tls: true }, 'without TLS'],
+  ['host all all 127.0.0.0/8 scram-sha-256', { allow: ['127.0.0.0/32'] }, 'from outside'],
+  ['host all all all scram-sha256', limited, 'has an error'],
+] as const)('names the line "%s", which lets a user with %j in', async ([line, more, words]) => {
+  await reports({});
+  await withLine(line, async () => {
+    await reports({}, more);
+    expect(await as('reports', 'shop')).toBe('ok');
+    expect(await check()).toMatch(new RegExp(`^degraded: .*line 1 of .*${words}`));
+  });
+});
+
+it.for([
+  'host all all 192.0.2.128/25 scram-sha-256',
+  'host all app,+twin all scram-sha-256',
+  'host replication all all scram-sha-256',
+])('accepts the line "%s", which does not', (line) =>
+  withLine(line, async () => {
+    await reports({}, limited);
+    expect(await as('reports', 'shop')).toContain('rejects connection');
+    expect(await check()).toBe('pass: as declared');
+  }),
+);
+
+it('gives a new user no login until its limits are in force on all members', async () => {
+  keys['late'] = 'late-pass';
+  const exists = () => server.sql("SELECT count(*) FROM pg_roles WHERE rolname = 'late' AND rolcanlogin");
+  await withLine('host all all all scram-sha-256', async () => {
+    await converge({ late: limited });
+    expect(await as('late', 'shop')).toContain('password authentication failed');
+  });
+  expect(await check()).toMatch(/^degraded: the server has not loaded/);
+  for (const published of [{}, { limitsInForce: [], declared: { 'user/late': 'same' } }])
+    await converge({ late: limited }, { peers: peersWith(published) });
+  expect(await exists()).toBe('0');
+  await converge({ late: limited });
+  expect([await exists(), await as('late', 'shop')]).toEqual(['1', expect.stringContaining('rejects connection')]);
+});
+
+it.for([
+  ['SET local_preload_libraries = nosuch', 'pass: as declared'],
+  ['SET idle_session_timeout = 1', 'pass: as declared'],
+  ['ALLOW_CONNECTIONS false', 'degraded: the grants in crm cannot be read'],
+] as const)('locks one user and grants to another after an owner has run ALTER DATABASE %s', async ([change, verdict]) => {
+  await converge({ twin: { grants: {} }, reports: { grants: {} } });
+  expect(await as('app', 'postgres', `ALTER DATABASE crm ${change}`)).toBe('ok');
+  await converge({ twin: { locked: true }, reports: { grants: { 'shop.orders': 'SELECT' } } });
+  expect(await as('twin', 'shop')).toContain('not permitted to log in');
+  expect(await as('reports', 'shop', 'TABLE orders')).toBe('ok');
+  expect(await check()).toContain(verdict);
+  await server.sql('ALTER DATABASE crm RESET ALL; ALTER DATABASE crm ALLOW_CONNECTIONS true');
 });
 
 it('limits the connections', async () => {

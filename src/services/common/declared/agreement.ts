@@ -63,5 +63,7 @@ export const withObjections = <C extends Difference>(
   facts: Pick<BaseFacts, 'peers' | 'roles'>,
 ): readonly C[] =>
   changes.map((change) =>
-    change.alters ? { ...change, objection: objectionTo(change.subject, own, service, facts) } : change,
+    change.alters
+      ? { ...change, objection: change.objection ?? objectionTo(change.subject, own, service, facts) }
+      : change,
   );

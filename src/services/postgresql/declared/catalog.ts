@@ -33,20 +33,47 @@ export interface Role {
   readonly actsAs: readonly { readonly database: string; readonly role: string }[];
 }
 
+/** A row of pg_hba_file_rules for connections over TCP. */
+export interface HbaRule {
+  readonly file: string;
+  readonly line: number;
+  /** Null: the line has an error, so the server loads nothing of the file. */
+  readonly type: string | null;
+  readonly isForAllDatabases: boolean;
+  /** The declared users that it is for. */
+  readonly users: readonly string[];
+  readonly address: string | null;
+  readonly netmask: string | null;
+  readonly method: string | null;
+}
+
 export interface Catalog {
+  readonly hba: {
+    readonly path: string;
+    /** Of the files as they are now, in their order. */
+    readonly rules: readonly HbaRule[];
+    readonly isLoaded: boolean;
+    readonly isEditable: boolean;
+  };
   readonly isWritable: boolean;
   /** A commit would be answered without waiting for a replica to connect. */
   readonly commitsFlow: boolean;
   readonly databases: readonly FoundDatabase[];
   readonly owners: readonly { readonly name: string; readonly isMarked: boolean }[];
   readonly roles: readonly Role[];
-  /** These two are read only on a primary. */
+  /** These three are read only on a primary. */
   readonly dueGrants: readonly {
     readonly user: string;
     readonly database: string;
     readonly statement: string;
   }[];
   readonly missingTables: readonly { readonly user: string; readonly table: string }[];
+  /** The databases whose grants were not compared. `isRefused`: by an error, and not for lack of time. */
+  readonly unread: readonly {
+    readonly database: string;
+    readonly because: string;
+    readonly isRefused: boolean;
+  }[];
 }
 
 export const named = <T extends { readonly name: string }>(

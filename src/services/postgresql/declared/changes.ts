@@ -10,6 +10,7 @@ import { loginOf } from '../login.ts';
 import type { Input } from '../options.ts';
 import { identifier, literal } from '../quote.ts';
 import { accepts, type Catalog, createdMark, named, ownerRoleOf } from './catalog.ts';
+import { loginObjection } from './limits.ts';
 import { type User, usersOf } from './options.ts';
 import { passwordOf, passwordProblem } from './passwords.ts';
 import { limitStatements, membershipStatements, ownedThrough } from './roles.ts';
@@ -61,7 +62,13 @@ const refusalOf = (
   ];
 };
 
-const userChange = (input: Input, catalog: Catalog, bundle: SecretBundle, user: User): readonly Change[] => {
+const userChange = (
+  input: Input,
+  catalog: Catalog,
+  bundle: SecretBundle,
+  user: User,
+  peers: BaseFacts['peers'],
+): readonly Change[] => {
   const { name } = user;
   const [subject, password, role] = [`user/${name}`, passwordOf(user, bundle), named(catalog.roles, name)];
   if (password === undefined) return [];
@@ -70,7 +77,8 @@ const userChange = (input: Input, catalog: Catalog, bundle: SecretBundle, user: 
   const refusal = refusalOf(catalog, user, password);
   if (refusal !== undefined) return refused(subject, ...refusal);
   const isComing = (database: string): boolean =>
-    !named(catalog.databases, database) && !named(catalog.owners, ownerRoleOf(database))?.isMarked;
+    (!named(catalog.databases, database) && !named(catalog.owners, ownerRoleOf(database))?.isMarked) ||
+    catalog.unread.some((one) => one.database === database && !one.isRefused);
   if (role === undefined && user.grants?.some(({ database }) => database !== undefined && isComing(database)))
     return [];
   const [memberships, limits] = [membershipStatements(catalog, user, role), limitStatements(user, role)];
@@ -86,12 +94,19 @@ const userChange = (input: Input, catalog: Catalog, bundle: SecretBundle, user: 
   return [
     {
       subject,
-      statements: [...(role ? [] : [`CREATE ROLE ${identifier(name)}`]), ...memberships],
+      // A lock does not wait for grants, which may fail.
+      statements: [
+        ...(role ? [] : [`CREATE ROLE ${identifier(name)}`]),
+        ...(role?.canLogin ? limits : []),
+        ...memberships,
+      ],
       ...(!hasPassword && { login: { name, password } }),
       grants,
-      limits,
+      limits: role?.canLogin ? [] : limits,
       because: role ? reasons.join('; ') : `${name} does not exist`,
       alters: role !== undefined,
+      objection:
+        role?.canLogin || user.locked ? undefined : loginObjection(user, catalog, input.service, peers),
     },
   ];
 };
@@ -112,7 +127,7 @@ export const versionsOf = ({ options }: Input, facts: Pick<BaseFacts, 'secrets'>
     }),
   );
 
-/** Databases come first. A user whose password is unknown is left out, and so is a new one whose database has yet to be made. */
+/** Databases come first. A user whose password is unknown is left out, and so is a new one whose database has yet to be made or read. */
 export const changesOf = (
   input: Input,
   facts: Pick<BaseFacts, 'secrets' | 'peers' | 'roles'>,
@@ -121,7 +136,9 @@ export const changesOf = (
   const bundle = lastKnown(facts.secrets)?.value;
   const changes = [
     ...databasesOf(input.options).flatMap((database) => databaseChange(catalog, database)),
-    ...(bundle ? usersOf(input.options).flatMap((user) => userChange(input, catalog, bundle, user)) : []),
+    ...(bundle
+      ? usersOf(input.options).flatMap((user) => userChange(input, catalog, bundle, user, facts.peers))
+      : []),
   ];
   return changes.length === 0 ? [] : withObjections(changes, versionsOf(input, facts), input.service, facts);
 };

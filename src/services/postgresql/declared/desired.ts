@@ -37,13 +37,16 @@ const wantsOf = (input: Input, facts: Facts, change: Change): readonly Want[] =>
             },
           },
         ];
+  // A step that fails ends its stage, so each try begins with another database.
+  const databases = [...Map.groupBy(grants, ({ database }) => database)];
+  const first = (facts.state.stages[`${input.service}/${subject}`]?.failures ?? 0) % (databases.length || 1);
   return [
     ...run('declared', statements),
     ...run(
       'password',
       login ? atOnce(passwordStatements(login.name, login.password, uniqueOf(facts, subject))) : [],
     ),
-    ...[...Map.groupBy(grants, ({ database }) => database)].flatMap(([database, due]) =>
+    ...[...databases.slice(first), ...databases.slice(0, first)].flatMap(([database, due]) =>
       run(`grants/${database}`, atOnce(due.map(({ statement }) => statement)), database),
     ),
     ...run('limits', limits),

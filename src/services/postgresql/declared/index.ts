@@ -4,20 +4,21 @@ import { isMoving } from '../../../failover/election/outage.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
-import { type CheckVerdict, timed } from '../../common/check-verdict.ts';
+import { timed } from '../../common/check-verdict.ts';
 import { missingKeyStages } from '../../common/declared/stages.ts';
-import { notSeen, verdictOn } from '../../common/declared/verdict.ts';
 import { attempt, withinAfterStartup } from '../../common/observe.ts';
 import { roleNotes } from '../../common/replication/notes.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { accepts, type Catalog, named } from './catalog.ts';
-import { changesOf, versionsOf } from './changes.ts';
+import { versionsOf } from './changes.ts';
 import { changeStages } from './desired.ts';
+import { publishLimits } from './limits.ts';
 import { readCatalog } from './observe.ts';
 import { declares, usersOf } from './options.ts';
 import { passwordOf } from './passwords.ts';
 import { pendingLogins, urlsOf } from './urls.ts';
 import { declaredProblems } from './validate.ts';
+import { verdictOf } from './verdict.ts';
 
 interface Seen {
   readonly catalog?: Reading<Catalog>;
@@ -30,8 +31,8 @@ const keysOf = ({ options }: Input): string[] => [
 const isChanging = ({ service }: Input, base: BaseFacts): boolean =>
   isMoving(base) || base.state.notes[roleNotes.opening(service)]?.['phase'] === 'opening';
 
-const observe = (input: Input, base: BaseFacts, { sql }: ServicePorts, ctx: CallContext) =>
-  attempt(base.at, () => readCatalog(sql, input, withinAfterStartup(ctx, 1_500), isChanging(input, base)));
+const observe = (input: Input, base: BaseFacts, ports: ServicePorts, ctx: CallContext) =>
+  attempt(base.at, () => readCatalog(ports, input, withinAfterStartup(ctx, 1_500), isChanging(input, base)));
 
 /** A rotation waits for `keysPending`, and dependents for `pendingLogins`. */
 const publish = (input: Input, reading: Reading<Catalog>, facts: BaseFacts, own: JsonObject): JsonObject => {
@@ -43,21 +44,12 @@ const publish = (input: Input, reading: Reading<Catalog>, facts: BaseFacts, own:
   return {
     ...own,
     declared: versionsOf(input, facts),
+    ...(catalog && publishLimits(usersOf(input.options), catalog)),
     passwordKeys: keysOf(input),
     pendingLogins: [own['pendingLogins'] ?? [], pendingLogins(input, bundle, catalog)].flat(),
     ...(!isApplied && { keysPending: true }),
   };
 };
-
-const verdictOf = (input: Input, base: BaseFacts, reading: Reading<Catalog>): CheckVerdict =>
-  reading.kind === 'unknown'
-    ? notSeen(reading.because)
-    : verdictOn({
-        isWritable: reading.value.isWritable,
-        changes: changesOf(input, base, reading.value),
-        keyless: usersOf(input.options).filter((user) => !passwordOf(user, lastKnown(base.secrets)?.value)),
-        waiting: reading.value.missingTables,
-      });
 
 export const withDeclared = <Observed extends object>(
   server: Profile<PostgresqlOptions, Observed>,

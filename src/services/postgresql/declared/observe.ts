@@ -1,13 +1,18 @@
 /** Reads the declared databases and users from this host's server. */
-import type { Sql } from '../../../host/sql/port.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Files } from '../../../host/files/port.ts';
+import type { Row, Sql } from '../../../host/sql/port.ts';
+import { messageOf } from '../../../lib/message.ts';
 import type { CallContext } from '../../../model/call.ts';
+import { ProviderError } from '../../../model/errors.ts';
 import { databasesOf } from '../../common/declared/options.ts';
 import { databaseOf, type Input } from '../options.ts';
 import { socketOf } from '../places.ts';
 import { literal } from '../quote.ts';
-import { type Catalog, createdMark, ownerRoleOf } from './catalog.ts';
+import { type Catalog, createdMark, type HbaRule, ownerRoleOf } from './catalog.ts';
 import { dueGrantsQuery, missingTablesQuery } from './grants.ts';
-import { usersOf } from './options.ts';
+import { isLimited } from './limits.ts';
+import { type User, usersOf } from './options.ts';
 import { accountTable, verifierDigest } from './passwords.ts';
 
 const among = (names: readonly string[]): string => `IN (${names.map(literal).join(', ') || 'NULL'})`;
@@ -56,14 +61,76 @@ const catalogQuery = (
   'owners', ${list(`SELECT rolname AS name, (shobj_description(oid, 'pg_authid') = '${createdMark}') IS TRUE AS "isMarked"
     FROM pg_authid WHERE rolname ${among(databases.map(ownerRoleOf))}`)},
   'roles', ${list(rolesQuery(users))}) AS catalog,
-  array_to_json(ARRAY(SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 AND datname ${among(databases)})) AS open`;
+  array_to_json(ARRAY(SELECT datname FROM pg_database WHERE datconnlimit <> -2 AND datname ${among(databases)})) AS open`;
+
+/** Since version 16 a name may be a regular expression, and a rule may come from an included file. */
+const hbaQuery = (users: readonly User[]): string => `SELECT current_setting('hba_file') AS path,
+  extract(epoch FROM pg_conf_load_time()) * 1000 AS loaded,
+  ${list(`SELECT coalesce(to_json(r) ->> 'file_name', current_setting('hba_file')) AS file, line_number AS line, type,
+      'all' = ANY (database) AS "isForAllDatabases", address, netmask, auth_method AS method,
+      ARRAY(SELECT who FROM json_array_elements_text(${literal(JSON.stringify(users.map(({ name }) => name)))}) who, unnest(user_name) word
+        WHERE word IN ('all', who) OR CASE left(word, 1)
+          WHEN '/' THEN who ~ substr(word, 2)
+          WHEN '+' THEN coalesce(pg_has_role(to_regrole(quote_ident(who)), to_regrole(quote_ident(substr(word, 2))), 'MEMBER'), auth_method <> 'reject')
+        END) AS users
+    FROM pg_hba_file_rules r WHERE type IS NULL OR type <> 'local' AND database <> '{replication}'`)} AS rules`;
 
 /** The planner overestimates these queries, and would compile them. */
 const session = ['SET jit = off; SET statement_timeout = 2000'];
 
+interface Ports {
+  readonly sql: Sql;
+  readonly files: Pick<Files, 'inspect' | 'changedAt'>;
+}
+
+/** The server shows the rules of the files, not those that it has loaded. They are the same if no file has changed since. */
+const hbaOf = async ({ files }: Ports, row: Row | undefined): Promise<Catalog['hba']> => {
+  const path = String(row?.['path']);
+  const rules: readonly HbaRule[] = JSON.parse(String(row?.['rules']));
+  const paths = [...new Set([path, ...rules.map(({ file }) => file)])];
+  const times = await Promise.all(paths.map((one) => files.changedAt(one, { follow: true })));
+  return {
+    path,
+    rules,
+    isLoaded: times.every((time) => time !== undefined && time <= Number(row?.['loaded'])),
+    isEditable: (await files.inspect(path, { text: true })).text !== undefined,
+  };
+};
+
+type Grants = Pick<Catalog, 'dueGrants' | 'missingTables' | 'unread'>;
+
+/** Never rejects, because an owner can close its database to the agent. */
+const readGrants = async (
+  { sql }: Ports,
+  target: { readonly socket: string; readonly database: string },
+  users: readonly User[],
+  ctx: CallContext,
+): Promise<Grants> => {
+  const { database } = target;
+  const questions = [session, [dueGrantsQuery(database, users)], [missingTablesQuery(database, users)]];
+  try {
+    const [, due = [], missing = []] = await sql.query(target, questions, ctx);
+    return {
+      dueGrants: due.map(({ who, statement }) => ({
+        user: String(who),
+        database,
+        statement: String(statement),
+      })),
+      missingTables: missing.map(({ who, name }) => ({ user: String(who), table: String(name) })),
+      unread: [],
+    };
+  } catch (error) {
+    const isRefused = error instanceof ProviderError && ['invalid', 'denied'].includes(error.fault);
+    return { dueGrants: [], missingTables: [], unread: [{ database, because: messageOf(error), isRefused }] };
+  }
+};
+
+/** Databases are visited in turn, to spare connections. The next one waits this long at most, ms. */
+const turnMs = 200;
+
 /** Rejects when the server does not answer. `isMoving`: clients wait for this pass, so a primary's databases are not visited. */
 export const readCatalog = async (
-  sql: Sql,
+  ports: Ports,
   input: Input,
   ctx: CallContext,
   isMoving = false,
@@ -74,20 +141,24 @@ export const readCatalog = async (
     databases,
     users.map(({ name }) => name),
   );
-  const [, , [row] = []] = await sql.query({ socket }, [session, [loadRecords], [query]], ctx);
-  const shared: Omit<Catalog, 'dueGrants' | 'missingTables'> = JSON.parse(String(row?.['catalog']));
+  const questions = [session, [loadRecords], [query], [hbaQuery(users.filter(isLimited))]];
+  const [, , [row] = [], [hba] = []] = await ports.sql.query({ socket }, questions, ctx);
+  const shared: Omit<Catalog, keyof Grants | 'hba'> = JSON.parse(String(row?.['catalog']));
   if (shared.isWritable && isMoving) throw new Error('the primary is changing');
   const granted = users.filter(({ grants }) => grants !== undefined);
   const open: readonly string[] =
     shared.isWritable && granted.length > 0 ? JSON.parse(String(row?.['open'])) : [];
-  const dueGrants: Catalog['dueGrants'][number][] = [];
-  const missingTables: Catalog['missingTables'][number][] = [];
+  const visits: Promise<Grants>[] = [];
   for (const database of open) {
-    const questions = [session, [dueGrantsQuery(database, granted)], [missingTablesQuery(database, granted)]];
-    const [, due = [], missing = []] = await sql.query({ socket, database }, questions, ctx);
-    for (const { who, statement } of due)
-      dueGrants.push({ user: String(who), database, statement: String(statement) });
-    for (const { who, name } of missing) missingTables.push({ user: String(who), table: String(name) });
+    visits.push(readGrants(ports, { socket, database }, granted, ctx));
+    await Promise.race([visits.at(-1), sleep(turnMs, undefined, { ref: false })]);
   }
-  return { ...shared, dueGrants, missingTables };
+  const found = await Promise.all(visits);
+  return {
+    ...shared,
+    hba: await hbaOf(ports, hba),
+    dueGrants: found.flatMap(({ dueGrants }) => dueGrants),
+    missingTables: found.flatMap(({ missingTables }) => missingTables),
+    unread: found.flatMap(({ unread }) => unread),
+  };
 };

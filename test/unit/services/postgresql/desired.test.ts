@@ -129,3 +129,24 @@ it.for([
 it('may be named postgres', async () => {
   expect((await load({}, 'postgres')).warnings).toEqual([]);
 });
+
+describe('rules of pg_hba.conf', () => {
+  it('stay due while the file is not UTF-8', () => {
+    const [sample, options] = [running(), { listen: ['*'], allow: ['192.0.2.0/24'] }];
+    sample.undecodable = 'hba';
+    sample.cycle(options);
+    expect(sample.texts.hba).not.toContain('192.0.2.0/24');
+    sample.undecodable = undefined;
+    expect(sample.cycle(options)).toEqual(['reload']);
+    expect(sample.texts.hba).toContain('192.0.2.0/24');
+  });
+
+  it("come back, and are loaded, if they are a user's limits", () => {
+    const options = { users: { app: { allow: ['192.0.2.0/24'], require_tls: true } } };
+    const sample = running(options);
+    const { hba = '' } = sample.texts;
+    sample.texts.hba = hba.replaceAll(/^.*"app".*\n/gm, '');
+    expect(sample.cycle(options)).toEqual(['reload']);
+    expect(sample.texts.hba).toBe(hba);
+  });
+});

@@ -41,6 +41,8 @@ export const blank: Partial<Disk> = {
 
 export class Sample {
   texts: { [key in FileKey]?: string } = {};
+  /** The file that is not UTF-8. */
+  undecodable: FileKey | undefined;
   disk: Partial<Disk> = {};
   seen: Partial<Observed> = {};
   facts = {
@@ -53,6 +55,7 @@ export class Sample {
   get observed(): Observed {
     const files = Object.keys(fileNames).map((key) => {
       const text = this.texts[key as FileKey];
+      if (key === this.undecodable) return [key, { path: key, type: 'file' }];
       return [key, text === undefined ? { path: key, type: 'absent' } : { path: key, type: 'file', text }];
     });
     const disk: Disk = {

@@ -1,0 +1,110 @@
+/** Whether a server's own rules enforce `allow` and `require_tls`, and whether all members' do. Pure. */
+import { BlockList, isIPv6 } from 'node:net';
+import { isFields } from '../../../lib/json.ts';
+import type { JsonObject } from '../../../model/json.ts';
+import type { PeerAnswer } from '../../../model/peer.ts';
+import { hashOf } from '../desired-files.ts';
+import type { Catalog, HbaRule } from './catalog.ts';
+import type { User } from './options.ts';
+
+export const isLimited = ({ allow, require_tls }: User): boolean =>
+  allow !== undefined || require_tls === true;
+
+const familyOf = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
+
+/** Undefined for a mask with holes, which is no network. */
+const prefixOf = (mask: string): number | undefined => {
+  const [radix, width] = isIPv6(mask) ? [16, 16] : [10, 8];
+  const bits = mask.split(/[.:]/).map((part) =>
+    Number.parseInt(part || '0', radix)
+      .toString(2)
+      .padStart(width, '0'),
+  );
+  return /^(1*)0*$/.exec(bits.join(''))?.[1]?.length;
+};
+
+/** A host name or a keyword such as samenet has no mask, and may stand for any address. */
+const isWithin = ({ address, netmask }: HbaRule, network: string): boolean => {
+  const [base = '', prefix] = network.split('/');
+  if (address === null || netmask === null || familyOf(address) !== familyOf(base)) return false;
+  const allowed = new BlockList();
+  allowed.addSubnet(base, Number(prefix), familyOf(base));
+  return (prefixOf(netmask) ?? -1) >= Number(prefix) && allowed.check(address, familyOf(address));
+};
+
+/** The first rule that matches a login decides it. */
+const openingFor = ({ name, allow, require_tls }: User, rules: readonly HbaRule[]): string | undefined => {
+  let isPlainRejected = false;
+  for (const rule of rules.filter(({ users }) => users.includes(name))) {
+    if (rule.method === 'reject') {
+      if (!rule.isForAllDatabases || rule.address !== 'all') continue;
+      if (rule.type === 'host') return undefined;
+      isPlainRejected ||= rule.type === 'hostnossl';
+    } else if (require_tls && rule.type !== 'hostssl' && !isPlainRejected)
+      return `line ${rule.line} of ${rule.file} lets ${name} in without TLS`;
+    else if (allow?.every((network) => !isWithin(rule, network)))
+      return `line ${rule.line} of ${rule.file} lets ${name} in from outside ${allow.join(', ')}`;
+  }
+  return undefined;
+};
+
+export interface Gap {
+  readonly because: string;
+  readonly remedy: string;
+}
+
+const reload = "agent sql -e 'SELECT pg_catalog.pg_reload_conf()'";
+
+/** Undefined if this server enforces the user's limits. */
+export const gapOf = (user: User, { hba }: Pick<Catalog, 'hba'>): Gap | undefined => {
+  if (!isLimited(user)) return undefined;
+  const broken = hba.rules.find(({ type }) => type === null);
+  if (broken !== undefined)
+    return {
+      because: `the limits of ${user.name} cannot be loaded, because line ${broken.line} of ${broken.file} has an error`,
+      remedy: `correct that line, then: ${reload}`,
+    };
+  const opening = openingFor(user, hba.rules);
+  if (opening !== undefined)
+    return {
+      because: opening,
+      remedy: hba.isEditable
+        ? `move that line below those for "${user.name}", then: ${reload}`
+        : `the agent cannot add its rules to ${hba.path}, which is a link or is not in UTF-8: save it as a plain UTF-8 file`,
+    };
+  return hba.isLoaded
+    ? undefined
+    : {
+        because: `the server has not loaded ${hba.path}, with the limits of ${user.name}, since it changed`,
+        remedy: reload,
+      };
+};
+
+const limitsId = ({ name, allow, require_tls = false }: User): string =>
+  hashOf([name, allow?.toSorted(), require_tls]);
+
+export const publishLimits = (users: readonly User[], catalog: Pick<Catalog, 'hba'>): JsonObject => ({
+  limitsInForce: users.filter((user) => isLimited(user) && gapOf(user, catalog) === undefined).map(limitsId),
+});
+
+/** Release 0.3.0, and a member whose server is down, tell only whether they declare the user. */
+const enforces = ({ limitsInForce, declared }: JsonObject, user: User): boolean =>
+  Array.isArray(limitsInForce)
+    ? limitsInForce.includes(limitsId(user))
+    : isFields(declared) && `user/${user.name}` in declared;
+
+/** Why the user may not be given its login yet. Replicas get the role at once, but each has its own rules. */
+export const loginObjection = (
+  user: User,
+  catalog: Pick<Catalog, 'hba'>,
+  service: string,
+  peers: readonly PeerAnswer[],
+): string | undefined => {
+  if (!isLimited(user)) return undefined;
+  const lacking = peers.flatMap(({ instance, status }) => {
+    const published = status?.services[service];
+    return published === undefined || enforces(published, user) ? [] : [status?.about?.hostname ?? instance];
+  });
+  const all = [...(gapOf(user, catalog) === undefined ? [] : ['this host']), ...lacking];
+  return all.length === 0 ? undefined : `its limits are not in force on ${all.join(', ')}`;
+};
