@@ -5,7 +5,7 @@ import { top } from '../../../lab/bed/paths.ts';
 import { defaultScenarios, lanes, suites } from './suites.ts';
 
 export interface Result {
-  /** Of the wall clock, in its last run that passed, beside another scenario. Absent: it has not passed yet. */
+  /** Of the wall clock, in its last run that passed, beside another scenario unless it runs alone. Absent: it has not passed yet. */
   readonly seconds?: number;
   /** `at` is the time of the run. */
   readonly passed?: { readonly commit: string; readonly at: string };
@@ -34,6 +34,9 @@ const assumedSeconds = 180;
 export const costOf = ({ seconds }: Result): number => seconds ?? assumedSeconds;
 export const fileOf = (name: string): string => `test/${name}.test.ts`;
 export const isLong = ({ name }: Scenario): boolean => !defaultScenarios.has(name);
+
+/** Their JVMs start again and again. Beside another scenario they miss their deadlines, and both take longer than in turn. */
+export const runsAlone = ({ name }: Scenario): boolean => /^e2e\/pulsar(-life)?\//.test(name);
 
 /** The first sentence of the comment that opens a file. */
 export const aboutOf = (source: string): string => {
@@ -106,11 +109,11 @@ export const longestFirst = (scenarios: readonly Scenario[]): readonly Scenario[
 /** Until the last of them has ended, if each takes the lane that is free first. */
 export const queueSeconds = (scenarios: readonly Scenario[]): number => {
   const ends = Array.from({ length: lanes }, () => 0);
-  for (const scenario of longestFirst(scenarios)) {
+  for (const scenario of longestFirst(scenarios.filter((one) => !runsAlone(one)))) {
     const first = Math.min(...ends);
     ends[ends.indexOf(first)] = first + costOf(scenario);
   }
-  return Math.max(...ends);
+  return scenarios.filter(runsAlone).reduce((sum, one) => sum + costOf(one), Math.max(...ends));
 };
 
 export const defaultRunSeconds = ({ before, scenarios }: Catalog): number =>

@@ -14,6 +14,7 @@ import {
   storedCatalog,
   withRun,
 } from '../../support/runner/catalog.ts';
+import { runQueue } from '../../support/runner/queue.ts';
 import { budgetMinutes, defaultScenarios } from '../../support/runner/suites.ts';
 
 describe('test/catalog.json', () => {
@@ -68,6 +69,17 @@ describe('the queue', () => {
   it('takes as long as its fuller lane', () => {
     expect(queueSeconds([scenario('a', 30), scenario('b', 100), scenario('c', 40)])).toBe(100);
     expect(queueSeconds([scenario('a', 60), scenario('b', 100), scenario('c', 70)])).toBe(130);
+  });
+
+  it('gives a Pulsar cluster on hosts the whole machine', async () => {
+    const all = [scenario('a', 30), scenario('e2e/pulsar/x', 20), scenario('b', 40)];
+    const events: string[] = [];
+    await runQueue(all, async ({ name }) => {
+      events.push(name);
+      await Promise.resolve();
+      events.push('end');
+    });
+    expect([events.join(' '), queueSeconds(all)]).toEqual(['e2e/pulsar/x end b a end end', 60]);
   });
 
   it('has first what failed, never passed, or passed longest ago, as far as it fits', () => {
