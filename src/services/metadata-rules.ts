@@ -1,7 +1,7 @@
 /** For each kind of service: when its server is kept from the instance metadata, and which of its features need it. */
 
 import type { ProfileInput } from '../engine/profile/profile.ts';
-import { isSecureByDefault } from '../failover/lossless/origin.ts';
+import { isSecureByDefault, originOf } from '../failover/lossless/origin.ts';
 import { onceEach } from '../lib/once-each.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
@@ -19,6 +19,8 @@ import type { Observed as MysqlObserved } from './mysql/observed.ts';
 import type { MysqlOptions } from './mysql/options.ts';
 import { paths } from './orchestrator/paths.ts';
 import { backupKeys } from './postgresql/backup/options.ts';
+import { memberPlacesOf } from './postgresql/cluster/places.ts';
+import { hardenedDefaults } from './postgresql/observed.ts';
 import type { PostgresqlOptions } from './postgresql/options.ts';
 import type { Observed as BrokerObserved } from './pulsar/broker/observed.ts';
 import { unitName as brokerUnit } from './pulsar/broker/places.ts';
@@ -60,10 +62,11 @@ export const router: MetadataRules<unknown, object> = { unit: ({ service }) => u
 
 export const postgresql: MetadataRules<PostgresqlOptions, object> = {
   unit: ({ service }) => unitNameOf(service),
-  denies: ({ service, config, options }, { secrets }, isNew) =>
+  helpers: (input) => [memberPlacesOf(input).fillUnit],
+  denies: ({ service, config, options }, { secrets, roles }, isNew) =>
     backupKeys(options.backup).length > 0 && lastKnown(secrets) === undefined
       ? undefined
-      : isNew || asksForTls(config.services[service]?.options['tls']),
+      : isNew || (options.replication === true && (originOf(lastKnown(roles)?.value)?.defaults ?? 0) >= hardenedDefaults) || asksForTls(config.services[service]?.options['tls']),
   feature: ({ options }, { secrets }) => {
     const credentials = lastKnown(secrets)?.value.credentials;
     return credentials && backupKeys(options.backup).some((key) => credentials[key] === undefined)

@@ -12,6 +12,8 @@ import { textFile } from './desired-files.ts';
 export interface MetadataRules<Options, Observed> {
   /** The unit of the server, if there is one. */
   readonly unit: (input: ProfileInput<Options>, observed: Observed) => string | undefined;
+  /** Other units that run the server's programs, and get its rule. */
+  readonly helpers?: (input: ProfileInput<Options>) => readonly string[];
   /** Only the option denies access. */
   readonly isOptIn?: true;
   /** Whether access is denied without the option; undefined while that is not known. `isNew`: no earlier release ran the service. */
@@ -42,7 +44,7 @@ const withDropIn = (stage: DesiredStage, decision: MetadataDecision): DesiredSta
   const { unit } = decision;
   const at = stage.wants.findIndex((want) =>
     want.kind === 'file'
-      ? want.path.startsWith(`/etc/systemd/system/${unit}`)
+      ? ['/etc', '/run'].some((top) => want.path.startsWith(`${top}/systemd/system/${unit}`))
       : want.kind === 'unit' && want.name === unit && want.running,
   );
   return at < 0 ? stage : { ...stage, wants: stage.wants.toSpliced(at, 0, dropInOf(unit, decision)) };
@@ -104,8 +106,9 @@ export const withMetadataRules = <Options, Observed extends object>(
         decision.access === 'deny' ||
         seen.hasMetadataDropIn ||
         deniesByDefault(input, facts, seen, decision.unit);
+      const decisions = [decision, ...(rules.helpers?.(input) ?? []).map((unit) => ({ ...decision, unit }))];
       return stages.map((stage) =>
-        hasFile && stage.name === input.service ? withDropIn(stage, decision) : stage,
+        hasFile && stage.name === input.service ? decisions.reduce(withDropIn, stage) : stage,
       );
     },
     publish: (input, seen, facts) => {

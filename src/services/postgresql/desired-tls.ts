@@ -5,6 +5,7 @@ import type { FileWant, Want } from '../../model/want.ts';
 import { ownerOf } from '../common/places.ts';
 import { type TlsMode, tlsSettingsOf } from '../common/tls-option.ts';
 import { refuse, waitFor } from '../common/wants.ts';
+import { memberPlacesOf } from './cluster/places.ts';
 import { type DataMarker, isNewData, type TlsSeen } from './observed.ts';
 import type { PostgresqlOptions } from './options.ts';
 import { type Input, manualTls, tlsSettings } from './options.ts';
@@ -27,6 +28,9 @@ export const tlsLines = (input: Input): Lines['settings'] =>
     tlsSettings.map((name) => [name, line(name, name === 'ssl' ? 'on' : placesOf(input).certificate)]),
   );
 
+/** By it, a cluster's server verifies the certificates of the other members. */
+export const memberAuthorityLine = (input: Input): string => line('ssl_ca_file', memberPlacesOf(input).authority);
+
 export const hasTlsLines = (input: Input, settings: Lines['settings'] = {}): boolean =>
   settings['ssl_cert_file'] === tlsLines(input)['ssl_cert_file'];
 
@@ -36,7 +40,7 @@ export const withoutTlsLines = (
   settings: Lines['settings'] | undefined,
 ): Lines['settings'] | undefined =>
   settings !== undefined && hasTlsLines(input, settings)
-    ? Object.fromEntries(Object.entries(settings).filter(([name]) => !tlsSettings.includes(name)))
+    ? Object.fromEntries(Object.entries(settings).filter(([name, text]) => !tlsSettings.includes(name) && text !== memberAuthorityLine(input)))
     : settings;
 
 export const problemWants = ({ service }: Input, { problem }: TlsSeen): readonly Want[] => {

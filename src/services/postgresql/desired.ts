@@ -50,6 +50,9 @@ export const programOf = (input: Input, bin: string): Program => {
 interface AsMember {
   /** For an empty data directory. `create` runs initdb. */
   readonly creating: (create: readonly Want[]) => readonly Want[];
+  readonly lines?: (single: Lines) => Lines;
+  /** What those lines name. */
+  readonly certificates?: readonly Want[];
   readonly running?: (single: Program, reads: readonly FileWant[]) => readonly Want[];
   /** In place of setting up the application's login. */
   readonly login?: readonly Want[] | undefined;
@@ -96,7 +99,7 @@ export const groundWants = (input: Input, { hasSocketFolder }: Disk): readonly W
 /** Reloads settings and certificate. Follows the disk, so that a reload is not lost when the agent exits between the two. */
 const reloadWants = ({ input, facts, observed, disk, binaries }: Own): readonly Want[] => {
   const key = `${input.service}.reloaded`;
-  const hash = hashOf(`${disk.files.record.text ?? ''}${observed.tls?.onDisk?.certificate.chain ?? ''}`);
+  const hash = hashOf([disk.files.record.text, observed.tls?.onDisk?.certificate.chain, observed.cluster?.certificate?.trust].join(''));
   if (facts.state.notes[key]?.hash === hash) return [];
   const { data, as } = placesOf(input);
   const id = `${input.service}/command.run/reload`;
@@ -140,7 +143,8 @@ const serverWants = (own: Own, lines: Lines): readonly Want[] => {
   const unit = lastKnown(observed.unit)?.value;
   const { tls } = observed;
   const settings = { ...lines.settings, ...(tls && tlsLines(input)) };
-  const { files, reads } = filesOf(input, disk, { ...lines, settings }, unit);
+  const single = { ...lines, settings };
+  const { files, reads } = filesOf(input, disk, own.member?.lines?.(single) ?? single, unit);
   const program = programOf(input, binaries.bin);
   const asMember = own.member?.running?.(program, reads);
   const running = asMember ?? programWants(input, { program, reads, bootId: facts.host.bootId });
@@ -158,6 +162,7 @@ const serverWants = (own: Own, lines: Lines): readonly Want[] => {
   const guarded = asMember ?? running.map((want) => (want.kind === 'unit' ? { ...want, ...back } : want));
   return [
     ...(tls ? certificateWants(input, tls) : []),
+    ...(own.member?.certificates ?? []),
     ...files,
     ...guarded,
     ...(restarts ? [again] : readyWants(own)),

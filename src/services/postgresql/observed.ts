@@ -1,7 +1,7 @@
 /** The types of one observation of a PostgreSQL service. */
 
 import type { FileState } from '../../model/files.ts';
-import type { Reading } from '../../model/reading.ts';
+import { lastKnown, type Reading } from '../../model/reading.ts';
 import type { Secret } from '../../model/secret.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Certificate } from '../../tls/certificates.ts';
@@ -21,6 +21,9 @@ export interface DataMarker {
   /** The generation of defaults at the initdb. Absent before 3, which brought TLS. */
   readonly defaults?: number;
 }
+
+/** The generation of data that is made now. Its cluster's members verify each other, and may not reach the instance metadata. */
+export const hardenedDefaults = 4;
 
 export const isNewData = ({ defaults = 0 }: DataMarker): boolean => defaults >= 3;
 
@@ -87,6 +90,12 @@ export interface Observed {
   /** Absent for a single server. */
   readonly cluster?: MemberSeen;
 }
+
+/** The generation of this host's data; undefined without data. Copies and backups keep it. */
+export const defaultsOf = ({ disk }: Observed): number | undefined => {
+  const marker = lastKnown(disk)?.value.marker;
+  return marker?.kind === 'ok' ? (marker.value.defaults ?? 0) : undefined;
+};
 
 export const textsOf = ({ files }: Disk): Texts =>
   Object.fromEntries(Object.entries(files).map(([key, { text }]) => [key, text]));

@@ -83,6 +83,12 @@ export const optionsSchema = z.strictObject({
     .enum(['lossless', 'async'])
     .optional()
     .describe('with replication: whether a commit waits for a replica; absent: lossless'),
+  verify_members: z
+    .boolean()
+    .optional()
+    .describe(
+      "with replication: members need a certificate to log in to each other, and check the address in each other's; absent: true for data that release 0.4.0 or a later one created",
+    ),
   maintenance_window: windowOption,
   ...followUpFields,
 });
@@ -167,6 +173,7 @@ const tlsProblem = (options: PostgresqlOptions): string | undefined => {
 
 const clusterOptionsIn = ({
   durability,
+  verify_members,
   maintenance_window,
   tags,
   route53,
@@ -176,6 +183,7 @@ const clusterOptionsIn = ({
 }: PostgresqlOptions): readonly string[] =>
   Object.entries({
     durability,
+    verify_members,
     maintenance_window,
     tags,
     route53,

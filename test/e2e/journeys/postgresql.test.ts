@@ -22,7 +22,7 @@ import {
   windowIn,
 } from '../../support/journey/database.ts';
 import { operate } from '../../support/journey/steps.ts';
-import { expectFenced, fillsOf, patiently } from '../../support/postgresql/cluster.ts';
+import { asReplicator, deniedTo, expectFenced, fillsOf, patiently, untilCertificateNeeded } from '../../support/postgresql/cluster.ts';
 
 const yaml = hurried(
   `${postgresqlYaml}      databases: [crm]
@@ -71,6 +71,15 @@ step('three blank hosts form a cluster whose commits wait for a quorum, over TLS
   const replicas = `SELECT string_agg(sync_state || ' ' || ssl, ', ')
     FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE state = 'streaming'`;
   expect(await sql(primary, replicas)).toBe('quorum true, quorum true');
+});
+
+step('the key replication needs a certificate, and no server may reach the instance metadata', async () => {
+  const [primary, one] = await roles();
+  await untilCertificateNeeded(life.hosts);
+  for (const more of ['sslmode=disable', 'sslmode=disable replication=true', 'dbname=crm'])
+    expect(await asReplicator(one, primary, more)).toContain('rejects');
+  for (const host of life.hosts) expect(await deniedTo(host, 'hostkeel-db')).toContain('169.254.169.254');
+  expect(await deniedTo(one, 'hostkeel-db.fill')).toContain('169.254.169.254');
 });
 
 step('a declared user writes through the router', async () => {

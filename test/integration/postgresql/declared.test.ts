@@ -34,7 +34,7 @@ const sql: Sql = {
   query: (endpoint, ...rest) =>
     withPostgres({} as Sql).query({ ...endpoint, socket: join(server.top, '.s.PGSQL.5432') }, ...rest),
 };
-const ports = { sql, files: diskFiles({ root: '/', stateDirectory: server.top }) };
+const ports = { sql, files: diskFiles({ root: '/', state: server.top }) };
 const keys: Record<string, string> = {
   peer: 'p'.repeat(32),
   shop: 'shop',

@@ -77,3 +77,18 @@ export const reconfigure = async (hosts: readonly Host[], yaml: string): Promise
     await host.run(['systemctl', 'reload', '--no-block', 'hostkeel']);
   }
 };
+
+/** Logs in with the key replication, as somebody who has stolen it would. Returns `ok`, or the server's refusal. */
+export const asReplicator = async (from: Host, to: Host, more = ''): Promise<string> => {
+  const conninfo = `host=${to.address} user=hostkeel_replication dbname=postgres passfile=/etc/hostkeel-db/pgpass ${more}`;
+  const { code, stderr } = await from.exec(['psql', '-Xw', conninfo, '-c', 'SHOW port']);
+  return code === 0 ? 'ok' : stderr;
+};
+
+export const untilCertificateNeeded = async (hosts: readonly Host[]): Promise<void> => {
+  for (const host of hosts)
+    await expect.poll(() => asReplicator(host, host), patiently).toContain('requires a valid client certificate');
+};
+
+export const deniedTo = async (host: Host, unit: string): Promise<string> =>
+  (await host.run(['systemctl', 'show', '--value', '--property=IPAddressDeny', unit])).trim();

@@ -36,12 +36,15 @@ export const passwordFile = (input: Input, facts: Facts): readonly FileWant[] =>
 export const standbyName = (instance: string): string =>
   `hostkeel_${/^[a-z\d-]{1,50}$/.test(instance) ? instance.replaceAll('-', '_') : sha256(instance).slice(0, 32)}`;
 
-export const conninfoOf = (input: Input, address: string): string => {
+/** libpq ignores a certificate whose file is missing. */
+export const conninfoOf = (input: Input, { peers }: Pick<Facts, 'peers'>, address: string): string => {
   const { authority, port } = placesOf(input);
+  const { certificate } = memberPlacesOf(input);
+  const isNamed = peers.some(({ status }) => status?.services[input.service]?.['certifiedAddress'] === address);
   const tls =
     memberTlsMode(input.options) === 'off'
       ? 'sslmode=prefer'
-      : `sslmode=${sslModeOf(input)} sslrootcert=${authority}`;
+      : `sslmode=${isNamed ? 'verify-full' : sslModeOf(input)} sslrootcert=${authority} sslcert=${certificate} sslkey=${certificate}`;
   const patience = 'connect_timeout=3 tcp_user_timeout=10000 keepalives_idle=5 keepalives_interval=2';
   return `host=${address} port=${port} user=${replicator} passfile=${memberPlacesOf(input).passwords} ${tls} ${patience}`;
 };

@@ -157,7 +157,7 @@ export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: Membe
     noteStep(pass, key, { server, tries: tries + 1, at: facts.at.wall, from: origin }, because),
     ...runWants(
       pass,
-      [bin, rewinds ? 'rewind' : copy, `${conninfoOf(input, from.address)} dbname=postgres`, kept],
+      [bin, rewinds ? 'rewind' : copy, `${conninfoOf(input, facts, from.address)} dbname=postgres`, kept],
       because,
     ),
     waiting(because),

@@ -30,6 +30,7 @@ import { rebuildWants } from './rebuild.ts';
 import { activeEpoch, incarnationOf, isHolder, memberOf, reportBy, serverOf } from './reports.ts';
 import type { Pass } from './steps.ts';
 import { memberStep, removeStep, untilServer } from './steps.ts';
+import { memberCertificateWants, withVerification } from './verification.ts';
 
 const untilRead = (what: string, because: string): readonly Want[] => [
   waitFor('barrier', `${what} is read`, [what], because),
@@ -98,6 +99,7 @@ const dataWants = (
       : [
           ...groundWants(input, disk),
           ...(tls ? certificateWants(input, tls) : []),
+          ...memberCertificateWants(input, facts, observed),
           ...passwordFile(input, facts),
           ...fillWants(pass, binaries, order.value),
         ];
@@ -204,6 +206,8 @@ export const serverStages = (input: Input, facts: Facts, observed: Observed): re
   if (memberOf(observed)?.phase === 'single') return desired(input, facts, observed, { creating });
   return desired(input, facts, observed, {
     creating,
+    lines: (single) => withVerification(input, facts, observed, single),
+    certificates: memberCertificateWants(input, facts, observed),
     running: (single, reads) => runningWants(pass, single, reads),
     login: loginGate(pass),
   });

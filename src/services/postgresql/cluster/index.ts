@@ -30,6 +30,7 @@ import { isWritable, readBasicState } from './server-state.ts';
 import { fencingOf } from './steps.ts';
 import { memberProblems } from './validate.ts';
 import { memberVerdicts, roleOf, servingOf } from './verdicts.ts';
+import { verificationWarning } from './verification.ts';
 
 type Postgresql = Profile<PostgresqlOptions, Observed>;
 
@@ -101,8 +102,9 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
     timed(input.service, async () => {
       const observed = seen ?? (await observeMember(input, base, ports, ctx));
       const own = observed.login === undefined ? await observe(input, base, ports, ctx) : observed;
+      const warning = verificationWarning(input, base, observed);
       return [
-        ...verdicts(input, base, own),
+        ...verdicts(input, base, own).map((one) => (one.check === 'tls' && warning ? { ...one, warning } : one)),
         ...memberVerdicts(input, base, observed),
         await checkDisk(ports.files, placesOf(input).data, 'fail'),
       ];

@@ -8,6 +8,8 @@ import type { CallContext } from '../../../model/call.ts';
 import { ProviderError } from '../../../model/errors.ts';
 import type { Reading } from '../../../model/reading.ts';
 import { known, lastKnown, unknown } from '../../../model/reading.ts';
+import { tlsMaterial } from '../../../tls/sources.ts';
+import { certificateSource } from './verification.ts';
 import { attempt, unitOf, within } from '../../common/observe.ts';
 import { observe } from '../observe.ts';
 import type { Observed } from '../observed.ts';
@@ -15,7 +17,7 @@ import type { Input } from '../options.ts';
 import type { Binaries } from '../places.ts';
 import { placesOf } from '../places.ts';
 import { conninfoOf } from './connection.ts';
-import type { MemberDisk, MemberSeen, PrimaryAnswer, ServerState } from './observed.ts';
+import type { MemberCertificate, MemberDisk, MemberSeen, PrimaryAnswer, ServerState } from './observed.ts';
 import { parseMemberFile } from './observed.ts';
 import { memberPlacesOf } from './places.ts';
 import { parseLsn } from './position.ts';
@@ -48,6 +50,16 @@ const readFiles = async (input: Input, files: Files): Promise<MemberDisk> => {
   };
 };
 
+const readCertificate = async (input: Input, base: BaseFacts, files: Files): Promise<MemberCertificate> => {
+  const { certificate, authority } = memberPlacesOf(input);
+  const [material, isOnDisk, trust] = await Promise.all([
+    tlsMaterial(certificateSource, base, files),
+    files.exists(certificate).catch(() => false),
+    files.read(authority).catch(() => undefined),
+  ]);
+  return { material, isOnDisk, trust };
+};
+
 const readServer = async (
   input: Input,
   { at }: BaseFacts,
@@ -72,6 +84,7 @@ const readServer = async (
 /** Logs in as the receiver does, which reports its errors only to the log. */
 const askPrimary = async (
   input: Input,
+  base: BaseFacts,
   { bin }: Binaries,
   address: string,
   { processes }: ServicePorts,
@@ -81,7 +94,7 @@ const askPrimary = async (
     `${bin}/psql`,
     '-XwAt',
     '--command=IDENTIFY_SYSTEM',
-    `--dbname=${conninfoOf(input, address)} replication=true`,
+    `--dbname=${conninfoOf(input, base, address)} replication=true`,
   ];
   const env = { LC_ALL: 'C', PGSSLCERT: '/dev/null/none', PGSSLCRL: '/dev/null/none' };
   const { stdout, stderr } = await processes.run(argv, { env }, within(ctx, serverMs));
@@ -118,6 +131,7 @@ export const observeMember = async (
   const cluster = {
     files,
     isFilling,
+    certificate: single.tls && (await readCertificate(input, base, ports.files)),
     ...(isReplaced && { refusesLibraries: await refusesLibraries(input, ports, within(ctx, serverMs)) }),
     ...(isOther
       ? { server: unknown<ServerState>('it does not run, or has just started'), isDown: true }
@@ -126,7 +140,7 @@ export const observeMember = async (
   const [observed, holder, { binaries }] = [{ ...single, cluster }, holderReport(input, base), single];
   if (holder === undefined || binaries === undefined || !needsAnswer(input, base, observed, holder))
     return observed;
-  const primary = await attempt(at, () => askPrimary(input, binaries, holder.address, ports, ctx));
+  const primary = await attempt(at, () => askPrimary(input, base, binaries, holder.address, ports, ctx));
   return { ...single, cluster: { ...cluster, primary } };
 };
 

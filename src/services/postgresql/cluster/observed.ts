@@ -1,5 +1,6 @@
 /** The types of one observation of a cluster's member. */
 
+import type { MaterialProblem, TlsMaterial } from '../../../tls/sources.ts';
 import { isFields } from '../../../lib/json.ts';
 import type { Reading } from '../../../model/reading.ts';
 import type { Parsed } from '../../common/marker-file.ts';
@@ -110,7 +111,17 @@ export interface MemberDisk {
   readonly totalBytes: number;
 }
 
+export interface MemberCertificate {
+  /** What the member is to have. */
+  readonly material: TlsMaterial & { readonly problem?: MaterialProblem };
+  readonly isOnDisk: boolean;
+  /** The authorities on disk, in PEM. */
+  readonly trust: string | undefined;
+}
+
 export interface MemberSeen {
+  /** Absent while TLS is off. */
+  readonly certificate?: MemberCertificate | undefined;
   readonly files: Reading<MemberDisk>;
   readonly server: Reading<ServerState>;
   /** The server does not run, or has yet to replay its WAL. */

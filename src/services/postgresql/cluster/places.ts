@@ -22,6 +22,9 @@ export const memberPlacesOf = (input: Input) => {
     startScript: `${settings}/start.sh`,
     fillScript: `${settings}/fill.sh`,
     passwords: `${settings}/pgpass`,
+    /** The key and certificate with which this member logs in to others, and the authorities of theirs. */
+    certificate: `${settings}/member.pem`,
+    authority: `${settings}/member-authority.pem`,
     fillUnit: unitNameOf(`${input.service}.fill`),
     /** The settings of the server's role. They are in memory, so a full disk holds up no failover. */
     role: `${runtime}.conf`,

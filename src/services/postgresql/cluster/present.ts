@@ -2,7 +2,7 @@
 
 import { activationOf } from '../../../cluster/record/epochs.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
-import { currentDefaults, wantedDurability } from '../../../failover/lossless/origin.ts';
+import { wantedDurability } from '../../../failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../../failover/lossless/report.ts';
 import type { RoleInput } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -13,7 +13,8 @@ import { stallSeconds } from '../../../model/switchover.ts';
 import { isUnattached, parseActivationNote, roleNotes } from '../../common/replication/notes.ts';
 import { roleInputOf } from '../../common/replication/role-input.ts';
 import { declinedOrder, ordersIn } from '../../common/replication/switchover.ts';
-import type { Observed } from '../observed.ts';
+import { publishVerification } from './verification.ts';
+import { defaultsOf, type Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import { sourceIn } from './connection.ts';
 import type { MemberFile, ServerState } from './observed.ts';
@@ -167,7 +168,8 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
     durability: {
       option: options.durability,
       report,
-      origin: { defaults: currentDefaults, adopted },
+      // No cluster is older than generation 3, though an adopted server may be.
+      origin: { defaults: Math.max(3, defaultsOf(observed) ?? 0), adopted },
       released: closed?.incarnation === incarnation ? closed.epochs : [],
     },
   });
@@ -234,6 +236,7 @@ export const publishMember = (input: Input, observed: Observed, facts: Facts): J
   return {
     dialect: 'postgresql',
     elects: 'first',
+    ...publishVerification(input, facts, observed),
     dataId: observed.login?.dataId ?? null,
     ...(member && { server: member.server, adopted: member.adopted === true }),
     ...(facts.dataBytes !== undefined && { dataBytes: facts.dataBytes }),

@@ -3,6 +3,8 @@
 import { managedByAgent } from '../../../config/profiles.ts';
 import { namedTwice } from '../../common/replication/follow-up-options.ts';
 import { routerAddress } from '../../router/address.ts';
+import { memberTlsMode } from '../desired-tls.ts';
+import { hasOwnClientAuthority } from './verification.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { fixedSettings } from './program.ts';
 import { roleSettings } from './role-settings.ts';
@@ -41,6 +43,9 @@ export const memberProblems = ({ service, options, config }: Input): readonly st
     dependent !== undefined &&
       routerAddress(config) === undefined &&
       `replication: ${dependent} must reach the primary, which may be on another host: add a service with profile: router`,
+    options.verify_members === true &&
+      (memberTlsMode(options) === 'off' || hasOwnClientAuthority(options)) &&
+      'verify_members: needs the option tls, and sets ssl_ca_file itself: remove ssl and its files from settings, and set tls: on',
     options.listen.length > 0 &&
       !options.listen.some((one) => ['*', '0.0.0.0'].includes(one)) &&
       'listen: a member listens on all addresses: leave it out, and limit the clients by allow',
