@@ -66,7 +66,10 @@ export const postgresql: MetadataRules<PostgresqlOptions, object> = {
   denies: ({ service, config, options }, { secrets, roles }, isNew) =>
     backupKeys(options.backup).length > 0 && lastKnown(secrets) === undefined
       ? undefined
-      : isNew || (options.replication === true && (originOf(lastKnown(roles)?.value)?.defaults ?? 0) >= hardenedDefaults) || asksForTls(config.services[service]?.options['tls']),
+      : isNew ||
+        (options.replication === true &&
+          (originOf(lastKnown(roles)?.value)?.defaults ?? 0) >= hardenedDefaults) ||
+        asksForTls(config.services[service]?.options['tls']),
   feature: ({ options }, { secrets }) => {
     const credentials = lastKnown(secrets)?.value.credentials;
     return credentials && backupKeys(options.backup).some((key) => credentials[key] === undefined)

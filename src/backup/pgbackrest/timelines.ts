@@ -23,7 +23,7 @@ export interface Timeline {
   readonly isFailover?: boolean;
 }
 
-const positionOf = (text: string): bigint | undefined => {
+export const positionOf = (text: string): bigint | undefined => {
   const [, high, low] = /^([0-9A-F]+)\/([0-9A-F]+)$/i.exec(text) ?? [];
   return high === undefined ? undefined : (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`);
 };

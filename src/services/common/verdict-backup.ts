@@ -31,9 +31,10 @@ const reasonOf = (
 };
 
 /** Why even a new backup may not bring the data back. */
-const doubtOf = ({ newest, obstacles, unrestorable }: BackupJobStatus): string | undefined => {
+const doubtOf = ({ newest, obstacles, unrestorable, gap }: BackupJobStatus): string | undefined => {
   const [obstacle] = obstacles?.found ?? [];
   if (obstacle !== undefined) return `${obstacle.because}: ${obstacle.remedy}`;
+  if (gap !== undefined) return gap;
   return (
     unrestorable &&
     `${newest?.id} has failed its verification: ${unrestorable}; fix that, then run agent backup now`

@@ -29,7 +29,8 @@ export const tlsLines = (input: Input): Lines['settings'] =>
   );
 
 /** By it, a cluster's server verifies the certificates of the other members. */
-export const memberAuthorityLine = (input: Input): string => line('ssl_ca_file', memberPlacesOf(input).authority);
+export const memberAuthorityLine = (input: Input): string =>
+  line('ssl_ca_file', memberPlacesOf(input).authority);
 
 export const hasTlsLines = (input: Input, settings: Lines['settings'] = {}): boolean =>
   settings['ssl_cert_file'] === tlsLines(input)['ssl_cert_file'];
@@ -40,7 +41,11 @@ export const withoutTlsLines = (
   settings: Lines['settings'] | undefined,
 ): Lines['settings'] | undefined =>
   settings !== undefined && hasTlsLines(input, settings)
-    ? Object.fromEntries(Object.entries(settings).filter(([name, text]) => !tlsSettings.includes(name) && text !== memberAuthorityLine(input)))
+    ? Object.fromEntries(
+        Object.entries(settings).filter(
+          ([name, text]) => !tlsSettings.includes(name) && text !== memberAuthorityLine(input),
+        ),
+      )
     : settings;
 
 export const problemWants = ({ service }: Input, { problem }: TlsSeen): readonly Want[] => {

@@ -99,7 +99,13 @@ export const groundWants = (input: Input, { hasSocketFolder }: Disk): readonly W
 /** Reloads settings and certificate. Follows the disk, so that a reload is not lost when the agent exits between the two. */
 const reloadWants = ({ input, facts, observed, disk, binaries }: Own): readonly Want[] => {
   const key = `${input.service}.reloaded`;
-  const hash = hashOf([disk.files.record.text, observed.tls?.onDisk?.certificate.chain, observed.cluster?.certificate?.trust].join(''));
+  const hash = hashOf(
+    [
+      disk.files.record.text,
+      observed.tls?.onDisk?.certificate.chain,
+      observed.cluster?.certificate?.trust,
+    ].join(''),
+  );
   if (facts.state.notes[key]?.hash === hash) return [];
   const { data, as } = placesOf(input);
   const id = `${input.service}/command.run/reload`;

@@ -14,7 +14,12 @@ import { storedCluster, storedServers } from '../../../lab/package/stored.ts';
 import { version } from '../../../packaging/programs.ts';
 import { shownOf } from '../../support/failover/restart.ts';
 import { operate, stepsWith } from '../../support/journey/steps.ts';
-import { asReplicator, patiently, rolesOf, untilCertificateNeeded } from '../../support/postgresql/cluster.ts';
+import {
+  asReplicator,
+  patiently,
+  rolesOf,
+  untilCertificateNeeded,
+} from '../../support/postgresql/cluster.ts';
 
 const commit = '289bc3a';
 
@@ -70,18 +75,24 @@ describe.each(storedServers)('%s', (server) => {
   });
 
   if (server === 'postgresql')
-    step('its members need no certificates until verify_members is set, and then no commit fails', async () => {
-      const [primary, one] = await rolesOf(cluster.hosts);
-      expect(await asReplicator(one, primary, 'sslmode=disable')).toBe('ok');
-      await untilAnswered(primary, ['status'], 0, 'verify_members');
-      for (const host of cluster.hosts) {
-        const path = '/etc/hostkeel/agent.yaml';
-        await host.writeFile(path, (await host.readFile(path)).replace(/^( +)replication: true$/m, '$&\n$1verify_members: true'));
-        await host.run(['systemctl', 'reload', 'hostkeel']);
-      }
-      await untilCertificateNeeded(cluster.hosts);
-      expect(load.rows().filter((row) => !isAcknowledged(row))).toEqual([]);
-    });
+    step(
+      'its members need no certificates until verify_members is set, and then no commit fails',
+      async () => {
+        const [primary, one] = await rolesOf(cluster.hosts);
+        expect(await asReplicator(one, primary, 'sslmode=disable')).toBe('ok');
+        await untilAnswered(primary, ['status'], 0, 'verify_members');
+        for (const host of cluster.hosts) {
+          const path = '/etc/hostkeel/agent.yaml';
+          await host.writeFile(
+            path,
+            (await host.readFile(path)).replace(/^( +)replication: true$/m, '$&\n$1verify_members: true'),
+          );
+          await host.run(['systemctl', 'reload', 'hostkeel']);
+        }
+        await untilCertificateNeeded(cluster.hosts);
+        expect(load.rows().filter((row) => !isAcknowledged(row))).toEqual([]);
+      },
+    );
 
   step('it fails over, and has lost no row', async () => {
     const [lost, ...replicas] = await rolesOf(cluster.hosts);

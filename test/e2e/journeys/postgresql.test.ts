@@ -22,7 +22,14 @@ import {
   windowIn,
 } from '../../support/journey/database.ts';
 import { operate } from '../../support/journey/steps.ts';
-import { asReplicator, deniedTo, expectFenced, fillsOf, patiently, untilCertificateNeeded } from '../../support/postgresql/cluster.ts';
+import {
+  asReplicator,
+  deniedTo,
+  expectFenced,
+  fillsOf,
+  patiently,
+  untilCertificateNeeded,
+} from '../../support/postgresql/cluster.ts';
 
 const yaml = hurried(
   `${postgresqlYaml}      databases: [crm]

@@ -284,6 +284,27 @@ describe.for(targets)('backups in $kind', ({ kind, place }) => {
       });
     }, 600_000);
 
+  if (kind === 'directory')
+    it('reports a gap that it cannot fill, and makes a backup from which the newest rows restore', async () => {
+      await add(8001);
+      const lost = (await sql('SELECT pg_walfile_name(pg_switch_wal())')).trim();
+      await add(9001);
+      await sql('CHECKPOINT');
+      await agent('backup', 'logs');
+      await sh(`find /srv/backups /var/lib/hostkeel-db/data/pg_wal -name '${lost}*' -delete`);
+      expect(await agent('backup', 'logs')).toMatchObject({
+        code: 1,
+        said: expect.stringContaining('the archive lacks'),
+      });
+      await sh('systemctl start hostkeel-db.backup');
+      expect(await agent('check', 'db')).toMatchObject({
+        code: 1,
+        said: expect.stringContaining('archive lacks'),
+      });
+      await ok('backup', 'logs');
+      await ok('backup', 'verify', '--logs');
+    }, 600_000);
+
   it('gives up a backup to the previous repository, and makes one in a new repository at once', async () => {
     const newest = (await report('backup', 'list')).backups.at(-1)?.id;
     // A backup waits for its WAL, which a stopped archiver does not send.

@@ -10,6 +10,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ensurePackages } from '../../../lab/apt.ts';
 import { must } from '../../../lab/bed/run.ts';
 import { readRepositoryCatalog } from '../../../src/backup/pgbackrest/catalog.ts';
+import { fillGaps, walkArchive } from '../../../src/backup/pgbackrest/continuity.ts';
 import { restoreWith } from '../../../src/backup/pgbackrest/restore.ts';
 import { primaryOptions } from '../../../src/backup/pgbackrest/standby.ts';
 import {
@@ -58,6 +59,9 @@ const restored = async ({ work, home }: ArchivingServer, to: End): Promise<strin
 const untilReplayed = (server: ArchivingServer, rows: string) =>
   vi.waitFor(async () => expect(await server.sql(query)).toBe(rows), patiently);
 
+const pidOf = async ({ sql }: ArchivingServer, type: string): Promise<number> =>
+  Number.parseInt(await sql(`SELECT pid FROM pg_stat_activity WHERE backend_type = '${type}'`), 10);
+
 await ensurePackages(['pgbackrest']);
 
 describe("a cluster's archive", { timeout: 200_000 }, () => {
@@ -94,6 +98,50 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
     await takeBackup(b.work, await readRepositoryCatalog(b.work), 'incr', undefined);
     expect(await restored(c, undefined)).toBe('1 2 3 4 5 6 7 8 9 10 11');
     await vi.waitFor(() => expect(c.waiting()).toEqual([]), patiently);
+  });
+
+  it('has the segment whose switch the successor replayed before it had received the padding', async () => {
+    const { a, b, c } = await backedUp();
+    await archiveNow(a.work);
+    await vi.waitFor(() => expect(b.waiting()).toEqual([]), patiently);
+    a.useRepository('unreachable');
+    await a.sql('INSERT INTO t VALUES (1)');
+    // The background writer would log the running transactions behind the switch.
+    const [writer, archiver] = [await pidOf(a, 'background writer'), await pidOf(b, 'archiver')];
+    for (const pid of [writer, archiver]) process.kill(pid, 'SIGSTOP');
+    const mark = `${await a.sql('SELECT pg_walfile_name(pg_switch_wal())')}.ready`;
+    await vi.waitFor(() => expect(b.waiting()).toEqual([mark]), patiently);
+    await a.kill();
+    rmSync(join(b.home, 'data/pg_wal/archive_status', mark));
+    process.kill(archiver, 'SIGCONT');
+    await b.promote();
+    await c.follow(b);
+    await b.sql('INSERT INTO t VALUES (2)');
+    await archiveNow(b.work);
+    expect(await restored(c, 'latest')).toBe('1 2');
+    expect(await fillGaps(b.work, await readRepositoryCatalog(b.work))).toBeUndefined();
+  });
+
+  it('has a gap before a failover found, and filled by the member that still has the segment', async () => {
+    const { a, b, c } = await backedUp();
+    await a.sql('INSERT INTO t VALUES (1)');
+    const segment = await a.sql('SELECT pg_walfile_name(pg_switch_wal())');
+    await a.run('pg_ctl', 'stop');
+    await b.promote();
+    await c.follow(b);
+    await b.sql('INSERT INTO t VALUES (2)');
+    await archiveNow(b.work);
+    await vi.waitFor(() => expect(c.waiting()).toEqual([]), patiently);
+    const walk = async ({ work }: ArchivingServer) => walkArchive(work, await readRepositoryCatalog(work));
+    expect(await walk(b)).toEqual({});
+    for (const path of globSync([
+      `${a.home}/../repo/archive/**/${segment}-*`,
+      `${b.home}/data/pg_wal/${segment}`,
+    ]))
+      rmSync(path);
+    expect(await walk(b)).toEqual({ gap: expect.stringContaining(`first ${segment}`), due: 'full' });
+    expect(await walk(c)).toEqual({});
+    expect(await restored(a, 'latest')).toBe('1 2');
   });
 
   it('has nothing of a timeline that no replica has, so that a successor can take its number', async () => {

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import pg from 'pg';
 import { afterAll, expect, it, vi } from 'vitest';
 import { diskFiles } from '../../../src/host/files/disk.ts';
-import { verdictOf } from '../../../src/services/postgresql/declared/verdict.ts';
-import { publishLimits } from '../../../src/services/postgresql/declared/limits.ts';
-import { usersOf } from '../../../src/services/postgresql/declared/options.ts';
 import type { Sql } from '../../../src/host/sql/port.ts';
 import { withPostgres } from '../../../src/host/sql/postgres.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import { known } from '../../../src/model/reading.ts';
 import { parseBundle } from '../../../src/providers/secrets/parse.ts';
 import { changeStages } from '../../../src/services/postgresql/declared/desired.ts';
+import { publishLimits } from '../../../src/services/postgresql/declared/limits.ts';
 import { readCatalog } from '../../../src/services/postgresql/declared/observe.ts';
+import { usersOf } from '../../../src/services/postgresql/declared/options.ts';
+import { verdictOf } from '../../../src/services/postgresql/declared/verdict.ts';
 import { mergeRules } from '../../../src/services/postgresql/edits.ts';
 import { linesOf } from '../../../src/services/postgresql/settings.ts';
 import * as by from '../../support/builders/mysql.ts';
@@ -72,7 +72,9 @@ const converge = async (users: object, more: Partial<Facts> = {}): Promise<reado
     return `${outcome}: ${found}`;
   };
   for (let pass = 0; pass < 4; pass += 1) {
-    const wants = changeStages(input, facts, await readCatalog(ports, input, call)).flatMap((one) => one.wants);
+    const wants = changeStages(input, facts, await readCatalog(ports, input, call)).flatMap(
+      (one) => one.wants,
+    );
     const steps = wants.flatMap((want) =>
       want.kind === 'do' && want.step.kind === 'sql.run' ? [want.step] : [],
     );
@@ -208,22 +210,28 @@ it('gives a new user no login until its limits are in force on all members', asy
     await converge({ late: limited }, { peers: peersWith(published) });
   expect(await exists()).toBe('0');
   await converge({ late: limited });
-  expect([await exists(), await as('late', 'shop')]).toEqual(['1', expect.stringContaining('rejects connection')]);
+  expect([await exists(), await as('late', 'shop')]).toEqual([
+    '1',
+    expect.stringContaining('rejects connection'),
+  ]);
 });
 
 it.for([
   ['SET local_preload_libraries = nosuch', 'pass: as declared'],
   ['SET idle_session_timeout = 1', 'pass: as declared'],
   ['ALLOW_CONNECTIONS false', 'degraded: the grants in crm cannot be read'],
-] as const)('locks one user and grants to another after an owner has run ALTER DATABASE %s', async ([change, verdict]) => {
-  await converge({ twin: { grants: {} }, reports: { grants: {} } });
-  expect(await as('app', 'postgres', `ALTER DATABASE crm ${change}`)).toBe('ok');
-  await converge({ twin: { locked: true }, reports: { grants: { 'shop.orders': 'SELECT' } } });
-  expect(await as('twin', 'shop')).toContain('not permitted to log in');
-  expect(await as('reports', 'shop', 'TABLE orders')).toBe('ok');
-  expect(await check()).toContain(verdict);
-  await server.sql('ALTER DATABASE crm RESET ALL; ALTER DATABASE crm ALLOW_CONNECTIONS true');
-});
+] as const)(
+  'locks one user and grants to another after an owner has run ALTER DATABASE %s',
+  async ([change, verdict]) => {
+    await converge({ twin: { grants: {} }, reports: { grants: {} } });
+    expect(await as('app', 'postgres', `ALTER DATABASE crm ${change}`)).toBe('ok');
+    await converge({ twin: { locked: true }, reports: { grants: { 'shop.orders': 'SELECT' } } });
+    expect(await as('twin', 'shop')).toContain('not permitted to log in');
+    expect(await as('reports', 'shop', 'TABLE orders')).toBe('ok');
+    expect(await check()).toContain(verdict);
+    await server.sql('ALTER DATABASE crm RESET ALL; ALTER DATABASE crm ALLOW_CONNECTIONS true');
+  },
+);
 
 it('limits the connections', async () => {
   await converge({ twin: { max_connections: 1 } });

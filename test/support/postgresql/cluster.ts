@@ -87,7 +87,9 @@ export const asReplicator = async (from: Host, to: Host, more = ''): Promise<str
 
 export const untilCertificateNeeded = async (hosts: readonly Host[]): Promise<void> => {
   for (const host of hosts)
-    await expect.poll(() => asReplicator(host, host), patiently).toContain('requires a valid client certificate');
+    await expect
+      .poll(() => asReplicator(host, host), patiently)
+      .toContain('requires a valid client certificate');
 };
 
 export const deniedTo = async (host: Host, unit: string): Promise<string> =>

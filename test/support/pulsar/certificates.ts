@@ -14,6 +14,7 @@ export interface OperatorCertificates {
 export const operatorCertificates = ({
   subject = '/OU=0:pulsar/CN=pulsar.example',
   usage = 'serverAuth,clientAuth',
+  addresses = [] as readonly string[],
 } = {}): OperatorCertificates => {
   const cwd = mkdtempSync(join(tmpdir(), 'certificates-'));
   const openssl = (...args: readonly string[]): string =>
@@ -28,7 +29,15 @@ export const operatorCertificates = ({
   try {
     const authority = make('root', '/CN=Example Root');
     const middle = make('middle', '/CN=Example Issuer', 'root');
-    const own = make('own', subject, 'middle', 'basicConstraints=CA:FALSE', `extendedKeyUsage=${usage}`);
+    const names = addresses.length === 0 ? [] : [`subjectAltName=IP:${addresses.join(',IP:')}`];
+    const own = make(
+      'own',
+      subject,
+      'middle',
+      'basicConstraints=CA:FALSE',
+      `extendedKeyUsage=${usage}`,
+      ...names,
+    );
     return { authority, certificate: own + middle, key: openssl('rsa', '-in', 'own.key', '-traditional') };
   } finally {
     rmSync(cwd, { recursive: true, force: true });

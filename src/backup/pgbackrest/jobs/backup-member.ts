@@ -6,6 +6,7 @@ import { backupUnitOf, locationOf } from '../../../model/repository.ts';
 import type { BackupReport } from '../../report/backup.ts';
 import { runTool } from '../../servers/tool.ts';
 import { type RepositoryCatalog, readRepositoryCatalog } from '../catalog.ts';
+import { walkArchive } from '../continuity.ts';
 import { carriedOver, type Part, primaryPart, type Request, replicaPart } from '../members.ts';
 import { needServer, primaryOptions, type Source, sourceOf, whileFollowing } from '../standby.ts';
 import { dueHere, isPrimary, type Kind, openRepositoryCatalog, takeBackup } from '../take.ts';
@@ -20,10 +21,20 @@ const look = async (open: OpenRepository, request: Request, noted: BackupJobStat
     : replicaPart(members, request, source !== undefined, locationOf(open.repository));
   const isIdle = asReplica?.idle !== undefined;
   const before = await (isIdle ? readRepositoryCatalog(open) : openRepositoryCatalog(open));
-  const due = isIdle ? undefined : await dueHere(open, before);
+  // Every member fills what it can, and the one whose turn it is reports the rest.
+  const walked =
+    request.wanted === 'due' && (leads || source !== undefined) ? await walkArchive(open, before) : {};
+  const due = isIdle ? undefined : ((await dueHere(open, before)) ?? walked.due);
   const status = carriedOver(noted, seen(noted, before), leads && due !== undefined);
   const part: Part = asReplica ?? primaryPart(members, request, status);
-  return { before, status, part, source, kind: request.wanted === 'due' ? due : request.wanted };
+  const gap = part.idle === undefined ? walked.gap : undefined;
+  return {
+    before,
+    status: { ...status, gap },
+    part,
+    source,
+    kind: request.wanted === 'due' ? due : request.wanted,
+  };
 };
 
 const take = async (
@@ -69,7 +80,7 @@ export const backUpMember = (
     await note({ ...status, making: Date.now() });
     try {
       const after = await take(open, before, kind, source);
-      await note({ ...seen(status, after), instead });
+      await note({ ...seen(status, after), instead, gap: status.gap });
       if (instead !== undefined) {
         doing(`the primary made this backup, because ${instead}`);
         await restartServer(open);

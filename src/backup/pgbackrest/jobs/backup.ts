@@ -10,6 +10,7 @@ import { firstNotes } from '../../full/notes.ts';
 import type { BackupOptions } from '../../jobs/target.ts';
 import type { BackupReport } from '../../report/backup.ts';
 import { type RepositoryCatalog, readRepositoryCatalog } from '../catalog.ts';
+import { fillGaps, walkArchive } from '../continuity.ts';
 import { notPrimary } from '../members.ts';
 import { archiveNow, dueHere, isPrimary, type Kind, openRepositoryCatalog, takeBackup } from '../take.ts';
 import { leadsTo, readTimelines } from '../timelines.ts';
@@ -61,12 +62,13 @@ export const backUp = (open: OpenRepository, wanted: Kind | 'due'): Promise<Back
     let status: BackupJobStatus = noted;
     try {
       const before = await openRepositoryCatalog(open);
-      status = seen(status, before);
-      const kind = wanted === 'due' ? await dueHere(open, before) : wanted;
+      const { gap, due } = wanted === 'due' ? await walkArchive(open, before) : {};
+      status = { ...seen(status, before), gap };
+      const kind = wanted === 'due' ? ((await dueHere(open, before)) ?? due) : wanted;
       await writeNote(path, kind === undefined ? status : { ...status, making: Date.now() });
       if (kind === undefined) return undefined;
       const after = await takeBackup(open, before, kind, (await readVerifyNotes(open)).proved?.id);
-      await writeNote(path, seen(status, after));
+      await writeNote(path, { ...seen(status, after), gap });
       return takenReport(open, before, after);
     } catch (error) {
       await writeNote(path, { ...status, failed: failureOf(open, error) }).catch(() => undefined);
@@ -99,6 +101,13 @@ export const archive = async (open: OpenRepository): Promise<BackupReport> => {
   if (open.repository.isShared && !(await isPrimary(open)))
     throw notPrimary(await open.members(), 'archives WAL');
   await archiveNow(open);
+  const gap = await fillGaps(open, await readRepositoryCatalog(open));
+  if (gap !== undefined)
+    throw new OperatorError(
+      'failed',
+      `${gap}, so the newest WAL cannot be restored`,
+      `agent backup now --service ${open.service}${open.repository.isShared ? ' --here' : ''}`,
+    );
   return open.report([]);
 };
 

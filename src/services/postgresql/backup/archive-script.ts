@@ -85,6 +85,17 @@ check_history() {
   rm -f "$notes.diverged"
 }
 
+# A standby marks a segment once it has its last byte, but replays a switch before it has the padding behind that. If it is
+# promoted in between, the segment before the fork is whole and has no mark.
+mark_before_forks() {
+  local id fork file
+  while read -r id fork _; do
+    file=$(printf %08X "$id")$(sql "SELECT right(pg_walfile_name('$fork'::pg_lsn - 1), 16)
+      WHERE (pg_walfile_name_offset('$fork')).file_offset = 0") || return
+    [[ ! -f pg_wal/$file || -e pg_wal/archive_status/$file.done ]] || : >>"pg_wal/archive_status/$file.ready" || return
+  done < <(grep -s '^[0-9]' "pg_wal/$timeline.history" | tail -n 10)
+}
+
 # Until a replica has this timeline, a successor could choose the same number for another one.
 begin_timeline() {
   local position file id
@@ -92,7 +103,7 @@ begin_timeline() {
   timeline=$(sql "SELECT left(pg_walfile_name('$position'), 8)") || return
   read_newest || newest=00000001
   until ${isAlone} || [[ $newest = $timeline?* ]] || [ "$(sql "${isReplicated}")" = t ]; do sleep 1; done
-  check_history || return
+  check_history && mark_before_forks || return
   for file in pg_wal/*.history; do
     id=\${file:7:8}
     if [[ $id = "$timeline" || ($id > $newest && $id < $timeline) ]]; then push "$file" || return; fi

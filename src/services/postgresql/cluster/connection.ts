@@ -40,7 +40,9 @@ export const standbyName = (instance: string): string =>
 export const conninfoOf = (input: Input, { peers }: Pick<Facts, 'peers'>, address: string): string => {
   const { authority, port } = placesOf(input);
   const { certificate } = memberPlacesOf(input);
-  const isNamed = peers.some(({ status }) => status?.services[input.service]?.['certifiedAddress'] === address);
+  const isNamed = peers.some(
+    ({ status }) => status?.services[input.service]?.['certifiedAddress'] === address,
+  );
   const tls =
     memberTlsMode(input.options) === 'off'
       ? 'sslmode=prefer'

@@ -104,7 +104,9 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
       const own = observed.login === undefined ? await observe(input, base, ports, ctx) : observed;
       const warning = verificationWarning(input, base, observed);
       return [
-        ...verdicts(input, base, own).map((one) => (one.check === 'tls' && warning ? { ...one, warning } : one)),
+        ...verdicts(input, base, own).map((one) =>
+          one.check === 'tls' && warning ? { ...one, warning } : one,
+        ),
         ...memberVerdicts(input, base, observed),
         await checkDisk(ports.files, placesOf(input).data, 'fail'),
       ];

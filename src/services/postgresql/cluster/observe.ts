@@ -9,7 +9,6 @@ import { ProviderError } from '../../../model/errors.ts';
 import type { Reading } from '../../../model/reading.ts';
 import { known, lastKnown, unknown } from '../../../model/reading.ts';
 import { tlsMaterial } from '../../../tls/sources.ts';
-import { certificateSource } from './verification.ts';
 import { attempt, unitOf, within } from '../../common/observe.ts';
 import { observe } from '../observe.ts';
 import type { Observed } from '../observed.ts';
@@ -24,6 +23,7 @@ import { parseLsn } from './position.ts';
 import { needsAnswer } from './rejoin.ts';
 import { holderReport } from './reports.ts';
 import { readServerState, refusesLibraries } from './server-state.ts';
+import { certificateSource } from './verification.ts';
 
 const serverMs = 1_500;
 

@@ -1,8 +1,8 @@
 /** The types of one observation of a cluster's member. */
 
-import type { MaterialProblem, TlsMaterial } from '../../../tls/sources.ts';
 import { isFields } from '../../../lib/json.ts';
 import type { Reading } from '../../../model/reading.ts';
+import type { MaterialProblem, TlsMaterial } from '../../../tls/sources.ts';
 import type { Parsed } from '../../common/marker-file.ts';
 import { markerReader } from '../../common/marker-file.ts';
 import type { Span } from './position.ts';

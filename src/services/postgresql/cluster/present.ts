@@ -13,7 +13,6 @@ import { stallSeconds } from '../../../model/switchover.ts';
 import { isUnattached, parseActivationNote, roleNotes } from '../../common/replication/notes.ts';
 import { roleInputOf } from '../../common/replication/role-input.ts';
 import { declinedOrder, ordersIn } from '../../common/replication/switchover.ts';
-import { publishVerification } from './verification.ts';
 import { defaultsOf, type Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import { sourceIn } from './connection.ts';
@@ -31,6 +30,7 @@ import {
 import { quorumNames } from './role-settings.ts';
 import type { Standby } from './testimony.ts';
 import { countedPosition, isStray, standbyTestimony } from './testimony.ts';
+import { publishVerification } from './verification.ts';
 
 /** Everything that must be known before the server's role can be decided. */
 export interface Present {

@@ -4,10 +4,10 @@ import { managedByAgent } from '../../../config/profiles.ts';
 import { namedTwice } from '../../common/replication/follow-up-options.ts';
 import { routerAddress } from '../../router/address.ts';
 import { memberTlsMode } from '../desired-tls.ts';
-import { hasOwnClientAuthority } from './verification.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { fixedSettings } from './program.ts';
 import { roleSettings } from './role-settings.ts';
+import { hasOwnClientAuthority } from './verification.ts';
 
 const settingProblem = (
   name: string,

@@ -2,11 +2,12 @@
  * The option `verify_members`. A server begins to demand a certificate for the replication login once all members present one, and a
  * member presents one while any server demands it. So the option can change in any order, under load. Pure.
  */
-import { usesOf } from '../../../tls/certificates.ts';
+
 import type { Facts } from '../../../model/facts.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
+import { usesOf } from '../../../tls/certificates.ts';
 import type { TlsSource } from '../../../tls/sources.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { textFile } from '../../common/desired-files.ts';
@@ -62,7 +63,11 @@ const posturesOf = (input: Input, { peers }: Seen, observed: Observed) => [
 ];
 
 /** Why this server is not to demand certificates; undefined if it is. */
-const obstacleOf = (input: Input, facts: Seen, observed: Observed): readonly [why: string, remedy: string] | undefined => {
+const obstacleOf = (
+  input: Input,
+  facts: Seen,
+  observed: Observed,
+): readonly [why: string, remedy: string] | undefined => {
   const [all, certificate] = [posturesOf(input, facts, observed), observed.cluster?.certificate];
   const refusing = all.find(({ posture }) => posture === 'refuses');
   if (refusing !== undefined)
@@ -75,11 +80,15 @@ const obstacleOf = (input: Input, facts: Seen, observed: Observed): readonly [wh
   if (all[0]?.posture === 'demands') return undefined;
   const { settings, hba } = lastKnown(observed.disk)?.value.files ?? {};
   const uneditable = [settings, hba].find((file) => file?.text === undefined);
-  if (uneditable !== undefined) return [`${uneditable.path} cannot be edited`, 'save it as a plain UTF-8 file'];
+  if (uneditable !== undefined)
+    return [`${uneditable.path} cannot be edited`, 'save it as a plain UTF-8 file'];
   const lacking = all.filter(({ posture }) => posture !== 'presents' && posture !== 'demands');
   return lacking.length === 0
     ? undefined
-    : [`none is known on ${lacking.map(({ name }) => name).join(', ')}`, `start their agents, and ${changeOver}`];
+    : [
+        `none is known on ${lacking.map(({ name }) => name).join(', ')}`,
+        `start their agents, and ${changeOver}`,
+      ];
 };
 
 export const memberCertificateWants = (input: Input, facts: Seen, observed: Observed): readonly Want[] => {
@@ -89,8 +98,10 @@ export const memberCertificateWants = (input: Input, facts: Seen, observed: Obse
   if (postures.includes('refuses') && !isDemanded)
     return [{ kind: 'absent', path: certificate, because: `a member with its own ${caSetting} refuses it` }];
   const [own] = seen?.material.certificates ?? [];
-  if (seen === undefined || own === undefined || !(isDemanded || seen.isOnDisk || isWanted(input, observed))) return [];
-  const file = (path: string) => ({ ...textFile(path, '', 'members log in to each other with certificates'), lasting: true }) as const;
+  if (seen === undefined || own === undefined || !(isDemanded || seen.isOnDisk || isWanted(input, observed)))
+    return [];
+  const file = (path: string) =>
+    ({ ...textFile(path, '', 'members log in to each other with certificates'), lasting: true }) as const;
   return [
     { ...file(authority), content: seen.material.authorities.map(({ pem }) => pem) },
     { ...file(certificate), content: [own.key, own.chain], mode: 0o600, ...placesOf(input).own },
@@ -118,7 +129,11 @@ export const publishVerification = (input: Input, facts: Seen, observed: Observe
 };
 
 /** For the check `tls`. */
-export const verificationWarning = (input: Input, facts: Seen, observed: Observed): CheckVerdict['warning'] => {
+export const verificationWarning = (
+  input: Input,
+  facts: Seen,
+  observed: Observed,
+): CheckVerdict['warning'] => {
   const [why, remedy] = obstacleOf(input, facts, observed) ?? [];
   return remedy === undefined || input.options.verify_members === false
     ? undefined

@@ -1,0 +1,106 @@
+/** Walks the archive from the newest backup to its end, across timelines, and fills gaps from this server's WAL. */
+import { readFile } from '../../host/files/guarded.ts';
+import { messageOf } from '../../lib/message.ts';
+import { counted } from '../../lib/style.ts';
+import { isAccessible } from '../servers/tool.ts';
+import { type RepositoryCatalog, timelineOf } from './catalog.ts';
+import { askServer, type Kind, timelineNow } from './take.ts';
+import { historyName, leadsTo, parseHistory, positionOf, readTimelines, type Timeline } from './timelines.ts';
+import { pgbackrest, type Work } from './tool.ts';
+
+const hex = (value: number | bigint): string => value.toString(16).toUpperCase().padStart(8, '0');
+
+/** The position at which a segment ends. */
+const endOf = (name: string, segmentBytes: bigint): bigint =>
+  (BigInt(`0x${name.slice(8, 16)}`) << 32n) + (BigInt(`0x${name.slice(16, 24)}`) + 1n) * segmentBytes;
+
+/** The segments that a recovery reads from a position up to `last`. One in which a timeline forks is read from the child. */
+export const segmentsAlong = (
+  { id, left }: Timeline,
+  from: bigint,
+  last: string,
+  segmentBytes: bigint,
+): readonly string[] => {
+  const [names, forks, end] = [[] as string[], [...left], endOf(last, segmentBytes)];
+  for (let start = from - (from % segmentBytes); start < end; start += segmentBytes) {
+    const [timeline = id] = forks.find(([, fork]) => start + segmentBytes <= fork) ?? [];
+    names.push(hex(timeline) + hex(start >> 32n) + hex((start & 0xffff_ffffn) / segmentBytes));
+  }
+  return names;
+};
+
+const missingAmong = async (
+  work: Work,
+  archiveId: string,
+  names: readonly string[],
+): Promise<readonly string[]> => {
+  const missing: string[] = [];
+  for (const [folder, wanted] of Map.groupBy(names, (name) => name.slice(0, 16))) {
+    const listed = await pgbackrest(
+      work,
+      'repo-ls',
+      `archive/${work.repository.stanza}/${archiveId}/${folder}`,
+    );
+    // Neither a .partial nor an unfinished upload counts.
+    const stored = new Set(listed.match(/^[0-9A-F]{24}(?=-[0-9a-f]{40}(\.\w+)?$)/gm));
+    missing.push(...wanted.filter((name) => !stored.has(name)));
+  }
+  return missing;
+};
+
+/** Whether this server is on that timeline, and not on another of the same number. */
+const isOn = async (work: Work, { id, left }: Timeline): Promise<boolean> => {
+  const path = `${work.repository.server.datadir}/pg_wal/${historyName(id)}`;
+  const own = parseHistory(id, await readFile(path, 'utf8').catch(() => ''), 0);
+  return (
+    (await timelineNow(work)) === id && [...left].every(([parent, fork]) => own.left.get(parent) === fork)
+  );
+};
+
+/** Only a segment that is marked as done is whole. Any other file of that name may be a recycled one. */
+const push = async (work: Work, name: string): Promise<void> => {
+  const wal = `${work.repository.server.datadir}/pg_wal`;
+  if ((await isAccessible(`${wal}/archive_status/${name}.done`)) && (await isAccessible(`${wal}/${name}`)))
+    await pgbackrest(work, 'archive-push', `${wal}/${name}`);
+};
+
+/** Says what is still missing afterwards; undefined if nothing is. A backup that does not lead to the archive's end is not walked. */
+export const fillGaps = async (work: Work, catalog: RepositoryCatalog): Promise<string | undefined> => {
+  const [backup, { archiveId }] = [catalog.backups.at(-1), catalog];
+  const [last, stop] = [backup?.lastSegment, positionOf(backup?.line.position ?? '')];
+  if (backup === undefined || last === undefined || stop === undefined || archiveId === undefined)
+    return undefined;
+  const timeline = (await readTimelines(work, catalog)).find(({ id }) => id === timelineOf(last));
+  if (timeline === undefined) return `the archive lacks ${historyName(timelineOf(last))}`;
+  if (!leadsTo(backup, timeline)) return undefined;
+  const segmentBytes = BigInt(
+    await askServer(work, "SELECT setting FROM pg_settings WHERE name = 'wal_segment_size'"),
+  );
+  const found = await missingAmong(work, archiveId, segmentsAlong(timeline, stop - 1n, last, segmentBytes));
+  if (found.length > 0 && (await isOn(work, timeline))) for (const name of found) await push(work, name);
+  const missing = await missingAmong(work, archiveId, found);
+  return missing.length === 0
+    ? undefined
+    : `the archive lacks ${counted(missing.length, 'WAL segment')} after backup ${backup.id}, first ${missing[0]}`;
+};
+
+/** For a timer's run: what its check is to say, and the backup that a gap makes due. A failed walk holds up no backup. */
+export const walkArchive = (
+  work: Work,
+  catalog: RepositoryCatalog,
+): Promise<{ readonly gap?: string; readonly due?: Kind }> =>
+  fillGaps(work, catalog).then(
+    (gap) =>
+      gap === undefined
+        ? {}
+        : {
+            gap: `${gap}, so no moment from there to the next backup can be restored`,
+            due: work.repository.incremental === undefined ? 'full' : 'incr',
+          },
+    (error: unknown) =>
+      // A server that has stopped meanwhile says nothing about the archive.
+      timelineNow(work).then(
+        () => ({ gap: `the archive cannot be searched for gaps: ${messageOf(error)}` }),
+        () => ({}),
+      ),
+  );
