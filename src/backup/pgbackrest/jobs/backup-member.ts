@@ -1,5 +1,6 @@
 /** `agent backup now` on a member of a cluster: a replica makes the backup, and the primary only if none can. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { backupUnitOf, locationOf } from '../../../model/repository.ts';
@@ -59,12 +60,12 @@ const restartServer = ({ service, signal }: OpenRepository): Promise<unknown> =>
 const endsWith = (error: unknown, exit: OperatorError['exit']): boolean =>
   error instanceof OperatorError && error.exit === exit;
 
-/** Undefined if no backup is due on this host. */
-export const backUpMember = (
+/** `locked`: a backup is due here, and another host holds the cluster's lock. */
+const attempt = (
   open: OpenRepository,
   request: Request,
   doing: (line: string) => void,
-): Promise<BackupReport | undefined> =>
+): Promise<BackupReport | 'locked' | undefined> =>
   withServiceLock(open, 'backup', async () => {
     const note = (status: object) => writeNote(backupNotesPath(open), status);
     const noted = await readBackupNotes(open);
@@ -91,7 +92,24 @@ export const backUpMember = (
       const failed = { ...failureOf(open, error), source: source?.host ?? '' };
       const outcome = isLocked ? { idle: 'another backup is running' } : { failed };
       await note({ ...status, ...outcome }).catch(() => undefined);
-      if (isLocked && request.wanted === 'due') return undefined;
+      if (isLocked && request.wanted === 'due') return 'locked';
       throw error;
     }
   });
+
+/** A backup that a failover or a power loss has cut short keeps the lock for up to 45 s, until that is noticed. */
+const lockedMs = { pause: 5_000, most: 60_000 };
+
+/** Undefined if no backup is due on this host. */
+export const backUpMember = async (
+  ...args: Parameters<typeof attempt>
+): Promise<BackupReport | undefined> => {
+  const [{ signal }] = args;
+  const end = performance.now() + lockedMs.most;
+  do {
+    const result = await attempt(...args);
+    if (result !== 'locked') return result;
+    await sleep(lockedMs.pause, undefined, { signal });
+  } while (performance.now() < end);
+  return undefined;
+};
