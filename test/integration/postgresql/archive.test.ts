@@ -39,12 +39,12 @@ import { freePort } from '../../support/builders/host.ts';
 import { type ArchivingServer, startArchivingServers } from '../../support/postgresql/archiving.ts';
 
 const patiently = { timeout: 40_000, interval: 200 };
-const query = "SELECT string_agg(n::text, ' ' ORDER BY n) FROM t";
+const query = "SELECT string_agg(n::text, ' ' ORDER BY n) FROM public.t";
 
 const backedUp = async () => {
   const servers = await startArchivingServers();
   const { work, sql } = servers.a;
-  await sql('CREATE TABLE t (n int)');
+  await sql('CREATE TABLE public.t (n int)');
   await takeBackup(work, await openRepositoryCatalog(work), 'full', undefined);
   return servers;
 };
@@ -79,18 +79,18 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
     const { a, b, c } = await backedUp();
     a.useRepository('unreachable');
     for (let n = 1; n <= 8; n++) {
-      await a.sql(`INSERT INTO t VALUES (${n})`);
+      await a.sql(`INSERT INTO public.t VALUES (${n})`);
       await a.sql('SELECT pg_switch_wal(); CHECKPOINT');
       await b.sql('CHECKPOINT');
     }
-    await a.sql('INSERT INTO t VALUES (9)');
+    await a.sql('INSERT INTO public.t VALUES (9)');
     const moment = Date.now();
-    await a.sql('INSERT INTO t VALUES (10)');
+    await a.sql('INSERT INTO public.t VALUES (10)');
     await untilReplayed(b, await a.sql(query));
     await a.kill();
     await b.promote();
     await c.follow(b);
-    await b.sql('INSERT INTO t VALUES (11)');
+    await b.sql('INSERT INTO public.t VALUES (11)');
     await archiveNow(b.work);
     expect(await restored(c, 'latest')).toBe('1 2 3 4 5 6 7 8 9 10 11');
     expect(await restored(c, { moment })).toBe('1 2 3 4 5 6 7 8 9');
@@ -105,7 +105,7 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
     await archiveNow(a.work);
     await vi.waitFor(() => expect(b.waiting()).toEqual([]), patiently);
     a.useRepository('unreachable');
-    await a.sql('INSERT INTO t VALUES (1)');
+    await a.sql('INSERT INTO public.t VALUES (1)');
     // The background writer would log the running transactions behind the switch.
     const [writer, archiver] = [await pidOf(a, 'background writer'), await pidOf(b, 'archiver')];
     for (const pid of [writer, archiver]) process.kill(pid, 'SIGSTOP');
@@ -116,7 +116,7 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
     process.kill(archiver, 'SIGCONT');
     await b.promote();
     await c.follow(b);
-    await b.sql('INSERT INTO t VALUES (2)');
+    await b.sql('INSERT INTO public.t VALUES (2)');
     await archiveNow(b.work);
     expect(await restored(c, 'latest')).toBe('1 2');
     expect(await fillGaps(b.work, await readRepositoryCatalog(b.work))).toBeUndefined();
@@ -124,12 +124,12 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
 
   it('has a gap before a failover found, and filled by the member that still has the segment', async () => {
     const { a, b, c } = await backedUp();
-    await a.sql('INSERT INTO t VALUES (1)');
+    await a.sql('INSERT INTO public.t VALUES (1)');
     const segment = await a.sql('SELECT pg_walfile_name(pg_switch_wal())');
     await a.run('pg_ctl', 'stop');
     await b.promote();
     await c.follow(b);
-    await b.sql('INSERT INTO t VALUES (2)');
+    await b.sql('INSERT INTO public.t VALUES (2)');
     await archiveNow(b.work);
     await vi.waitFor(() => expect(c.waiting()).toEqual([]), patiently);
     const walk = async ({ work }: ArchivingServer) => walkArchive(work, await readRepositoryCatalog(work));
@@ -146,10 +146,10 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
 
   it('has nothing of a timeline that no replica has, so that a successor can take its number', async () => {
     const { a, b, c, archived } = await backedUp();
-    await a.sql('INSERT INTO t VALUES (1)');
+    await a.sql('INSERT INTO public.t VALUES (1)');
     await a.run('pg_ctl', 'stop');
     await b.promote();
-    await b.sql('SET synchronous_commit = local; INSERT INTO t VALUES (666)');
+    await b.sql('SET synchronous_commit = local; INSERT INTO public.t VALUES (666)');
     await b.sql('SELECT pg_switch_wal()');
     await sleep(4_000);
     await b.kill();
@@ -157,7 +157,7 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
     await c.promote();
     await a.start();
     await a.follow(c);
-    await c.sql('INSERT INTO t VALUES (2)');
+    await c.sql('INSERT INTO public.t VALUES (2)');
     await archiveNow(c.work);
     expect(archived()).toContain('00000003.history');
     expect(await restored(a, 'latest')).toBe('1 2');
@@ -170,7 +170,7 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
     await b.promote();
     await a.start();
     await a.follow(b);
-    await b.sql('INSERT INTO t VALUES (1)');
+    await b.sql('INSERT INTO public.t VALUES (1)');
     await archiveNow(b.work);
     await Promise.all([a.kill(), b.kill()]);
     const [before, { repository }] = [archived(), c.work];
@@ -182,7 +182,7 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
       rmSync(mark, { force: true });
       await c.start();
       await c.promote();
-      await c.sql(`INSERT INTO t VALUES (${n}); SELECT pg_switch_wal()`);
+      await c.sql(`INSERT INTO public.t VALUES (${n}); SELECT pg_switch_wal()`);
       await vi.waitFor(() => expect(existsSync(mark)).toBe(true), patiently);
       if (n === 2) await c.run('pg_ctl', 'stop');
     }
@@ -228,19 +228,19 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
       await expect(take()).rejects.toThrow('access denied');
     }
     await give(b, 'orders');
-    await a.sql('INSERT INTO t VALUES (1)');
+    await a.sql('INSERT INTO public.t VALUES (1)');
     expect(await dueHere(b.work, await take())).toBeUndefined();
     expect(await restored(b, undefined)).toBe('1');
   });
 
   it('fills a standby across a failover, but not across a gap', async () => {
     const { a, b, c } = await backedUp();
-    const segment = await a.sql('INSERT INTO t VALUES (1); SELECT pg_walfile_name(pg_switch_wal())');
+    const segment = await a.sql('INSERT INTO public.t VALUES (1); SELECT pg_walfile_name(pg_switch_wal())');
     await a.run('pg_ctl', 'stop');
     await b.promote();
     await c.follow(b);
     await archiveNow(b.work);
-    await b.sql('INSERT INTO t VALUES (2)');
+    await b.sql('INSERT INTO public.t VALUES (2)');
     const { datadir, bin = '' } = a.work.repository.server;
     const fill = () => {
       rmSync(datadir, { recursive: true });
@@ -268,7 +268,7 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
     const { a, b } = await backedUp();
     const info = join(a.home, '../repo/archive/db/archive.info');
     await must(['sh', '-c', 'rm "$0"; mkfifo -m 666 "$0"', info]);
-    await a.sql('INSERT INTO t VALUES (1); SELECT pg_switch_wal()');
+    await a.sql('INSERT INTO public.t VALUES (1); SELECT pg_switch_wal()');
     await sleep(2_000);
     expect(a.waiting()).not.toEqual([]);
     await a.run('pg_ctl', 'stop', '--timeout=5');
