@@ -27,8 +27,8 @@ export interface BackupJobStatus {
   readonly due?: number;
   /** Why this primary made the newest backup, and no replica. */
   readonly instead?: string;
-  /** What the last run found wrong with the archive. It stays until the next run, so that an alert goes out. */
-  readonly gap?: string | undefined;
+  /** What the last run found wrong with the archive after that backup. It stays until the next run, so that an alert goes out. */
+  readonly gap?: { readonly after: string; readonly because: string } | undefined;
   /** What would keep a backup from being made or restored. */
   readonly obstacles?: ObstaclesSeen;
   /** The newest backup has failed its verification, on whichever host. */

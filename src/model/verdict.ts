@@ -35,6 +35,8 @@ export interface Verdict {
   readonly start?: { readonly unit: string; readonly invocation: string };
   /** Whether this host's last scheduled backup failed. That changes no outcome while an earlier backup is recent. */
   readonly backupFailed?: boolean;
+  /** The last walk of the archive did not reach its end. That changes no outcome once there is a newer backup. */
+  readonly archiveGap?: true;
   /** The measured value, if the check has a metric of its own. */
   readonly measure?: { readonly name: string; readonly help: string; readonly value: number };
 }

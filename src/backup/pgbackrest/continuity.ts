@@ -2,6 +2,7 @@
 import { readFile } from '../../host/files/guarded.ts';
 import { messageOf } from '../../lib/message.ts';
 import { counted } from '../../lib/style.ts';
+import type { BackupJobStatus } from '../../model/backup-status.ts';
 import { isAccessible } from '../servers/tool.ts';
 import { type RepositoryCatalog, timelineOf } from './catalog.ts';
 import { askServer, type Kind, timelineNow } from './take.ts';
@@ -85,22 +86,19 @@ export const fillGaps = async (work: Work, catalog: RepositoryCatalog): Promise<
 };
 
 /** For a timer's run: what its check is to say, and the backup that a gap makes due. A failed walk holds up no backup. */
-export const walkArchive = (
+export const walkArchive = async (
   work: Work,
   catalog: RepositoryCatalog,
-): Promise<{ readonly gap?: string; readonly due?: Kind }> =>
-  fillGaps(work, catalog).then(
-    (gap) =>
-      gap === undefined
-        ? {}
-        : {
-            gap: `${gap}, so no moment from there to the next backup can be restored`,
-            due: work.repository.incremental === undefined ? 'full' : 'incr',
-          },
-    (error: unknown) =>
-      // A server that has stopped meanwhile says nothing about the archive.
-      timelineNow(work).then(
-        () => ({ gap: `the archive cannot be searched for gaps: ${messageOf(error)}` }),
-        () => ({}),
-      ),
-  );
+): Promise<Pick<BackupJobStatus, 'gap'> & { readonly due?: Kind }> => {
+  const after = catalog.backups.at(-1)?.id ?? '';
+  try {
+    const gap = await fillGaps(work, catalog);
+    if (gap === undefined) return {};
+    const because = `${gap}, so no moment from there to the next backup can be restored`;
+    return { gap: { after, because }, due: work.repository.incremental === undefined ? 'full' : 'incr' };
+  } catch (error) {
+    // A server that has stopped meanwhile says nothing about the archive.
+    if ((await timelineNow(work).catch(() => undefined)) === undefined) return {};
+    return { gap: { after, because: `the archive cannot be searched for gaps: ${messageOf(error)}` } };
+  }
+};

@@ -34,7 +34,7 @@ const reasonOf = (
 const doubtOf = ({ newest, obstacles, unrestorable, gap }: BackupJobStatus): string | undefined => {
   const [obstacle] = obstacles?.found ?? [];
   if (obstacle !== undefined) return `${obstacle.because}: ${obstacle.remedy}`;
-  if (gap !== undefined) return gap;
+  if (gap !== undefined && gap.after === newest?.id) return gap.because;
   return (
     unrestorable &&
     `${newest?.id} has failed its verification: ${unrestorable}; fix that, then run agent backup now`
@@ -69,7 +69,7 @@ export const backupAgeVerdict = (
   unit = shared,
 ): CheckVerdict => {
   const say = backupCheck(every);
-  const { newest, since, failed, unseen } = status;
+  const { newest, since, failed, unseen, gap } = status;
   const doubt = doubtOf(status);
   if ((newest ?? failed ?? unseen ?? doubt) === undefined && isNew(since, now))
     return say('pass', 'none yet', 'the timer started less than half an hour ago');
@@ -86,6 +86,14 @@ export const backupAgeVerdict = (
   return {
     ...say(outcome, found, because),
     backupFailed: (failed ?? unseen) !== undefined,
+    ...(gap && {
+      archiveGap: true,
+      warning: {
+        kind: 'limits',
+        because: gap.because,
+        remedy: 'test the newest backup: agent backup verify --logs',
+      },
+    }),
     measure: {
       name: 'backup_age_seconds',
       help: 'Age of the newest complete backup; -1 when there is none.',

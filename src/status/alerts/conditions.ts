@@ -164,6 +164,10 @@ const ofVerdict = (view: HostView, verdict: Verdict): readonly Condition[] => {
     return [{ ...common, kind: 'source', severity: 'warning', summary, holds: ifKnown(outcome !== 'pass') }];
   }
   if (!Object.hasOwn(backupChecks, check)) return [];
+  if (verdict.archiveGap) {
+    const summary = `The archive of ${service} has a gap, or cannot be read.`;
+    return [{ ...common, kind: 'backup', severity: 'warning', summary, holds: true }];
+  }
   const summary = verdict.backupFailed
     ? `A backup of ${service} failed on ${host}.`
     : `${backupChecks[check]} of ${service} fail or are late (${found}).`;

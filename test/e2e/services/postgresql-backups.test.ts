@@ -297,10 +297,8 @@ describe.for(targets)('backups in $kind', ({ kind, place }) => {
         said: expect.stringContaining('the archive lacks'),
       });
       await sh('systemctl start hostkeel-db.backup');
-      expect(await agent('check', 'db')).toMatchObject({
-        code: 1,
-        said: expect.stringContaining('archive lacks'),
-      });
+      await ok('once');
+      await vi.waitFor(async () => expect(await ok('status')).toContain('the archive lacks'), patiently);
       await ok('backup', 'logs');
       await ok('backup', 'verify', '--logs');
     }, 600_000);

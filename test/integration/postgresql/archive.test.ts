@@ -139,7 +139,10 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
       `${b.home}/data/pg_wal/${segment}`,
     ]))
       rmSync(path);
-    expect(await walk(b)).toEqual({ gap: expect.stringContaining(`first ${segment}`), due: 'full' });
+    expect(await walk(b)).toMatchObject({
+      gap: { because: expect.stringContaining(`first ${segment}`) },
+      due: 'full',
+    });
     expect(await walk(c)).toEqual({});
     expect(await restored(a, 'latest')).toBe('1 2');
   });
