@@ -71,7 +71,9 @@ export const fillGaps = async (work: Work, catalog: RepositoryCatalog): Promise<
   const [last, stop] = [backup?.lastSegment, positionOf(backup?.line.position ?? '')];
   if (backup === undefined || last === undefined || stop === undefined || archiveId === undefined)
     return undefined;
-  const timeline = (await readTimelines(work, catalog)).find(({ id }) => id === timelineOf(last));
+  const timeline = (await readTimelines(work, catalog, timelineOf(last))).find(
+    ({ id }) => id === timelineOf(last),
+  );
   if (timeline === undefined) return `the archive lacks ${historyName(timelineOf(last))}`;
   if (!leadsTo(backup, timeline)) return undefined;
   const segmentBytes = BigInt(

@@ -69,10 +69,11 @@ export const noteBeginning = async (work: Work, directory: string, now: Date): P
 
 const listing = z.record(z.string(), z.object({ time: z.number().optional() }));
 
-/** Reads the repository's timelines, oldest first. */
+/** Reads the repository's timelines, oldest first. `only`: the one whose history file is needed, since each is a request. */
 export const readTimelines = async (
   work: Work,
   { archiveId, backups }: RepositoryCatalog,
+  only?: number,
 ): Promise<readonly Timeline[]> => {
   const timelines: Timeline[] = [{ id: 1, began: 0, left: new Map() }];
   if (archiveId === undefined) return timelines;
@@ -87,6 +88,7 @@ export const readTimelines = async (
   for (const [name, { time = 0 }] of Object.entries(listing.parse(JSON.parse(listed)))) {
     if (!name.endsWith('.history') || name === historyName(1)) continue;
     const id = Number.parseInt(name, 16);
+    if (id !== (only ?? id)) continue;
     const backedUp = backups.find(({ timeline }) => timeline === id)?.began ?? Number.POSITIVE_INFINITY;
     const text = await pgbackrest(work, 'repo-get', `${folder}/${name}`);
     timelines.push(parseHistory(id, text, Math.min(time * 1_000, backedUp)));
