@@ -120,6 +120,7 @@ describe.for(targets)('backups in $kind', ({ kind, place }) => {
     await ok('backup', 'logs');
     expect(await report('backup', 'verify', '--logs')).toMatchObject({ tables: 1 });
     await sh("runuser -u postgres -- psql -c 'ALTER DATABASE shop RESET ALL'");
+    await ok('backup', 'logs');
   }, 300_000);
 
   it("confines a private server, and mounts nothing over root's directories for it", async () => {
