@@ -35,7 +35,7 @@ check() {
   exit 1
 }
 while [ "$1" != -- ]; do
-  { check 3 "$1"; check 4 "$2"; mount -n --no-canonicalize --bind /proc/self/fd/3 /proc/self/fd/4; } 3<"$1/." 4<"$2/."
+  { check 3 "$1"; check 4 "$2"; mount -n --no-canonicalize --bind /proc/self/fd/3/. /proc/self/fd/4/.; } 3<"$1/." 4<"$2/."
   shift 2
 done
 shift
