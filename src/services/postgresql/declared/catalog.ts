@@ -40,10 +40,9 @@ export interface HbaRule {
   /** Null: the line has an error, so the server loads nothing of the file. */
   readonly type: string | null;
   readonly isForAllDatabases: boolean;
-  /** The declared users that it is for. */
-  readonly users: readonly string[];
+  /** The declared users that it is for, and whether one network of their `allow` has all of its addresses. */
+  readonly users: readonly { readonly name: string; readonly isWithinAllow: boolean }[];
   readonly address: string | null;
-  readonly netmask: string | null;
   readonly method: string | null;
 }
 

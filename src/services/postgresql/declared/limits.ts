@@ -1,48 +1,25 @@
 /** Whether a server's own rules enforce `allow` and `require_tls`, and whether all members' do. Pure. */
-import { BlockList, isIPv6 } from 'node:net';
 import { isFields } from '../../../lib/json.ts';
 import type { JsonObject } from '../../../model/json.ts';
 import type { PeerAnswer } from '../../../model/peer.ts';
 import { hashOf } from '../desired-files.ts';
-import type { Catalog, HbaRule } from './catalog.ts';
+import { type Catalog, type HbaRule, named } from './catalog.ts';
 import type { User } from './options.ts';
 
 export const isLimited = ({ allow, require_tls }: User): boolean =>
   allow !== undefined || require_tls === true;
 
-const familyOf = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
-
-/** Undefined for a mask with holes, which is no network. */
-const prefixOf = (mask: string): number | undefined => {
-  const [radix, width] = isIPv6(mask) ? [16, 16] : [10, 8];
-  const bits = mask.split(/[.:]/).map((part) =>
-    Number.parseInt(part || '0', radix)
-      .toString(2)
-      .padStart(width, '0'),
-  );
-  return /^(1*)0*$/.exec(bits.join(''))?.[1]?.length;
-};
-
-/** A host name or a keyword such as samenet has no mask, and may stand for any address. */
-const isWithin = ({ address, netmask }: HbaRule, network: string): boolean => {
-  const [base = '', prefix] = network.split('/');
-  if (address === null || netmask === null || familyOf(address) !== familyOf(base)) return false;
-  const allowed = new BlockList();
-  allowed.addSubnet(base, Number(prefix), familyOf(base));
-  return (prefixOf(netmask) ?? -1) >= Number(prefix) && allowed.check(address, familyOf(address));
-};
-
 /** The first rule that matches a login decides it. */
 const openingFor = ({ name, allow, require_tls }: User, rules: readonly HbaRule[]): string | undefined => {
   let isPlainRejected = false;
-  for (const rule of rules.filter(({ users }) => users.includes(name))) {
+  for (const rule of rules.filter(({ users }) => named(users, name))) {
     if (rule.method === 'reject') {
       if (!rule.isForAllDatabases || rule.address !== 'all') continue;
       if (rule.type === 'host') return undefined;
       isPlainRejected ||= rule.type === 'hostnossl';
     } else if (require_tls && rule.type !== 'hostssl' && !isPlainRejected)
       return `line ${rule.line} of ${rule.file} lets ${name} in without TLS`;
-    else if (allow?.every((network) => !isWithin(rule, network)))
+    else if (allow !== undefined && !named(rule.users, name)?.isWithinAllow)
       return `line ${rule.line} of ${rule.file} lets ${name} in from outside ${allow.join(', ')}`;
   }
   return undefined;

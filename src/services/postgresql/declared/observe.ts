@@ -63,16 +63,24 @@ const catalogQuery = (
   'roles', ${list(rolesQuery(users))}) AS catalog,
   array_to_json(ARRAY(SELECT datname FROM pg_database WHERE datconnlimit <> -2 AND datname ${among(databases)})) AS open`;
 
-/** Since version 16 a name may be a regular expression, and a rule may come from an included file. */
-const hbaQuery = (users: readonly User[]): string => `SELECT current_setting('hba_file') AS path,
-  extract(epoch FROM pg_conf_load_time()) * 1000 AS loaded,
+/** Since version 16 a name may be a regular expression. A role that does not exist yet may come to be in any group. */
+const isForUser = `u.name = ANY (user_name) OR 'all' = ANY (user_name) OR user_name::text ~ '[+/]' AND EXISTS (
+  SELECT FROM unnest(user_name) word WHERE CASE left(word, 1)
+    WHEN '/' THEN u.name ~ substr(word, 2)
+    WHEN '+' THEN coalesce(pg_has_role(to_regrole(quote_ident(u.name)), to_regrole(quote_ident(substr(word, 2))), 'MEMBER'), auth_method <> 'reject')
+  END)`;
+
+/** A host name or a keyword such as samenet has no mask, and may stand for any address. */
+const isWithinAllow = `CASE WHEN netmask IS NULL THEN false ELSE EXISTS (SELECT FROM unnest(u.allow) net
+  WHERE (address::inet & netmask::inet) <<= net AND (address::inet | (~ netmask::inet)) <<= net) END`;
+
+/** Since version 16 a rule may come from an included file. */
+const hbaQuery = (users: readonly User[]): string => `WITH u AS MATERIALIZED (SELECT *
+    FROM json_to_recordset(${literal(JSON.stringify(users.map(({ name, allow }) => ({ name, allow }))))}) AS d (name text, allow inet[]))
+  SELECT current_setting('hba_file') AS path, extract(epoch FROM pg_conf_load_time()) * 1000 AS loaded,
   ${list(`SELECT coalesce(to_json(r) ->> 'file_name', current_setting('hba_file')) AS file, line_number AS line, type,
-      'all' = ANY (database) AS "isForAllDatabases", address, netmask, auth_method AS method,
-      ARRAY(SELECT who FROM json_array_elements_text(${literal(JSON.stringify(users.map(({ name }) => name)))}) who, unnest(user_name) word
-        WHERE word IN ('all', who) OR CASE left(word, 1)
-          WHEN '/' THEN who ~ substr(word, 2)
-          WHEN '+' THEN coalesce(pg_has_role(to_regrole(quote_ident(who)), to_regrole(quote_ident(substr(word, 2))), 'MEMBER'), auth_method <> 'reject')
-        END) AS users
+      'all' = ANY (database) AS "isForAllDatabases", address, auth_method AS method,
+      ${list(`SELECT u.name, ${isWithinAllow} AS "isWithinAllow" FROM u WHERE ${isForUser}`)} AS users
     FROM pg_hba_file_rules r WHERE type IS NULL OR type <> 'local' AND database <> '{replication}'`)} AS rules`;
 
 /** The planner overestimates these queries, and would compile them. */
