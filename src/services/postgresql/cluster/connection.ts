@@ -46,9 +46,9 @@ export const conninfoOf = (input: Input, { peers }: Pick<Facts, 'peers'>, addres
   const tls =
     memberTlsMode(input.options) === 'off'
       ? 'sslmode=prefer'
-      : `sslmode=${isNamed ? 'verify-full' : sslModeOf(input)} sslrootcert=${authority} sslcert=${certificate} sslkey=${certificate}`;
+      : `sslmode=${isNamed ? 'verify-full' : sslModeOf(input)} sslrootcert=${authority}`;
   const patience = 'connect_timeout=3 tcp_user_timeout=10000 keepalives_idle=5 keepalives_interval=2';
-  return `host=${address} port=${port} user=${replicator} passfile=${memberPlacesOf(input).passwords} ${tls} ${patience}`;
+  return `host=${address} port=${port} user=${replicator} passfile=${memberPlacesOf(input).passwords} ${tls} sslcert=${certificate} sslkey=${certificate} ${patience}`;
 };
 
 export const sourceIn = (conninfo: string): string | undefined => /\bhost=(\S+)/.exec(conninfo)?.[1];

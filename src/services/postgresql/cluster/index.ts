@@ -30,7 +30,7 @@ import { isWritable, readBasicState } from './server-state.ts';
 import { fencingOf } from './steps.ts';
 import { memberProblems } from './validate.ts';
 import { memberVerdicts, roleOf, servingOf } from './verdicts.ts';
-import { verificationWarning } from './verification.ts';
+import { publishVerification, verificationWarning } from './verification.ts';
 
 type Postgresql = Profile<PostgresqlOptions, Observed>;
 
@@ -97,7 +97,10 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
   render: (input, sample) => [...single.render(input, sample), ...startFiles(input)],
   observe: observeMember,
   desired: memberStages,
-  publish: publishMember,
+  publish: (input, observed, facts) => ({
+    ...publishMember(input, observed, facts),
+    ...publishVerification(input, facts, observed),
+  }),
   check: (input, base, ports, ctx, seen) =>
     timed(input.service, async () => {
       const observed = seen ?? (await observeMember(input, base, ports, ctx));

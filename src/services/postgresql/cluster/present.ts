@@ -30,7 +30,6 @@ import {
 import { quorumNames } from './role-settings.ts';
 import type { Standby } from './testimony.ts';
 import { countedPosition, isStray, standbyTestimony } from './testimony.ts';
-import { publishVerification } from './verification.ts';
 
 /** Everything that must be known before the server's role can be decided. */
 export interface Present {
@@ -236,7 +235,6 @@ export const publishMember = (input: Input, observed: Observed, facts: Facts): J
   return {
     dialect: 'postgresql',
     elects: 'first',
-    ...publishVerification(input, facts, observed),
     dataId: observed.login?.dataId ?? null,
     ...(member && { server: member.server, adopted: member.adopted === true }),
     ...(facts.dataBytes !== undefined && { dataBytes: facts.dataBytes }),

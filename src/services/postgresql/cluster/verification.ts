@@ -108,8 +108,12 @@ export const memberCertificateWants = (input: Input, facts: Seen, observed: Obse
   ];
 };
 
+/** Rules that the agent cannot take out still need their authority. */
+const keepsRules = (input: Input, observed: Observed): boolean =>
+  postureOf(input, observed) === 'demands' && lastKnown(observed.disk)?.value.files.hba.text === undefined;
+
 export const withVerification = (input: Input, facts: Seen, observed: Observed, lines: Lines): Lines =>
-  obstacleOf(input, facts, observed) === undefined
+  obstacleOf(input, facts, observed) === undefined || keepsRules(input, observed)
     ? {
         ...lines,
         settings: { ...lines.settings, [caSetting]: memberAuthorityLine(input) },
