@@ -63,25 +63,28 @@ const catalogQuery = (
   'roles', ${list(rolesQuery(users))}) AS catalog,
   array_to_json(ARRAY(SELECT datname FROM pg_database WHERE datconnlimit <> -2 AND datname ${among(databases)})) AS open`;
 
-/** Since version 16 a name may be a regular expression. A role that does not exist yet may come to be in any group. */
-const isForUser = `u.name = ANY (user_name) OR 'all' = ANY (user_name) OR user_name::text ~ '[+/]' AND EXISTS (
-  SELECT FROM unnest(user_name) word WHERE CASE left(word, 1)
-    WHEN '/' THEN u.name ~ substr(word, 2)
-    WHEN '+' THEN coalesce(pg_has_role(to_regrole(quote_ident(u.name)), to_regrole(quote_ident(substr(word, 2))), 'MEMBER'), auth_method <> 'reject')
-  END)`;
+/**
+ * The users that a word of a rule stands for. Since version 16 it may be a regular expression. A role that does not exist yet may
+ * come to be in any group.
+ */
+const usersOfWord = `SELECT word WHERE allows ? word
+  UNION ALL SELECT who FROM jsonb_object_keys(allows) who WHERE word ~ '^(all$|[+/])' AND CASE left(word, 1)
+    WHEN '/' THEN who ~ substr(word, 2)
+    WHEN '+' THEN coalesce(pg_has_role(to_regrole(quote_ident(who)), to_regrole(quote_ident(substr(word, 2))), 'MEMBER'), auth_method <> 'reject')
+    ELSE true END`;
 
 /** A host name or a keyword such as samenet has no mask, and may stand for any address. */
-const isWithinAllow = `CASE WHEN netmask IS NULL THEN false ELSE EXISTS (SELECT FROM unnest(u.allow) net
-  WHERE (address::inet & netmask::inet) <<= net AND (address::inet | (~ netmask::inet)) <<= net) END`;
+const isWithinAllow = `CASE WHEN netmask IS NULL THEN false ELSE EXISTS (SELECT FROM jsonb_array_elements_text(allows -> u.name) net
+  WHERE (address::inet & netmask::inet) <<= net::inet AND (address::inet | (~ netmask::inet)) <<= net::inet) END`;
 
 /** Since version 16 a rule may come from an included file. */
-const hbaQuery = (users: readonly User[]): string => `WITH u AS MATERIALIZED (SELECT *
-    FROM json_to_recordset(${literal(JSON.stringify(users.map(({ name, allow }) => ({ name, allow }))))}) AS d (name text, allow inet[]))
-  SELECT current_setting('hba_file') AS path, extract(epoch FROM pg_conf_load_time()) * 1000 AS loaded,
+const hbaQuery = (users: readonly User[]): string => `SELECT current_setting('hba_file') AS path,
+  extract(epoch FROM pg_conf_load_time()) * 1000 AS loaded,
   ${list(`SELECT coalesce(to_json(r) ->> 'file_name', current_setting('hba_file')) AS file, line_number AS line, type,
       'all' = ANY (database) AS "isForAllDatabases", address, auth_method AS method,
-      ${list(`SELECT u.name, ${isWithinAllow} AS "isWithinAllow" FROM u WHERE ${isForUser}`)} AS users
-    FROM pg_hba_file_rules r WHERE type IS NULL OR type <> 'local' AND database <> '{replication}'`)} AS rules`;
+      ${list(`SELECT u.name, ${isWithinAllow} AS "isWithinAllow" FROM unnest(user_name) word, LATERAL (${usersOfWord}) u (name)`)} AS users
+    FROM pg_hba_file_rules r WHERE type IS NULL OR type <> 'local' AND database <> '{replication}'`)} AS rules
+  FROM CAST(${literal(JSON.stringify(Object.fromEntries(users.map(({ name, allow = [] }) => [name, allow]))))} AS jsonb) allows`;
 
 /** The planner overestimates these queries, and would compile them. */
 const session = ['SET jit = off; SET statement_timeout = 2000'];
