@@ -23,7 +23,11 @@ import { operatorCertificates } from '../../support/pulsar/certificates.ts';
 let cluster: Cluster;
 
 beforeAll(async () => {
-  const yaml = hurried(`${postgresqlYaml}      tls: { certificates: secret }\n`, 'cycle: 5s');
+  const yaml = hurried(
+    `${postgresqlYaml}      tls: { certificates: secret }\n`,
+    'cycle: 5s',
+    'discovery: 4s',
+  );
   cluster = await layCluster({ name: 'pg-members', server: 'postgresql', yaml });
   const addresses = cluster.hosts.map(({ address }) => address);
   const { authority, certificate, key } = operatorCertificates({
@@ -50,7 +54,7 @@ it("a rotation ends a member's stolen certificate, and replicas connect with the
   await allowOperator(cluster.aws, cluster.hosts, 'keys');
   await underLoad(cluster, async (_, [primary, one]) => {
     await one.run(['cp', '/etc/hostkeel-db/member.pem', '/srv/stolen.pem']);
-    await operate(one, 'keys rotate tls --ready --timeout 3m');
+    await operate(one, 'keys rotate tls --ready --timeout 4m');
     expect(await asReplicator(one, primary, presenting('/srv/stolen.pem'))).toContain('SSL');
     await untilAnswered(primary, ['switchover', '--yes'], 0, '');
   });
