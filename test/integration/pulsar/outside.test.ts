@@ -97,7 +97,7 @@ it('fails, and holds its restart open, where its settings let no client through'
   expect(await lab.host(3).pass()).toMatchObject([
     {
       scope: 'local',
-      until: 'a message goes through the proxy',
+      until: 'the proxy serves clients',
       because: 'Target broker cannot be validated.',
     },
   ]);

@@ -68,7 +68,7 @@ export interface World {
   readonly proxy?: FakeService | 'down';
   /** Of hosts 2 and 3; one that is left out is not registered. */
   readonly brokers?: readonly FakeService[];
-  readonly webStatus?: number;
+  readonly webStatus?: number | 'closed';
 }
 
 const srvr = 'Zookeeper version: 3.9.4-x, built\nZxid: 0x1\nMode: follower\n';
@@ -91,8 +91,9 @@ export const portsOf = ({
   for (const number of [1, 2, 3])
     lines.on(`10.0.0.${number}:2181`, { says: (line) => (line === 'srvr' ? srvr : nodes.says(line)) });
   http.on('GET http://pulsar.example:8080/admin/v2/brokers', () => ({ body: JSON.stringify(names) }));
-  if (proxy !== 'down') {
-    lines.on('10.0.0.1:6660', proxy);
+  if (proxy !== 'down') lines.on('10.0.0.1:6660', proxy);
+  if (proxy !== 'down' && webStatus !== 'closed') {
+    http.on('GET http://127.0.0.1:8090/status.html', () => ({ status: 404 }));
     http.on('GET http://127.0.0.1:8090/admin/v2/brokers/version', () => ({ status: webStatus }));
   }
   const files = new FakeFiles(clock)

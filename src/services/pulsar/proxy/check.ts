@@ -1,23 +1,14 @@
 /** The proxy's health checks: they go through it as a client would, and around it to tell whose fault a failure is. */
 
 import type { Check } from '../../../engine/profile/profile.ts';
-import { messageOf } from '../../../lib/message.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { canaryMs } from '../../common/canary.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { processVerdict } from '../../common/verdicts.ts';
 import { versionsVerdict } from '../../common/versions.ts';
-import { agentToken, deniedBecause, withBearerToken } from '../broker/token.ts';
+import { deniedBecause } from '../broker/token.ts';
 import { checkSettings } from '../java/settings.ts';
 import { evaluateZookeeper } from '../zookeeper/verdict-reach.ts';
-import {
-  observeProxy,
-  ownRoutes,
-  type ProxyContext,
-  routesThrough,
-  tryDirectly,
-  webPlace,
-} from './observe.ts';
+import { askWeb, observeProxy, ownRoutes, type ProxyContext, routesThrough, tryDirectly } from './observe.ts';
 import { type Observed, openPortsOf, type Route, type Tried } from './observed.ts';
 import type { ProxyOptions } from './options.ts';
 import { keysIn, placesOf, unitName } from './places.ts';
@@ -29,23 +20,6 @@ import {
   failingBrokers,
   noBroker,
 } from './verdicts.ts';
-
-/** The HTTP status, or why there is none. */
-const askWeb = async (
-  { input, base, ports, ctx }: ProxyContext,
-  { listens, accepts }: Observed,
-): Promise<number | string> => {
-  const place = webPlace(
-    input.options,
-    { ...listens, host: '127.0.0.1' },
-    accepts !== 'plain',
-    'brokers/version',
-  );
-  const brief = { signal: ctx.signal, deadlineMs: Math.min(canaryMs, ctx.deadlineMs) };
-  return withBearerToken(agentToken(base), ports.http)
-    .request({ method: 'GET', ...place }, brief)
-    .then(({ status }) => status, messageOf);
-};
 
 const withDirect = async (
   context: ProxyContext,
@@ -67,7 +41,7 @@ export const check: Check<ProxyOptions> = (input, base, ports, ctx) =>
     const observed = await observeProxy(context);
     const [routes, web, settings] = await Promise.all([
       ownRoutes(context, observed),
-      askWeb(context, observed),
+      askWeb(context, observed, '/admin/v2/brokers/version'),
       checkSettings(ports.files, placesOf(input.options), keysIn, input.options.settings),
     ]);
     const tried = await withDirect(context, observed, routes);

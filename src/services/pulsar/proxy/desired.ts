@@ -30,14 +30,20 @@ const untilBroker = (because: string): Want => ({
   idle: true,
 });
 
-/** One broker is enough to prove the settings: another may be restarting. */
-const canaryOf = ({ tried }: Observed): Canary | undefined => {
+/**
+ * One broker is enough to prove the settings: another may be restarting. A proxy opens its web port some time after the
+ * binary one, and clients that look topics up by HTTP need both.
+ */
+const canaryOf = ({ tried, webProblem }: Observed): Canary | undefined => {
   const all = tried?.routes.map(({ message }) => message) ?? [];
-  return all.find(({ kind }) => kind === 'done') ?? all[0];
+  const best = all.find(({ kind }) => kind === 'done') ?? all[0];
+  return best === undefined || 'because' in best || webProblem === undefined
+    ? best
+    : { kind: 'refused', because: `its web port does not answer: ${webProblem}` };
 };
 
 const untilPassed = (observed: Observed): readonly Want[] => {
-  const waits = untilServing('a message goes through the proxy', unitName, canaryOf(observed));
+  const waits = untilServing('the proxy serves clients', unitName, canaryOf(observed));
   const { routes = [], direct = new Map<string, Canary>() } = observed.tried ?? {};
   const isHeldUp =
     routes.every(({ lookup }) => lookup.kind !== 'none') &&
@@ -87,7 +93,7 @@ const wantsOf = ({ service, options, config }: Input, facts: Facts, observed: Ob
   return [...ground, ...files, unit, ...(runs ? untilPassed(observed) : [started])];
 };
 
-/** `<service>` is ready when a message has gone through its proxy since the start. */
+/** `<service>` is ready when a message has gone through its proxy since the start, and its web port has answered. */
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const { service } = input;
   const canary = canaryOf(observed);

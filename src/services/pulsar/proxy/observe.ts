@@ -5,7 +5,7 @@ import { parseJson } from '../../../lib/json.ts';
 import { messageOf } from '../../../lib/message.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import type { Canary } from '../../common/canary.ts';
+import { type Canary, canaryMs } from '../../common/canary.ts';
 import { needsCanary, startCanaryMs } from '../../common/desired-canary.ts';
 import { missingOf, observeProcess } from '../../common/observe.ts';
 import { type Broker, messageCanary } from '../broker/canary.ts';
@@ -45,8 +45,8 @@ const callerOf = (base: BaseFacts): Caller => ({ wall: base.at.wall, token: agen
 
 const speaksTls = (options: ProxyOptions): boolean => givenIn(options).posture.speaks.includes('broker');
 
-/** The admin URL of a proxy or of named brokers. Like the proxy itself, the agent verifies the CA and not the host name. */
-export const webPlace = (
+/** A URL on the web port of a proxy or of named brokers. Like the proxy itself, the agent verifies the CA and not the host name. */
+const webPlace = (
   options: ProxyOptions,
   { host, web_port, tls_web_port }: { readonly host: string } & Pick<Listens, 'web_port' | 'tls_web_port'>,
   hasTls: boolean,
@@ -54,10 +54,23 @@ export const webPlace = (
 ): Pick<HttpRequest, 'url' | 'trust'> =>
   hasTls
     ? {
-        url: `https://${host}:${tls_web_port}/admin/v2/${path}`,
+        url: `https://${host}:${tls_web_port}${path}`,
         trust: { file: givenIn(options).trust, anyName: true },
       }
-    : { url: `http://${host}:${web_port}/admin/v2/${path}` };
+    : { url: `http://${host}:${web_port}${path}` };
+
+/** Asks this host's proxy. Returns the HTTP status, or why there is none. */
+export const askWeb = (
+  { input, base, ports, ctx }: ProxyContext,
+  { listens, accepts }: Observed,
+  path: string,
+): Promise<number | string> => {
+  const place = webPlace(input.options, { ...listens, host: '127.0.0.1' }, accepts !== 'plain', path);
+  const brief = { signal: ctx.signal, deadlineMs: Math.min(canaryMs, ctx.deadlineMs) };
+  return withBearerToken(agentToken(base), ports.http)
+    .request({ method: 'GET', ...place }, brief)
+    .then(({ status }) => status, messageOf);
+};
 
 const askNamed = async (
   { base, ports, ctx }: ProxyContext,
@@ -87,7 +100,10 @@ const findBrokers = async (
   const named = input.options.brokers;
   if (named !== undefined)
     return {
-      brokers: await askNamed(context, webPlace(input.options, named, speaksTls(input.options), 'brokers')),
+      brokers: await askNamed(
+        context,
+        webPlace(input.options, named, speaksTls(input.options), '/admin/v2/brokers'),
+      ),
     };
   const { servers } = serversOf(input.options.zookeeper, input.config, base, written);
   const zookeeper = await reach(ports.lines, servers, { data: [], children: [brokersPath] }, ctx);
@@ -192,6 +208,11 @@ export const observe = async (context: ProxyContext): Promise<Observed> => {
     ...context,
     ctx: { signal: ctx.signal, deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs) },
   };
-  const [routes, direct] = await Promise.all([ownRoutes(brief, seen), tryDirectly(brief, seen)]);
-  return { ...seen, tried: { routes, direct } };
+  const [routes, direct, web] = await Promise.all([
+    ownRoutes(brief, seen),
+    tryDirectly(brief, seen),
+    // The proxy answers this path itself, without a broker.
+    askWeb(brief, seen, '/status.html'),
+  ]);
+  return { ...seen, tried: { routes, direct }, ...(typeof web === 'string' && { webProblem: web }) };
 };

@@ -42,6 +42,8 @@ export interface Observed extends ObservedServer<Listens> {
   readonly brokers: Listed;
   /** Absent once this start has passed its canary. */
   readonly tried?: Tried;
+  /** Why its web port did not answer beside that canary. */
+  readonly webProblem?: string;
 }
 
 export const openPortsOf = ({ listens, accepts }: Observed): OpenPorts => ({

@@ -38,6 +38,14 @@ describe('a start', () => {
     expect((await plan({ proxy: 'down' })).wait).toMatchObject({ scope: 'local' });
   });
 
+  it('keeps its turn until its web port answers too, whatever the brokers answer there', async () => {
+    expect(await plan({ webStatus: 'closed' })).toMatchObject({
+      wait: { scope: 'local', because: expect.stringContaining('web port') },
+      isNoted: false,
+    });
+    expect(await plan({ webStatus: 502 })).toMatchObject({ wait: undefined, isNoted: true });
+  });
+
   it("is not held against the settings while no broker works, and delays no broker's restart", async () => {
     const idle = { scope: 'barrier', idle: true };
     expect((await plan({ proxy: fakeProxy({ behind: bad }), brokers: [bad, bad] })).wait).toMatchObject(idle);
