@@ -3,6 +3,7 @@ import { unifiedDiff } from '../../../lib/diff.ts';
 import type { FileState } from '../../../model/files.ts';
 import { describeText, hasSecret } from '../../../model/secret.ts';
 import type { AbsentWant, DirectoryWant, FileWant } from '../../../model/want.ts';
+import { hasLoaded, runningUnits } from '../rejected.ts';
 import { type PlanContext, refused, skipped, stepId, type WantPlan } from '../want-plan.ts';
 
 const octal = (mode: number | undefined): string => (mode ?? 0).toString(8).padStart(4, '0');
@@ -45,7 +46,22 @@ const diffOf = (want: FileWant, state: FileState): string => {
 const inTheWay = (path: string, what: string): WantPlan =>
   refused({ exit: 'refused', because: `${path} is ${what}`, remedy: `look at ${path} and move it away` });
 
-export const planFile = (want: FileWant, { stage, current }: PlanContext): WantPlan => {
+/**
+ * Whether a unit last ran with the wanted settings, and a file of them is gone, as on a new root volume beside the kept state.
+ * What is on disk then is nothing to roll back to.
+ */
+const hasLostFiles = ({ stage, current, state }: PlanContext): boolean => {
+  const read = runningUnits(stage).flatMap((unit) =>
+    hasLoaded(unit, state.loaded[unit.name]) ? unit.reads : [],
+  );
+  return stage.wants.some(
+    (want) =>
+      want.kind === 'file' && read.includes(want.path) && current.files.get(want.path)?.type === 'absent',
+  );
+};
+
+export const planFile = (want: FileWant, context: PlanContext): WantPlan => {
+  const { stage, current } = context;
   const state = current.files.get(want.path) ?? { path: want.path, type: 'absent' };
   const sha256 = current.wanted.get(want.path);
   if (state.type === 'directory')
@@ -53,7 +69,7 @@ export const planFile = (want: FileWant, { stage, current }: PlanContext): WantP
   const differs = drift(state, want, sha256);
   if (differs.length === 0) return skipped(want.path, 'content, mode and owner are as wanted');
   const { path, mode, owner, group, content } = want;
-  const lasting = want.lasting === true ? ({ lasting: true } as const) : {};
+  const lasting = want.lasting === true || hasLostFiles(context) ? ({ lasting: true } as const) : {};
   const because = `${differs.join(', ')}; wanted: ${want.because}`;
   const id = stepId(stage.name, 'file.write', path);
   const sameContent = state.type === 'file' && state.sha256 === sha256;

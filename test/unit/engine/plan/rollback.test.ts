@@ -86,6 +86,23 @@ describe('a restart that fails in its turn, long after its files were written', 
   });
 });
 
+describe('files that were lost', () => {
+  it('stay when the first start with them fails, and the next one works', async () => {
+    const stage = db('c2', 'governed');
+    host.grants.add(name);
+    await host.converge([stage]);
+    await host.files.remove(path);
+    host.units.put(name, { active: 'inactive', sub: 'dead' });
+    await failInTurn();
+    await host.pass([stage]);
+    expect(await content()).toBe('cold=c2\nhot=h\n');
+    host.clock.advance(60_000);
+    await host.converge([stage]);
+    expect(await results(stage)).toEqual({ db: 'completed' });
+    expect(host.units.of(name).active).toBe('active');
+  });
+});
+
 describe('files that did not work', () => {
   const bad = db('c2', 'governed');
   beforeEach(async () => {
