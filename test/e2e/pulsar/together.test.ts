@@ -65,6 +65,10 @@ it("report a broker's crash on another host", async () => {
 
 it('recover with all data after every host loses power while the role store is unreachable', async () => {
   const silence = await cluster.aws.faults.add({ service: 'ssm', kind: 'denied', count: 'always' });
+  // BookKeeper does not sync its cookies. This is what is left of them if the kernel has not written them yet.
+  const tear =
+    'cd /var/lib/bookkeeper; truncate --no-create --size=0 */current/VERSION; sync */current/VERSION';
+  await cluster.bed.host('orders-2').run(['sh', '-ec', tear]);
   await Promise.all(cluster.hosts.map((host) => host.pullPlug()));
   const began = performance.now();
   await cluster.bed.bootAll();

@@ -1,10 +1,10 @@
 /**
  * Decides whether a bookie may start on its data: the cookies on its disks and in ZooKeeper must name the same bookie. Pure.
  */
-import type { RefuseWant } from '../../../model/want.ts';
-import { refuse } from '../../common/desired-steps.ts';
+import type { RefuseWant, Want } from '../../../model/want.ts';
+import { refuse, waitFor, write } from '../../common/desired-steps.ts';
 import { markerName } from '../../common/marker.ts';
-import { parseCookie } from './cookie.ts';
+import { cookiePath, parseCookie } from './cookie.ts';
 import type { BookieVolume } from './observed.ts';
 import type { Registry } from './registry.ts';
 
@@ -47,6 +47,29 @@ const foreignDataRefusal = (
     }
   }
   return undefined;
+};
+
+/**
+ * Repairs the cookies that a power loss has torn, from ZooKeeper's copy. The marker shows that the volume is this bookie's.
+ * A directory that the copy does not list was never in use, and BookKeeper writes its cookie again.
+ */
+export const cookieRepairs = (
+  service: string,
+  user: string,
+  volumes: readonly BookieVolume[],
+  { cookie = '' }: Registry,
+): readonly Want[] => {
+  const torn = volumes.filter(({ isCookieTorn, marker }) => isCookieTorn && marker.kind === 'ok');
+  if (torn.length === 0) return [];
+  const because = 'a power loss has left the cookie empty';
+  const repair = ({ path: directory }: BookieVolume): Want => {
+    const path = cookiePath(directory);
+    const id = `${service}/file.remove/${path}`;
+    return parseCookie(cookie)?.directories.includes(directory)
+      ? write(service, path, user, cookie, `${because}; ZooKeeper has a copy`)
+      : { kind: 'do', step: { id, kind: 'file.remove', path, lasting: true, because } };
+  };
+  return [...torn.map(repair), waitFor('local', 'the cookies are read again', [pathsOf(torn)], because)];
 };
 
 /**

@@ -19,7 +19,7 @@ import type { Settings } from '../../common/options.ts';
 import { baseOf } from '../java/desired-defaults.ts';
 import { stageOf } from '../java/desired-stage.ts';
 import { incomplete, sampleServers, serversOf } from '../zookeeper/servers.ts';
-import { cookieRefusal } from './desired-cookie.ts';
+import { cookieRefusal, cookieRepairs } from './desired-cookie.ts';
 import { drainedBecause, drainWants, stayWants } from './desired-drain.ts';
 import { completeCommand, initialiseCommand, renderFiles } from './desired-files.ts';
 import { firewallPackage } from './desired-firewall.ts';
@@ -168,6 +168,8 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
   const registry = registryOf(nodes, id);
   if (registry.metadata !== 'there')
     return [...files, ...metadataWants(input, facts, self, volumes, registry)];
+  const repairs = runs ? [] : cookieRepairs(service, user, volumes, registry);
+  if (repairs.length > 0) return repairs;
   const leaving = leavingBecause(facts, self);
   const drained = drainedBecause(facts, leaving, volumes, registry);
   if (drained !== undefined)

@@ -22,7 +22,7 @@ import { librariesOf } from '../java/places.ts';
 import { reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';
 import { storeCanary } from './canary.ts';
-import { parseCookie } from './cookie.ts';
+import { cookiePath, isTorn, parseCookie } from './cookie.ts';
 import { exitCauseOf } from './exit-cause.ts';
 import { type BookieState, type BookieVolume, bookieOn, type Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
@@ -54,7 +54,7 @@ const observeVolume = async (files: Files, path: string): Promise<BookieVolume> 
   const [entries, marker, version, space, system] = await Promise.all([
     listIf(files, path),
     files.read(`${path}/${markerName}`),
-    files.read(`${path}/current/VERSION`),
+    files.read(cookiePath(path)),
     files.space(path),
     Promise.all(systemPaths.map((one) => files.space(one))),
   ]);
@@ -64,6 +64,7 @@ const observeVolume = async (files: Files, path: string): Promise<BookieVolume> 
     marker: parseMarker(marker),
     entries,
     ...(cookie === undefined ? {} : { cookie }),
+    ...(version !== undefined && isTorn(version) && { isCookieTorn: true }),
     ...space,
     onRoot: system.some(({ device }) => device === space.device),
   };

@@ -13,6 +13,8 @@ import type { StatsProviders } from './stats-provider.ts';
 export interface BookieVolume extends Volume {
   /** BookKeeper's cookie in this directory; absent if there is none yet. */
   readonly cookie?: Cookie;
+  /** The cookie's file is there, without content. */
+  readonly isCookieTorn?: true;
   readonly freeBytes: number;
   readonly totalBytes: number;
   /** The device number of its file system. */

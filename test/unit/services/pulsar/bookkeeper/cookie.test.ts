@@ -1,7 +1,7 @@
 /** Marks on the data: read as BookKeeper writes them, and each way in which they do not match is named. */
 import { describe, expect, it } from 'vitest';
 import { known, unknown } from '../../../../../src/model/reading.ts';
-import { parseCookie } from '../../../../../src/services/pulsar/bookkeeper/cookie.ts';
+import { isTorn, parseCookie } from '../../../../../src/services/pulsar/bookkeeper/cookie.ts';
 import { bookkeeperProfile } from '../../../../../src/services/pulsar/bookkeeper/index.ts';
 import type { BookieVolume } from '../../../../../src/services/pulsar/bookkeeper/observed.ts';
 import * as by from '../../../../support/builders/bookkeeper.ts';
@@ -26,8 +26,7 @@ instanceId: "8036fa1b-e926-4cb6-aef8-40935ad099db"
   expect(parseCookie('rubbish')).toBeUndefined();
 });
 
-/** How the start is refused: the cause and the remedy. */
-const refusal = (
+const stageOf = (
   volumes: readonly BookieVolume[],
   tree = by.register(by.initialised(), 1, 2, 3),
   options = {},
@@ -39,11 +38,50 @@ const refusal = (
     unit,
     state: unknown(''),
   });
-  const [stage] = bookkeeperProfile.desired(by.input(options), facts(), observed);
+  return bookkeeperProfile.desired(by.input(options), facts(), observed)[0];
+};
+
+/** How the start is refused: the cause and the remedy. */
+const refusal = (...given: Parameters<typeof stageOf>) => {
+  const stage = stageOf(...given);
   const last = stage?.wants.at(-1);
   expect(stage?.wants.some((want) => want.kind === 'unit')).toBe(last?.kind !== 'refuse');
   return last?.kind === 'refuse' ? `${last.because} → ${last.remedy}` : undefined;
 };
+
+describe('a cookie that a power loss has torn', () => {
+  const torn = (path: string): BookieVolume => ({ ...by.fresh(path, 1), isCookieTorn: true });
+  const steps = (...given: Parameters<typeof stageOf>) => {
+    const wants = stageOf(...given)?.wants ?? [];
+    expect(wants.at(-1)).toMatchObject({ kind: 'wait', scope: 'local' });
+    return wants.flatMap((want) => (want.kind === 'do' ? [want.step] : []));
+  };
+  const written = (path: string) => ({
+    kind: 'file.write',
+    path: `${path}/current/VERSION`,
+    content: [by.cookieText(by.cookie(1))],
+  });
+
+  it('is empty or all zeros', () => {
+    expect(['', '\0\0', 'rubbish'].map(isTorn)).toEqual([true, true, false]);
+  });
+
+  it("is written again from ZooKeeper's copy", () => {
+    expect(steps([torn(ledgers), torn(journal)])).toMatchObject([written(ledgers), written(journal)]);
+    expect(steps([by.volume(ledgers, 1), torn(journal)])).toMatchObject([written(journal)]);
+  });
+
+  it('is removed if ZooKeeper never got it', () => {
+    expect(steps([torn(ledgers), by.fresh(journal, 1)], by.register(by.initialised(), 2, 3))).toMatchObject([
+      { kind: 'file.remove', path: `${ledgers}/current/VERSION` },
+    ]);
+  });
+
+  it('is not written to a directory without the marker', () => {
+    const unmarked: BookieVolume = { ...by.blank(journal), isCookieTorn: true };
+    expect(steps([torn(ledgers), unmarked])).toMatchObject([written(ledgers)]);
+  });
+});
 
 describe('a bookie does not start', () => {
   it('unless all cookies agree', () => {
