@@ -7,6 +7,7 @@ import {
   updatableMariadbImage,
   updatablePostgresqlImage,
 } from '../../../lab/cluster/images.ts';
+import { assembledArchive, newer } from '../pulsar/distribution.ts';
 import { pulsarImage } from '../pulsar/hosts.ts';
 import type { Need } from './suites.ts';
 
@@ -17,7 +18,7 @@ const makers: { readonly [need in Need]: () => unknown } = {
   mariadb: updatableMariadbImage,
   mysql: () => clusterImage(undefined, 'mysql'),
   postgresql: updatablePostgresqlImage,
-  pulsar: pulsarImage,
+  pulsar: () => pulsarImage().then(() => assembledArchive(newer)),
 };
 
 await makers[process.argv[2] as Need]();
