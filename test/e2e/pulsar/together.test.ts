@@ -1,10 +1,11 @@
 /** Everybody at the same moment: three blank hosts form a Pulsar cluster, and it comes back when all of them lose their power. */
 import { once } from 'node:events';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 import { type Cluster, idOf } from '../../../lab/cluster/cluster.ts';
 import { agent, sentenceOf, until, untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
 import { reloadAgent } from '../../../src/model/remedies.ts';
 import { openOperator } from '../../support/fleet/operator.ts';
+import { stepsWith } from '../../support/journey/steps.ts';
 import { frugalJava, layPulsar, replaceHost, startsOf, untilWell, yaml } from '../../support/pulsar/hosts.ts';
 
 let cluster: Cluster;
@@ -31,7 +32,9 @@ const client = (...command: readonly string[]): Promise<string> => {
   return first.run(argv, { timeoutMs: 90_000 });
 };
 
-it('form a cluster, start each service once, and give back what a client writes', async () => {
+const step = stepsWith(async () => {}, 800_000);
+
+step('form a cluster, start each service once, and give back what a client writes', async () => {
   await cluster.bed.bootAll();
   await untilConverged(cluster.hosts, 400_000);
   await untilWell(cluster.hosts);
@@ -45,9 +48,9 @@ it('form a cluster, start each service once, and give back what a client writes'
   // Also on the host without a broker.
   await Promise.all(cluster.hosts.map((host) => untilAnswered(host, ['status'], 0, serving)));
   await client('produce', '-m', 'kept through the night', 'greetings');
-}, 600_000);
+});
 
-it('report each step of a rolling restart', async () => {
+step('report each step of a rolling restart', async () => {
   const changed = yaml.replace('webSocketServiceEnabled: true', 'maxProducersPerTopic: 99');
   for (const host of cluster.hosts) await host.writeFile('/etc/hostkeel/agent.yaml', changed);
   await Promise.all(cluster.hosts.map((host) => host.run(['sh', '-c', reloadAgent])));
@@ -55,20 +58,20 @@ it('report each step of a rolling restart', async () => {
   for (const step of [1, 2])
     await untilAnswered(third, ['status'], 1, `Rolling restart: brokers, ${step} of 2 (orders-`, 200_000);
   await untilAnswered(third, ['status'], 0, 'would be survived.\n', 200_000);
-}, 700_000);
+});
 
-it("report a broker's crash on another host", async () => {
+step("report a broker's crash on another host", async () => {
   const [first, second] = [cluster.bed.host('orders-1'), cluster.bed.host('orders-2')];
   await second.run(['systemctl', 'kill', '--signal=KILL', 'hostkeel-broker']);
   await untilAnswered(first, ['status'], 1, 'its broker crashed');
-}, 300_000);
+});
 
-it('recover with all data after every host loses power while the role store is unreachable', async () => {
+step('recover with all data after every host loses power while the role store is unreachable', async () => {
   const silence = await cluster.aws.faults.add({ service: 'ssm', kind: 'denied', count: 'always' });
-  // BookKeeper does not sync its cookies. This is what is left of them if the kernel has not written them yet.
-  const tear =
-    'cd /var/lib/bookkeeper; truncate --no-create --size=0 */current/VERSION; sync */current/VERSION';
-  await cluster.bed.host('orders-2').run(['sh', '-ec', tear]);
+  // BookKeeper syncs no cookie, and ZooKeeper not its first snapshot. This is what is left if the kernel has not written them yet.
+  const unsynced = '/var/lib/bookkeeper/*/current/VERSION /var/lib/zookeeper/version-2/snapshot.[0]';
+  const tear = `shopt -s nullglob; truncate --size=0 ${unsynced}; sync ${unsynced}`;
+  for (const host of cluster.hosts) await host.run(['bash', '-ec', tear]);
   await Promise.all(cluster.hosts.map((host) => host.pullPlug()));
   const began = performance.now();
   await cluster.bed.bootAll();
@@ -83,10 +86,10 @@ it('recover with all data after every host loses power while the role store is u
   console.log(`its message came back ${Math.round((performance.now() - began) / 1000)} s after the power`);
   await silence.clear();
   await untilWell(cluster.hosts);
-}, 800_000);
+});
 
 // It leaves a bookie stopped.
-it('are READY for an operator, also without agents, but not without a bookie', async () => {
+step('are READY for an operator, also without agents, but not without a bookie', async () => {
   const [first] = cluster.hosts;
   if (first === undefined) throw new Error('no host');
   await first.run(['sh', '-ec', 'systemctl stop hostkeel; mv /etc/hostkeel/agent.yaml /root']);
@@ -113,9 +116,9 @@ it('are READY for an operator, also without agents, but not without a bookie', a
   } finally {
     operator.close();
   }
-}, 600_000);
+});
 
-it('name the lost majority first when all of them are replaced by blank ones', async () => {
+step('name the lost majority first when all of them are replaced by blank ones', async () => {
   const lost = [...cluster.hosts];
   await Promise.all(lost.map((host) => host.pullPlug()));
   for (const [n, host] of lost.entries()) await replaceHost(cluster, host, `orders-${n + 4}`);
@@ -126,4 +129,4 @@ it('name the lost majority first when all of them are replaced by blank ones', a
   await expect
     .poll(firstProblem, { timeout: 200_000, interval: 2_000 })
     .toMatch(/^!! .*the majority is lost for good.*\n( +so: .*\n)+ +remedy: attach the volume/);
-}, 500_000);
+});

@@ -1,6 +1,7 @@
 /** One planner for each kind of want. */
 import type { Step } from '../../../model/step.ts';
-import type { Want } from '../../../model/want.ts';
+import type { DoWant, Want } from '../../../model/want.ts';
+import { reloadAfter } from '../unit-files.ts';
 import { planValidation } from '../validation.ts';
 import { type PlanContext, refused, type WantPlan } from '../want-plan.ts';
 import { planAbsent, planDirectory, planFile } from './file.ts';
@@ -13,6 +14,11 @@ const belowRoot = ({ because }: Step): WantPlan =>
     because: `${because}, and that needs a command, which would act outside --root`,
     remedy: 'run the agent on the host itself',
   });
+
+const planStep = ({ step, onHost }: DoWant, { stage, current, steps }: PlanContext): WantPlan => {
+  if (!current.online) return onHost === true ? belowRoot(step) : { steps: [step] };
+  return { steps: [...(step.kind === 'unit.start' ? reloadAfter(stage.name, steps) : []), step] };
+};
 
 export const planWant = (want: Want, context: PlanContext): WantPlan => {
   switch (want.kind) {
@@ -33,7 +39,7 @@ export const planWant = (want: Want, context: PlanContext): WantPlan => {
     case 'judge':
       return planValidation(want, context);
     case 'do':
-      return want.onHost === true && !context.current.online ? belowRoot(want.step) : { steps: [want.step] };
+      return planStep(want, context);
     case 'wait': {
       const { kind, ...stop } = want;
       return { stop: { kind, ...stop } };

@@ -8,10 +8,8 @@ export interface Cookie {
   readonly cluster: string;
 }
 
+/** BookKeeper does not sync this file. */
 export const cookiePath = (directory: string): string => `${directory}/current/VERSION`;
-
-/** BookKeeper does not sync the file. After a power loss it is empty, or all zeros on some file systems. */
-export const isTorn = (text: string): boolean => text.replaceAll('\0', '') === '';
 
 const fieldOf = (text: string, key: string): string | undefined =>
   new RegExp(`^${key}: "(.*)"$`, 'm').exec(text)?.[1];

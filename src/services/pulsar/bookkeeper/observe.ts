@@ -19,10 +19,11 @@ import type { UnitPlaces } from '../../common/places.ts';
 import { readSettingsFiles } from '../java/defaults.ts';
 import { versionOf } from '../java/installed-version.ts';
 import { librariesOf } from '../java/places.ts';
+import { isTorn } from '../torn.ts';
 import { reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';
 import { storeCanary } from './canary.ts';
-import { cookiePath, isTorn, parseCookie } from './cookie.ts';
+import { cookiePath, parseCookie } from './cookie.ts';
 import { exitCauseOf } from './exit-cause.ts';
 import { type BookieState, type BookieVolume, bookieOn, type Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
@@ -64,7 +65,7 @@ const observeVolume = async (files: Files, path: string): Promise<BookieVolume> 
     marker: parseMarker(marker),
     entries,
     ...(cookie === undefined ? {} : { cookie }),
-    ...(version !== undefined && isTorn(version) && { isCookieTorn: true }),
+    ...(isTorn(version) && { isCookieTorn: true }),
     ...space,
     onRoot: system.some(({ device }) => device === space.device),
   };

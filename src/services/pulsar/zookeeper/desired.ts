@@ -21,6 +21,7 @@ import { stageOf } from '../java/desired-stage.ts';
 import { decideSlotData } from './desired-data.ts';
 import { renderFiles } from './desired-files.ts';
 import { neededStages } from './desired-leaving.ts';
+import { replayWants } from './desired-snapshot.ts';
 import { startAsItStands, stopped, unitWant } from './desired-unit.ts';
 import { inForce, inQuorum } from './in-force.ts';
 import { type Ensemble, ensembleOf, foundersOf, isLost, nameOfHolder } from './members.ts';
@@ -216,7 +217,7 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
 
 /** `<service>` is ready when its server takes part in a quorum, or this host is a spare. */
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => [
-  stageOf(input, facts, observed.missing, wantsOf(input, facts, observed)),
+  stageOf(input, facts, observed.missing, [...replayWants(observed), ...wantsOf(input, facts, observed)]),
   ...hungStages(hangIn(input, facts, observed), facts),
   ...neededStages(input.service, facts, observed),
 ];

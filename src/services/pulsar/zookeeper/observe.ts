@@ -7,6 +7,7 @@ import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { markerName, parseMarker } from '../../common/marker.ts';
 import { attempt, listIf, missingOf, unitOf } from '../../common/observe.ts';
+import { isTorn } from '../torn.ts';
 import {
   commandRequest,
   type FourLetterCommand,
@@ -17,7 +18,7 @@ import {
 import { reportedPorts, slotsIn } from './members.ts';
 import type { DataState, Observed } from './observed.ts';
 import type { ZookeeperOptions } from './options.ts';
-import { type Places, placesOf, unitName } from './places.ts';
+import { type Places, placesOf, replayDropIn, unitName } from './places.ts';
 import { type Ports, portsIn, portsOf } from './ports.ts';
 
 /** Timeout, ms. Shorter than the profile's own, so that a hung server does not hide the other observations. */
@@ -30,17 +31,20 @@ const epochIn = (text: string | undefined): number | undefined =>
 
 const observeData = async (files: Files, places: Places): Promise<DataState> => {
   const apart = places.log !== places.data;
-  const [entries, logEntries, marker, logMarker, myid, epoch, settings, ...spaces] = await Promise.all([
-    listIf(files, places.data),
-    apart ? listIf(files, places.log) : [],
-    files.read(`${places.data}/${markerName}`),
-    apart ? files.read(`${places.log}/${markerName}`) : undefined,
-    files.read(places.myid),
-    files.read(`${places.data}/version-2/currentEpoch`),
-    files.read(places.config),
-    files.space(places.data),
-    files.space(places.log),
-  ]);
+  const [entries, logEntries, marker, logMarker, myid, epoch, settings, snapshot, hasDropIn, ...spaces] =
+    await Promise.all([
+      listIf(files, places.data),
+      apart ? listIf(files, places.log) : [],
+      files.read(`${places.data}/${markerName}`),
+      apart ? files.read(`${places.log}/${markerName}`) : undefined,
+      files.read(places.myid),
+      files.read(`${places.data}/version-2/currentEpoch`),
+      files.read(places.config),
+      files.read(`${places.data}/version-2/snapshot.0`),
+      files.exists(replayDropIn),
+      files.space(places.data),
+      files.space(places.log),
+    ]);
   const [space] = spaces.toSorted((a, b) => a.freeBytes / a.totalBytes - b.freeBytes / b.totalBytes);
   const currentEpoch = epochIn(epoch);
   // The agent's configuration is written before `myid`.
@@ -53,6 +57,8 @@ const observeData = async (files: Files, places: Places): Promise<DataState> => 
     ...(myid === undefined ? {} : { myid: myid.trim() }),
     ...(ports === undefined ? {} : { ports, servers: slotsIn(settings ?? '') }),
     ...(currentEpoch === undefined ? {} : { currentEpoch }),
+    ...(isTorn(snapshot) && { isFirstSnapshotTorn: true }),
+    ...(hasDropIn && { hasReplayDropIn: true }),
     freeBytes: space?.freeBytes ?? 0,
     totalBytes: space?.totalBytes ?? 0,
     ...(apart && space === spaces[1] && { fullest: places.log }),

@@ -20,6 +20,8 @@ export interface DataState {
   readonly servers?: readonly number[];
   /** The epoch of the last leader that this server followed or was. */
   readonly currentEpoch?: number;
+  readonly isFirstSnapshotTorn?: true;
+  readonly hasReplayDropIn?: true;
   /** The space on whichever of its volumes has the smaller free share. */
   readonly freeBytes: number;
   readonly totalBytes: number;

@@ -6,6 +6,8 @@ import type { ZookeeperOptions } from './options.ts';
 export const unit = unitPlaces('zookeeper');
 export const { unitName, unitPath, environmentPath } = unit;
 
+export const replayDropIn = `/run/systemd/system/${unitName}.d/replay.conf`;
+
 export interface Places extends Distribution {
   readonly config: string;
   readonly data: string;

@@ -1,9 +1,10 @@
 /** Marks on the data: read as BookKeeper writes them, and each way in which they do not match is named. */
 import { describe, expect, it } from 'vitest';
 import { known, unknown } from '../../../../../src/model/reading.ts';
-import { isTorn, parseCookie } from '../../../../../src/services/pulsar/bookkeeper/cookie.ts';
+import { parseCookie } from '../../../../../src/services/pulsar/bookkeeper/cookie.ts';
 import { bookkeeperProfile } from '../../../../../src/services/pulsar/bookkeeper/index.ts';
 import type { BookieVolume } from '../../../../../src/services/pulsar/bookkeeper/observed.ts';
+import { isTorn } from '../../../../../src/services/pulsar/torn.ts';
 import * as by from '../../../../support/builders/bookkeeper.ts';
 import { facts } from '../../../../support/builders/zookeeper.ts';
 import { instant } from '../../../../support/membership/build.ts';
@@ -63,7 +64,7 @@ describe('a cookie that a power loss has torn', () => {
   });
 
   it('is empty or all zeros', () => {
-    expect(['', '\0\0', 'rubbish'].map(isTorn)).toEqual([true, true, false]);
+    expect(['', '\0\0', 'rubbish', undefined].map(isTorn)).toEqual([true, true, false, false]);
   });
 
   it("is written again from ZooKeeper's copy", () => {

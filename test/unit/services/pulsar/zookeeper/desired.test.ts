@@ -440,6 +440,15 @@ describe('while the store is unreachable', () => {
     ]);
   });
 
+  it('a server whose first snapshot is torn may replay its logs, until that snapshot is purged', () => {
+    const dropIn = '/run/systemd/system/hostkeel-zookeeper.service.d/replay.conf';
+    const first = (more: object) =>
+      words(by.facts(1, silent), { ...down, data: known(by.data(1, more), at) }).slice(0, 2);
+    const start = 'unit.start/hostkeel-zookeeper.service';
+    expect(first({ isFirstSnapshotTorn: true })).toEqual([`file ${dropIn}`, start]);
+    expect(first({ hasReplayDropIn: true })).toEqual([`absent ${dropIn}`, start]);
+  });
+
   it('a server waits where another one ran with its number: the slot may have passed on', () => {
     const rival = (more: Partial<ZookeeperReport>) =>
       words(by.facts(1, silent, { 2: { slot: 1, ...more } }), down);
