@@ -1,6 +1,6 @@
 /**
  * All that a cluster of a release has stored, as a fixture: its hosts' files, its backups, and what AWS holds for it.
- * `node lab/package/stored.ts COMMIT` makes the fixtures of a release.
+ * `node lab/package/stored.ts COMMIT [SERVER]` makes the fixtures of a release.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -57,13 +57,22 @@ export const storedCluster = async (commit: string, server: Server): Promise<Clu
   const cluster = await lay(commit, server, readFileSync(fileOf(commit, server, 'json'), 'utf8'));
   // The host's own tar, so that files get their owners by name.
   const unpack = 'zstd -dc --long=30 "$0" | chroot "$1" tar -xp --ignore-zeros --strip-components=1 "$2"';
-  for (const { root, name } of cluster.hosts)
+  for (const { root, name } of cluster.hosts) {
+    if (server === 'mariadb') await must(['chroot', root, 'useradd', '--system', 'orchestrator']);
     await must(['sh', '-ec', unpack, fileOf(commit, server, 'tar.zst'), root, name], slow);
+  }
   return cluster;
 };
 
-/** The agents write all else again from these. The spare file is 16 MiB of noise. */
-const pack = `cd /; tar -cS --exclude=.hostkeel-spare --transform="s,^,$0/,Sh" $(ls -d var/lib/hostkeel* var/lib/mysql var/lib/orchestrator etc/hostkeel-* 2>/dev/null) $1`;
+/** The agents write all else again from these. */
+const stored = [
+  'var/lib/hostkeel* etc/hostkeel-*',
+  'var/lib/mysql etc/mysql etc/systemd/system/mariadb.service.d',
+  'var/lib/orchestrator etc/orchestrator* etc/systemd/system/orchestrator.service.d usr/local/orchestrator/conf',
+].join(' ');
+
+/** The spare file is 16 MiB of noise. */
+const pack = `cd /; tar -cS --exclude=.hostkeel-spare --transform="s,^,$0/,Sh" $(ls -d ${stored} 2>/dev/null) $1`;
 
 /** Order 1 is in the backup, 2 in the archived logs, and 3 was written after a switchover. */
 const play = async (hosts: readonly Host[]): Promise<void> => {
@@ -116,7 +125,7 @@ const store = async (commit: string, server: Server): Promise<void> => {
 };
 
 if (import.meta.main) {
-  const [commit] = process.argv.slice(2);
+  const [commit, only] = process.argv.slice(2);
   if (commit === undefined) throw new Error("name the release's commit: node lab/package/stored.ts 289bc3a");
-  for (const server of storedServers) await store(commit, server);
+  for (const server of storedServers) if (server === (only ?? server)) await store(commit, server);
 }

@@ -30,14 +30,20 @@ export const checkVersion = (to: string | undefined): void => {
   );
 };
 
-/** `server`: the installed package that has the server's program. */
-export const chooseRelease = (server: Package, offered: readonly Package[], to?: string): ServerRelease => {
+/** `server`: the installed package that has the server's program. `orElse` is taken if no package has the version `to`. */
+export const chooseRelease = (
+  server: Package,
+  offered: readonly Package[],
+  to?: string,
+  orElse?: string,
+): ServerRelease => {
   const installed = numbersOf(server.version);
   const wanted = to ?? installed.split('.', 2).join('.');
   const versions = [...offered, server]
     .flatMap(({ name, version }) => (name === server.name ? [version] : []))
     .toSorted((a, b) => b.localeCompare(a, 'en', { numeric: true }));
   const found = versions.find((version) => `${numbersOf(version)}.`.startsWith(`${wanted}.`));
+  if (found === undefined && orElse !== undefined) return chooseRelease(server, offered, orElse);
   if (found === undefined)
     throw new OperatorError(
       'unavailable',
@@ -89,7 +95,11 @@ const rowsOf = async (
  * The newest release that `to` names, which may be older than the installed one. Default: of the installed series. It reads the
  * package lists as they are, so refresh them first.
  */
-export const findRelease = async (to: string | undefined, signal: AbortSignal): Promise<ServerRelease> => {
+export const findRelease = async (
+  to: string | undefined,
+  signal: AbortSignal,
+  orElse?: string,
+): Promise<ServerRelease> => {
   checkVersion(to);
   const query = queries[usesDpkg() ? 'dpkg' : 'rpm'];
   const program = existsSync('/usr/sbin/mariadbd') ? '/usr/sbin/mariadbd' : '/usr/sbin/mysqld';
@@ -102,5 +112,5 @@ export const findRelease = async (to: string | undefined, signal: AbortSignal): 
   const offered = (await rowsOf([...query.offered, ...names], signal))
     .filter(([one = '', , list]) => names.includes(one) && !list?.endsWith('Sources'))
     .map(([one = '', its = '']) => ({ name: one, version: its }));
-  return chooseRelease({ name, version }, offered, to);
+  return chooseRelease({ name, version }, offered, to, orElse);
 };

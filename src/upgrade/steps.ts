@@ -61,12 +61,9 @@ const download = async (input: StepInput): Promise<void> => {
   const { packages, order, ctx, save } = input;
   await checkCollations(input);
   await packages.refresh(ctx);
-  const found = await findRelease(wantedRelease(order), ctx.signal).catch((error: unknown) => {
-    // Distributions keep only the newest release of a series.
-    if (order.goal === 'rollback' && changesSeries(order))
-      return findRelease(seriesName(order.from), ctx.signal);
-    throw error;
-  });
+  // Distributions keep only the newest release of a series.
+  const orElse = order.goal === 'rollback' && changesSeries(order) ? seriesName(order.from) : undefined;
+  const found = await findRelease(wantedRelease(order), ctx.signal, orElse);
   await packages.install(found.packages, ctx, 'download');
   await save({ packages: found.packages });
 };

@@ -1,12 +1,17 @@
 /** Backups in a bucket of a real S3 server, also while it goes away. */
+import { writeFileSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 import * as s3 from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { login, type Minio, startMinio } from '../../../lab/s3/minio.ts';
 import { putText, type Store } from '../../../src/backup/store/port.ts';
 import { s3Store } from '../../../src/backup/store/s3.ts';
-import { readBucketSetup } from '../../../src/backup/store/s3-setup.ts';
-import { reviewBucket } from '../../../src/cli/doctor/review/bucket.ts';
+import { reviewSetup } from '../../../src/cli/doctor/review/wiring.ts';
+import { loadConfig } from '../../../src/config/load.ts';
+import { bindServices } from '../../../src/engine/profile/bind.ts';
+import { createAws } from '../../../src/providers/aws/client.ts';
+import { profiles } from '../../../src/services/index.ts';
+import { testHost } from '../../support/builders/host.ts';
 import { data, pieces, storeSuite } from './suite.ts';
 
 const { signal } = new AbortController();
@@ -105,10 +110,23 @@ it('is warned of by the doctor until it is versioned and old versions expire', a
   const Bucket = 'reviewed';
   const { endpoint } = minio;
   const admin = new s3.S3({ endpoint, region: 'us-east-1', forcePathStyle: true });
+  const host = testHost();
+  onTestFinished(host.remove);
+  writeFileSync(
+    host.config,
+    `cluster: { name: orders, provider: static, expected: 1, incarnation: one, members: [{ id: one, address: 127.0.0.1 }] }
+secrets: { provider: file, credentials: /secret.json }
+roles: { provider: file, path: /roles }
+services: { mysql: { profile: mysql, options: { backup: { target: s3://${Bucket}/db } } } }
+`,
+  );
+  const { config } = await loadConfig(host.config, profiles);
+  const env = { AWS_ENDPOINT_URL: endpoint };
+  const services = bindServices(config, profiles, ['mysql']);
   const risks = async () => {
-    const target = { kind: 's3', bucket: Bucket, prefix: '', endpoint } as const;
-    const setup = await readBucketSetup({ target, region: undefined, env: {} }, signal);
-    return reviewBucket(setup, ['orders/backups/']).risks.flatMap((one) => (one ? one.risk : []));
+    const identity = { region: 'us-east-1' };
+    const findings = await reviewSetup({ aws: createAws(env), env, config, services, identity, signal });
+    return findings.map(({ risk, outcome }) => risk ?? outcome);
   };
   await admin.createBucket({ Bucket });
   expect(await risks()).toEqual(['unversioned']);
@@ -116,10 +134,10 @@ it('is warned of by the doctor until it is versioned and old versions expire', a
   expect(await risks()).toEqual(['versions-kept', 'markers-kept']);
   const rule = {
     Status: 'Enabled',
-    Filter: { Prefix: 'orders/' },
+    Filter: { Prefix: 'db/orders/' },
     NoncurrentVersionExpiration: { NoncurrentDays: 14 },
     Expiration: { ExpiredObjectDeleteMarker: true },
   } as const;
   await admin.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules: [rule] } });
-  expect(await risks()).toEqual([]);
+  expect(await risks()).toEqual(['ok']);
 });

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { hurried, idOf, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
 import { updatablePostgresqlImage } from '../../../lab/cluster/images.ts';
-import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
+import { agent, sql, untilAnswered } from '../../../lab/cluster/look.ts';
 import { allowOperator } from '../../../lab/cluster/policy.ts';
 import { untilListed } from '../../../lab/cluster/replace.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
@@ -105,6 +105,8 @@ step('the timers make a backup, which restores', async () => {
   await expect.poll(stored, { ...patiently, interval: 3_000 }).not.toEqual([]);
   const id = (await stored())[0]?.id ?? 'none';
   await untilAnswered(primary, ['backup', 'verify', id], 0, id);
+  expect(await operate(primary, 'backup list')).toMatch(new RegExp(`^${id} +full .* verified`, 'm'));
+  expect((await agent(primary, 'doctor')).stdout).toMatch(/backups of db .*: \d+ backups?, the newest of/);
 });
 
 step('a table is read from before a mistake', async () => {

@@ -28,6 +28,12 @@ it("names each package that has the server's version, once", () => {
   ]);
 });
 
+it('takes the newest of the old series for a rollback only if the old release is gone', () => {
+  expect(chooseRelease(server, offered, '10.11.9', '10.11').version).toBe('10.11.9');
+  expect(chooseRelease(server, offered, '10.11.8', '10.11').version).toBe('10.11.14');
+  expect(() => chooseRelease(server, offered, '10.6.4', '10.6')).toThrow('no core 10.6, only');
+});
+
 it('lists what there is if the version is missing', () => {
   expect(() => chooseRelease(server, offered, '10.1')).toThrow('no core 10.1, only 11.8.9, 10.11.14');
 });

@@ -21,7 +21,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 import { giveCopy } from '../../../../src/backup/seed/donor.ts';
 import { Progress } from '../../../../src/backup/seed/progress.ts';
 import { takeCopy } from '../../../../src/backup/seed/recipient.ts';
-import { askForCopy, secured } from '../../../../src/backup/seed/wire.ts';
+import { askForCopy, copyIdleTimeoutMs, secured } from '../../../../src/backup/seed/wire.ts';
 import type { Copies } from '../../../../src/daemon/http/copies.ts';
 import { close, listen, listenerFor } from '../../../../src/daemon/http/server.ts';
 import { type CopyProgress, copyBegins, copyProtocol } from '../../../../src/model/copy.ts';
@@ -91,6 +91,23 @@ const take = async (port: number, settings = ''): Promise<void> => {
 };
 
 describe('a copy', () => {
+  it('is given up when the other host falls silent', async () => {
+    const { promise: silent, resolve } = Promise.withResolvers<Socket>();
+    const { port } = await giver('', {
+      handOver: async (_argv, socket) => {
+        socket.write(`${copyBegins}\n`);
+        (await secured(socket, key)).on('error', () => undefined).resume();
+        resolve(socket);
+      },
+    });
+    const from = await ask(port);
+    const socket = await silent;
+    expect(socket.timeout).toBe(copyIdleTimeoutMs);
+    socket.setTimeout(20);
+    await text(from).catch(() => undefined);
+    expect(socket.errored?.message).toBe('the other host sent nothing for 60 s');
+  });
+
   it('arrives whole', async () => {
     const { port, ended } = await giver();
     await take(port);
