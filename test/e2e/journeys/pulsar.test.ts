@@ -81,8 +81,12 @@ step('a host is lost for good, and a blank one takes its place', async () => {
   await heir.boot();
   journey.hosts = [...brokers, heir];
   await untilAtRest(journey.hosts);
+  // The lost bookie is registered until its session expires, which may be after its successor has joined.
+  await expect
+    .poll(() => foundBy(heir, 'bookkeeper', 'bookies'), { timeout: 180_000, interval: 3_000 })
+    .toBe('3 of 3 writable');
+  await untilAtRest(journey.hosts);
   await untilFlowing(perLedger);
-  expect(await foundBy(heir, 'bookkeeper', 'bookies')).toBe('3 of 3 writable');
   await operate(heir, 'check --cluster');
 });
 
