@@ -67,7 +67,7 @@ export const storedCluster = async (commit: string, server: Server): Promise<Clu
 /** The agents write all else again from these. */
 const stored = [
   'var/lib/hostkeel* etc/hostkeel-*',
-  'var/lib/mysql etc/mysql etc/systemd/system/mariadb.service.d',
+  'var/lib/mysql etc/mysql/hostkeel* etc/mysql/mariadb.conf.d/zz-hostkeel.cnf etc/systemd/system/mariadb.service.d',
   'var/lib/orchestrator etc/orchestrator* etc/systemd/system/orchestrator.service.d usr/local/orchestrator/conf',
 ].join(' ');
 
