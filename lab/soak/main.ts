@@ -1,7 +1,9 @@
 /**
- * `npm run soak [-- --seed N] [--rounds N]`, `npm run soak -- replace|faults|pressure|restores|settings|fuzz …`: what takes too long for CI.
+ * `npm run soak [-- --seed N] [--rounds N]`, `npm run soak -- replace|faults|pressure|restores|tables|settings|fuzz …`: what takes too long for CI.
  * Exits with 1 if a check fails.
  */
+import { playHistory } from '../../test/support/histories/play.ts';
+import { playTables } from '../../test/support/histories/tables.ts';
 import { playFaults } from './faults.ts';
 import { playFuzz } from './fuzz.ts';
 import { playOrders } from './orders.ts';
@@ -15,7 +17,8 @@ const named = new Map([
   ['replace', replaceAll],
   ['faults', playFaults],
   ['pressure', playPressure],
-  ['restores', playRestores],
+  ['restores', (args: readonly string[]) => playRestores(playHistory, args)],
+  ['tables', (args: readonly string[]) => playRestores(playTables, args)],
   ['settings', playSettings],
   ['fuzz', playFuzz],
 ]).get(command);

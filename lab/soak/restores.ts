@@ -1,17 +1,21 @@
-/** `restores [--count N]`: random histories of one server, each restored to a random moment. `--seed` is that of the first. */
-import { playHistory } from '../../test/support/histories/play.ts';
+/** `restores|tables [--count N]`: random histories of one server, each restored to a random moment, or table by table. `--seed` is that of the first. */
+import type { DialectName } from '../../src/backup/full/manifest.ts';
+import type { Played } from '../../test/support/histories/play.ts';
 import { optionsOf } from './options.ts';
 
-const usage = 'usage: npm run soak -- restores [--count N] [--seed N] [--server mariadb|mysql]';
+const usage = 'usage: npm run soak -- restores|tables [--count N] [--seed N] [--server mariadb|mysql]';
 
 /** Goes on after a history that fails, and prints its statements. */
-export const playRestores = async (args: readonly string[]): Promise<boolean> => {
+export const playRestores = async (
+  play: (server: DialectName, seed: number) => Promise<Played>,
+  args: readonly string[],
+): Promise<boolean> => {
   const { seed: first, server, count } = optionsOf(args, { count: '200' }, usage);
   if (server === 'postgresql') throw new Error(`the histories are in MySQL's dialect; ${usage}`);
   if (!(Number(count) >= 1)) throw new Error(`--count ${count}: must be at least 1; ${usage}`);
   const [offered, used, failed] = [new Set<string>(), new Set<string>(), [] as number[]];
   for (let seed = first; seed < first + Number(count); seed++) {
-    const played = await playHistory(server, seed);
+    const played = await play(server, seed);
     for (const name of played.offered) offered.add(name);
     for (const name of played.used) used.add(name);
     if (played.faults.length > 0) failed.push(seed);

@@ -80,7 +80,7 @@ export interface ServerKind {
   /** The same on data that may have had binary logs replayed. */
   readonly serve: (
     directory: string,
-    input: { readonly sql: Sql; readonly signal: AbortSignal },
+    input: { readonly sql: Sql; readonly signal: AbortSignal; readonly settings: readonly string[] },
   ) => Promise<OwnServer>;
   /** The commands that dump rows as statements, and that run them. */
   readonly clients: { readonly dump: readonly string[]; readonly load: readonly string[] };

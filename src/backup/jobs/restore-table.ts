@@ -1,4 +1,4 @@
-/** `agent restore --table`: restores a backup beside the primary, and loads one of its tables into the live cluster. */
+/** `agent restore --table`: restores a backup beside the primary, and loads some of its tables into the live cluster. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
@@ -8,8 +8,10 @@ import { withRestored } from '../full/verify.ts';
 import type { BackupReport } from '../report/backup.ts';
 import { planText } from '../report/restore-plan.ts';
 import { readSourceServer } from '../servers/source.ts';
-import { parseTableName, sessionOn, showName, type TableName, typeOf } from '../table/definition.ts';
-import { finishByHand, type Transfer, transferTable } from '../table/transfer.ts';
+import { parseTableName, sessionOn, showName, sqlName, type TableName, typeOf } from '../table/definition.ts';
+import { loggingSettings } from '../table/rows.ts';
+import { finishByHand } from '../table/swap.ts';
+import { type Transfer, transferTables, type WantedTable } from '../table/transfer.ts';
 import { archiveFirst } from './binlogs-now.ts';
 import {
   type FetchOptions,
@@ -24,8 +26,8 @@ import { planAhead } from './restore-plan.ts';
 import { openTarget, type Target } from './target.ts';
 
 export interface TableOptions extends FetchOptions {
-  /** As it was typed. */
-  readonly table: string;
+  /** As they were typed. */
+  readonly tables: readonly string[];
   /** The other name: of the restored table, or with `replaces` of the live one. */
   readonly as: string | undefined;
   readonly replaces: boolean;
@@ -42,12 +44,12 @@ const asideOf = ({ table }: TableName, { as, replaces }: TableOptions, now: Date
   return as ?? `${[...table].slice(0, longestName - suffix.length).join('')}${suffix}`;
 };
 
-type TableRestoreRequest = Pick<Transfer, 'name' | 'aside' | 'replaces' | 'scriptPath'>;
+type TableRestoreRequest = Pick<Transfer, 'tables' | 'replaces' | 'scriptPath'>;
 
 /** Refuses what would fail only after the restore, which may take hours. */
 const checkLive = async (
   { sql, settings, ctx }: Target,
-  { name, aside, replaces, scriptPath }: TableRestoreRequest,
+  { tables, replaces, scriptPath }: TableRestoreRequest,
 ): Promise<void> => {
   const { socket } = settings.server;
   const { open, dialect } = await readSourceServer(sql, socket, ctx);
@@ -64,41 +66,60 @@ const checkLive = async (
       finishByHand({ ...serverKinds[dialect], scriptPath }, socket),
     );
   const live = sessionOn(sql, socket, ctx.signal);
-  const other = { ...name, table: aside };
-  if (aside === '' || [...aside].length > longestName || (aside.includes('.') && !name.table.includes('.')))
-    throw new OperatorError(
-      'usage',
-      `--as "${aside}" is not a valid table name`,
-      `give one of at most ${longestName} characters, without a database: it stays in ${name.schema}`,
-    );
-  if ((await typeOf(live, other)) !== undefined)
-    throw new OperatorError(
-      'refused',
-      `there is a table ${showName(other)} already`,
-      'name another with --as, or replace the live table with --replace',
-    );
-  if (replaces && (await typeOf(live, name)) === 'VIEW')
-    throw new OperatorError('refused', `${showName(name)} is a view now`, 'leave out --replace');
+  for (const { name, aside } of tables) {
+    if ((await typeOf(live, aside)) !== undefined)
+      throw new OperatorError(
+        'refused',
+        `there is a table ${showName(aside)} already`,
+        'name another with --as, or replace the live table with --replace',
+      );
+    if (replaces && (await typeOf(live, name)) === 'VIEW')
+      throw new OperatorError('refused', `${showName(name)} is a view now`, 'leave out --replace');
+  }
 };
 
-const tableRequestText = ({ name, aside, replaces }: TableRestoreRequest): string => {
-  const other = showName({ ...name, table: aside });
-  return replaces
-    ? `${showName(name)} is replaced, with the triggers and foreign keys that it had then; a present table of that name is kept as ${other}`
-    : `${showName(name)} is loaded into the primary as ${other}`;
-};
+const tableRequestText = ({ tables, replaces }: TableRestoreRequest): readonly string[] =>
+  tables.map(({ name, aside }) =>
+    replaces
+      ? `plan: replace ${showName(name)}, with the triggers and foreign keys that it had then, and keep a present table of that name as ${showName(aside)}`
+      : `plan: load ${showName(name)} into the primary as ${showName(aside)}`,
+  );
 
-export const restoreTable = async (options: TableOptions): Promise<BackupReport> => {
-  const { to, isDry, doing, paths } = options;
-  const name = parseTableName(options.table);
+const wantedTable = (typed: string, options: TableOptions, now: Date): WantedTable => {
+  const name = parseTableName(typed);
   if (name === undefined)
     throw new OperatorError(
       'usage',
-      `--table ${options.table} names no table`,
+      `--table ${typed} names no table`,
       "write it with its database, --table shop.orders, and a name that has a dot in backticks: --table 'shop.`a.b`'",
     );
+  const table = asideOf(name, options, now);
+  if (table === '' || [...table].length > longestName || (table.includes('.') && !name.table.includes('.')))
+    throw new OperatorError(
+      'usage',
+      `--as "${table}" is not a valid table name`,
+      `give one of at most ${longestName} characters, without a database: it stays in ${name.schema}`,
+    );
+  return { name, aside: { ...name, table } };
+};
+
+const wantedTables = (options: TableOptions, now: Date): readonly WantedTable[] => {
+  const tables = options.tables.map((typed) => wantedTable(typed, options, now));
+  const twice = tables.find(({ aside }, n) =>
+    tables.slice(0, n).some((other) => sqlName(other.aside) === sqlName(aside)),
+  );
+  if (twice === undefined) return tables;
+  throw new OperatorError(
+    'usage',
+    `two tables would get the name ${showName(twice.aside)}`,
+    'name each table once, and leave out --as',
+  );
+};
+
+export const restoreTables = async (options: TableOptions): Promise<BackupReport> => {
+  const { to, isDry, doing, paths } = options;
   const scriptPath = join(paths.state, 'replace-table.sql');
-  const request = { name, aside: asideOf(name, options, new Date()), replaces: options.replaces, scriptPath };
+  const request = { tables: wantedTables(options, new Date()), replaces: options.replaces, scriptPath };
   const target = await openTarget(options);
   await checkLive(target, request);
   if (to !== undefined) await archiveFirst(target, options);
@@ -112,18 +133,18 @@ export const restoreTable = async (options: TableOptions): Promise<BackupReport>
       ...(await planAhead(join(scratch, 'hostkeel-table'), { ...restore, finish }, { ...own, to })),
       directory: scratch,
     };
-    for (const line of [...planText(plan, manifest), tableRequestText(request)]) doing(line);
+    for (const line of [...planText(plan, manifest), ...tableRequestText(request)]) doing(line);
     if (isDry) return { plan };
     const remedy = 'name a directory with more room: --scratch DIR';
     const place = { ...restore, finish, sql, cluster, host, scratch, remedy, by: 'person' } as const;
-    const table = await withRestored(place, async (directory, room, signal) => {
+    const restoredTables = await withRestored(place, async (directory, room, signal) => {
       await finish.run(directory, room);
       const { serve, clients } = kindOf(restore);
-      const server = await serve(directory, { sql, signal });
+      const server = await serve(directory, { sql, signal, settings: loggingSettings });
       try {
         await checkLive(target, request);
         const sockets = { restored: server.socket, live: settings.server.socket };
-        return await transferTable({
+        return await transferTables({
           ...request,
           dialect: manifest.dialect,
           clients,
@@ -137,7 +158,8 @@ export const restoreTable = async (options: TableOptions): Promise<BackupReport>
       }
     });
     const until = upTo(own.whole, manifest, done.now);
-    return { plan, table, ...(until && { until }) };
+    const [table] = restoredTables;
+    return { plan, restoredTables, ...(table && { table }), ...(until && { until }) };
   };
   const [report, more] = await withChosenBackup(options, restoring, isDry ? noLock : undefined);
   return { ...report, ...more };

@@ -53,6 +53,17 @@ export interface Until {
   readonly next?: Reached;
 }
 
+export interface RestoredTable {
+  readonly name: string;
+  readonly rows: number;
+  /** The new name of the table that it has replaced. */
+  readonly former?: string;
+  /** What the table had then, and does not have now. */
+  readonly leftOut: readonly string[];
+  /** The rows that a foreign key would refuse now. */
+  readonly orphans: readonly string[];
+}
+
 export interface BackupReport {
   readonly schema: 'hostkeel/backup/1';
   readonly target: string;
@@ -79,17 +90,9 @@ export interface BackupReport {
   readonly ranges?: readonly RestorableRange[];
   /** For `list`: what this host's server has that would not come back. */
   readonly obstacles?: readonly Obstacle[];
-  /** For a finished restore of one table. */
-  readonly table?: {
-    readonly name: string;
-    readonly rows: number;
-    /** The new name of the table that it has replaced. */
-    readonly former?: string;
-    /** What the table had then, and does not have now. */
-    readonly leftOut: readonly string[];
-    /** The rows that a foreign key would refuse now. */
-    readonly orphans: readonly string[];
-  };
+  /** For a finished restore of tables: each of them, and the first. */
+  readonly restoredTables?: readonly RestoredTable[];
+  readonly table?: RestoredTable;
   /** For `verify`: how many tables were read. */
   readonly tables?: number;
 }
@@ -174,18 +177,20 @@ const untilText = ({ at, position, last, next }: Until): readonly string[] => [
   ...(next === undefined ? [] : [`the next one, ${next.position} of ${second(next.at)}, is left out`]),
 ];
 
-export const tableText = ({ table, until }: BackupReport, style: Style): string =>
-  table === undefined
-    ? ''
-    : [
-        style.good(`${table.name} is in the cluster, with ${counted(table.rows, 'row')}`),
-        ...(until === undefined ? [] : untilText(until)),
-        ...(table.former === undefined
-          ? []
-          : [`the table that it replaces is ${table.former}; drop it when it is no longer needed`]),
-        ...(table.leftOut.length === 0 ? [] : [style.warn(`it is without ${table.leftOut.join(', ')}`)]),
-        ...table.orphans.map(style.warn),
-      ].join('\n');
+export const tableText = ({ restoredTables = [], until }: BackupReport, style: Style): string =>
+  restoredTables
+    .flatMap(({ name, rows, former, leftOut, orphans }, n) => [
+      style.good(
+        `${name} is in the cluster, with ${counted(rows, 'row')}; compared with its origin, and equal`,
+      ),
+      ...(former === undefined
+        ? []
+        : [`the table that it replaces is ${former}; drop it when it is no longer needed`]),
+      ...(leftOut.length === 0 ? [] : [style.warn(`it is without ${leftOut.join(', ')}`)]),
+      ...orphans.map(style.warn),
+      ...(until === undefined || n < restoredTables.length - 1 ? [] : untilText(until)),
+    ])
+    .join('\n');
 
 /** Commands that start an isolated server on restored data, and dump a table from it. */
 const startOf = {

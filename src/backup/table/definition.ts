@@ -1,4 +1,4 @@
-/** Reads what belongs to a table besides its rows: its definition, triggers and constraints, and the foreign keys that point at it. */
+/** Names a table, and reads its type and columns in a session that behaves alike on every server. */
 import type { Row, Sql } from '../../host/sql/port.ts';
 import { encodeText } from '../../model/secret.ts';
 
@@ -30,13 +30,17 @@ export type Session = (...statements: readonly string[]) => Promise<readonly Row
 /** An ALTER of a large table takes hours, ms. */
 const longestMs = 24 * 3_600_000;
 
-/** Definitions read the same on both servers, whatever their `sql_mode` is. A lock is waited for a minute, and not for a day. */
+/** Definitions and values read the same on both servers, whatever their settings. A lock is waited for a minute, and not for a day. */
+export const sessionStart = `SET SESSION sql_mode = '', time_zone = '+00:00', sql_quote_show_create = 1,
+  sql_select_limit = 18446744073709551615, foreign_key_checks = 0, innodb_strict_mode = 0, lock_wait_timeout = 60
+  /*M! , max_statement_time = 0 */ /*M!100904 , explicit_defaults_for_timestamp = 1 */
+  /*!80000 , max_execution_time = 0, explicit_defaults_for_timestamp = 1 */
+  /*!80030 , sql_generate_invisible_primary_key = 0 */`;
+
 export const sessionOn =
   (sql: Sql, socket: string, signal: AbortSignal): Session =>
   async (...statements) => {
-    const start =
-      "SET SESSION sql_mode = '', foreign_key_checks = 0, innodb_strict_mode = 0, lock_wait_timeout = 60";
-    const texts = [start, ...statements].map((statement) => [statement]);
+    const texts = [sessionStart, ...statements].map((statement) => [statement]);
     return (await sql.query({ socket }, texts, { signal, deadlineMs: longestMs })).at(-1) ?? [];
   };
 
@@ -49,119 +53,28 @@ export const typeOf = async (ask: Session, name: TableName): Promise<string | un
   return row && String(row['type']);
 };
 
-export const definitionOf = async (ask: Session, name: TableName): Promise<string> =>
-  String((await ask(`SHOW CREATE TABLE ${sqlName(name)}`))[0]?.['Create Table']);
-
-export const countRows = async (ask: Session, name: TableName): Promise<number> =>
-  Number((await ask(`SELECT COUNT(*) AS count FROM ${sqlName(name)}`))[0]?.['count']);
-
-/** A dump prints a FLOAT with six digits, which is not its value. */
-export const floatColumns = async (ask: Session, name: TableName): Promise<readonly string[]> =>
-  (
-    await ask(`SELECT column_name AS name FROM information_schema.columns
-      WHERE ${isOf(name)} AND data_type = 'float' AND extra NOT REGEXP '(VIRTUAL|STORED) GENERATED'`)
-  ).map(({ name: column }) => String(column));
-
-/** Something whose name is unique in its database, so that only one table can have it. */
-export interface Attachment {
-  /** `trigger audit`, for people. */
-  readonly what: string;
-  readonly drop: string;
-  readonly create: readonly string[];
+export interface Column {
+  /** In backticks. */
+  readonly column: string;
+  readonly type: string;
+  /** `computed`: generated and stored. `unstored`: virtual, or the period of a row's version, which a copy begins anew. */
+  readonly kind: 'given' | 'computed' | 'unstored';
 }
 
-/** The server prints each constraint on a line of its own. MariaDB names a CHECK per table, so that stays in the definition. */
-export const constraintsOf = async (
-  ask: Session,
-  name: TableName,
-  withChecks: boolean,
-): Promise<readonly Attachment[]> =>
-  (await definitionOf(ask, name)).split('\n').flatMap((line) => {
-    const [, clause, id = '', kind = ''] =
-      /^ {2}(CONSTRAINT (`(?:[^`]|``)+`) (FOREIGN KEY|CHECK) .*?),?$/.exec(line) ?? [];
-    if (clause === undefined || (kind === 'CHECK' && !withChecks)) return [];
-    const alter = `ALTER TABLE ${sqlName(name)}`;
-    return [
-      {
-        what: `${kind.toLowerCase()} ${id}`,
-        drop: `${alter} DROP ${kind} ${id}`,
-        create: [`${alter} ADD ${clause}`],
-      },
-    ];
-  });
-
-/** In the order in which they fire. */
-export const triggersOf = async (ask: Session, name: TableName): Promise<readonly Attachment[]> => {
-  const rows = await ask(`SELECT trigger_name AS name FROM information_schema.triggers
-    WHERE ${isOf(name, ['event_object_schema', 'event_object_table'])} ORDER BY action_order`);
-  const found: Attachment[] = [];
-  for (const row of rows) {
-    const id = quoted(String(row['name']));
-    const [trigger = {}] = await ask(`SHOW CREATE TRIGGER ${quoted(name.schema)}.${id}`);
-    const create = [
-      `USE ${quoted(name.schema)}`,
-      `SET SESSION sql_mode = ${literal(String(trigger['sql_mode']))}, collation_connection = ${literal(String(trigger['collation_connection']))}`,
-      String(trigger['SQL Original Statement']),
-      "SET SESSION sql_mode = '', collation_connection = 'utf8mb4_unicode_ci'",
-    ];
-    found.push({ what: `trigger ${id}`, drop: `DROP TRIGGER ${quoted(name.schema)}.${id}`, create });
-  }
-  return found;
-};
-
-export interface ForeignKey {
-  readonly id: string;
-  readonly child: TableName;
-  readonly parent: TableName;
-  readonly columns: readonly (readonly [child: string, parent: string])[];
-}
-
-const parentColumns = ['referenced_table_schema', 'referenced_table_name'];
-
-/** Those of this table, and those that point at it. */
-export const foreignKeysAround = async (ask: Session, name: TableName): Promise<readonly ForeignKey[]> => {
+export const columnsOf = async (ask: Session, name: TableName): Promise<readonly Column[]> => {
   const rows =
-    await ask(`SELECT constraint_name AS id, table_schema AS cs, table_name AS ct, column_name AS cc,
-      referenced_table_schema AS ps, referenced_table_name AS pt, referenced_column_name AS pc
-    FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL
-      AND ((${isOf(name)}) OR (${isOf(name, parentColumns)})) ORDER BY ordinal_position`);
-  return [...Map.groupBy(rows, ({ id, cs, ct }) => JSON.stringify([id, cs, ct])).values()].map((all) => {
-    const [{ id, cs, ct, ps, pt } = {}] = all;
+    await ask(`SELECT column_name AS name, data_type AS type, extra LIKE '%STORED GENERATED%' AS computed,
+      extra LIKE '%VIRTUAL GENERATED%' OR generation_expression IN ('ROW START', 'ROW END') AS unstored
+    FROM information_schema.columns WHERE ${isOf(name)} ORDER BY ordinal_position`);
+  return rows.map((row) => {
+    const stored = row['computed'] ? 'computed' : 'given';
     return {
-      id: quoted(String(id)),
-      child: { schema: String(cs), table: String(ct) },
-      parent: { schema: String(ps), table: String(pt) },
-      columns: all.map(({ cc, pc }) => [quoted(String(cc)), quoted(String(pc))] as const),
+      column: quoted(String(row['name'])),
+      type: String(row['type']),
+      kind: row['unstored'] ? 'unstored' : stored,
     };
   });
 };
 
-/** The foreign keys of other tables that point at this one. They would follow it when it is renamed. */
-export const referencesTo = async (ask: Session, name: TableName): Promise<readonly Attachment[]> => {
-  const found: Attachment[] = [];
-  for (const { id, child } of await foreignKeysAround(ask, name))
-    if (sqlName(child) !== sqlName(name))
-      found.push(
-        ...(await constraintsOf(ask, child, false)).filter(({ what }) => what === `foreign key ${id}`),
-      );
-  return found;
-};
-
-/** Describes the rows that a foreign key of this table, or one that points at it, would refuse. */
-export const orphansAround = async (ask: Session, name: TableName): Promise<readonly string[]> => {
-  const found: string[] = [];
-  for (const { child, parent, columns } of await foreignKeysAround(ask, name)) {
-    const set = columns.map(([own]) => `c.${own} IS NOT NULL`).join(' AND ');
-    const same = columns.map(([own, other]) => `p.${other} = c.${own}`).join(' AND ');
-    const lacking =
-      (await typeOf(ask, parent)) === undefined
-        ? ''
-        : ` AND NOT EXISTS (SELECT 1 FROM ${sqlName(parent)} p WHERE ${same})`;
-    const [{ count } = {}] = await ask(
-      `SELECT COUNT(*) AS count FROM ${sqlName(child)} c WHERE ${set}${lacking}`,
-    );
-    if (Number(count) > 0)
-      found.push(`rows of ${showName(child)} without their row in ${showName(parent)}: ${count}`);
-  }
-  return found;
-};
+/** A column of these types holds the numbers of its members. */
+export const isListed = (type: string): type is 'enum' | 'set' => type === 'enum' || type === 'set';

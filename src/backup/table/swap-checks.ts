@@ -2,9 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../lib/message.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { type Attachment, type ForeignKey, foreignKeysAround, isAmong } from './attachments.ts';
 import {
-  type Attachment,
-  foreignKeysAround,
   isOf,
   literal,
   quoted,
@@ -28,13 +27,15 @@ const refuseTakenNames = async (
   live: Session,
   name: TableName,
   own: readonly Attachment[],
+  replaced: readonly TableName[],
 ): Promise<void> => {
-  const [schema, table] = [literal(name.schema), literal(name.table)];
+  const schema = literal(name.schema);
+  const tables = replaced.filter((one) => one.schema === name.schema).map(({ table }) => literal(table));
   const taken =
     await live(`SELECT 'trigger' AS kind, trigger_name AS id, event_object_table AS whose FROM information_schema.triggers
-      WHERE trigger_schema = ${schema} AND event_object_table <> ${table}
+      WHERE trigger_schema = ${schema} AND event_object_table NOT IN (${tables.join()})
     UNION ALL SELECT LOWER(constraint_type), constraint_name, table_name FROM information_schema.table_constraints
-      WHERE constraint_schema = ${schema} AND table_name <> ${table}`);
+      WHERE constraint_schema = ${schema} AND table_name NOT IN (${tables.join()})`);
   for (const { kind, id, whose } of taken) {
     const what = `${kind} ${quoted(String(id))}`;
     if (own.some((one) => one.what === what))
@@ -64,20 +65,23 @@ const keyOf = async (
   return columns.map((column) => types.find((row) => isNamed(row, column))?.['type']).join();
 };
 
-/** Both servers still have the table under its own name. */
+/** Both servers still have the tables under their own names. */
 export const refuseMisfit = async (
   restored: Session,
   live: Session,
-  name: TableName,
-  own: readonly Attachment[],
+  tables: readonly { readonly name: TableName; readonly attachments: readonly Attachment[] }[],
 ): Promise<void> => {
-  await refuseTakenNames(live, name, own);
-  const isIt = (table: TableName): boolean => sqlName(table) === sqlName(name);
-  const outward = (await foreignKeysAround(restored, name)).filter(
-    ({ child, parent }) => isIt(child) && !isIt(parent),
-  );
-  const inward = (await foreignKeysAround(live, name)).filter(({ child }) => !isIt(child));
-  for (const { id, child, parent, columns } of [...outward, ...inward]) {
+  const names = tables.map(({ name }) => name);
+  const isIt = (table: TableName): boolean => isAmong(names, table);
+  const crossing: ForeignKey[] = [];
+  for (const { name, attachments } of tables) {
+    await refuseTakenNames(live, name, attachments, names);
+    crossing.push(
+      ...(await foreignKeysAround(restored, name)).filter(({ parent }) => !isIt(parent)),
+      ...(await foreignKeysAround(live, name)).filter(({ child }) => !isIt(child)),
+    );
+  }
+  for (const { id, child, parent, columns } of crossing) {
     if (!isIt(parent) && (await typeOf(live, parent)) === undefined) continue;
     const [from, to] = [columns.map(([column]) => column), columns.map(([, column]) => column)];
     const wanted = await keyOf(isIt(child) ? restored : live, child, from);
@@ -119,7 +123,3 @@ export const untilUnused = async (
     await sleep(tries.pauseMs, undefined, { signal });
   }
 };
-
-/** The next value of AUTO_INCREMENT. MySQL's information_schema may be a day old. */
-export const counterIn = (definition: string): bigint =>
-  BigInt(/^\).* AUTO_INCREMENT=(\d+)/m.exec(definition)?.[1] ?? 0);

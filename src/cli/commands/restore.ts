@@ -1,4 +1,4 @@
-/** `agent restore [--from ID] [--to END] --into DIR | --table NAME`: restores a backup into a separate directory, or one of its tables. */
+/** `agent restore [--from ID] [--to END] --into DIR | --table NAME`: restores a backup into a separate directory, or some of its tables. */
 
 import { restoredText, tableText } from '../../backup/report/backup.ts';
 import { styled } from '../../lib/style.ts';
@@ -10,13 +10,15 @@ import {
   flag,
   needsYes,
   optionFlag,
+  optionList,
   optionText,
+  repeated,
   valued,
 } from '../command.ts';
 import { UsageError } from '../usage-error.ts';
 import { toOf, toOption } from './to-option.ts';
 
-const table = async (ctx: CommandContext, name: string): Promise<Exit> => {
+const loadTables = async (ctx: CommandContext, tables: readonly string[]): Promise<Exit> => {
   const { options } = ctx;
   if (['into', 'begin', 'join', 'service'].some((other) => options[other]))
     throw new UsageError(
@@ -24,12 +26,12 @@ const table = async (ctx: CommandContext, name: string): Promise<Exit> => {
     );
   const [replaces, isDry] = [optionFlag(options, 'replace'), optionFlag(options, 'dry-run')];
   const isPending = replaces && !optionFlag(options, 'yes') && !isDry;
-  const { restoreTable } = await import('../../backup/jobs/restore-table.ts');
-  const report = await restoreTable({
+  const { restoreTables } = await import('../../backup/jobs/restore-table.ts');
+  const report = await restoreTables({
     ...ctx,
     id: optionText(options, 'from'),
     to: toOf(ctx),
-    table: name,
+    tables,
     as: optionText(options, 'as'),
     replaces,
     scratch: optionText(options, 'scratch'),
@@ -45,7 +47,7 @@ export const command: Command = {
     '[--from ID] --into DIR',
     "[--from ID] --into DIR --to latest|GTID|'2026-12-24 08:15:00'",
     '[--from ID] --into DIR [--to END] --dry-run',
-    '[--from ID] --table DATABASE.TABLE [--to END] [--as NAME] [--replace [--yes]] [--scratch DIR]',
+    '[--from ID] --table DATABASE.TABLE [--table …] [--to END] [--as NAME] [--replace [--yes]] [--scratch DIR]',
     '--begin latest --into DIR',
     '--join --into DIR',
   ],
@@ -56,8 +58,8 @@ export const command: Command = {
     '--to also replays the archived binary logs: all of them (latest), up to a point in time, or up to\n' +
     'and including a transaction (0-1-4711 on MariaDB, SERVER_UUID:4711 on MySQL). For PostgreSQL it\n' +
     'replays the archived WAL, entirely or up to a point in time.\n\n' +
-    'With --table, on the primary, it loads one table into the live cluster under a new name. With\n' +
-    '--replace --yes, the restored table takes the place of the current one.',
+    'With --table, on the primary, it loads tables into the live cluster under new names, and compares\n' +
+    'each with its origin. With --replace --yes, they take the places of the current ones.',
   options: [
     valued(
       'as',
@@ -76,13 +78,13 @@ export const command: Command = {
     flag('replace', 'with --table: replace the current table, which is kept under another name; needs --yes'),
     valued('scratch', 'DIR', 'with --table: a directory with room for all data'),
     valued('service', 'NAME', 'the service, if several have backups'),
-    valued('table', 'NAME', 'load this table, such as shop.orders, into the live cluster'),
+    repeated('table', 'NAME', 'load this table, such as shop.orders, into the live cluster; may be repeated'),
     toOption,
     flag('yes', 'with --replace: replace the table'),
   ],
   run: async (ctx) => {
-    const [into, name] = [optionText(ctx.options, 'into'), optionText(ctx.options, 'table')];
-    if (name !== undefined) return table(ctx, name);
+    const [into, tables] = [optionText(ctx.options, 'into'), optionList(ctx.options, 'table')];
+    if (tables.length > 0) return loadTables(ctx, tables);
     if (into === undefined) throw new UsageError('restore needs --into DIR, or --table DATABASE.TABLE');
     if (['as', 'replace', 'scratch'].some((other) => ctx.options[other]))
       throw new UsageError('--as, --replace and --scratch need --table');

@@ -87,7 +87,8 @@ export const mariadbKind: ServerKind = {
   accept,
   fill,
   start: (directory, { sql, signal }) => startScratch(directory, { sql, signal }),
-  serve: (directory, { sql, signal }) => startScratch(directory, { sql, signal }),
+  serve: (directory, { sql, signal, settings }) =>
+    startScratch(directory, { sql, signal, settings: ['--skip-grant-tables', ...settings] }),
   clients: { dump: ['mariadb-dump', '--no-defaults'], load: ['mariadb', '--no-defaults'] },
   settle: async ({ sql: _, joining, ...input }) => {
     // Data from outside a cluster has no such table, and the statement must not fail. Activation recreates it.

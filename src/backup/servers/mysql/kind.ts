@@ -77,7 +77,7 @@ export const mysqlKind = (programs: MysqlPrograms = mysqlPrograms): ServerKind =
       throw error;
     }
   },
-  serve: (directory, { sql, signal }) => startMysqlScratch(directory, { sql, signal, programs }),
+  serve: (directory, input) => startMysqlScratch(directory, { ...input, programs }),
   clients: {
     dump: [
       'mysqldump',

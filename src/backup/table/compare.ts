@@ -1,0 +1,72 @@
+/** Compares a loaded table with its origin, in definition and in values. */
+import { type Column, isListed, type Session, sqlName, type TableName } from './definition.ts';
+import { columnIn, type Definition } from './exact-definition.ts';
+
+/** Drops what two servers print differently for the same table. A collation implies its character set. */
+const comparable = (line: string): string =>
+  line
+    .replace(/ CHARACTER SET \w+(?= COLLATE )/, '')
+    .replace(' /* mariadb-5.3 */', '')
+    .replace(/^(\).*) AUTO_INCREMENT=\d+/, '$1')
+    .trim();
+
+/** By what each describes. Indexes may be printed in any order. */
+const partsOf = ({ lines, expressions }: Definition): ReadonlyMap<string, string> => {
+  const columns = lines.flatMap((line) => columnIn(line) ?? []);
+  const parts = lines.slice(1).map((line): [string, string] => {
+    const column = columnIn(line);
+    const name = column ?? /^ {2}(?:\w+ )*?(?:KEY|CONSTRAINT) (`(?:[^`]|``)+`)/.exec(line)?.[1];
+    const held = expressions.filter(([of]) => of === name).map(([, text]) => text);
+    return [
+      column ? `column ${column}` : comparable(line),
+      [comparable(line), ...held.toSorted()].join('\n'),
+    ];
+  });
+  return new Map([...parts, ['the order of the columns', columns.join()]]);
+};
+
+/** Names each column, index or option that is defined differently. */
+export const definitionDifferences = (origin: Definition, copy: Definition): readonly string[] => {
+  const [one, other] = [partsOf(origin), partsOf(copy)];
+  return [...new Set([...one.keys(), ...other.keys()])].filter((part) => one.get(part) !== other.get(part));
+};
+
+export interface Checksums {
+  readonly rows: number;
+  /** Of whole rows, and of each column. They are sums, so the order of the rows does not count. */
+  readonly whole: string;
+  readonly columns: ReadonlyMap<string, string>;
+}
+
+/** A FLOAT is printed with six digits. */
+const checksumOf = ({ column, type }: Column): string => {
+  if (type === 'float' || type === 'double') return `CRC32(${column} * 1e0)`;
+  return isListed(type) ? `CRC32(CAST(${column} AS UNSIGNED))` : `CRC32(${column})`;
+};
+
+/** Reads the table once. */
+export const checksumsOf = async (
+  ask: Session,
+  name: TableName,
+  all: readonly Column[],
+): Promise<Checksums> => {
+  const columns = all.filter(({ kind }) => kind !== 'unstored');
+  const sums = columns.map((column) => `IFNULL(${checksumOf(column)}, 1 << 32)`);
+  const [row = {}] =
+    await ask(`SELECT COUNT(*) AS count, SUM(CRC32(CONCAT_WS(',', ${sums.join(', ')}))) AS whole,
+    ${sums.map((sum, n) => `SUM(${sum}) AS c${n}`).join(', ')} FROM ${sqlName(name)}`);
+  return {
+    rows: Number(row['count']),
+    whole: String(row['whole']),
+    columns: new Map(columns.map(({ column }, n) => [column, String(row[`c${n}`])])),
+  };
+};
+
+/** Undefined if the values are equal. */
+export const valueDifference = (origin: Checksums, copy: Checksums): string | undefined => {
+  if (origin.rows !== copy.rows) return `${copy.rows} of its ${origin.rows} rows have arrived`;
+  const columns = [...origin.columns].filter(([column, sum]) => copy.columns.get(column) !== sum);
+  if (columns.length > 0)
+    return `the values of ${columns.map(([column]) => `column ${column}`).join(', ')} differ`;
+  return origin.whole === copy.whole ? undefined : 'its values are in other rows';
+};
