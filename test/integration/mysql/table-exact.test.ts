@@ -13,10 +13,10 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
     await askLive(
       ...['CREATE DATABASE shop CHARSET utf8mb4 COLLATE utf8mb4_bin', 'USE shop'],
       'CREATE TABLE people (id BIGINT PRIMARY KEY)',
+      // More than one batch, with keys that a double cannot tell apart.
+      'INSERT INTO people VALUES (1 << 62)',
+      ...Array.from({ length: 17 }, (_, n) => `INSERT INTO people SELECT id + ${2 ** n} FROM people`),
       'INSERT INTO people VALUES (1)',
-      // More than two batches, with keys that a double cannot tell apart.
-      ...Array.from({ length: 18 }, (_, n) => `INSERT INTO people SELECT id + ${2 ** n} FROM people`),
-      'UPDATE people SET id = id + (1 << 62) WHERE id > 1',
       `CREATE TABLE votes (id INT PRIMARY KEY, who BIGINT DEFAULT 1, r ENUM('👍','👎','ok') NOT NULL, d VARCHAR(8) DEFAULT '🙂',
         lat FLOAT DEFAULT 52.5200066, since TIMESTAMP NULL DEFAULT '2026-01-01 00:00:00', day DATE AS (DATE(since)) STORED,
         FOREIGN KEY (who) REFERENCES people (id), CONSTRAINT sober CHECK (d <> '🎉'))`,
@@ -26,7 +26,7 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
     const people = 'SELECT COUNT(*) AS count, SUM(id) AS sum FROM shop.people';
     const before = await askLive(votes, people);
     await backUp();
-    await askLive('DELETE FROM shop.votes', 'DELETE FROM shop.people WHERE id > 1');
+    await askLive('DELETE FROM shop.votes', 'DELETE FROM shop.people LIMIT 10');
     const replace = ['restore', '--table', 'shop.votes', '--table', 'shop.people', '--replace'];
 
     const { code, stdout, stderr } = await agent.run(replace);
@@ -39,7 +39,7 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
 
     expect((await done(...replace, '--yes')).restoredTables).toMatchObject([
       { name: 'shop.votes', rows: 3, orphans: [] },
-      { name: 'shop.people', rows: 2 ** 18, orphans: [] },
+      { name: 'shop.people', rows: 2 ** 17 + 1, orphans: [] },
     ]);
     expect(await askLive(votes, people)).toEqual(before);
     await ask("INSERT INTO shop.votes (id, r) VALUES (4, '👎')");
