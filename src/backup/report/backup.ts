@@ -180,9 +180,8 @@ const untilText = ({ at, position, last, next }: Until): readonly string[] => [
 export const tableText = ({ restoredTables = [], until }: BackupReport, style: Style): string =>
   restoredTables
     .flatMap(({ name, rows, former, leftOut, orphans }, n) => [
-      style.good(
-        `${name} is in the cluster, with ${counted(rows, 'row')}; compared with its origin, and equal`,
-      ),
+      style.good(`${name} is in the cluster, with ${counted(rows, 'row')}`),
+      'its columns, indexes and values were compared with those in the backup, and are equal',
       ...(former === undefined
         ? []
         : [`the table that it replaces is ${former}; drop it when it is no longer needed`]),
