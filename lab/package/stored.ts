@@ -57,10 +57,8 @@ export const storedCluster = async (commit: string, server: Server): Promise<Clu
   const cluster = await lay(commit, server, readFileSync(fileOf(commit, server, 'json'), 'utf8'));
   // The host's own tar, so that files get their owners by name.
   const unpack = 'zstd -dc --long=30 "$0" | chroot "$1" tar -xp --ignore-zeros --strip-components=1 "$2"';
-  for (const { root, name } of cluster.hosts) {
-    if (server === 'mariadb') await must(['chroot', root, 'useradd', '--system', 'orchestrator']);
+  for (const { root, name } of cluster.hosts)
     await must(['sh', '-ec', unpack, fileOf(commit, server, 'tar.zst'), root, name], slow);
-  }
   return cluster;
 };
 
