@@ -100,15 +100,15 @@ async function* statementsIn(path: string, serverId: number): AsyncGenerator<str
   yield* transaction(map, rows, serverId);
 }
 
-/** Conditions that divide the rows by the first column of the primary key. Without a usable one, all rows are one batch. */
+/**
+ * Conditions that divide the rows by the first column of the primary key. It has to compare as it sorts, which an ENUM does not,
+ * nor a TIMESTAMP in the hour that a time zone repeats. Otherwise all rows are one batch.
+ */
 async function* batchesOf({ ask }: OpenSession, name: TableName): AsyncGenerator<string> {
   const [first] = await ask(`SELECT column_name AS name FROM information_schema.statistics
     WHERE ${isOf(name)} AND index_name = 'PRIMARY' AND seq_in_index = 1 AND sub_part IS NULL`);
   const key = (await columnsOf(ask, name)).find(({ column }) => column === quoted(String(first?.['name'])));
-  if (
-    key === undefined ||
-    !/^(\w*int|decimal|(var)?(char|binary)|date(time)?|timestamp|uuid)$/.test(key.type)
-  ) {
+  if (key === undefined || !/^(\w*int|decimal|(var)?(char|binary)|date(time)?|uuid)$/.test(key.type)) {
     yield 'TRUE';
     return;
   }
