@@ -1,12 +1,15 @@
 /** `agent restore --table`: restores a backup beside the primary, and loads some of its tables into the live cluster. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { messageOf } from '../../lib/message.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { serverKinds } from '../full/kinds.ts';
 import { kindOf, type RestoreOptions } from '../full/restore.ts';
 import { withRestored } from '../full/verify.ts';
 import type { BackupReport } from '../report/backup.ts';
 import { planText } from '../report/restore-plan.ts';
+import type { OwnServer } from '../servers/own-server.ts';
 import { readSourceServer } from '../servers/source.ts';
 import { parseTableName, sessionOn, showName, sqlName, type TableName, typeOf } from '../table/definition.ts';
 import { loggingSettings } from '../table/rows.ts';
@@ -116,6 +119,17 @@ const wantedTables = (options: TableOptions, now: Date): readonly WantedTable[] 
   );
 };
 
+/** Its connections close a moment before its end is seen. */
+const hasEnded = ({ ended }: OwnServer): Promise<boolean> =>
+  Promise.race([ended.then(() => true), sleep(1_000, false)]);
+
+const serverDied = (error: unknown): OperatorError =>
+  new OperatorError(
+    'unavailable',
+    `the private server on the restored data has died, perhaps for lack of memory: ${messageOf(error)}`,
+    'journalctl -k shows whether the kernel killed it; the restore needs about 500 MiB beside the live server',
+  );
+
 export const restoreTables = async (options: TableOptions): Promise<BackupReport> => {
   const { to, isDry, doing, paths } = options;
   const scriptPath = join(paths.state, 'replace-table.sql');
@@ -153,6 +167,8 @@ export const restoreTables = async (options: TableOptions): Promise<BackupReport
           signal,
           doing,
         });
+      } catch (error) {
+        throw !signal.aborted && (await hasEnded(server)) ? serverDied(error) : error;
       } finally {
         await server.stop();
       }

@@ -80,7 +80,7 @@ async function* statementsIn(path: string, serverId: number): AsyncGenerator<str
     take: (type, event) => void (isWanted(type) && read.push(event)),
   });
   let [map, rows, bytes]: [Buffer, Buffer[], number] = [Buffer.alloc(headerBytes), [], 0];
-  for await (const chunk of readStream(path, { highWaterMark: 16 * 1024 ** 2 })) {
+  for await (const chunk of readStream(path, { highWaterMark: 2 * statementBytes })) {
     log.feed(chunk);
     for (const event of read.splice(0)) {
       if (event[4] === types.format) {

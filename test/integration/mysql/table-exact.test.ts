@@ -1,4 +1,5 @@
 /** A restored table equals its origin as the server holds it, or the command fails; several come back from one restore. */
+import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { backed } from '../../support/data/backed.ts';
 import { playTables } from '../../support/histories/tables.ts';
@@ -80,3 +81,23 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
     expect(compared).toBeGreaterThan(200);
   });
 });
+
+it('says that the private server has died, as it does when memory runs out', async () => {
+  const { agent, server, askLive, at, backUp, ask } = await backed();
+  await askLive('CREATE DATABASE shop', 'CREATE TABLE shop.orders (id INT)');
+  await backUp();
+  const sessions = (text: string) =>
+    ask(`SELECT id FROM information_schema.processlist WHERE info LIKE '${text}%'`);
+  const holding = server.query(['FLUSH TABLES WITH READ LOCK', 'SELECT SLEEP(100)']).catch(() => undefined);
+  const restoring = agent.run(['restore', '--table', 'shop.orders']);
+  await expect.poll(() => sessions('CREATE DATABASE'), { timeout: 90_000 }).toHaveLength(1);
+  for (const file of globSync(at('scratch/*/s.sock.pid')))
+    process.kill(Number(readFileSync(file, 'utf8')), 'SIGKILL');
+  await ask(`KILL ${(await sessions('SELECT SLEEP'))[0]?.['id']}`);
+  await holding;
+  expect(await restoring).toMatchObject({
+    code: 69,
+    stderr: expect.stringContaining('has died, perhaps for lack of memory'),
+  });
+  expect(await ask('SHOW TABLES FROM shop')).toEqual([]);
+}, 600_000);
