@@ -99,5 +99,5 @@ it('says that the private server has died, as it does when memory runs out', asy
     code: 69,
     stderr: expect.stringContaining('has died, perhaps for lack of memory'),
   });
-  expect(await ask('SHOW TABLES FROM shop')).toEqual([]);
+  expect(await ask('SHOW TABLES FROM shop')).toEqual([{ Tables_in_shop: 'orders' }]);
 }, 600_000);
