@@ -30,7 +30,7 @@ const types: readonly (readonly [types: readonly string[], values: readonly stri
     ['BIT(1)', 'BIT(64)'],
     ["b'1'", '0'],
   ],
-  [['DATE', 'DATETIME', 'DATETIME(6)', 'TIMESTAMP NULL', 'TIMESTAMP(3)'], times],
+  [['DATE', 'DATETIME', 'DATETIME(6)', 'TIMESTAMP NULL', 'TIMESTAMP(3) NULL'], times],
   [
     ['TIME', 'TIME(6)', 'YEAR'],
     ["'-838:59:58.5'", '1999'],
