@@ -2,11 +2,14 @@
 import { type Column, isListed, type Session, sqlName, type TableName } from './definition.ts';
 import { columnIn, type Definition } from './exact-definition.ts';
 
-/** Drops what two servers print differently for the same table. A collation implies its character set. */
+/**
+ * Drops what two servers print differently for the same table. A collation implies its character set. MariaDB's comments name an old
+ * format of times, and options of an engine that the table has left.
+ */
 const comparable = (line: string): string =>
   line
     .replace(/ CHARACTER SET \w+(?= COLLATE )/, '')
-    .replace(' /* mariadb-5.3 */', '')
+    .replaceAll(/ \/\* (mariadb-5\.3|`\w+`=.*?) \*\//g, '')
     .replace(/^(\).*) AUTO_INCREMENT=\d+/, '$1')
     .trim();
 
