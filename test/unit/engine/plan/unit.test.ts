@@ -267,3 +267,15 @@ describe('a unit that must not run if it is present', () => {
     expect(stop).toMatchObject({ kind: 'wait', for: ['other.service'] });
   });
 });
+
+it('has systemd read a new drop-in before a start that a profile asks for as a step', async () => {
+  const step = {
+    id: 'db/unit.start/db.service',
+    kind: 'unit.start',
+    unit: 'db.service',
+    because: 'it is down',
+  } as const;
+  const dropIn = file('/run/systemd/system/db.service.d/more.conf', '[Service]\n');
+  const { steps } = await only(stage('db', [dropIn, { kind: 'do', step }]));
+  expect(steps.map(({ kind }) => kind)).toEqual(['file.write', 'systemd.reload', 'unit.start']);
+});
