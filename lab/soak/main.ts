@@ -1,7 +1,8 @@
 /**
- * `npm run soak [-- --seed N] [--rounds N]`, `npm run soak -- replace|faults|pressure|restores|tables|settings|fuzz …`: what takes too long for CI.
+ * `npm run soak [-- --seed N] [--rounds N]`, `npm run soak -- replace|faults|pressure|restores|tables|moving-in|settings|fuzz …`: what takes too long for CI.
  * Exits with 1 if a check fails.
  */
+import { playMovingIn } from '../../test/support/histories/moving-in.ts';
 import { playHistory } from '../../test/support/histories/play.ts';
 import { playTables } from '../../test/support/histories/tables.ts';
 import { playFaults } from './faults.ts';
@@ -19,6 +20,7 @@ const named = new Map([
   ['pressure', playPressure],
   ['restores', (args: readonly string[]) => playRestores(playHistory, args)],
   ['tables', (args: readonly string[]) => playRestores(playTables, args)],
+  ['moving-in', (args: readonly string[]) => playRestores(playMovingIn, args)],
   ['settings', playSettings],
   ['fuzz', playFuzz],
 ]).get(command);

@@ -1,9 +1,10 @@
-/** `restores|tables [--count N]`: random histories of one server, each restored to a random moment, or table by table. `--seed` is that of the first. */
+/** `restores|tables|moving-in [--count N]`: random histories of one server, each restored to a random moment, restored table by table, or moved in. `--seed` is that of the first. */
 import type { DialectName } from '../../src/backup/full/manifest.ts';
 import type { Played } from '../../test/support/histories/play.ts';
 import { optionsOf } from './options.ts';
 
-const usage = 'usage: npm run soak -- restores|tables [--count N] [--seed N] [--server mariadb|mysql]';
+const usage =
+  'usage: npm run soak -- restores|tables|moving-in [--count N] [--seed N] [--server mariadb|mysql]';
 
 /** Goes on after a history that fails, and prints its statements. */
 export const playRestores = async (
@@ -27,7 +28,7 @@ export const playRestores = async (
   }
   console.log(`never used: ${[...offered].filter((name) => !used.has(name)).join(', ') || 'nothing'}`);
   console.log(
-    `${Number(count) - failed.length} of ${count} histories were restored${failed.length === 0 ? '' : `; failed seeds: ${failed.join(', ')}`}`,
+    `${Number(count) - failed.length} of ${count} histories have arrived exactly${failed.length === 0 ? '' : `; failed seeds: ${failed.join(', ')}`}`,
   );
   return failed.length === 0;
 };

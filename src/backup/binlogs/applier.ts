@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { lchown, stat } from '../../host/files/guarded.ts';
 import type { Row } from '../../host/sql/port.ts';
 import { type OwnServer, writeForServer } from '../servers/own-server.ts';
-import { ReplayEnded, type ReplayOptions } from './kind.ts';
-import { type Point, showPoint } from './point.ts';
+import { ReplayEnded, type ReplayOptions, type Transaction } from './kind.ts';
+import { showPoint } from './point.ts';
 
 /** The name of the relay log and of the replay account, chosen so that it clashes with none of the user's. */
 export const replayName = 'hostkeel-replay';
@@ -52,7 +52,7 @@ export interface Applier {
   readonly columns: { readonly runs: string; readonly state: string; readonly error: string };
   /** A query that returns a column `position`. Where workers apply, also how many are `busy`, and the `cause` of one's failure. */
   readonly position: string;
-  readonly isReached: (position: string, last: Point) => boolean;
+  readonly isReached: (position: string, last: Transaction) => boolean;
 }
 
 const asTexts = (statements: readonly string[]) => statements.map((text) => [text]);
@@ -85,7 +85,7 @@ const isIdle = (
 export const apply = async (
   applier: Applier,
   { socket }: Pick<OwnServer, 'socket'>,
-  last: Point,
+  last: Transaction,
   { sql, signal, doing, whileDoing, afterwards = [] }: ReplayOptions,
 ): Promise<void> => {
   const ctx = { signal, deadlineMs: askMs };
@@ -115,7 +115,7 @@ export const applyAndCheck = async (
   applier: Applier,
   replaying: OwnServer,
   restart: () => Promise<OwnServer>,
-  last: Point,
+  last: Transaction,
   options: ReplayOptions,
 ): Promise<void> => {
   const [{ position, isReached }, { sql, signal }] = [applier, options];

@@ -5,9 +5,9 @@ import { type BackupCatalog, type CatalogEntry, newest, pick, restorableManifest
 import { begunAt } from '../full/election.ts';
 import { belongsToIncarnation, type IncarnationId, type Manifest } from '../full/manifest.ts';
 import { hasFailed } from '../full/verification.ts';
+import { type Gtid, isSameWriter } from '../servers/mariadb/gtid.ts';
 import type { Store } from '../store/port.ts';
 import { binlogCatalog, listLogs, readEnd } from './catalog.ts';
-import { holds } from './entry.ts';
 import {
   archiveGapText,
   type Dated,
@@ -18,7 +18,16 @@ import {
   readReplayRoute,
   refuse,
 } from './plan.ts';
-import { isExecuted, isSamePoint, isUpTo, type Point, parsePoint, showPoint } from './point.ts';
+import {
+  gtidsIn,
+  hasGtid,
+  isExecuted,
+  isSamePoint,
+  isUpTo,
+  type Point,
+  parsePoint,
+  showPoint,
+} from './point.ts';
 import type { Step } from './route.ts';
 import type { RestoreGoal } from './to.ts';
 
@@ -95,12 +104,17 @@ const planLatest = async (
   return { manifest: start.manifest, steps, isCut, whole: Number.POSITIVE_INFINITY };
 };
 
+const isFrom = (first: Point, gtid: Gtid): boolean =>
+  gtidsIn(first).some((one) => isSameWriter(one, gtid) && one.number <= gtid.number);
+
 /** Whether this part of a log has the transaction. */
 const isIn = ({ log, after, upTo }: Step, wanted: Point): boolean =>
   isUpTo(wanted, upTo) &&
   !(after !== undefined && isUpTo(wanted, after)) &&
   // In MariaDB, the sequence number alone does not say which server wrote the transaction.
-  (isExecuted(wanted) || holds({ runs: log.runs }, wanted));
+  gtidsIn(wanted).every((gtid) =>
+    log.runs.some(({ first, last }) => hasGtid([last], gtid) && isFrom(first, gtid)),
+  );
 
 interface Tried {
   readonly manifest: Manifest;

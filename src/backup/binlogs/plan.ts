@@ -71,7 +71,7 @@ const endFor = ({ at, manifest }: Dated, { end }: Archive, logs: readonly Stored
 /** How far the archived logs lead from a backup. */
 export const replayRouteIn = (archive: Archive, backup: Dated): ReplayRoute => {
   const position = parsePoint(backup.manifest.position);
-  // A position in several GTID domains: no logs are stored for it.
+  // No log continues from a position that cannot be read.
   if (position === undefined && backup.manifest.position !== '')
     return { steps: [], reach: undefined, logs: [] };
   const since = logsFrom(backup);

@@ -21,8 +21,8 @@ export const parseTo = (given: string, now?: number): RestoreGoal | undefined =>
   // A binary log has whole seconds. Rounding down never includes what came after the moment.
   if (moment !== undefined) return { moment: wholeSecond(moment) };
   const point = isDay(text) ? undefined : parsePoint(text);
-  // Several MySQL transactions would form a set, which has no last member.
-  if (point === undefined || (isExecuted(point) && point.number !== 1)) return undefined;
+  // Several transactions would form a set, which has no last member.
+  if (point === undefined || 'gtids' in point || (isExecuted(point) && point.number !== 1)) return undefined;
   return { gtid: showPoint(point) };
 };
 

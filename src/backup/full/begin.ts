@@ -179,7 +179,7 @@ export const tryLogs = async (
 
 /** For each server that wrote in this step, its last transaction up to `end`, the last one replayed. */
 const writtenIn = ({ log, upTo }: Step, end: Point): readonly Point[] =>
-  lastOfEach(log.runs, Math.min(upTo.number, end.number));
+  lastOfEach(log.runs, upTo.number < end.number ? upTo : end);
 
 export const gtidStateAfter = ({ manifest, steps }: Start, { last }: Replayed): RestoredGtidState => {
   const replayed = last === undefined ? [] : steps.flatMap((step) => writtenIn(step, last)).map(showPoint);

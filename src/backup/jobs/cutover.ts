@@ -2,17 +2,21 @@
 import { join } from 'node:path';
 import { replaceFile } from '../../host/files/atomic.ts';
 import { readFile, rm } from '../../host/files/guarded.ts';
+import { withSession } from '../../host/sql/mysql2.ts';
 import { parseJson } from '../../lib/json.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Overview } from '../../model/overview.ts';
 import { reloadAgent } from '../../model/remedies.ts';
 import type { Objection } from '../../model/switchover.ts';
-import type { ServerState } from '../../services/standby.ts';
+import { runsEvents, type ServerState } from '../../services/standby.ts';
 import type { Comparison, CutoverReport } from '../report/cutover.ts';
-import { compare } from '../source/compare.ts';
-import { cutOver, demote, untilArrived, untilSuccessorReady } from '../source/cutover.ts';
+import { bareName, isAccepted } from '../source/accept.ts';
+import { privilegedWriters, readAccounts } from '../source/accounts.ts';
+import { compare, compareVariables, type Pair } from '../source/compare.ts';
+import { cutOver, demote, eventNotes, untilArrived, untilSuccessorReady } from '../source/cutover.ts';
 import { goneObjections, stallObjections } from '../source/objections.ts';
 import { openSides, reachSource, type Sides } from '../source/open.ts';
+import { variablesOn } from '../source/variables.ts';
 import { wayBackTo } from '../source/way-back.ts';
 import type { BackupOptions } from './target.ts';
 
@@ -21,6 +25,8 @@ export interface CutoverOptions extends BackupOptions {
   readonly goes: boolean;
   readonly isGone: boolean;
   readonly skipsCheck: boolean;
+  /** The names of differences, besides those of `source.accept`. */
+  readonly accepts: readonly string[];
   readonly waitMs: number;
   readonly overview: Overview;
   readonly doing: (line: string) => void;
@@ -34,51 +40,102 @@ type Job = (
 
 const comparisonFile = ({ paths }: BackupOptions): string => join(paths.state, 'comparison.json');
 
-const check: Job = async (options, sides, { standby }) => {
-  if (standby === undefined)
-    throw new OperatorError('refused', 'this cluster is writable', 'run it on the primary of the standby');
-  const { endpoint: source } = await reachSource(sides, standby.link?.host);
-  const pair = {
-    dialect: sides.dialect,
-    source,
-    own: { socket: sides.options.socket },
-    signal: options.signal,
-  };
-  const comparison = await compare(pair, options.doing);
-  await replaceFile(comparisonFile(options), JSON.stringify(comparison), { mode: 0o600, uid: 0, gid: 0 });
-  return { result: 'done', comparison };
+const pairOf = (sides: Sides, source: Pair['source']): Pair => ({
+  dialect: sides.dialect,
+  source,
+  own: { socket: sides.options.socket },
+  runsEvents: runsEvents(sides.dialect.name, sides.configured('event_scheduler')),
+  signal: sides.ctx.signal,
+});
+
+/** The first generation of defaults in which a variable that differs holds up a cutover. */
+const strictDefaults = 4;
+
+const judged = (
+  found: Comparison,
+  { accepts }: CutoverOptions,
+  { source }: Sides,
+  { origin }: ServerState,
+): Comparison => {
+  const names = [...accepts, ...(source.accept ?? [])];
+  const onlyWarns = (origin?.defaults ?? 0) < strictDefaults;
+  const groups = Object.groupBy(found.differences, (one) => {
+    if (isAccepted(one, names)) return 'accepted';
+    return one.kind === 'variable' && onlyWarns ? 'warnings' : 'differences';
+  });
+  return { ...found, differences: [], ...groups };
 };
 
-const comparisonObjections = (comparison: Comparison | undefined): readonly Objection[] =>
-  comparison?.differences.length === 0
+const check: Job = async (options, sides, own) => {
+  if (own.standby === undefined)
+    throw new OperatorError('refused', 'this cluster is writable', 'run it on the primary of the standby');
+  const { endpoint } = await reachSource(sides, own.standby.link?.host);
+  const found = await compare(pairOf(sides, endpoint), options.doing);
+  await replaceFile(comparisonFile(options), JSON.stringify(found), { mode: 0o600, uid: 0, gid: 0 });
+  return { result: 'done', comparison: judged(found, options, sides, own) };
+};
+
+/** Variables are compared anew, so a setting that was added needs no second reading of all tables. */
+const lastComparison = async (options: CutoverOptions, sides: Sides, source: Pair['source'] | undefined) => {
+  const saved = parseJson(await readFile(comparisonFile(options), 'utf8').catch(() => '')) as
+    | Comparison
+    | undefined;
+  if (saved === undefined || source === undefined || options.skipsCheck) return saved;
+  const others = saved.differences.filter(({ kind }) => kind !== 'variable');
+  return { ...saved, differences: [...(await compareVariables(pairOf(sides, source))), ...others] };
+};
+
+const comparisonObjections = (comparison: Comparison | undefined): readonly Objection[] => {
+  if (comparison === undefined)
+    return [
+      {
+        because: 'the tables were not compared on this host',
+        remedy: 'run agent cutover --check; or accept that with --skip-check',
+      },
+    ];
+  const flags = comparison.differences.map(({ name }) => `--accept '${bareName(name)}'`).join(' ');
+  return flags === ''
     ? []
     : [
         {
-          because: comparison
-            ? 'the last comparison found differences'
-            : 'the tables were not compared on this host',
-          remedy: 'run agent cutover --check; or accept that with --skip-check',
+          because: 'the last comparison found differences',
+          remedy: `remove them, and run agent cutover --check; or add ${flags}`,
         },
       ];
+};
 
-const fromLiveSource: Job = async (options, sides, { standby, offersTls = false }) => {
+/** What a cutover needs to know of a source that is no hostkeel cluster. */
+const askPlainSource = ({ dialect, ctx }: Sides, source: Pair['source']) =>
+  withSession(source, ctx.signal, async (session) => {
+    const variables = await variablesOn(session);
+    const bindsAll = variables.get('super_read_only') === 'ON';
+    const writers = bindsAll ? [] : privilegedWriters(await readAccounts(session, dialect.name));
+    return { writers, version: variables.get('version') ?? '', isAurora: variables.has('aurora_version') };
+  });
+
+const fromLiveSource: Job = async (options, sides, own) => {
+  const { standby, offersTls = false } = own;
   if (standby === undefined) return { result: 'unchanged' };
-  const saved = await readFile(comparisonFile(options), 'utf8').catch(() => '');
-  const comparison = parseJson(saved) as Comparison | undefined;
+  // A source that does not answer is among the reasons below.
+  const source = (await reachSource(sides, standby.link?.host).catch(() => undefined))?.endpoint;
+  const found = await lastComparison(options, sides, source);
+  const plain = standby.ownAccounts && source !== undefined ? await askPlainSource(sides, source) : undefined;
+  const { writers = [], version = '', isAurora = false } = plain ?? {};
+  const comparison = found && judged(found, options, sides, own);
+  const about = { comparison, ...(writers.length > 0 && { privilegedWriters: writers }) };
   const unequal = options.skipsCheck ? [] : comparisonObjections(comparison);
-  const reasons = [
-    ...unequal,
-    ...(await untilArrived(sides, unequal.length > 0 ? 0 : options.waitMs, options.doing)),
-  ];
-  if (reasons.length > 0) return { result: 'refused', reasons, comparison };
-  if (!options.goes) return { result: 'planned', comparison };
-  const position = await cutOver(sides, standby.table, false);
+  const waitMs = unequal.length > 0 ? 0 : options.waitMs;
+  const reasons = [...unequal, ...(await untilArrived(sides, waitMs, options.doing, writers.length > 0))];
+  if (reasons.length > 0) return { result: 'refused', reasons, ...about };
+  if (!options.goes) return { result: 'planned', ...about };
+  const notes = plain && source ? await eventNotes(sides, source) : [];
+  const position = await cutOver(sides, standby.table, false, notes);
   const wayBack = wayBackTo({
-    ...{ dialect: sides.dialect.name, port: sides.options.port, offersTls, position },
+    ...{ dialect: sides.dialect.name, port: sides.options.port, offersTls, position, version, isAurora },
     address: options.overview.members.find(({ self }) => self)?.address ?? '',
     username: sides.endpoints[0]?.credential.username ?? '',
   });
-  return { result: 'done', comparison, position, ...(standby.ownAccounts && { wayBack }) };
+  return { result: 'done', ...about, position, ...(standby.ownAccounts && { wayBack }) };
 };
 
 const fromLostSource: Job = async ({ goes, overview: { source } }, sides, own) => {

@@ -3,23 +3,20 @@
 import { OperatorError } from '../../model/errors.ts';
 import { binlogCatalog, readEnd } from '../binlogs/catalog.ts';
 import { ownBeyond } from '../binlogs/own.ts';
-import { isExecuted } from '../binlogs/point.ts';
-import { serverKinds } from '../full/kinds.ts';
-import { readSourceServer, type SourceEligibility } from '../servers/source.ts';
-import { currentEligibility, type Target } from './target.ts';
+import type { SourceEligibility } from '../servers/source.ts';
+import { currentEligibility, logKindOf, type Target } from './target.ts';
 
 /**
- * GTIDs that a MySQL replica wrote itself and that no host has archived; empty if there are none. Either they were written by
+ * GTIDs that a replica wrote itself and that no host has archived; empty if there are none. Either they were written by
  * hand and no other server has them, or they date from its time as the primary and another host will store them.
  */
 const writtenHere = async (target: Target): Promise<string> => {
   const { settings, sql, catalog, ctx } = target;
-  const { socket } = settings.server;
-  if ((await readSourceServer(sql, socket, ctx)).dialect !== 'mysql') return '';
-  const { position, server } = await serverKinds.mysql.logs.read(sql, socket, ctx);
-  if (position === undefined || !isExecuted(position)) return '';
+  const { position, server } = await (await logKindOf(target)).read(sql, settings.server.socket, ctx);
+  // In MariaDB's only domain, such a transaction stops replication.
+  if (position === undefined || 'domain' in position) return '';
   const end = await readEnd(binlogCatalog(catalog.store, await target.incarnationId()), ctx.signal);
-  return end === undefined ? '' : ownBeyond(server, [position], [end.position]);
+  return end === undefined ? '' : ownBeyond(server, [position], [end.position, ...end.state]);
 };
 
 const because = (own: string): string =>

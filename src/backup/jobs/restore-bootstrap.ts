@@ -4,7 +4,7 @@
  */
 import { basename, join } from 'node:path';
 import { parseBegin } from '../../config/begin.ts';
-import { mkdir } from '../../host/files/guarded.ts';
+import { mkdir, rm } from '../../host/files/guarded.ts';
 import { type Begin, describeBegin } from '../../model/backup.ts';
 import { type CopyProgress, copyDirectory } from '../../model/copy.ts';
 import { OperatorError } from '../../model/errors.ts';
@@ -29,8 +29,9 @@ import { named, restoreInto } from '../full/restore.ts';
 import { checkRoom, measureRoom, type Room } from '../full/room.ts';
 import { type Progress, withProgressFile } from '../seed/progress.ts';
 import { runTool } from '../servers/tool.ts';
+import { makeBlank } from '../source/blank.ts';
 import { fillByDump } from '../source/fill.ts';
-import { openSides } from '../source/open.ts';
+import { openSides, reachSource } from '../source/open.ts';
 import type { Store } from '../store/port.ts';
 import {
   type BackupOptions,
@@ -158,6 +159,10 @@ const fromSource =
     const sides = await openSides(options);
     if (sides.source.backups === undefined)
       return { restored: await fillByDump(sides, options.into, progress, signal) };
+    // A standby may also be formed from the backups of a region that is lost.
+    const reached = await reachSource(sides).catch(() => undefined);
+    if (reached?.server.dialect === sides.dialect.name)
+      await rm(await makeBlank(sides, reached, options.into, signal), { recursive: true });
     const { target, cluster } = sides.source.backups;
     const settings = backupOf({ ...sides.options, backup: { ...sides.options.backup, target } });
     return fromBackups(options, { which: 'latest' }, { settings, cluster })(progress, signal);

@@ -4,18 +4,25 @@ import { showMoment } from '../../lib/moment.ts';
 import { docPage } from '../../model/remedies.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { printable } from '../../status/overview/text.ts';
+import { settingsToAdd } from '../source/accept.ts';
 
 export interface Difference {
-  /** A table or an account. */
+  /** A table or another object, an account, or a variable. */
   readonly name: string;
-  readonly kind: 'rows' | 'rounded' | 'missing' | 'extra' | 'unknown';
+  readonly kind: 'rows' | 'rounded' | 'missing' | 'extra' | 'unknown' | 'definition' | 'grants' | 'variable';
   readonly because: string;
+  /** The value in `settings` that carries a variable over. */
+  readonly setting?: string;
 }
 
 export interface Comparison {
   readonly at: string;
   readonly tables: number;
+  /** These stand in the way of a cutover. */
   readonly differences: readonly Difference[];
+  readonly accepted?: readonly Difference[];
+  /** Variables that differ in a standby of release 0.3.0. */
+  readonly warnings?: readonly Difference[];
 }
 
 export interface WayBack {
@@ -40,14 +47,33 @@ export interface CutoverReport {
   readonly comparison?: Comparison | undefined;
   /** The last transactions that came from the source. */
   readonly position?: string;
+  /** The source's accounts that read_only does not stop. */
+  readonly privilegedWriters?: readonly string[];
   readonly givenUp?: GivenUp;
   readonly wayBack?: WayBack;
 }
 
-const comparisonLines = ({ at, tables, differences }: Comparison): readonly string[] => [
-  `${tables} tables compared at ${showMoment(Date.parse(at))}: ${differences.length === 0 ? 'all are equal' : 'there are differences'}`,
-  ...differences.map(({ name, because }) => `  ${printable(`${name}: ${because}`)}`),
-];
+const comparisonLines = (comparison: Comparison): readonly string[] => {
+  const { at, tables, differences, accepted = [], warnings = [] } = comparison;
+  const linesOf = (some: readonly Difference[], label: string) =>
+    some.map(({ name, because }) => `  ${label}${printable(`${name}: ${because}`)}`);
+  const rest = accepted.length + warnings.length === 0 ? 'all are equal' : 'all else is equal';
+  const settings = settingsToAdd([...differences, ...warnings]);
+  return [
+    `${tables} tables, the accounts and the variables compared at ${showMoment(Date.parse(at))}: ${differences.length === 0 ? rest : 'there are differences'}`,
+    ...linesOf(differences, ''),
+    ...linesOf(warnings, 'warning: '),
+    ...linesOf(accepted, 'accepted: '),
+    ...(settings === '' ? [] : [`To carry the variables over, add on all hosts ${printable(settings)}`]),
+  ];
+};
+
+const writerLines = ({ privilegedWriters = [] }: CutoverReport): readonly string[] =>
+  privilegedWriters.length === 0
+    ? []
+    : [
+        `read_only does not stop these accounts of the source, and what they write after the cutover stays there: ${printable(privilegedWriters.join(', '))}`,
+      ];
 
 const givenUpLines = ({ seenAt, missing, applierError }: GivenUp, position = ''): readonly string[] => [
   `Given up: whatever the source committed after ${position} and did not send.`,
@@ -94,6 +120,7 @@ export const cutoverText = (report: CutoverReport): string => {
     ...(comparison ? comparisonLines(comparison) : []),
     ...(action === 'check' ? [] : [sentences[action][result]]),
     ...reasons.map(objectionText),
+    ...writerLines(report),
     ...(givenUp ? givenUpLines(givenUp, position) : []),
     ...(action === 'cutover' && result === 'done' ? wayBackLines(report) : []),
   ].join('\n');

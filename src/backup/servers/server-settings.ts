@@ -68,10 +68,10 @@ const pinned: { readonly [name: string]: string } = {
 /** The kinds of plugin that data or statements name. The others watch, listen or replicate. */
 const pluginTypes = ['STORAGE ENGINE', 'AUTHENTICATION', 'ENCRYPTION', 'FTPARSER', 'DATA TYPE', 'FUNCTION'];
 
-const pluginsQuestion = `SELECT plugin_library AS so_file, name AS installed FROM information_schema.plugins
+export const pluginsQuestion = `SELECT plugin_name AS plugin, plugin_library AS so_file, name AS installed FROM information_schema.plugins
   LEFT JOIN mysql.plugin ON LOWER(CONVERT(name USING ascii)) = LOWER(CONVERT(plugin_name USING ascii))
   WHERE plugin_status = 'ACTIVE' AND plugin_library IS NOT NULL
-  AND (plugin_type IN ('${pluginTypes.join("', '")}') OR plugin_name LIKE 'provider%') ORDER BY 1, 2`;
+  AND (plugin_type IN ('${pluginTypes.join("', '")}') OR plugin_name LIKE 'provider%') ORDER BY 2, 3`;
 
 const libraryOf = (text: string): string => (text.split('=').at(-1) ?? '').trim().replace(/\.so$/, '');
 

@@ -1,7 +1,8 @@
-/** Lists a server's databases, tables and accounts. */
+/** Lists a server's databases, tables, other objects and accounts. */
 import type { Session } from '../../host/sql/port.ts';
 import { column, quoteName, text } from '../../services/standby.ts';
 import type { DialectName } from '../full/manifest.ts';
+import { sqlName, type TableName } from '../table/definition.ts';
 
 const system = "('mysql', 'sys', 'information_schema', 'performance_schema')";
 
@@ -12,28 +13,60 @@ export const databasesOn = async ({ ask }: Session): Promise<readonly string[]> 
     'name',
   );
 
-export interface Table {
-  readonly schema: string;
-  readonly name: string;
+export interface Table extends TableName {
   readonly engine: string;
+  readonly isVersioned: boolean;
 }
 
 export const tablesOn = async ({ ask }: Session): Promise<readonly Table[]> =>
   (
-    await ask(`SELECT table_schema AS db, table_name AS name, engine AS engine FROM information_schema.tables
+    await ask(`SELECT table_schema AS db, table_name AS name, engine AS engine, table_type AS type FROM information_schema.tables
       WHERE table_schema NOT IN ${system} AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY 1, 2`)
-  ).map((row) => ({ schema: text(row, 'db'), name: text(row, 'name'), engine: text(row, 'engine') }));
+  ).map((row) => ({
+    schema: text(row, 'db'),
+    table: text(row, 'name'),
+    engine: text(row, 'engine'),
+    isVersioned: row['type'] === 'SYSTEM VERSIONED',
+  }));
+
+export interface SchemaObject {
+  /** `view`, `sequence`, `trigger`, `event`, `function` or `procedure`. */
+  readonly type: string;
+  /** As SQL. */
+  readonly name: string;
+}
+
+export const objectsOn = async ({ ask }: Session): Promise<readonly SchemaObject[]> => {
+  const questions = [
+    "SELECT table_schema AS db, table_name AS name, table_type AS type FROM information_schema.tables WHERE table_type IN ('VIEW', 'SEQUENCE')",
+    "SELECT trigger_schema AS db, trigger_name AS name, 'trigger' AS type FROM information_schema.triggers",
+    "SELECT event_schema AS db, event_name AS name, 'event' AS type FROM information_schema.events",
+    'SELECT routine_schema AS db, routine_name AS name, routine_type AS type FROM information_schema.routines',
+  ];
+  const found: SchemaObject[] = [];
+  for (const question of questions)
+    for (const row of await ask(`SELECT * FROM (${question}) objects WHERE db NOT IN ${system}`))
+      found.push({
+        type: text(row, 'type').toLowerCase(),
+        name: sqlName({ schema: text(row, 'db'), table: text(row, 'name') }),
+      });
+  return found;
+};
 
 /** Those that belong to a server's installation, or to RDS. */
 const isSystemAccount = (user: string, host: string): boolean =>
-  /^(rdsadmin|rdsrepladmin.*|rdsproxyadmin|rdswriteforwarduser|AWS_\w+_ACCESS)$/.test(user) ||
+  /^(rdsadmin|rdsrepladmin.*|rdsproxyadmin|rdswriteforwarduser)$/.test(user) ||
   (host === 'localhost' && /^(|root|mysql|(mysql|mariadb|percona)\.\w+|debian-sys-maint)$/.test(user));
 
 export interface Account {
   /** As SQL. */
   readonly name: string;
+  readonly user: string;
+  readonly host: string;
   /** MariaDB's roles are no users. */
   readonly isRole: boolean;
+  /** One of Aurora's roles. Accounts hold them, but their privileges exist only there. */
+  readonly isAuroras: boolean;
 }
 
 export const accountsOn = async ({ ask }: Session, dialect: DialectName): Promise<readonly Account[]> => {
@@ -44,6 +77,8 @@ export const accountsOn = async ({ ask }: Session, dialect: DialectName): Promis
   return rows.flatMap((row) => {
     const [user, host, isRole] = [text(row, 'name'), text(row, 'place'), row['role'] === 'Y'];
     const name = isRole ? quoteName(user) : `${quoteName(user)}@${quoteName(host)}`;
-    return isSystemAccount(user, host) ? [] : [{ name, isRole }];
+    return isSystemAccount(user, host)
+      ? []
+      : [{ name, user, host, isRole, isAuroras: /^AWS_\w+_ACCESS$/.test(user) }];
   });
 };

@@ -1,17 +1,24 @@
-/** Compares a standby's tables and accounts with those of its source, while the source takes writes. Neither side is written to. */
+/** Compares a standby's tables, accounts and variables with those of its source, while the source takes writes. Neither side is written to. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withSession } from '../../host/sql/mysql2.ts';
 import type { Session, SqlEndpoint } from '../../host/sql/port.ts';
 import { messageOf } from '../../lib/message.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { type Dialect, executedIn, qualified, quote, quoteName, text } from '../../services/standby.ts';
+import { type Dialect, executedIn, quote } from '../../services/standby.ts';
 import type { Comparison, Difference } from '../report/cutover.ts';
-import { accountsOn, type Table, tablesOn } from './catalog.ts';
+import { checksumsOf, definitionDifferences, differingColumns, valueDifference } from '../table/compare.ts';
+import { type Column, columnsOf, readingStart, sqlName } from '../table/definition.ts';
+import { definitionOf } from '../table/exact-definition.ts';
+import { accountDifferences, readAccounts } from './accounts.ts';
+import { objectsOn, type Table, tablesOn } from './catalog.ts';
+import { variableDifferences } from './variables.ts';
 
 export interface Pair {
   readonly dialect: Dialect;
   readonly source: SqlEndpoint;
   readonly own: SqlEndpoint;
+  /** Whether this cluster will run events once it is writable. */
+  readonly runsEvents: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -43,31 +50,33 @@ const openSnapshots = async (pair: Pair, table: Table, source: Session, own: Ses
   await catchUp(pair, source, own, catchUpMs);
   await withSession(pair.source, pair.signal, async (lock) => {
     await lock.ask('SET SESSION lock_wait_timeout = 1, wait_timeout = 3');
-    await lock.ask(`LOCK TABLES ${qualified(table)} READ`);
+    await lock.ask(`LOCK TABLES ${sqlName(table)} READ`);
     await catchUp(pair, lock, own, lockMs);
     await Promise.all([source, own].map(({ ask }) => ask('START TRANSACTION WITH CONSISTENT SNAPSHOT')));
     await lock.ask('UNLOCK TABLES');
   });
 };
 
-/** `exact` has all digits of a FLOAT, and `printed` those that a dump has. */
-const checksumQuery = async ({ ask }: Session, table: Table): Promise<string> => {
-  const columns = await ask(`SHOW COLUMNS FROM ${qualified(table)}`);
-  const sum = (float: string): string => {
-    const values = columns.map((row) => {
-      const [name, type] = [quoteName(text(row, 'Field')), text(row, 'Type')];
-      if (/^(multi)?(geom|point|linestring|polygon)/.test(type)) return `ST_AsBinary(${name})`;
-      return type.startsWith('float') ? `${name}${float}` : name;
-    });
-    const row = `CONCAT_WS(',', ${values.map((value) => `IFNULL(CRC32(${value}), -1)`).join(', ')})`;
-    return `SUM(CAST(CONV(LEFT(SHA2(${row}, 256), 15), 16, 10) AS UNSIGNED))`;
-  };
-  const [exact, printed] = [sum(' + 0e0'), sum('')];
-  const more = exact === printed ? '' : `, ${printed} AS printed`;
-  return `SELECT COUNT(*) AS count, ${exact} AS exact${more} FROM ${qualified(table)}`;
-};
-
 type Finding = Omit<Difference, 'name'>;
+
+const compareRows = async (table: Table, source: Session, own: Session): Promise<Finding | undefined> => {
+  const sumsOf = (columns: readonly Column[]) =>
+    Promise.all([checksumsOf(source.ask, table, columns), checksumsOf(own.ask, table, columns)]);
+  const columns = await columnsOf(own.ask, table);
+  const [theirs, ours] = await sumsOf(columns);
+  const because = valueDifference(theirs, ours);
+  if (because === undefined) return undefined;
+  if (theirs.rows !== ours.rows)
+    return { kind: 'rows', because: `${theirs.rows} rows on the source, ${ours.rows} here` };
+  const floats = columns.filter(({ type }) => type === 'float').map(({ column }) => column);
+  const asPrinted = columns.map((one) => (one.type === 'float' ? { ...one, type: 'char' } : one));
+  const isRounded =
+    differingColumns(theirs, ours).every((column) => floats.includes(column)) &&
+    valueDifference(...(await sumsOf(asPrinted))) === undefined;
+  return isRounded
+    ? { kind: 'rounded', because: `${because} beyond the six digits that the dump of release 0.3.0 kept` }
+    : { kind: 'rows', because };
+};
 
 const compareTable = async (
   pair: Pair,
@@ -76,25 +85,21 @@ const compareTable = async (
   own: Session,
 ): Promise<Finding | undefined> => {
   await openSnapshots(pair, table, source, own);
-  const [theirs = {}, ours = {}] = await Promise.all(
-    [source, own].map(async (side) => (await side.ask(await checksumQuery(side, table)))[0]),
-  );
-  if (theirs['count'] !== ours['count'])
-    return { kind: 'rows', because: `${theirs['count']} rows on the source, ${ours['count']} here` };
-  if (theirs['exact'] === ours['exact']) return undefined;
-  return 'printed' in theirs && theirs['printed'] === ours['printed']
-    ? { kind: 'rounded', because: 'FLOAT values differ beyond the six digits that a dump keeps' }
-    : { kind: 'rows', because: 'its values differ' };
+  const definitionOn = ({ ask }: Session) => definitionOf(ask, table, pair.dialect.name);
+  const parts = definitionDifferences(await definitionOn(source), await definitionOn(own));
+  const rows = await compareRows(table, source, own);
+  if (parts.length === 0) return rows;
+  const because = `the definition differs in ${parts.join(', ')}`;
+  return rows === undefined
+    ? { kind: 'definition', because }
+    : { ...rows, because: `${because}; ${rows.because}` };
 };
 
 const withBoth = <T>(pair: Pair, use: (source: Session, own: Session) => Promise<T>): Promise<T> =>
   withSession(pair.source, pair.signal, (source) =>
     withSession(pair.own, pair.signal, async (own) => {
-      const limit = pair.dialect.name === 'mariadb' ? 'max_statement_time' : 'max_execution_time';
-      for (const { ask } of [source, own]) {
-        await ask(`SET SESSION time_zone = '+00:00', ${limit} = 0`);
-        await ask('SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ');
-      }
+      for (const { ask } of [source, own])
+        await ask(readingStart, 'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ');
       return use(source, own);
     }),
   );
@@ -109,12 +114,30 @@ const tryTable = async (pair: Pair, table: Table, left = attempts): Promise<Find
   }
 };
 
-const listsOn = async (side: Session, { dialect }: Pair) => ({
-  tables: new Map(
-    (await tablesOn(side)).filter(({ schema }) => schema !== 'hostkeel').map((one) => [qualified(one), one]),
-  ),
-  accounts: new Set((await accountsOn(side, dialect.name)).map(({ name }) => name)),
-});
+export const compareVariables = (pair: Pair): Promise<readonly Difference[]> =>
+  withBoth(pair, (source, own) =>
+    variableDifferences(source, own, { willRun: pair.runsEvents, mayBeStopped: true }),
+  );
+
+const listsOn = async (side: Session, { dialect }: Pair) => {
+  const tables = (await tablesOn(side)).filter(({ schema }) => schema !== 'hostkeel');
+  const objects = [
+    ...tables.map((table) => ({ type: 'table', name: sqlName(table) })),
+    ...(await objectsOn(side)),
+  ];
+  return {
+    tables,
+    objects: new Map(objects.map((one) => [`${one.type} ${one.name}`, one])),
+    accounts: await readAccounts(side, dialect.name),
+  };
+};
+
+type Lists = Awaited<ReturnType<typeof listsOn>>;
+
+const onlyIn = (one: Lists, other: Lists, kind: Difference['kind'], who: string): readonly Difference[] =>
+  [...one.objects].flatMap(([key, { type, name }]) =>
+    other.objects.has(key) ? [] : { name, kind, because: `only ${who} has this ${type}` },
+  );
 
 export const compare = async (pair: Pair, doing: (line: string) => void): Promise<Comparison> => {
   const [theirs, ours] = await withBoth(pair, async (source, own) => {
@@ -122,17 +145,16 @@ export const compare = async (pair: Pair, doing: (line: string) => void): Promis
     await catchUp(pair, source, own, catchUpMs);
     return [lists, await listsOn(own, pair)] as const;
   });
-  const missing = { kind: 'missing', because: 'only the source has it' } as const;
-  const differences: Difference[] = [
-    ...[...theirs.accounts].filter((name) => !ours.accounts.has(name)).map((name) => ({ name, ...missing })),
-    ...[...ours.tables.keys()]
-      .filter((name) => !theirs.tables.has(name))
-      .map((name) => ({ name, kind: 'extra', because: 'only this cluster has it' }) as const),
+  const differences = [
+    ...(await compareVariables(pair)),
+    ...accountDifferences(theirs.accounts, ours.accounts),
+    ...onlyIn(theirs, ours, 'missing', 'the source'),
+    ...onlyIn(ours, theirs, 'extra', 'this cluster'),
   ];
-  for (const [name, table] of theirs.tables) {
-    doing(`comparing ${name}`);
-    const finding = ours.tables.has(name) ? await tryTable(pair, table) : missing;
-    if (finding !== undefined) differences.push({ name, ...finding });
+  for (const table of theirs.tables.filter((one) => ours.objects.has(`table ${sqlName(one)}`))) {
+    doing(`comparing ${sqlName(table)}`);
+    const finding = await tryTable(pair, table);
+    if (finding !== undefined) differences.push({ name: sqlName(table), ...finding });
   }
-  return { at: new Date().toISOString(), tables: theirs.tables.size, differences };
+  return { at: new Date().toISOString(), tables: theirs.tables.length, differences };
 };

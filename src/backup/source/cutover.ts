@@ -1,12 +1,14 @@
 /** Ends a cluster's time as a standby, or begins it. Each is one transaction, and the agent finishes what an interruption leaves. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withSession } from '../../host/sql/mysql2.ts';
+import type { SqlEndpoint } from '../../host/sql/port.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Objection } from '../../model/switchover.ts';
 import {
   accountsTable,
   createStandbyTable,
   ensure,
+  eventsQuestion,
   exclusively,
   executedIn,
   executedQuery,
@@ -14,7 +16,10 @@ import {
   isLeading,
   isWritable,
   letRootWrite,
+  noteStatements,
   onLink,
+  qualified,
+  readEvents,
   removeLink,
   type ServerState,
   type SourceSurvey,
@@ -24,6 +29,7 @@ import {
   texts,
   when,
 } from '../../services/standby.ts';
+import { readingStart } from '../table/definition.ts';
 import {
   positionObjections,
   positionOf,
@@ -34,6 +40,9 @@ import {
 import type { Sides } from './open.ts';
 
 const pollMs = 100;
+
+/** How long the source must not commit, if some of its accounts could despite read_only, ms. */
+const quietMs = 2_000;
 
 /** How long a standby may take to catch up with a read-only source, unless the operator waits longer, ms. */
 const catchUpMs = 30_000;
@@ -49,8 +58,10 @@ export const untilArrived = async (
   sides: Sides,
   waitMs: number,
   doing: (line: string) => void,
+  hasPrivilegedWriters = false,
 ): Promise<readonly Objection[]> => {
   const began = performance.now();
+  let stillSince = began;
   let [said, before, asked] = ['', '', sides.endpoints];
   for (;;) {
     const own = await sides.server();
@@ -60,7 +71,9 @@ export const untilArrived = async (
     const writes = [...stallObjections(own), ...writeObjections(own, survey)];
     const found = writes.length > 0 ? writes : positionObjections(sides.dialect, own, survey);
     // read_only does not stop privileged accounts, so the position has to stand still as well.
-    if (found.length === 0 && positionOf(survey) === before) return [];
+    if (positionOf(survey) !== before) stillSince = performance.now();
+    else if (found.length === 0 && (!hasPrivilegedWriters || performance.now() - stillSince >= quietMs))
+      return [];
     before = writes.length > 0 ? '' : positionOf(survey);
     if (performance.now() - began >= (writes.length > 0 ? waitMs : waitMs + catchUpMs))
       return found.length > 0
@@ -89,8 +102,34 @@ const applyReceived = async (sides: Sides, acceptsError: boolean): Promise<void>
   }
 };
 
-/** Returns the last position that came from the source. A fence ends this session, as it ends any client's. */
-export const cutOver = (sides: Sides, table: string, isGone: boolean): Promise<string> =>
+/** Replication does not carry whether an event is enabled. These statements note it, and the agent then sets each status. */
+export const eventNotes = async (
+  { sql, ctx, here }: Sides,
+  source: SqlEndpoint,
+): Promise<readonly string[]> => {
+  const questions = texts(readingStart, eventsQuestion);
+  const [[, theirs = []], [, ours = []]] = await Promise.all([
+    sql.query(source, questions, ctx),
+    here(questions),
+  ]);
+  const statuses = new Map(readEvents(theirs, []).all.map((event) => [qualified(event), event.enabled]));
+  const all = readEvents(ours, []).all.flatMap((event) => {
+    const enabled = statuses.get(qualified(event));
+    return enabled === undefined ? [] : { ...event, enabled };
+  });
+  return noteStatements({ all, stale: [], isSearching: false });
+};
+
+/**
+ * Returns the last position that came from the source. `notes` run once the cluster is no standby. A fence ends this session, as it
+ * ends any client's.
+ */
+export const cutOver = (
+  sides: Sides,
+  table: string,
+  isGone: boolean,
+  notes: readonly string[] = [],
+): Promise<string> =>
   withSession({ socket: sides.options.socket }, sides.ctx.signal, async ({ ask }) => {
     const { name, makeWritable } = sides.dialect;
     const leads = ensure(isLeading(name), 'this server is no longer the primary');
@@ -107,6 +146,7 @@ export const cutOver = (sides: Sides, table: string, isGone: boolean): Promise<s
       ...leads,
       ...letRootWrite(name),
       `DROP TABLE IF EXISTS hostkeel.${table}, hostkeel.${accountsTable(table)}`,
+      ...notes,
       ...leads,
       ...makeWritable,
     );

@@ -1,22 +1,27 @@
-/** Streams a consistent dump of the source into a private server, and finds its GTID position. It needs neither SUPER nor RELOAD. */
+/**
+ * Copies the source into a private server as of one GTID position: definitions by the server's dump tool, and rows from a snapshot.
+ * It needs neither SUPER nor RELOAD.
+ */
 import { Readable } from 'node:stream';
 import { consume, produce } from '../../host/processes/stream.ts';
 import { reveal } from '../../host/reveal.ts';
 import { withSession } from '../../host/sql/mysql2.ts';
 import type { Session } from '../../host/sql/port.ts';
-import { isAtLeast } from '../../lib/version.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { column, executedIn, executedQuery, qualified } from '../../services/standby.ts';
+import { column, executedIn, executedQuery, quote, text } from '../../services/standby.ts';
 import { serverKinds } from '../full/kinds.ts';
+import { definitionDifferences } from '../table/compare.ts';
+import { quoted, readingStart, sessionStart, sqlName } from '../table/definition.ts';
+import { createStatement, definitionOf } from '../table/exact-definition.ts';
 import { withoutStraySemicolons } from './bodies.ts';
-import { databasesOn, tablesOn } from './catalog.ts';
+import { databasesOn, type Table, tablesOn } from './catalog.ts';
 import type { Reached } from './open.ts';
+import { copyRows } from './rows.ts';
 
 export interface Dump extends Reached {
   readonly authority: string | undefined;
   /** The private server's. */
   readonly socket: string;
-  readonly onBytes: (bytes: number) => void;
   readonly signal: AbortSignal;
 }
 
@@ -31,12 +36,7 @@ const tlsOptions = ({ server, authority }: Dump): readonly string[] => {
     : ['--skip-ssl-verify-server-cert', server.offersTls ? '--ssl' : '--skip-ssl'];
 };
 
-/** `watch` sees each piece before the server does. */
-const transfer = async (
-  dump: Dump,
-  what: readonly string[],
-  watch?: (piece: Buffer) => Promise<void> | void,
-): Promise<void> => {
+const transfer = async (dump: Dump, what: readonly string[]): Promise<void> => {
   const { server, endpoint, socket, signal } = dump;
   const [{ clients }, { host, port, credential }] = [serverKinds[server.dialect], endpoint];
   const from = ['--protocol=tcp', `--host=${host}`, `--port=${port}`, `--user=${credential.username}`];
@@ -46,18 +46,21 @@ const transfer = async (
     signal,
     env,
   });
-  async function* watched(): AsyncGenerator<Buffer> {
-    for await (const piece of rows.output) {
-      dump.onBytes(piece.length);
-      await watch?.(piece);
-      yield piece;
-    }
-  }
   // In binary mode the client runs none of its own commands, such as \!, whatever the dump has.
   const into = ['--binary-mode', '--comments', '--user=root', `--socket=${socket}`, '--database=mysql'];
-  await consume([...clients.load, ...common, ...into], Readable.from(withoutStraySemicolons(watched())), {
-    signal,
-  }).finally(rows.end);
+  const load = [...clients.load, ...common, ...into, `--init-command=${sessionStart}`];
+  await consume(load, Readable.from(withoutStraySemicolons(rows.output)), { signal }).finally(rows.end);
+};
+
+const systemTables = async ({ ask }: Session, prefix: string): Promise<readonly string[]> =>
+  column(
+    await ask("SELECT table_name AS name FROM information_schema.tables WHERE table_schema = 'mysql'"),
+    'name',
+  ).filter((name) => name.startsWith(prefix));
+
+export const loadTimeZones = async (dump: Dump, source: Session): Promise<void> => {
+  const how = ['--no-create-info', '--skip-triggers', '--skip-disable-keys'];
+  await transfer(dump, [...how, '--', 'mysql', ...(await systemTables(source, 'time_zone'))]);
 };
 
 const noPosition = (why: string) =>
@@ -67,65 +70,89 @@ const noPosition = (why: string) =>
     'no action needed: the agent tries again',
   );
 
-const edgeBytes = 8_192;
+const snapshot = 'START TRANSACTION WITH CONSISTENT SNAPSHOT';
 
-/** MariaDB knows the position of a snapshot. Its tool prints that at the start or at the end, by version. */
-const dumpMariadb = async (dump: Dump, what: readonly string[]): Promise<string> => {
-  let [head, tail] = ['', ''];
-  const history = isAtLeast(dump.server.version, 10, 11) ? ['--dump-history'] : [];
-  await transfer(dump, ['--master-data=2', '--gtid', ...history, ...what], (piece) => {
-    if (head.length < edgeBytes) head += piece.toString('latin1', 0, edgeBytes);
-    tail = (tail + piece.subarray(-edgeBytes).toString('latin1')).slice(-edgeBytes);
-  });
-  const position = /^-- SET GLOBAL gtid_slave_pos='([\d,-]+)';$/m.exec(`${head}\n${tail}`)?.[1];
-  if (position === undefined) throw noPosition('mariadb-dump printed none');
+/** MariaDB knows the position of a snapshot. */
+const mariadbSnapshot = async ({ ask }: Session): Promise<string> => {
+  const [file, offset] = await ask(snapshot, "SHOW SESSION STATUS LIKE 'binlog\\_snapshot\\_%'");
+  const place = `${quote(text(file, 'Value'))}, ${Number(offset?.['Value'])}`;
+  const position = executedIn(await ask(`SELECT BINLOG_GTID_POS(${place}) AS executed`));
+  if (position === '') throw noPosition(`the source knows none at ${place}`);
   return position;
 };
 
-/** MySQL does not, so its tables are locked until the snapshot has begun. The source ends the lock after 10 s by itself. */
-const dumpMysql = async (dump: Dump, what: readonly string[], source: Session): Promise<string> => {
-  const locks = (await tablesOn(source)).map((table) => `${qualified(table)} READ`);
-  await source.ask('SET SESSION lock_wait_timeout = 2, wait_timeout = 10');
-  if (locks.length > 0) await source.ask(`LOCK TABLES ${locks.join(', ')}`);
-  const executed = async () => executedIn(await source.ask(executedQuery('mysql')));
-  const position = await executed();
-  let head = '';
-  const hasBegun = (): boolean => head.includes('\nCREATE DATABASE ');
-  await transfer(dump, what, async (piece) => {
-    if (hasBegun()) return;
-    head += piece.toString('latin1', 0, edgeBytes);
-    if (!hasBegun()) return;
-    const now = await executed();
-    await source.ask('UNLOCK TABLES');
-    if (now !== position) throw noPosition('the source committed while its tables were locked');
+/** MySQL does not, so its tables are locked while the snapshot begins. The source ends the lock after 10 s by itself. */
+const mysqlSnapshot = (source: Session, { endpoint, signal }: Dump): Promise<string> =>
+  withSession(endpoint, signal, async (lock) => {
+    const locks = (await tablesOn(source)).map((table) => `${sqlName(table)} READ`);
+    await lock.ask('SET SESSION lock_wait_timeout = 2, wait_timeout = 10');
+    if (locks.length > 0) await lock.ask(`LOCK TABLES ${locks.join(', ')}`);
+    const position = executedIn(await lock.ask(executedQuery('mysql')));
+    await source.ask(snapshot);
+    if (executedIn(await lock.ask(executedQuery('mysql'))) === position) return position;
+    throw noPosition('the source committed while its tables were locked');
   });
-  if (!hasBegun()) throw noPosition('mysqldump printed no database');
-  return position;
+
+/** Makes a table again that the dump tool has printed inexactly. */
+const mendDefinition = async (
+  { server }: Dump,
+  source: Session,
+  target: Session,
+  table: Table,
+): Promise<void> => {
+  const exact = await definitionOf(source.ask, table, server.dialect);
+  if (definitionDifferences(exact, await definitionOf(target.ask, table, server.dialect)).length > 0)
+    await target.ask(
+      `USE ${quoted(table.schema)}`,
+      `DROP TABLE ${sqlName(table)}`,
+      createStatement(exact, table),
+    );
 };
 
-/** Returns the position of the loaded data. */
-export const loadDump = (dump: Dump): Promise<string> =>
+/** The source must not end the session while the private server is busy, which may take hours. */
+const patience = `SET SESSION wait_timeout = 604800, net_write_timeout = 86400
+  /*M! , idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0 */`;
+
+/** Generated columns are computed again, and may depend on the zone. In one with summer time, an hour would be ambiguous. */
+const fixedZoneOn = async ({ ask }: Session): Promise<string> => {
+  const zone = text((await ask('SELECT @@global.time_zone AS zone'))[0], 'zone');
+  return /^[+-]\d\d:\d\d$/.test(zone) ? zone : '+00:00';
+};
+
+const loadTables = async (dump: Dump, source: Session, target: Session, onBytes: (bytes: number) => void) => {
+  const zone = `time_zone = '${await fixedZoneOn(source)}'`;
+  await target.ask(sessionStart);
+  for (const table of await tablesOn(source)) {
+    await source.ask('SAVEPOINT unlocked');
+    await target.ask("SET SESSION sql_mode = '', time_zone = '+00:00'");
+    await mendDefinition(dump, source, target, table);
+    await source.ask(`SET SESSION character_set_results = binary, ${zone}`);
+    await target.ask(
+      `SET SESSION sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', ${zone} /*M! , check_constraint_checks = 0 */`,
+    );
+    await copyRows({ source, target, onBytes }, table, table.isVersioned);
+    // This ends the table's metadata lock.
+    await source.ask(
+      'ROLLBACK TO SAVEPOINT unlocked',
+      "SET SESSION character_set_results = utf8mb4, time_zone = '+00:00'",
+    );
+  }
+};
+
+/** Returns the position of the loaded data. Counters are read after the snapshot has begun, so none is behind it. */
+export const loadDump = (dump: Dump, onBytes: (bytes: number) => void): Promise<string> =>
   withSession(dump.endpoint, dump.signal, async (source) => {
     const isMariadb = dump.server.dialect === 'mariadb';
-    const system = column(
-      await source.ask(
-        "SELECT table_name AS name FROM information_schema.tables WHERE table_schema = 'mysql'",
-      ),
-      'name',
+    await source.ask(readingStart, patience, 'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ');
+    // Replicated statements may name one of RDS's tables.
+    const rds = isMariadb ? await systemTables(source, 'rds_') : [];
+    if (rds.length > 0) await transfer(dump, ['--skip-triggers', '--', 'mysql', ...rds]);
+    const position = await (isMariadb ? mariadbSnapshot(source) : mysqlSnapshot(source, dump));
+    const all = ['--no-data', '--databases', '--', ...(await databasesOn(source))];
+    await transfer(dump, ['--skip-triggers', '--routines', '--events', ...all]);
+    await withSession({ socket: dump.socket }, dump.signal, (target) =>
+      loadTables(dump, source, target, onBytes),
     );
-    const named = (prefix: string) => system.filter((name) => name.startsWith(prefix));
-    // Replicated statements may name a time zone, or one of RDS's tables.
-    await transfer(dump, [
-      '--no-create-info',
-      '--skip-triggers',
-      '--skip-disable-keys',
-      '--',
-      'mysql',
-      'time_zone',
-      ...named('time_zone_'),
-    ]);
-    if (isMariadb && named('rds_').length > 0)
-      await transfer(dump, ['--skip-triggers', '--', 'mysql', ...named('rds_')]);
-    const what = ['--routines', '--events', '--databases', '--', ...(await databasesOn(source))];
-    return isMariadb ? dumpMariadb(dump, what) : dumpMysql(dump, what, source);
+    await transfer(dump, ['--no-create-db', '--no-create-info', ...all]);
+    return position;
   });

@@ -1,51 +1,69 @@
 /** Makes the first data directory of a standby from a dump of its source. */
-import { join } from 'node:path';
-import { rm } from '../../host/files/guarded.ts';
 import { withSession } from '../../host/sql/mysql2.ts';
+import type { Session } from '../../host/sql/port.ts';
+import { messageOf } from '../../lib/message.ts';
 import { bufferPoolBytes } from '../../model/buffer-pool.ts';
-import { executedIn, executedQuery, quote, variableName } from '../../services/standby.ts';
+import { executedIn, executedQuery, quote, quoteName, variableName } from '../../services/standby.ts';
 import { serverKinds } from '../full/kinds.ts';
 import { type Progress, spaceOf, tooFull } from '../seed/progress.ts';
-import { startScratch } from '../servers/mariadb/scratch-server.ts';
-import { mysqlPrograms, versionOf } from '../servers/mysql/programs.ts';
-import { startMysqlScratch } from '../servers/mysql/scratch-server.ts';
-import { endOf } from '../servers/mysql/settle.ts';
-import { asOwnerOf, type OwnServer, startMs, writeForServer } from '../servers/own-server.ts';
-import { adoptSettings } from '../servers/server-settings.ts';
+import { versionOf } from '../servers/mysql/programs.ts';
+import { adoptSettings, pluginsQuestion } from '../servers/server-settings.ts';
 import { runTool } from '../servers/tool.ts';
+import { readingStart } from '../table/definition.ts';
 import { readAccounts, writeAccounts } from './accounts.ts';
-import { loadDump } from './dump.ts';
+import { configuredAmong, makeBlank, withPrivateServer } from './blank.ts';
+import { type Dump, loadDump } from './dump.ts';
 import { reachSource, type Sides } from './open.ts';
 import { refuseUnfit } from './preflight.ts';
 
-const settingsOf = ({ options }: Sides): { readonly [name: string]: string } =>
-  Object.fromEntries(
+/** Writes the option file of the server that loads the dump, and returns its further arguments. */
+const loaderSettings = async (sides: Sides, data: string): Promise<readonly string[]> => {
+  const { dialect, options } = sides;
+  const variables = Object.fromEntries(
     Object.entries(options.settings).map(([key, value]) => [variableName(key), String(value)]),
   );
-
-const startBlank = async (sides: Sides, into: string, signal: AbortSignal): Promise<OwnServer> => {
-  const { dialect, sql, options } = sides;
-  const [data, init, variables] = [join(into, 'data'), join(into, 'init.sql'), settingsOf(sides)];
-  const given = (...names: readonly string[]) =>
-    names.flatMap((name) => (variables[name] === undefined ? [] : [`--${name}=${variables[name]}`]));
-  await writeForServer(init, dialect.initialSql);
-  const layout = given('lower_case_table_names', 'innodb_page_size');
-  await runTool([...(await asOwnerOf(into)), ...dialect.initialise(data, init), ...layout], signal);
-  await rm(init);
   const gtids = { gtid_mode: 'ON', enforce_gtid_consistency: 'ON', secure_file_priv: 'NULL', mysqlx: 'OFF' };
   await adoptSettings(data, {
     variables: dialect.name === 'mysql' ? { ...variables, ...gtids } : variables,
     plugins: variables['plugin_load_add']?.replaceAll('.so', '').split(';') ?? [],
   });
-  const settings = [
+  return [
     `--innodb_buffer_pool_size=${bufferPoolBytes(await sides.memoryBytes(), options.buffer_pool_share)}`,
-    ...given('innodb_buffer_pool_size', 'mysql_native_password'),
+    ...configuredAmong(sides, ['innodb_buffer_pool_size', 'mysql_native_password']).map(
+      (line) => `--${line}`,
+    ),
     // After a crash the load starts over.
     '--innodb_flush_log_at_trx_commit=0',
   ];
-  return dialect.name === 'mariadb'
-    ? startScratch(data, { sql, signal, settings })
-    : startMysqlScratch(data, { sql, signal, settings, programs: mysqlPrograms, readsGrantTables: true });
+};
+
+const notCopied = (why: string): void => void process.stderr.write(`not copied: ${why}\n`);
+
+/** Accounts and columns may need them. INSTALL loads only files of this host's own plugin directory. */
+const installPlugins = async (source: Session, target: Session): Promise<void> => {
+  const own = (await target.ask(pluginsQuestion)).map(({ plugin }) => plugin);
+  for (const { plugin, so_file: file } of await source.ask(pluginsQuestion))
+    if (!own.includes(plugin))
+      await target
+        .ask(`INSTALL PLUGIN ${quoteName(String(plugin))} SONAME ${quote(String(file))}`)
+        .catch((error: unknown) => notCopied(messageOf(error)));
+};
+
+/** Returns the position of the data. */
+const load = async (dump: Dump, progress: Progress): Promise<string> => {
+  const { server, endpoint, socket, signal } = dump;
+  const accounts = await withSession(endpoint, signal, async (source) => {
+    await source.ask(readingStart);
+    await withSession({ socket }, signal, (target) => installPlugins(source, target));
+    return readAccounts(source, server.dialect);
+  });
+  const position = await loadDump(dump, (bytes) => progress.add(bytes));
+  await progress.say({ phase: 'preparing' });
+  await withSession({ socket }, signal, async (target) => {
+    for (const failure of await writeAccounts(target, accounts)) notCopied(failure);
+    if (server.dialect === 'mysql') await target.ask(`SET GLOBAL gtid_purged = ${quote(position)}`);
+  });
+  return position;
 };
 
 const sizeQuery =
@@ -62,10 +80,11 @@ export const fillByDump = async (
   const reached = await reachSource(sides);
   const { server, endpoint } = reached;
   const [size] = await withSession(endpoint, signal, async (source) => {
+    await source.ask(readingStart);
     await refuseUnfit(source, server, {
       dialect: dialect.name,
       version: await versionOf({ server: (args) => [dialect.binary, ...args] }, signal),
-      nameCase: settingsOf(sides)['lower_case_table_names'] ?? '0',
+      nameCase: sides.configured('lower_case_table_names') ?? '0',
       users: ['replication', 'monitor', 'orchestrator'].flatMap(
         (key) => secret.credentials[key]?.username ?? [],
       ),
@@ -75,32 +94,15 @@ export const fillByDump = async (
   const total = Number(size?.['data']);
   const full = tooFull(into, await spaceOf(into), total + Number(size?.['indexes']));
   if (full !== undefined) throw full;
-  const own = await startBlank(sides, into, signal);
-  const load = async (): Promise<string> => {
-    await progress.say({ phase: 'receiving', from: server.host, total });
-    const accounts = await withSession(endpoint, signal, (source) => readAccounts(source, dialect.name));
-    const [{ socket }, { authority }] = [own, sides.source];
-    const position = await loadDump({
-      ...reached,
-      authority,
-      socket,
-      signal,
-      onBytes: (n) => progress.add(n),
-    });
-    await progress.say({ phase: 'preparing' });
-    await withSession({ socket }, signal, async (target) => {
-      for (const failure of await writeAccounts(target, accounts))
-        process.stderr.write(`not copied: ${failure}\n`);
-      if (dialect.name === 'mysql') await target.ask(`SET GLOBAL gtid_purged = ${quote(position)}`);
-      await target.ask('SHUTDOWN');
-    });
-    await endOf(own, startMs);
-    return position;
-  };
-  const position = await load().finally(own.stop);
+  const data = await makeBlank(sides, reached, into, signal);
+  const settings = await loaderSettings(sides, data);
+  await progress.say({ phase: 'receiving', from: server.host, total });
+  const position = await withPrivateServer(sides, { data, settings, reached, signal }, (dump) =>
+    load(dump, progress),
+  );
   const [after] = await sql.query(endpoint, [[executedQuery(dialect.name)]], ctx).catch(() => []);
-  const [directory, states] = [join(into, 'data'), { before: server.executed, after: executedIn(after) }];
-  await serverKinds[dialect.name].settle({ directory, position, ...states, sql, signal });
-  await runTool(['sync', '-f', directory], signal);
+  const states = { before: server.executed, after: executedIn(after) };
+  await serverKinds[dialect.name].settle({ directory: data, position, ...states, sql, signal });
+  await runTool(['sync', '-f', data], signal);
   return `a dump of ${server.host}`;
 };

@@ -5,6 +5,7 @@ import { docPage } from '../../model/remedies.ts';
 import type { Text } from '../../model/secret.ts';
 import {
   chooseSource,
+  configuredIn,
   observedDialect,
   optionsSchema,
   readServerState,
@@ -32,6 +33,7 @@ export const openSides = async ({ paths, env, signal }: BackupOptions) => {
   const endpoints = await sourceEndpoints(source, secret, ports.service);
   return {
     ...{ options, source, dialect, secret, endpoints, sql, ctx },
+    configured: await configuredIn(ports.service.files, dialect, options.settings),
     memoryBytes: async () => (await adapters.machine.facts(config.host.memoryBytes)).memoryBytes,
     here: (statements: readonly Text[]) => sql.query({ socket }, statements, ctx),
     server: () => readServerState({ sql }, dialect, { socket, start: '', boot: '' }, ctx),

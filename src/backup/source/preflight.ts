@@ -3,9 +3,11 @@ import type { Session } from '../../host/sql/port.ts';
 import { isBefore } from '../../lib/version.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { docPage } from '../../model/remedies.ts';
-import { qualified, quoteName, type SourceServer, text } from '../../services/standby.ts';
+import { column, type SourceServer } from '../../services/standby.ts';
 import type { DialectName } from '../full/manifest.ts';
-import { accountsOn, databasesOn, tablesOn } from './catalog.ts';
+import { sqlName } from '../table/definition.ts';
+import { accountsOn, databasesOn, objectsOn, tablesOn } from './catalog.ts';
+import { variablesOn } from './variables.ts';
 
 /** This cluster's server, and the user names of the agent's accounts. */
 export interface Receiver {
@@ -25,6 +27,24 @@ const missingPrivileges = async ({ ask }: Session): Promise<readonly string[]> =
   return held.includes('ALL PRIVILEGES') ? [] : privileges.filter((one) => !held.includes(one));
 };
 
+/** A server takes the account with the most specific host, even an anonymous one. The agent's have `%`. */
+const shadowing = async (source: Session, { dialect, users }: Receiver) =>
+  (await accountsOn(source, dialect)).filter(
+    ({ user, host, isRole }) =>
+      !isRole && host !== 'localhost' && (users.includes(user) || (user === '' && host !== '%')),
+  );
+
+/** The dump tools stop at a view whose table, column, function or definer is gone. */
+const staleViews = async (source: Session): Promise<readonly string[]> => {
+  const stale: string[] = [];
+  for (const { name } of (await objectsOn(source)).filter(({ type }) => type === 'view'))
+    await source.ask(`SHOW COLUMNS FROM ${name}`).catch(() => stale.push(name));
+  return stale;
+};
+
+const transactionHistories = `SELECT CONCAT(table_schema, '.', table_name) AS name FROM information_schema.columns
+  WHERE generation_expression = 'ROW START' AND data_type = 'bigint'`;
+
 const problemsOf = async (
   source: Session,
   server: SourceServer,
@@ -37,21 +57,16 @@ const problemsOf = async (
     ];
   const missing = await missingPrivileges(source);
   if (missing.length > 0) return [`grant its account ${missing.join(', ')} ON *.*`];
-  const variables = await source.ask('SHOW GLOBAL VARIABLES');
-  const value = (name: string): string =>
-    text(
-      variables.find((row) => row['Variable_name'] === name),
-      'Value',
-    );
+  const variables = await variablesOn(source);
+  const value = (name: string): string => variables.get(name) ?? '';
   const [retention] = await source
     .ask("SELECT value AS hours FROM mysql.rds_configuration WHERE name = 'binlog retention hours'")
     .catch(() => []);
   const databases = await databasesOn(source);
-  const unsafe = (await tablesOn(source)).filter(({ engine }) => engine !== 'InnoDB').map(qualified);
-  const names = databases.includes('hostkeel')
-    ? []
-    : (await accountsOn(source, own.dialect)).map(({ name }) => name);
-  const taken = own.users.filter((user) => names.includes(`${quoteName(user)}@\`%\``));
+  const unsafe = (await tablesOn(source)).filter(({ engine }) => engine !== 'InnoDB').map(sqlName);
+  const taken = databases.includes('hostkeel') ? [] : await shadowing(source, own);
+  const stale = await staleViews(source);
+  const byTransaction = own.dialect === 'mariadb' ? await source.ask(transactionHistories) : [];
   const nameCase = value('lower_case_table_names');
   const rules: readonly (readonly [isBroken: boolean, problem: string])[] = [
     [
@@ -79,7 +94,21 @@ const problemsOf = async (
       unsafe.length > 0,
       `convert ${unsafe.slice(0, 5).join(', ')} to InnoDB: no snapshot covers other engines`,
     ],
-    [taken.length > 0, `it has the accounts ${taken.join(', ')}: give this cluster's keys other usernames`],
+    [
+      byTransaction.length > 0,
+      `${column(byTransaction, 'name').join(', ')} is versioned by transaction id, which no other server can continue: version it by time`,
+    ],
+    [
+      stale.length > 0,
+      `it has views that cannot be read: correct them, or run there DROP VIEW ${stale.join(', ')}`,
+    ],
+    ...taken.map(
+      ({ name, user }) =>
+        [
+          true,
+          `its account ${name} would lock out the agent: ${user === '' ? 'drop it' : `give this cluster's key with the username ${user} another one`}`,
+        ] as const,
+    ),
   ];
   return rules.flatMap(([isBroken, problem]) => (isBroken ? [problem] : []));
 };

@@ -1,4 +1,5 @@
 /** The statements with which a former source replicates from this cluster. Pure. */
+import { isBefore } from '../../lib/version.ts';
 import { encodeText } from '../../model/secret.ts';
 import type { DialectName } from '../full/manifest.ts';
 import type { WayBack } from '../report/cutover.ts';
@@ -11,10 +12,14 @@ interface Primary {
   readonly offersTls: boolean;
   /** The last transaction that both sides have. */
   readonly position: string;
+  /** The former source's. */
+  readonly version: string;
+  readonly isAurora: boolean;
 }
 
 /** The former source has none of the agent's tables. The account of the key `source` was copied with the others. */
-export const wayBackTo = ({ dialect, address, port, username, offersTls, position }: Primary): WayBack => {
+export const wayBackTo = (primary: Primary): WayBack => {
+  const { dialect, address, port, username, offersTls, position, version, isAurora } = primary;
   const [user, tls] = [`'${encodeText(username, 'sql')}'`, offersTls || dialect === 'mysql' ? 1 : 0];
   const login = (word: string): string =>
     [
@@ -31,6 +36,9 @@ export const wayBackTo = ({ dialect, address, port, username, offersTls, positio
     `CALL mysql.${procedure}('${address}', ${port}, ${user}, 'PASSWORD', ${rest})`,
     'CALL mysql.rds_start_replication',
   ];
+  // RDS renamed the procedure in 8.4, and Aurora in 8.0. Aurora's takes no delay, and ignores the argument for TLS.
+  const word = (isAurora ? isBefore(version, 8, 0) : isBefore(version, 8, 4)) ? 'master' : 'source';
+  const byGtid = onRds(`rds_set_external_${word}_with_auto_position`, isAurora ? `${tls}` : `${tls}, 0`);
   return dialect === 'mariadb'
     ? {
         statements: [
@@ -47,6 +55,9 @@ export const wayBackTo = ({ dialect, address, port, username, offersTls, positio
           "CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('hostkeel.%')",
           'START REPLICA',
         ],
-        rds: onRds('rds_set_external_master_with_auto_position', `${tls}, 0`),
+        rds:
+          isAurora && word === 'source'
+            ? byGtid.toSpliced(1, 0, `CALL mysql.rds_set_binlog_source_ssl(${tls})`)
+            : byGtid,
       };
 };

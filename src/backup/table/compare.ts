@@ -4,12 +4,14 @@ import { columnIn, type Definition } from './exact-definition.ts';
 
 /**
  * Drops what two servers print differently for the same table. A collation implies its character set. MariaDB's comments name an old
- * format of times, and options of an engine that the table has left.
+ * format of times, and options of an engine that the table has left. Earlier series print utf8mb3 as utf8, and an integer's width.
  */
 const comparable = (line: string): string =>
   line
     .replace(/ CHARACTER SET \w+(?= COLLATE )/, '')
     .replaceAll(/ \/\* (mariadb-5\.3|`\w+`=.*?) \*\//g, '')
+    .replaceAll(/\butf8(?=\b|_)/g, 'utf8mb3')
+    .replace(/(?<=` \w*int)\(\d+\)(?!.* zerofill)/, '')
     .replace(/^(\).*) AUTO_INCREMENT=\d+/, '$1')
     .trim();
 
@@ -41,9 +43,10 @@ export interface Checksums {
   readonly columns: ReadonlyMap<string, string>;
 }
 
-/** A FLOAT is printed with six digits. */
+/** A FLOAT is printed with six digits, and a date in MySQL's JSON like a string. */
 const checksumOf = ({ column, type }: Column): string => {
   if (type === 'float' || type === 'double') return `CRC32(${column} * 1e0)`;
+  if (type === 'json') return `CRC32(${column}) + (${column} <> CAST(CONCAT(${column}) AS JSON))`;
   return isListed(type) ? `CRC32(CAST(${column} AS UNSIGNED))` : `CRC32(${column})`;
 };
 
@@ -65,11 +68,13 @@ export const checksumsOf = async (
   };
 };
 
+export const differingColumns = (origin: Checksums, copy: Checksums): readonly string[] =>
+  [...origin.columns].flatMap(([column, sum]) => (copy.columns.get(column) === sum ? [] : column));
+
 /** Undefined if the values are equal. */
 export const valueDifference = (origin: Checksums, copy: Checksums): string | undefined => {
   if (origin.rows !== copy.rows) return `${copy.rows} of its ${origin.rows} rows have arrived`;
-  const columns = [...origin.columns].filter(([column, sum]) => copy.columns.get(column) !== sum);
-  if (columns.length > 0)
-    return `the values of ${columns.map(([column]) => `column ${column}`).join(', ')} differ`;
+  const columns = differingColumns(origin, copy).map((column) => `column ${column}`);
+  if (columns.length > 0) return `the values of ${columns.join(', ')} differ`;
   return origin.whole === copy.whole ? undefined : 'its values are in other rows';
 };

@@ -30,11 +30,14 @@ export type Session = (...statements: readonly string[]) => Promise<readonly Row
 /** An ALTER of a large table takes hours, ms. */
 const longestMs = 24 * 3_600_000;
 
-/** Definitions and values read the same on both servers, whatever their settings. A lock is waited for a minute, and not for a day. */
-export const sessionStart = `SET SESSION sql_mode = '', time_zone = '+00:00', sql_quote_show_create = 1,
-  sql_select_limit = 18446744073709551615, foreign_key_checks = 0, innodb_strict_mode = 0, lock_wait_timeout = 60
-  /*M! , max_statement_time = 0 */ /*M!100904 , explicit_defaults_for_timestamp = 1 */
-  /*!80000 , max_execution_time = 0, explicit_defaults_for_timestamp = 1 */
+/** Definitions and values read the same on both servers, whatever their settings. Any account may set these. */
+export const readingStart = `SET SESSION sql_mode = '', time_zone = '+00:00', sql_quote_show_create = 1, autocommit = 1,
+  sql_select_limit = 18446744073709551615, sql_big_selects = 1, sql_safe_updates = 0
+  /*M! , max_statement_time = 0 */ /*!80000 , max_execution_time = 0 */`;
+
+/** For root. A lock is waited for a minute, and not for a day. */
+export const sessionStart = `${readingStart}, foreign_key_checks = 0, innodb_strict_mode = 0, lock_wait_timeout = 60
+  /*M!100904 , explicit_defaults_for_timestamp = 1 */ /*!80000 , explicit_defaults_for_timestamp = 1 */
   /*!80030 , sql_generate_invisible_primary_key = 0 */`;
 
 export const sessionOn =

@@ -26,49 +26,37 @@ const columnLine = new RegExp(
 /** In backticks. Undefined for a line that defines no column. */
 export const columnIn = (line: string): string | undefined => columnLine.exec(line)?.groups?.['column'];
 
-const ordinals = {
-  enum: (count: number): string[] => Array.from({ length: count }, (_, n) => `(${n + 1})`),
-  set: (count: number): string[] => Array.from({ length: count }, (_, n) => `(1 << ${n})`),
-};
-
 interface PrintedColumn {
   readonly table: TableName;
-  readonly line: string;
   readonly column: string;
   readonly type: string;
 }
 
-/** Inserts `rows` into a temporary copy of the column, and returns what they hold, as hexadecimal literals. */
-const heldIn = async (ask: Session, { table, line, column }: PrintedColumn, rows: readonly string[]) => {
-  const probe = sqlName({ ...table, table: 'hostkeel_column' });
-  // MySQL copies its default, which may name other columns.
-  const named = new Set(line.replaceAll(new RegExp(text, 'gs'), '').match(new RegExp(id, 'g')));
-  const others = [...named].flatMap((other) => (other === column ? [] : `0 AS ${other}`));
-  const found = await ask(
-    'SET SESSION sql_log_bin = 0 /*!80013 , sql_require_primary_key = 0 */',
-    `CREATE TEMPORARY TABLE ${probe} SELECT ${[...others, column].join(', ')} FROM ${sqlName(table)} LIMIT 0`,
-    `INSERT INTO ${probe} (${column}) VALUES ${rows.join(', ')}`,
-    `SELECT HEX(${column}) AS bytes, CHARSET(${column}) AS charset FROM ${probe} p ORDER BY p.${column}`,
-  );
-  return { literals: found.map(({ bytes }) => `x'${bytes}'`), charset: String(found[0]?.['charset']) };
-};
+/** One row of NULL that has the column's type and default. It needs no row of the table, and no right but SELECT. */
+const typedRow = ({ table, column }: PrintedColumn, more = ''): string =>
+  `SELECT t.${column} AS held${more} FROM (SELECT 1) one LEFT JOIN ${sqlName(table)} t ON FALSE`;
 
+/** A recursive query stores its later rows in the types of its first. */
 const membersOf = async (ask: Session, printed: PrintedColumn, size: string): Promise<string> => {
   if (!isListed(printed.type)) return size;
   const count = size.match(new RegExp(text, 'gs'))?.length ?? 0;
-  return `(${(await heldIn(ask, printed, ordinals[printed.type](count))).literals.join(',')})`;
+  const next = printed.type === 'enum' ? 'n + 1' : '1 << n';
+  const rows = await ask(
+    'SET SESSION /*M! max_recursive_iterations */ /*!80000 cte_max_recursion_depth */ = 70000',
+    `WITH RECURSIVE members AS (${typedRow(printed, ', 0 AS n')} UNION ALL SELECT ${next}, n + 1 FROM members WHERE n < ${count})
+      SELECT HEX(held) AS bytes FROM members WHERE n > 0 ORDER BY n`,
+  );
+  return `(${rows.map(({ bytes }) => `x'${bytes}'`).join(',')})`;
 };
 
 const defaultOf = async (ask: Session, printed: PrintedColumn, value: string): Promise<string> => {
-  const { table, column, type } = printed;
-  if (/^(enum|set|(var)?(char|binary))$/.test(type)) {
-    const { literals, charset } = await heldIn(ask, printed, ['(DEFAULT)']);
-    return `_${charset} ${literals[0]}`;
-  }
-  if (type !== 'float') return value;
-  // A copy of the column has the rounded default, so only a row of the table itself can tell.
-  const [row] = await ask(`SELECT DEFAULT(${column}) * 1e0 AS value FROM ${sqlName(table)} LIMIT 1`);
-  return row === undefined ? value : Number(row['value']).toExponential();
+  const read = async (list: string) =>
+    (await ask(`SELECT ${list} FROM (${typedRow(printed)} LIMIT 1) typed`))[0];
+  if (printed.type === 'float')
+    return Number((await read('DEFAULT(held) * 1e0 AS value'))?.['value']).toExponential();
+  if (!/^(enum|set|(var)?(char|binary))$/.test(printed.type)) return value;
+  const { bytes, charset } = (await read('HEX(DEFAULT(held)) AS bytes, CHARSET(held) AS charset')) ?? {};
+  return `_${charset} x'${bytes}'`;
 };
 
 /** MySQL's information_schema has them with quotes escaped, and with each byte as one character. */
@@ -116,7 +104,7 @@ export const definitionOf = async (
       lines.push(line);
       continue;
     }
-    const own = { table: name, line, column, type };
+    const own = { table: name, column, type };
     const exact = value === undefined ? '' : await defaultOf(ask, own, value);
     lines.push(`  ${column} ${type}${await membersOf(ask, own, size)}${between}${exact}${rest}`);
     if (type === 'float' && value !== undefined)

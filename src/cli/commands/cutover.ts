@@ -1,13 +1,28 @@
 /** `agent cutover`: makes a standby cluster writable, compares it with its source, or makes a cluster a standby. */
 import { cutoverText } from '../../backup/report/cutover.ts';
 import type { OverviewReport } from '../../model/overview.ts';
-import { type Command, emit, flag, needsYes, optionFlag, optionMs, valued } from '../command.ts';
+import {
+  type Command,
+  emit,
+  flag,
+  needsYes,
+  optionFlag,
+  optionList,
+  optionMs,
+  repeated,
+  valued,
+} from '../command.ts';
 import { UsageError } from '../usage-error.ts';
 import { needDaemon, tryDaemon } from './daemon-client.ts';
 import { refuseOnPostgresql } from './mysql-only.ts';
 
 export const command: Command = {
-  usage: ['--check', '[--wait DURATION] [--skip-check] [--yes]', '--source-gone [--yes]', '--demote [--yes]'],
+  usage: [
+    '--check [--accept NAME]…',
+    '[--wait DURATION] [--accept NAME]… [--skip-check] [--yes]',
+    '--source-gone [--yes]',
+    '--demote [--yes]',
+  ],
   about:
     'Run it on the primary of a cluster that has the option source. It checks that the source is read-only\n' +
     'and that all its transactions have arrived. With --yes it then makes this cluster writable, and prints\n' +
@@ -15,7 +30,8 @@ export const command: Command = {
     'Exits 0 when it is done, 1 if --check finds differences, 4 if it is refused. Without --yes it exits 2\n' +
     'if it could start.',
   options: [
-    flag('check', 'compare the tables with those of the source, while it takes writes'),
+    flag('check', 'compare tables, accounts and variables with those of the source, while it takes writes'),
+    repeated('accept', 'NAME', 'accept the difference in this table, account or variable'),
     valued('wait', 'DURATION', 'wait this long for the source to become read-only'),
     flag('skip-check', 'cut over although --check has not passed on this host'),
     flag('source-gone', 'the source is lost: give up what has not arrived'),
@@ -25,15 +41,16 @@ export const command: Command = {
   run: async (ctx) => {
     const has = (name: string): boolean => optionFlag(ctx.options, name);
     const waitMs = optionMs(ctx.options, 'wait', '90s or 10m');
+    const accepts = optionList(ctx.options, 'accept');
     const forms = [
       has('check'),
       has('demote'),
       has('source-gone'),
-      waitMs !== undefined || has('skip-check'),
+      waitMs !== undefined || has('skip-check') || (accepts.length > 0 && !has('check')),
     ];
     if (forms.filter(Boolean).length > 1 || (has('check') && has('yes')))
       throw new UsageError(
-        'cutover: --check stands alone; --demote and --source-gone take only --yes',
+        'cutover: --check takes only --accept; --demote and --source-gone take only --yes',
         'cutover',
       );
     await refuseOnPostgresql(
@@ -48,6 +65,7 @@ export const command: Command = {
       goes: has('yes'),
       isGone: has('source-gone'),
       skipsCheck: has('skip-check'),
+      accepts,
       waitMs: waitMs ?? 0,
       overview: await needDaemon<OverviewReport>(ctx, 'GET', '/overview', { deadlineMs: 30_000 }),
       doing: (line) => void ctx.stderr.write(`${line}\n`),

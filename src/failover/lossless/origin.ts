@@ -2,8 +2,11 @@
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { Origin, RoleRecord } from '../../model/roles.ts';
 
-/** The generation of defaults of a cluster that forms now. 1: lossless commits. 2: backups are verified, too. 3: TLS. */
-export const currentDefaults = 3;
+/**
+ * The generation of defaults of a cluster that forms now. 1: lossless commits. 2: backups are verified, too. 3: TLS. 4: a standby
+ * needs the variables of its source.
+ */
+export const currentDefaults = 4;
 
 export type Durability = 'lossless' | 'semi-sync' | 'async';
 

@@ -1,5 +1,7 @@
 /** The `Sql` adapter. It loads mysql2 at the first statement, because commands like `agent version` do not need it. */
 
+import { addAbortSignal } from 'node:stream';
+import type { Connection as CallbackConnection } from 'mysql2';
 import type { Connection, ConnectionOptions, TypeCastField } from 'mysql2/promise';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -134,9 +136,24 @@ export const withSession = async <T>(
       );
     return rows;
   };
+  async function* stream(sql: string): AsyncGenerator<readonly (Buffer | null)[]> {
+    const { connection: plain } = connection as unknown as { connection: CallbackConnection };
+    const rows = plain.query({ sql, rowsAsArray: true, typeCast: (field) => field.buffer() }).stream();
+    // mysql2 tells only the connection that it is lost.
+    const fail = (error: Error): void => void rows.destroy(error);
+    plain.once('error', fail);
+    try {
+      yield* addAbortSignal(signal, rows);
+    } catch (error) {
+      signal.throwIfAborted();
+      throw statementError(endpoint, [sql], error);
+    } finally {
+      plain.off('error', fail);
+    }
+  }
   try {
     await ask("SET SESSION sql_mode = ''");
-    const result = await use({ ask });
+    const result = await use({ ask, stream });
     await connection.end().catch(() => undefined);
     return result;
   } finally {

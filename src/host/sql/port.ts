@@ -41,4 +41,6 @@ export interface Sql {
 export interface Session {
   /** The rows of the last statement. */
   readonly ask: (...statements: readonly (string | Text)[]) => Promise<readonly Row[]>;
+  /** Each row's values as the server sends them. It reads no faster than the caller. */
+  readonly stream: (query: string) => AsyncIterable<readonly (Buffer | null)[]>;
 }

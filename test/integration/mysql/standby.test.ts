@@ -56,6 +56,7 @@ const table = standbyTable(identity);
 
 const sides: Sides = {
   ...{ options: optionsSchema.parse(given), source, dialect, secret, endpoints: [endpoint], sql, ctx },
+  configured: () => undefined,
   memoryBytes: async () => 128 * 1024 ** 2,
   here: (statements) => sql.query({ socket }, statements, ctx),
   server: () => readServerState({ sql }, dialect, { socket, start: '', boot: '' }, ctx),
@@ -137,8 +138,11 @@ const untilFollowed = async (): Promise<void> => {
 };
 
 const differences = async () =>
-  (await whileWriting(compare({ dialect, source: endpoint, own: { socket }, signal }, () => undefined)))
-    .differences;
+  (
+    await whileWriting(
+      compare({ dialect, source: endpoint, own: { socket }, runsEvents: false, signal }, () => undefined),
+    )
+  ).differences;
 
 it('names all that keeps a source from being followed', async () => {
   await expect(fill()).rejects.toThrow(
@@ -182,6 +186,8 @@ it('cannot cut over once it is fenced, and follows again afterwards', async () =
 }, 240_000);
 
 it('finds rounded and changed values under load, and nothing else', async () => {
+  expect(await differences()).toEqual([]);
+  await host.query('SET STATEMENT sql_log_bin = 0 FOR UPDATE shop.floats SET f = 1.23457');
   expect(await differences()).toMatchObject([{ name: '`shop`.`floats`', kind: 'rounded' }]);
   await plain.query([
     'UPDATE shop.floats SET f = 2',

@@ -76,8 +76,12 @@ export const startBacked = async (
     return JSON.parse(stdout) as BackupReport;
   };
   /** `use` asks a private server on restored data. */
-  const onRestored = async <T>(name: string, use: (ask: Ask) => Promise<T>): Promise<T> => {
-    const how = { sql, signal: ctx.signal, settings: [] };
+  const onRestored = async <T>(
+    name: string,
+    use: (ask: Ask) => Promise<T>,
+    readsGrantTables?: true,
+  ): Promise<T> => {
+    const how = { sql, signal: ctx.signal, settings: [], ...(readsGrantTables && { readsGrantTables }) };
     const { translate } = isMysql ? await imagePrograms() : {};
     const back = await (translate === undefined
       ? startScratch(at(name), how)

@@ -2,7 +2,7 @@
 
 import { BinlogEvents, failedAt, headerBytes } from '../../binlogs/events.ts';
 import type { LogScan, OnTransaction } from '../../binlogs/kind.ts';
-import { type Gtid, showGtid } from './gtid.ts';
+import { type Gtid, gtidsOf, type Position, positionOf, showGtid } from './gtid.ts';
 
 /** Header, number, domain. */
 const gtidBytes = headerBytes + 12;
@@ -20,8 +20,8 @@ export class BinlogScan implements LogScan {
     needs: (type, length) => (type === types.gtid ? gtidBytes : type === types.gtidList ? length : 0),
     take: (...event) => this.#take(...event),
   });
-  #domain: number | undefined;
-  before: Gtid | undefined;
+  #position: Position | undefined;
+  before: Position | undefined;
   isBegun = false;
 
   constructor(each: OnTransaction) {
@@ -37,29 +37,26 @@ export class BinlogScan implements LogScan {
       failedAt('binary logs that the server encrypts cannot be stored', 'switch off encrypt_binlog');
     if (type === types.gtidList) this.#readList(event);
     if (type !== types.gtid) return;
-    const gtid = this.#own({
+    const gtid = {
       domain: event.readUInt32LE(headerBytes + 8),
       server: event.readUInt32LE(5),
       number: Number(event.readBigUInt64LE(headerBytes)),
-    });
-    this.#each({ ...gtid, at: event.readUInt32LE(0), offset }, opened);
+    };
+    const others = this.#position
+      ? gtidsOf(this.#position).filter(({ domain }) => domain !== gtid.domain)
+      : [];
+    this.#position = others.length === 0 ? gtid : (positionOf([...others, gtid]) ?? gtid);
+    const name = others.length > 0 && { gtid: showGtid(gtid) };
+    this.#each({ ...this.#position, ...name, at: event.readUInt32LE(0), offset }, opened);
   }
 
   /** A domain's newest GTID comes last in the list. */
   #readList(event: Buffer): void {
     const count = event.readUInt32LE(headerBytes) & 0x0fff_ffff;
-    for (let n = 0; n < count; n += 1) this.before = this.#own(gtidAt(event, headerBytes + 4 + 16 * n));
+    const gtids: Gtid[] = [];
+    for (let n = 0; n < count; n += 1) gtids.push(gtidAt(event, headerBytes + 4 + 16 * n));
+    this.before = positionOf(gtids);
+    this.#position = this.before;
     this.isBegun = true;
-  }
-
-  /** Refuses a second domain. Domains have no common order, so no position in the log would be a point in time. */
-  #own(gtid: Gtid): Gtid {
-    this.#domain ??= gtid.domain;
-    if (gtid.domain !== this.#domain)
-      failedAt(
-        `${showGtid(gtid)} is not in GTID domain ${this.#domain}: only logs of one domain can be archived`,
-        'use the same gtid_domain_id on all servers and in all sessions',
-      );
-    return gtid;
   }
 }

@@ -11,7 +11,7 @@ import { fromEarlierSeries } from '../upgrade.ts';
 import { packMariadb } from './back-up.ts';
 import { BinlogScan } from './binlog-scan.ts';
 import { checkDataLinks } from './data-links.ts';
-import { parseGtid } from './gtid.ts';
+import { parseGtid, parsePosition } from './gtid.ts';
 import { setPosition } from './position.ts';
 import { mariadbPrograms, versionOf } from './programs.ts';
 import { replayUnder } from './replay.ts';
@@ -26,15 +26,9 @@ const question = `SELECT @@global.log_bin_basename AS base, @@global.gtid_binlog
 const readBinlogState: LogKind['read'] = async (sql, socket, ctx) => {
   const { row, logs } = await listBinlogs(sql, socket, question, ctx);
   const [position, state] = [String(row['position']), String(row['state'])];
-  if (position.includes(','))
-    throw new OperatorError(
-      'unavailable',
-      `the binary logs have transactions of several domains (${position}): only logs of one domain can be archived`,
-      'use the same gtid_domain_id on all servers and in all sessions',
-    );
   const known = state.split(',').flatMap((text) => parseGtid(text) ?? []);
   const [server, isOpen] = [String(row['server']), meansWritable(row['closed'])];
-  return { logs, position: parseGtid(position), state: known, server, isOpen };
+  return { logs, position: parsePosition(position), state: known, server, isOpen };
 };
 
 /** A missing server is reported where it is needed. */

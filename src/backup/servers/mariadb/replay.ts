@@ -9,8 +9,7 @@ import {
   poolSetting,
   replayName,
 } from '../../binlogs/applier.ts';
-import type { LogKind } from '../../binlogs/kind.ts';
-import { showPoint } from '../../binlogs/point.ts';
+import { type LogKind, nameOf } from '../../binlogs/kind.ts';
 import { startScratch } from './scratch-server.ts';
 
 /** The server reads its grant tables. Without them it refuses all statements about events, and loads no installed function. */
@@ -35,7 +34,8 @@ export const mariadbApplier: Applier = {
   status: 'SHOW SLAVE STATUS',
   columns: { runs: 'Slave_SQL_Running', state: 'Slave_SQL_Running_State', error: 'Last_SQL_Error' },
   position: 'SELECT @@global.gtid_slave_pos AS position',
-  isReached: (position, last) => position === showPoint(last),
+  // A primary's data has no position for a domain that only it has written.
+  isReached: (position, last) => position.split(',').includes(nameOf(last)),
 };
 
 export const replayUnder =

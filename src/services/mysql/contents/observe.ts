@@ -9,12 +9,12 @@ import { column, number, text } from '../dialect/rows.ts';
 import type { Observed, ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { type Ask, perServer } from '../per-server.ts';
-import { winnersIn } from '../settings/winning-line.ts';
+import { configuredIn } from '../settings/configured.ts';
 import { type LogMemory, logEnd, remember, withLogged } from './event-log.ts';
 import { eventsQuestion, notesQuestion, readEvents } from './events.ts';
 import type { Contents } from './observed.ts';
 import { readRoles, revocationQuestion, roleQuestions } from './privileges.ts';
-import { schedulerSetting, schedulerValue, schedulerVariable } from './scheduler.ts';
+import { runsEvents, schedulerSetting, schedulerValue, schedulerVariable } from './scheduler.ts';
 import { changesQuestion, observeTables } from './tables.ts';
 
 interface Seen {
@@ -26,15 +26,6 @@ interface Seen {
 const readTimeoutMs = 1_000;
 
 const logMemoryOf = perServer<LogMemory>(() => ({}));
-
-/** What the operator's own option files say. The agent's file always turns the scheduler off for the start. */
-const schedulerInFiles = async (files: Files, { name, configPath }: Dialect): Promise<string | undefined> => {
-  const others: Files = {
-    ...files,
-    text: async (path) => (path === configPath ? undefined : files.text(path)),
-  };
-  return (await winnersIn(others, name))(schedulerVariable)?.value;
-};
 
 /** Whether the scheduler is configured on. Sources are tried in the server's order of precedence. */
 const isSchedulerWanted = async (
@@ -48,8 +39,8 @@ const isSchedulerWanted = async (
   const value =
     column(persisted, 'value')[0] ??
     schedulerSetting(options.settings) ??
-    (await schedulerInFiles(files, dialect));
-  return value === undefined ? dialect.name === 'mysql' : schedulerValue(value) === 'ON';
+    (await configuredIn(files, dialect, {}))(schedulerVariable);
+  return runsEvents(dialect.name, value);
 };
 
 const readContents = async (

@@ -1,8 +1,8 @@
 /** Reads from the operator's settings whether the event scheduler is to run. Pure. */
 
+import type { DialectName } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { valueFor } from '../settings/option-file.ts';
-import { variableName } from '../settings/reserved.ts';
+import { settingFor } from '../settings/option-file.ts';
 import type { SchedulerState } from './observed.ts';
 
 export const schedulerVariable = 'event_scheduler';
@@ -15,8 +15,10 @@ export const schedulerValue = (text: string): SchedulerState['state'] => {
 
 /** Undefined if `settings` does not name the variable. */
 export const schedulerSetting = (settings: MysqlOptions['settings']): SchedulerState['state'] | undefined => {
-  const value = Object.entries(settings)
-    .map(([key, given]) => valueFor(schedulerVariable, { name: variableName(key), value: String(given) }))
-    .findLast((given) => given !== undefined);
+  const value = settingFor(schedulerVariable, settings);
   return value === undefined ? undefined : schedulerValue(value);
 };
+
+/** `value`: the configured one. Without it, MySQL runs events and MariaDB does not. */
+export const runsEvents = (dialect: DialectName, value: string | undefined): boolean =>
+  value === undefined ? dialect === 'mysql' : schedulerValue(value) === 'ON';

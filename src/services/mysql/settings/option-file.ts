@@ -41,3 +41,12 @@ export const valueFor = (
   const isOff = name !== variable && /(^|_)(skip|disable)_/.test(name);
   return isOff ? 'OFF' : (value ?? 'ON');
 };
+
+/** The value that the option `settings` gives to `variable`, under any spelling. */
+export const settingFor = (
+  variable: string,
+  settings: { readonly [key: string]: string | number | boolean },
+): string | undefined =>
+  Object.entries(settings)
+    .map(([key, given]) => valueFor(variable, { name: variableName(key), value: String(given) }))
+    .findLast((given) => given !== undefined);

@@ -12,7 +12,8 @@ const reasons: readonly { readonly pattern: RegExp; readonly because: string }[]
     because: 'failover compares GTIDs to choose a successor',
   },
   {
-    pattern: /^(log_bin|disable_log_bin|binlog_format|log_(slave|replica)_updates|sync_binlog|sql_log_bin)/,
+    pattern:
+      /^(log_bin(?!_trust_function_creators$)|disable_log_bin|binlog_format|log_(slave|replica)_updates|sync_binlog|sql_log_bin)/,
     because: 'every member must be able to act as a replication source',
   },
   {

@@ -13,6 +13,10 @@ export const sourceSchema = z.strictObject({
   authority: absolute
     .optional()
     .describe("a PEM file with the CA of the source's certificate; absent: TLS if offered, unverified"),
+  accept: z
+    .array(z.string().min(1))
+    .optional()
+    .describe('variables, tables and accounts that may differ from those of the source, by name'),
   backups: z
     .strictObject({
       target: parsed(

@@ -1,7 +1,9 @@
 /** What a binary log says of itself, and which of a server's logs have something new. */
 import { expect, it } from 'vitest';
 import { logsSince } from '../../../../src/backup/binlogs/local.ts';
-import { sharedWith, showPoint } from '../../../../src/backup/binlogs/point.ts';
+import { cutter } from '../../../../src/backup/binlogs/moment.ts';
+import { parsePoint, sharedWith, showPoint } from '../../../../src/backup/binlogs/point.ts';
+import type { Step } from '../../../../src/backup/binlogs/route.ts';
 import { BinlogScan } from '../../../../src/backup/servers/mariadb/binlog-scan.ts';
 import { parseGtid, showGtid } from '../../../../src/backup/servers/mariadb/gtid.ts';
 import { event, gtid, listOf, magic, other, transaction } from '../../../support/data/binlog.ts';
@@ -39,12 +41,31 @@ it('says when it was begun', () => {
   expect(seen).toEqual([50]);
 });
 
-it('is refused if it has several GTID domains, or cannot be read', () => {
+it('has a position with the last GTID of each domain', () => {
+  const log = [magic, listOf('7-1-4'), transaction('0-2-1', 1), transaction('7-1-5', 2)];
+  expect(scanned(Buffer.concat(log), 100)).toMatchObject({
+    before: '7-1-4',
+    found: [expect.stringMatching(/^0-2-1,7-1-4 /), expect.stringMatching(/^0-2-1,7-1-5 /)],
+  });
+});
+
+it('is not cut at a position that its domains have passed in another order', () => {
+  const cutAfter = (position: string) => () => {
+    const [before, after, upTo] = ['0-1-1,7-1-1', position, '0-1-2,7-1-2'].map(parsePoint);
+    const { cut, each } = cutter({ log: { before }, after, upTo } as Step, Number.POSITIVE_INFINITY);
+    const log = [magic, listOf('0-1-1', '7-1-1'), transaction('7-1-2', 1), transaction('0-1-2', 1)];
+    new BinlogScan(each).feed(Buffer.concat(log));
+    return cut.last?.gtid;
+  };
+  expect(cutAfter('0-1-1,7-1-2')()).toBe('0-1-2');
+  expect(cutAfter('0-1-2,7-1-1')).toThrow('in another order');
+});
+
+it('is refused if it cannot be read', () => {
   const read =
     (...events: readonly Buffer[]) =>
     () =>
       scanned(Buffer.concat(events), 100);
-  expect(read(magic, listOf('0-1-4'), transaction('1-1-5', 1))).toThrow('1-1-5 is not in GTID domain 0');
   expect(read(magic, event(164, Buffer.alloc(9)))).toThrow('the server encrypts');
   expect(read(Buffer.alloc(30))).toThrow('the file is not a binary log');
   expect(read(magic, Buffer.alloc(30))).toThrow('damaged at byte 4');
