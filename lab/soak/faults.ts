@@ -1,19 +1,23 @@
 /**
  * `faults [--count N] [--only TEXT]`: one cluster under load goes through random faults, a third of them with a second one during
  * the repair. The clients' ledger checks each round, and no operator helps. With `--only`, the first fault of each round has TEXT in its name.
+ * Backups run meanwhile, and the ledger also checks restores at the end.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Chance, chanceOf } from '../../test/support/failover/model/chance.ts';
 import type { Host } from '../bed/index.ts';
 import { machineLine } from '../bench/machine.ts';
 import { faultsOf, type Load, startLoad } from '../client/load.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+import type { Row } from '../client/row.ts';
+import { type Cluster, layCluster } from '../cluster/cluster.ts';
 import { attachDataDisks } from '../cluster/data-disks.ts';
 import { sentenceOf, until, untilAnswered, untilConverged, writableHostsOf } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
+import { sharedDisk } from '../cluster/shared-disk.ts';
 import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
 import { type Fault, faults } from './fault-kinds.ts';
-import { clusterOf, optionsOf, sharedUsage, untilClusterReady } from './options.ts';
+import { optionsOf, sharedUsage, untilClusterReady, yamlOf } from './options.ts';
+import { backUp, backupTarget, checkRestores, withBackups } from './restored-ledger.ts';
 
 const usage = `usage: npm run soak -- faults [--count N] [--only TEXT] ${sharedUsage}`;
 
@@ -79,6 +83,7 @@ interface Round {
   readonly isSingle: boolean;
   readonly moved: boolean;
   readonly gapMs: number;
+  readonly rows: readonly Row[];
 }
 
 /** Rejects if a row is lost, two servers have written at once, or the cluster does not become whole by itself. */
@@ -113,7 +118,7 @@ export const playRound = async (
   const moved = seen.writer !== load.writer;
   const { reason } = await topEpoch(aws);
   console.log(`${(seen.outageMs / 1_000).toFixed(1)} s without a commit${moved ? `, ${reason}` : ''}`);
-  return { what, isSingle: strikes.length === 1, moved, gapMs: seen.outageMs };
+  return { what, isSingle: strikes.length === 1, moved, gapMs: seen.outageMs, rows: seen.rows };
 };
 
 const spread = (title: string, rounds: readonly Round[]): string => {
@@ -150,18 +155,35 @@ export const playFaults = async (args: readonly string[]): Promise<boolean> => {
   if (kinds.first.length === 0)
     throw new Error(`--only ${only} matches none of: ${all.map(({ name }) => name).join(', ')}`);
   console.log(`${machineLine()}\nseed ${seed}`);
-  const cluster = await clusterOf('faults', options, { prepare: attachDataDisks });
+  const disk = sharedDisk(backupTarget);
+  const cluster = await layCluster({
+    name: `soak-faults-${process.pid}`,
+    yaml: withBackups(yamlOf(options)),
+    server: options.server,
+  });
   const [chance, rounds] = [chanceOf(seed), [] as Round[]];
   try {
+    for (const host of cluster.hosts) {
+      await attachDataDisks(host);
+      await disk.mountOn(host, cluster.aws);
+    }
+    await cluster.bed.bootAll();
     await untilClusterReady(cluster, options);
+    await backUp(cluster);
     while (rounds.length < count)
       rounds.push(await playRound(cluster, chance, { kinds, byAgents }, rounds.length + 1));
+    await checkRestores(
+      cluster,
+      rounds.flatMap(({ rows }) => rows),
+      chance,
+    );
     return true;
   } catch (error) {
     console.log(`FAILED: ${error instanceof Error ? error.message : error}`);
     return false;
   } finally {
     console.log(`\n${tableOf(rounds)}`);
+    await disk.remove();
     await cluster.down();
   }
 };

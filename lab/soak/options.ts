@@ -43,16 +43,23 @@ export const optionsOf = <Name extends string>(
   return { ...(values as Record<Name, string>), seed: Number(seed), server, byAgents: failover === 'agents' };
 };
 
+export const yamlOf = ({ server, byAgents }: Shared): string => {
+  if (server === 'postgresql') return postgresqlYaml;
+  return byAgents ? withoutOrchestrator(agentYaml) : agentYaml;
+};
+
 /** It is booting: wait with `untilClusterReady`. */
 export const clusterOf = (
   what: string,
-  { server, byAgents }: Shared,
+  options: Shared,
   more: Pick<ClusterOptions, 'prepare'> = {},
-): Promise<Cluster> => {
-  const mysqlYaml = byAgents ? withoutOrchestrator(agentYaml) : agentYaml;
-  const yaml = server === 'postgresql' ? postgresqlYaml : mysqlYaml;
-  return formedCluster({ name: `soak-${what}-${process.pid}`, yaml, server, ...more });
-};
+): Promise<Cluster> =>
+  formedCluster({
+    name: `soak-${what}-${process.pid}`,
+    yaml: yamlOf(options),
+    server: options.server,
+    ...more,
+  });
 
 export const untilClusterReady = async (cluster: Cluster, { byAgents }: Shared): Promise<void> => {
   await untilConverged(cluster.hosts);

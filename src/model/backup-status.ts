@@ -39,3 +39,6 @@ export interface BackupJobStatus {
 export const backupStatusFile = 'backups.json';
 
 export const decodeBackupStatus = decodeJobStatus<BackupJobStatus>;
+
+/** The unit that makes MySQL's scheduled backups. */
+export const backupUnit = 'hostkeel-backup';

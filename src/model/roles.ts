@@ -65,7 +65,12 @@ export interface ClaimEntry {
 /** Whether a new primary has every commit that the old primary acknowledged (the successor rule in docs/internals/protocol.md). */
 export type Handover =
   /** `primary`: it has all that the old primary had once it was read-only. `replicas`: all that the witnesses received. */
-  | { readonly kind: 'complete'; readonly by: 'primary' | 'replicas' }
+  | {
+      readonly kind: 'complete';
+      readonly by: 'primary' | 'replicas';
+      /** By `replicas`: this kind of server reports success for a waiting commit that a client kills or cancels. */
+      readonly cancellable?: true;
+    }
   | {
       readonly kind: 'unproved';
       /** `async`: the old primary did not wait for replicas, or not always. Otherwise as in the claim. */
@@ -92,6 +97,8 @@ export interface ReturnedEntry {
   readonly lacks: string;
   /** The file on its host that holds those transactions. */
   readonly saved?: string;
+  /** Whether clients had killed or cancelled commits that waited. Absent if the server left no evidence. */
+  readonly cancelled?: boolean;
   readonly at: string;
 }
 

@@ -18,8 +18,8 @@ import {
   upgradeFile,
   upgradeUnit,
 } from '../model/upgrade.ts';
+import { isCrossed, remedyOf, undecidedDefaults } from './changed-defaults.ts';
 import { readOptionFiles } from './check/settings.ts';
-import { changedCollations, keepsCollations } from './collations.ts';
 import { checkLogins } from './logins.ts';
 import { findRelease, usesDpkg } from './packages.ts';
 
@@ -50,16 +50,23 @@ const isWritable = async (input: StepInput): Promise<boolean> =>
   ['0', 'OFF'].includes(String((await query(input, 'SELECT @@global.read_only AS value'))[0]?.['value']));
 
 /** Only before a host's first download: commits may be waiting for a later `--finish`. */
-const checkCollations = async ({ dialect, order, progress, ctx }: StepInput): Promise<void> => {
+const checkDefaults = async ({ dialect, order, progress, ctx }: StepInput): Promise<void> => {
   const isFirst = order.goal !== 'rollback' && progress.done['download'] === undefined;
-  if (dialect !== 'mariadb' || !changesSeries(order) || !isFirst) return;
-  if (!keepsCollations(await readOptionFiles(mariadbPrograms.server, ctx.signal)))
-    throw new OperatorError('refused', changedCollations.because, changedCollations.remedy);
+  if (!changesSeries(order) || !isFirst) return;
+  const settings = await readOptionFiles(
+    dialect === 'mariadb' ? mariadbPrograms.server : '/usr/sbin/mysqld',
+    ctx.signal,
+  );
+  const open = undecidedDefaults(settings).filter((one) =>
+    isCrossed(one, dialect, order.from, wantedRelease(order)),
+  );
+  if (open.length > 0)
+    throw new OperatorError('refused', open.map(({ because }) => because).join('; '), remedyOf(open));
 };
 
 const download = async (input: StepInput): Promise<void> => {
   const { packages, order, ctx, save } = input;
-  await checkCollations(input);
+  await checkDefaults(input);
   await packages.refresh(ctx);
   // Distributions keep only the newest release of a series.
   const orElse = order.goal === 'rollback' && changesSeries(order) ? seriesName(order.from) : undefined;

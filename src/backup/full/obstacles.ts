@@ -121,7 +121,7 @@ export const findObstacles = async (
 };
 
 /** Interval between two scheduled audits, ms. */
-export const auditEveryMs = 3_600_000;
+const auditEveryMs = 3_600_000;
 
 /** Returns `seen` while it is recent, and otherwise queries again. A failed query is not retried before the usual interval. */
 export const renewObstacles = async (

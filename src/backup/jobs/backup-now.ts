@@ -27,6 +27,7 @@ import { belongsToIncarnation, type IncarnationId } from '../full/manifest.ts';
 import { findObstacles } from '../full/obstacles.ts';
 import { pruneBackups } from '../full/retention.ts';
 import { takeBackup } from '../full/take.ts';
+import { withoutTooNew } from '../full/usable.ts';
 import { type BackupReport, diskText } from '../report/backup.ts';
 import { watchTables } from '../servers/check-tables.ts';
 import { hostKeyring } from '../servers/mysql/keyring.ts';
@@ -191,7 +192,9 @@ export const restorable = async (
   incarnationId: IncarnationId,
   signal: AbortSignal,
 ): Promise<Pick<BackupReport, 'until' | 'ranges'>> => {
-  const own = listing.filter(isComplete).filter((one) => belongsToIncarnation(one.manifest, incarnationId));
+  const own = (await withoutTooNew(listing, signal))
+    .filter(isComplete)
+    .filter((one) => belongsToIncarnation(one.manifest, incarnationId));
   const last = own.at(-1);
   const archive = last && (await unlessDenied(readArchive(store, [last, ...own], signal)));
   if (last === undefined || archive === undefined) return {};

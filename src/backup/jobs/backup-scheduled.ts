@@ -4,6 +4,7 @@ import type { Schedule } from '../../model/backup.ts';
 import { type BackupJobStatus, backupStatusFile } from '../../model/backup-status.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { unseen } from '../../model/job-status.ts';
+import { isUpTo } from '../binlogs/point.ts';
 import {
   type BackupCandidate,
   begunAt,
@@ -16,12 +17,21 @@ import { backupFailed, backupPostponed, begun, firstNotes, isResting, made } fro
 import { renewObstacles } from '../full/obstacles.ts';
 import { pollBackupTarget } from '../full/poll.ts';
 import { abortIfStalled, type StallWatch } from '../full/stall.ts';
+import { isTooNew } from '../full/usable.ts';
 import type { BackupReport } from '../report/backup.ts';
 import { isHeldUp, type SourceEligibility } from '../servers/source.ts';
 import { lockBackups, makeBackup, obstaclesHere } from './backup-now.ts';
+import { gapInArchive } from './binlogs-gap.ts';
 import { backupEligibility } from './eligibility.ts';
 import { type Job, type JobRun, noteFailure } from './scheduled-job.ts';
-import { type BackupOptions, dialectHere, needTools, unattendedKeys, unlessTaken } from './target.ts';
+import {
+  type BackupOptions,
+  dialectHere,
+  logKindOf,
+  needTools,
+  unattendedKeys,
+  unlessTaken,
+} from './target.ts';
 
 type Run = BackupOptions & JobRun<BackupJobStatus, Schedule>;
 
@@ -58,13 +68,25 @@ export const makeDue = async (
   }
 };
 
-/** Whether a backup is needed: one is due, or the agent could not restore the newest, whose key is gone or which should be encrypted. */
-const isWanted = async (
-  { every: schedule, target }: Run,
-  { newest, now }: TargetObservation,
-): Promise<boolean> =>
-  isDue(schedule, newest && begunAt(newest), now) ||
-  (newest !== undefined && (await isUndecryptable(newest.manifest, await unattendedKeys(target))));
+/** Whether the archive has a gap, and a backup of this server would lie beyond it. */
+const wouldCloseGap = async ({ target, signal }: Run): Promise<boolean> => {
+  const { settings, sql, ctx } = target;
+  const gap = settings.logs === undefined ? undefined : await gapInArchive(target, signal);
+  if (gap === undefined) return false;
+  const { position } = await (await logKindOf(target)).read(sql, settings.server.socket, ctx);
+  return position !== undefined && isUpTo(gap.missing, position);
+};
+
+/**
+ * Whether a backup is needed: one is due, or the agent could not restore the newest up to now. Its key may be gone, it may be of a
+ * later series, or a binary log after it may be lost.
+ */
+const isWanted = async (run: Run, { newest, now }: TargetObservation): Promise<boolean> =>
+  isDue(run.every, newest && begunAt(newest), now) ||
+  (newest !== undefined &&
+    ((await isUndecryptable(newest.manifest, await unattendedKeys(run.target))) ||
+      (await isTooNew(newest.manifest, run.signal)) ||
+      (await wouldCloseGap(run))));
 
 /** Undefined if no backup is due, or another host is to make it. */
 const turnOf = async (run: Run) => {

@@ -1,6 +1,7 @@
 /** `agent backup logs --due`, which a timer runs on every host. One host stores the new logs; each notes what it saw. */
 
 import { type ArchiveJobStatus, archiveStatusFile } from '../../model/archive-status.ts';
+import { backupUnit } from '../../model/backup-status.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { binlogCatalog, endOfBackup, type LogsEnd } from '../binlogs/catalog.ts';
 import type { Binlogs } from '../binlogs/kind.ts';
@@ -8,12 +9,13 @@ import { afterLogsPoll, failed, isResting, resting, stored } from '../binlogs/no
 import { newestCompleteBackup } from '../full/catalog.ts';
 import { begunAt, isTurnQuietly, publishHostState } from '../full/election.ts';
 import type { IncarnationId } from '../full/manifest.ts';
-import { auditEveryMs, renewObstacles } from '../full/obstacles.ts';
+import { renewObstacles } from '../full/obstacles.ts';
 import type { LogsReport } from '../report/backup-logs.ts';
 import type { SourceEligibility } from '../servers/source.ts';
+import { runTool } from '../servers/tool.ts';
 import { obstaclesHere } from './backup-now.ts';
 import { endHere } from './binlogs-end.ts';
-import { gapInArchive, holeOf } from './binlogs-gap.ts';
+import { type Gap, gapInArchive, holeOf } from './binlogs-gap.ts';
 import { archiveNewLogs, lockLogs } from './binlogs-now.ts';
 import { archiveEligibility } from './eligibility.ts';
 import { type Job, type JobRun, noteFailure } from './scheduled-job.ts';
@@ -67,8 +69,8 @@ const recordLogsPoll = async (run: LogsRun, incarnationId: IncarnationId): Promi
  */
 const longMs = 15_000;
 
-/** Undefined if there was nothing to do on this host. `repairs`: archive again what the archive has lost. */
-export const storeInTurn = async (run: LogsRun, repairs = false): Promise<LogsReport | undefined> => {
+/** Undefined if there was nothing to do on this host. */
+export const storeInTurn = async (run: LogsRun): Promise<LogsReport | undefined> => {
   const { target, every, notes, signal } = run;
   const candidate = { host: target.host, incarnationId: await target.incarnationId() };
   const catalog = binlogCatalog(target.catalog.store, candidate.incarnationId);
@@ -92,7 +94,6 @@ export const storeInTurn = async (run: LogsRun, repairs = false): Promise<LogsRe
   const began = Date.now();
   try {
     const report = await archiveNewLogs(target, signal, {
-      repairs,
       leaves: ({ from }) => hasOthers && notes.now.left !== from,
     });
     if (report?.isLeft) {
@@ -110,20 +111,37 @@ export const storeInTurn = async (run: LogsRun, repairs = false): Promise<LogsRe
   }
 };
 
-/** Once an hour, the run also reads the manifests from the newest backup on. It repairs a gap in its turn, and notes what remains. */
+/** From one walk of the archive to the next, ms. A little under five minutes, so that a timer of that interval walks each time. */
+const walkEveryMs = 270_000;
+
+/** The gap that remains after this host has archived again what it still has. That needs no turn: only this host may have it. */
+const fillGap = async (run: LogsRun): Promise<Gap | undefined> => {
+  const { target, every, signal } = run;
+  const gap = await gapInArchive(target, signal);
+  if (gap === undefined || (await archiveEligibility(target, { maxLagMs: every })).is === 'idle') return gap;
+  await archiveNewLogs(target, signal, { repairs: true, leaves: () => true });
+  return gapInArchive(target, signal);
+};
+
+/** The host whose turn it is makes the backup. If this fails, the backup's timer finds the gap. */
+const startBackup = ({ signal }: LogsRun): Promise<void> =>
+  runTool(['systemctl', '--no-block', 'start', `${backupUnit}.service`], signal).catch(() => undefined);
+
+/** Every few minutes, the run also walks the archive from the newest backup on. A gap that remains is noted, and starts a backup. */
 export const storeAndAudit = async (run: LogsRun): Promise<LogsReport | undefined> => {
-  const { target, notes, signal } = run;
+  const { target, notes } = run;
   const now = Date.now();
   await notes.write({
     ...notes.now,
     obstacles: await renewObstacles(notes.now.obstacles, now, () => obstaclesHere(target)),
   });
-  const isDue = Math.abs(now - (notes.now.audited ?? 0)) >= auditEveryMs;
-  const report = await storeInTurn(run, isDue);
-  if (!isDue) return report;
-  const gap = await gapInArchive(target, signal);
+  const isDue = Math.abs(now - (notes.now.audited ?? 0)) >= walkEveryMs;
+  const report = await storeInTurn(run);
+  if (!isDue && report?.hole === undefined) return report;
+  const gap = await fillGap(run);
   const { hole: _, ...rest } = notes.now;
   await notes.write({ ...rest, audited: now, ...(gap && { hole: { ...holeOf(gap), at: now } }) });
+  if (gap !== undefined && target.settings.schedule !== undefined) await startBackup(run);
   return report;
 };
 

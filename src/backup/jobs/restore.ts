@@ -20,6 +20,7 @@ import { type CatalogEntry, newest, pick, readCatalog, restorableManifests } fro
 import { belongsToIncarnation, type Manifest, manifestName } from '../full/manifest.ts';
 import { checkRestore, kindOf, type RestoreOptions, restoreTo } from '../full/restore.ts';
 import type { Room } from '../full/room.ts';
+import { preferringUsable } from '../full/usable.ts';
 import { type Verification, writeVerification } from '../full/verification.ts';
 import { type VerifyOptions, verifyBackup } from '../full/verify.ts';
 import { verifyCatalog, writeLastVerified } from '../full/verify-election.ts';
@@ -100,7 +101,11 @@ export const withChosenBackup = async <T>(
   const lock = await take(options);
   try {
     const listing = await readCatalog(catalog, signal);
-    const { manifest, isMore, ...plan } = await backupFor(options, target, listing);
+    const { manifest, isMore, ...plan } = await preferringUsable(
+      listing,
+      { replays: options.to !== undefined && settings.logs !== undefined, signal },
+      (some) => backupFor(options, target, some),
+    );
     const { steps } = plan;
     await needTools(manifest.dialect);
     await lowerOwnPriority();

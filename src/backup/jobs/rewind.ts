@@ -10,6 +10,7 @@ import { authenticate } from '../full/open.ts';
 import { accept } from '../full/restore.ts';
 import { givenUpBy, planRewind, type RewindTo } from '../full/rewind.ts';
 import { checkRoom } from '../full/room.ts';
+import { preferringUsable } from '../full/usable.ts';
 import type { RewindReport } from '../report/rewind.ts';
 import { lockBackups, makeBackup } from './backup-now.ts';
 import { archiveFirst } from './binlogs-now.ts';
@@ -31,7 +32,11 @@ export const planFor = async (options: RewindOptions): Promise<RewindReport> => 
   const { catalog, settings, cluster } = target;
   if ((await currentEligibility(target)).is !== 'idle') await archiveFirst(target, options);
   const [incarnationId, listing] = [await target.incarnationId(), await readCatalog(catalog, signal)];
-  const { begin, ...plan } = await planRewind(catalog, listing, { ...options, incarnationId }, signal);
+  const { begin, ...plan } = await preferringUsable(
+    listing,
+    { replays: settings.logs !== undefined, signal },
+    (some) => planRewind(catalog, some, { ...options, incarnationId }, signal),
+  );
   const { manifest, steps } = plan;
   const [kind, keys] = [serverKinds[manifest.dialect], await unattendedKeys(target)];
   refuseArchiveGap(manifest, plan);

@@ -8,8 +8,8 @@ import { unseen } from '../../model/job-status.ts';
 import { type VerificationJobStatus, verificationStatusFile } from '../../model/verification-status.ts';
 import { newestCompleteBackup } from '../full/catalog.ts';
 import { type BackupCandidate, publishHostState } from '../full/election.ts';
-import { serverKinds } from '../full/kinds.ts';
 import { manifestName } from '../full/manifest.ts';
+import { isTooNew } from '../full/usable.ts';
 import { removeVerifyLeftovers } from '../full/verify.ts';
 import {
   isTurnToVerify,
@@ -28,7 +28,6 @@ import {
   verifyPostponed,
 } from '../full/verify-notes.ts';
 import type { BackupReport } from '../report/backup.ts';
-import { isLaterSeries } from '../servers/series.ts';
 import type { SourceEligibility } from '../servers/source.ts';
 import { runVerification } from './restore.ts';
 import { type Job, type JobRun, noteFailure } from './scheduled-job.ts';
@@ -136,9 +135,8 @@ const backupToVerify = async (run: VerifyJobRun, candidate: BackupCandidate): Pr
   if (!isTurn || !isVerifyDue(proofs, every, now)) return undefined;
   const newest = await newestCompleteBackup(target.catalog, candidate.incarnationId, signal);
   if (newest === undefined) return undefined;
-  const { id, dialect, serverVersion } = newest.manifest;
   // During an upgrade, such a backup waits for the turn of an upgraded host.
-  return isLaterSeries(serverVersion, await serverKinds[dialect].version(signal)) ? undefined : id;
+  return (await isTooNew(newest.manifest, signal)) ? undefined : newest.manifest.id;
 };
 
 /** Whether retention has removed the backup while it was being read. False if the store cannot be read. */

@@ -30,6 +30,20 @@ export const segmentsAlong = (
   return names;
 };
 
+/** The segments in one folder of the archive. Neither a .partial nor an unfinished upload counts. */
+export const segmentsIn = async (
+  work: Work,
+  archiveId: string,
+  folder: string,
+): Promise<readonly string[]> => {
+  const listed = await pgbackrest(
+    work,
+    'repo-ls',
+    `archive/${work.repository.stanza}/${archiveId}/${folder}`,
+  );
+  return listed.match(/^[0-9A-F]{24}(?=-[0-9a-f]{40}(\.\w+)?$)/gm) ?? [];
+};
+
 const missingAmong = async (
   work: Work,
   archiveId: string,
@@ -37,13 +51,7 @@ const missingAmong = async (
 ): Promise<readonly string[]> => {
   const missing: string[] = [];
   for (const [folder, wanted] of Map.groupBy(names, (name) => name.slice(0, 16))) {
-    const listed = await pgbackrest(
-      work,
-      'repo-ls',
-      `archive/${work.repository.stanza}/${archiveId}/${folder}`,
-    );
-    // Neither a .partial nor an unfinished upload counts.
-    const stored = new Set(listed.match(/^[0-9A-F]{24}(?=-[0-9a-f]{40}(\.\w+)?$)/gm));
+    const stored = new Set(await segmentsIn(work, archiveId, folder));
     missing.push(...wanted.filter((name) => !stored.has(name)));
   }
   return missing;

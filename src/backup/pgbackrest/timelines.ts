@@ -113,7 +113,7 @@ export interface Route {
  * After a failover, the old primary's last commits are archived only on the new timeline. So that stands for its parent's
  * moments too, once the archive has a segment of it.
  */
-const acrossFailovers = (
+export const acrossFailovers = (
   { backups }: RepositoryCatalog,
   timelines: readonly Timeline[],
 ): readonly Timeline[] => {

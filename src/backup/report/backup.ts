@@ -88,6 +88,8 @@ export interface BackupReport {
   readonly until?: Until;
   /** For `list`, and a restore with `--dry-run`: the times that can be restored, the oldest first. */
   readonly ranges?: readonly RestorableRange[];
+  /** For `list`: why the ranges could not be read. */
+  readonly rangesUnknown?: string;
   /** For `list`: what this host's server has that would not come back. */
   readonly obstacles?: readonly Obstacle[];
   /** For a finished restore of tables: each of them, and the first. */

@@ -3,11 +3,11 @@ import { columns } from '../../lib/columns.ts';
 import { showMoment } from '../../lib/moment.ts';
 import { showDuration, showSize } from '../../lib/quantity.ts';
 import { counted, type Style } from '../../lib/style.ts';
-import { type BackupReport, verifiedText } from './backup.ts';
+import { type BackupReport, rangesText, verifiedText } from './backup.ts';
 
-export const storedText = ({ backups, service, target }: BackupReport, now: number, style: Style): string => {
-  const first = backups[0]?.ended;
-  if (first === undefined) return `no backup of ${service} in ${target}`;
+export const storedText = (report: BackupReport, now: number, style: Style): string => {
+  const { backups, service, target, ranges = [], rangesUnknown } = report;
+  if (backups.length === 0) return `no backup of ${service} in ${target}`;
   const rows = backups.map(
     ({ id, type = '', ended = '', dataBytes = 0, storedBytes = 0, encrypted, problem, givenUp, ...rest }) => [
       id,
@@ -20,11 +20,11 @@ export const storedText = ({ backups, service, target }: BackupReport, now: numb
       ...(problem === undefined ? [] : [style.bad(problem)]),
     ],
   );
-  const from = showMoment(Date.parse(first) + 1_000);
-  return [
-    ...columns(rows),
-    `agent restore --to reaches the seconds from ${from} on, if the WAL has no gap: agent backup verify --logs checks that`,
-  ].join('\n');
+  const none =
+    rangesUnknown === undefined
+      ? 'agent restore --to reaches no second yet: the archive has no commit after a backup'
+      : `which seconds agent restore --to reaches is not known: ${rangesUnknown}`;
+  return [...columns(rows), ...(ranges.length > 0 ? rangesText(ranges, style) : [none])].join('\n');
 };
 
 const untilText = ({ until }: BackupReport): readonly string[] =>

@@ -1,5 +1,9 @@
 /** Sets the differences apart that the operator has accepted by name, and says what to do about the others. Pure. */
-import type { Difference } from '../report/cutover.ts';
+
+interface Named {
+  readonly name: string;
+  readonly setting?: string;
+}
 
 /** As an operator types it: `shop.orders`, `app@%`, `sql_mode`. */
 export const bareName = (name: string): string =>
@@ -8,11 +12,11 @@ export const bareName = (name: string): string =>
     .replace(/^time_zone$/, 'default_time_zone')
     .replace(/^tx_isolation$/, 'transaction_isolation');
 
-export const isAccepted = ({ name }: Difference, accepted: readonly string[] = []): boolean =>
+export const isAccepted = ({ name }: Named, accepted: readonly string[] = []): boolean =>
   accepted.map(bareName).includes(bareName(name));
 
 /** In YAML. Empty if no setting can carry one of them over. */
-export const settingsToAdd = (differences: readonly Difference[]): string => {
+export const settingsToAdd = (differences: readonly Named[]): string => {
   const pairs = differences.flatMap(({ name, setting }) =>
     setting === undefined ? [] : `${name}: ${/^\d{1,15}$/.test(setting) ? setting : JSON.stringify(setting)}`,
   );

@@ -18,3 +18,20 @@ export async function* withoutStraySemicolons(pieces: AsyncIterable<Buffer>): As
   }
   yield held;
 }
+
+const unlistedDefault = /^( {2}`.*` (?:enum|set)\(.*\?.*) DEFAULT 0x[\dA-F]+/gm;
+
+/**
+ * MySQL prints "?" for an emoji among the members of an ENUM or SET, but the real bytes as its default, and then refuses that
+ * default. Without it the table loads, and is made again exactly afterwards.
+ */
+export async function* withoutUnlistedDefaults(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let held = '';
+  for await (const piece of pieces) {
+    const text = held + piece.toString('latin1');
+    const end = text.lastIndexOf('\n') + 1;
+    held = text.slice(end);
+    yield Buffer.from(text.slice(0, end).replaceAll(unlistedDefault, '$1'), 'latin1');
+  }
+  yield Buffer.from(held, 'latin1');
+}

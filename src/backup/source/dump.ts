@@ -13,7 +13,7 @@ import { serverKinds } from '../full/kinds.ts';
 import { definitionDifferences } from '../table/compare.ts';
 import { quoted, readingStart, sessionStart, sqlName } from '../table/definition.ts';
 import { createStatement, definitionOf } from '../table/exact-definition.ts';
-import { withoutStraySemicolons } from './bodies.ts';
+import { withoutStraySemicolons, withoutUnlistedDefaults } from './bodies.ts';
 import { databasesOn, type Table, tablesOn } from './catalog.ts';
 import type { Reached } from './open.ts';
 import { copyRows } from './rows.ts';
@@ -49,7 +49,9 @@ const transfer = async (dump: Dump, what: readonly string[]): Promise<void> => {
   // In binary mode the client runs none of its own commands, such as \!, whatever the dump has.
   const into = ['--binary-mode', '--comments', '--user=root', `--socket=${socket}`, '--database=mysql'];
   const load = [...clients.load, ...common, ...into, `--init-command=${sessionStart}`];
-  await consume(load, Readable.from(withoutStraySemicolons(rows.output)), { signal }).finally(rows.end);
+  await consume(load, Readable.from(withoutUnlistedDefaults(withoutStraySemicolons(rows.output))), {
+    signal,
+  }).finally(rows.end);
 };
 
 const systemTables = async ({ ask }: Session, prefix: string): Promise<readonly string[]> =>

@@ -84,7 +84,13 @@ export const isActivationEntry = entryGuard<ActivationEntry>({
   epoch: count,
   previousClosed: z.enum(['none', 'ack', 'gone', 'lease']),
   handover: z.optional(
-    z.object({ kind: line, by: z.optional(line), why: z.optional(line), lacks: z.optional(text) }),
+    z.object({
+      kind: line,
+      by: z.optional(line),
+      why: z.optional(line),
+      lacks: z.optional(text),
+      cancellable: z.optional(z.boolean()),
+    }),
   ),
   at: line,
 });
@@ -92,6 +98,7 @@ export const isReturned = entryGuard<ReturnedEntry>({
   epoch: count,
   lacks: text,
   saved: z.optional(line),
+  cancelled: z.optional(z.boolean()),
   at: line,
 });
 export const isVoters = entryGuard<VotersEntry>({

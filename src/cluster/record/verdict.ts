@@ -1,5 +1,5 @@
 /** Says from the role record alone whether a change of primary lost acknowledged commits. Pure. */
-import type { ClaimEntry, Handover, RoleRecord } from '../../model/roles.ts';
+import type { ClaimEntry, Handover, ReturnedEntry, RoleRecord } from '../../model/roles.ts';
 import { activationOf, sameHolder } from './epochs.ts';
 
 export interface LossVerdict {
@@ -7,7 +7,7 @@ export interface LossVerdict {
   readonly because: string;
   /** Only `may-be-lost`: what the old primary had and its successor lacks. */
   readonly transactions?: string;
-  /** What the old primary had not acknowledged, and dropped when it repaired itself. */
+  /** What only the old primary had, and saved before it repaired itself. */
   readonly saved?: { readonly instance: string; readonly file: string; readonly transactions: string };
 }
 
@@ -22,6 +22,28 @@ const whyUnproved = (handover: Handover | undefined, old: string): string => {
     (handover.kind === 'unproved' && Object.hasOwn(reasons, handover.why) && reasons[handover.why]) ||
     'the successor was not proved to have every commit'
   );
+};
+
+/** The replicas prove nothing about a commit that was answered without them. Only the old primary knows of those. */
+const afterCancellable = (old: string, returned: ReturnedEntry | undefined): LossVerdict => {
+  const proof = 'the successor has all that the replicas had received';
+  if (returned === undefined)
+    return {
+      kind: 'unknown',
+      because: `${proof}; only ${old} can tell whether it answered a commit that a client had killed or cancelled`,
+    };
+  const { lacks: transactions, cancelled } = returned;
+  if (transactions === '')
+    return { kind: 'nothing-lost', because: `${old} came back with nothing that the primary lacks` };
+  if (cancelled === false)
+    return {
+      kind: 'nothing-lost',
+      because: `${proof}, and no client had killed or cancelled a commit on ${old}`,
+    };
+  const because = cancelled
+    ? `clients had killed or cancelled commits that waited on ${old}, which reports success for those`
+    : `${proof}; the rest succeeded only if a client killed or cancelled a waiting commit, and ${old} died without a record of that`;
+  return { kind: 'may-be-lost', because, transactions };
 };
 
 /** The verdict on the change to this epoch. Undefined if the epoch was never activated, or was the first. */
@@ -40,8 +62,9 @@ export const verdictOf = (record: RoleRecord, { epoch, holder }: ClaimEntry): Lo
     const what = handover.by === 'primary' ? `${old} had once it was read-only` : 'the replicas had received';
     const saved = returned?.saved && { instance: old, file: returned.saved, transactions: returned.lacks };
     return {
-      kind: 'nothing-lost',
-      because: `the successor has all that ${what}`,
+      ...(handover.cancellable
+        ? afterCancellable(old, returned)
+        : { kind: 'nothing-lost', because: `the successor has all that ${what}` }),
       ...(saved ? { saved } : {}),
     };
   }

@@ -95,7 +95,13 @@ export class Notifier {
   constructor(deps: NotifierDeps, saved: unknown) {
     this.#deps = deps;
     this.#saved = decodeAlerts(saved);
-    this.#shared = this.#saved ?? { log: [], active: [], channels: [], served: false };
+    this.#shared = this.#saved ?? {
+      log: [],
+      active: [],
+      channels: [],
+      served: false,
+      since: deps.clock.now().wall,
+    };
     this.#announced = this.#shared.log;
   }
 

@@ -60,14 +60,39 @@ const answerSigned = async (exchange: Exchange, signature: string): Promise<Answ
   return { status: 200, type: sealedType, body, authenticated: true };
 };
 
-/** For an agent of an older release. The answer is signed, but not encrypted. */
+const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
+
+/** The fields that release 0.2.0 had, and `signs`, by which an agent knows that its signature was lost on the way. */
+const olderFields =
+  words(`v signs instance address cluster incarnation ageMs digest stableForMs record acknowledged voters lastProofMs
+  closedEpochs holder paused failedSwitchover effects governor about serving`);
+const olderServerFields =
+  words(`dialect server adopted givesCopies noCopies rebuilds dataBytes lacksSince watchedSince version blank
+  executed readOnly replicatesFrom lagSeconds received halted awaitsData restoring`);
+
+const only = (fields: object, names: ReadonlySet<string>): object =>
+  Object.fromEntries(Object.entries(fields).filter(([name]) => names.has(name)));
+
+const asOfOlderRelease = (status: PeerStatus): object => ({
+  ...only(status, olderFields),
+  services: Object.fromEntries(
+    Object.entries(status.services).map(([name, fields]) => [
+      name,
+      'dialect' in fields ? only(fields, olderServerFields) : fields,
+    ]),
+  ),
+});
+
+/** For an agent of an older release, or for anybody in a cluster that one has formed. The answer is signed, but not encrypted. */
 const answerUnsigned = async (exchange: Exchange): Promise<Answer> => {
   const { view, replays, key, nonce, epoch, query, header, from = '' } = exchange;
-  if ((await view.olderAgents?.mayAskFrom(from)) !== true)
+  const isAgent = (await view.olderAgents?.mayAskFrom(from)) === true;
+  if (!isAgent && view.olderAgents?.answersAnybody?.() !== true)
     return unauthorized('only agents are answered here: ask for /peer at api.listen on this host\n');
   if (key.isWake(nonce, header(wakeHeader) ?? '') && replays.accept(nonce)) view.wake(wakeReason);
-  const status = await readStatus(view, looks(query), epoch);
-  if (status === undefined) return starting;
+  const whole = await readStatus(view, looks(query), isAgent ? epoch : undefined);
+  if (whole === undefined) return starting;
+  const status = isAgent ? whole : asOfOlderRelease(whole);
   const answer = json(200, status);
   return { ...answer, headers: { [signatureHeader]: key.sign(answer.body, nonce) } };
 };

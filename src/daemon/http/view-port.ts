@@ -36,7 +36,11 @@ export interface OwnView {
   reasons?(): Reasons;
   alerts?(): PeerStatus['alerts'];
   /** Absent: no unsigned request to `/peer` is answered. */
-  readonly olderAgents?: { update(): void; mayAskFrom(address: string): Promise<boolean> };
+  readonly olderAgents?: {
+    update(): void;
+    mayAskFrom(address: string): Promise<boolean>;
+    answersAnybody?(): boolean;
+  };
   /** Undefined until the key has been read. */
   peerKey(): PeerKey | undefined;
   wake(because: string): void;

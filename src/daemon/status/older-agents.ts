@@ -2,10 +2,12 @@
  * Decides who may ask without a signature, because an agent of an older release may be asking (the trust rule in
  * docs/internals/protocol.md). Only a member's own signed answer shows that its agent is an older one.
  */
+import * as z from 'zod';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { originOf } from '../../failover/lossless/origin.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
@@ -25,6 +27,16 @@ const probeIntervalMs = 200;
 const probeTimeoutMs = 1_000;
 /** How many requests may wait for a probe. Others are refused at once. */
 const maxWaiting = 16;
+
+const pulsarSecurity = z.object({
+  postures: z.array(z.object({ accepts: z.record(z.string(), z.unknown()) })),
+});
+
+/** Whether a service, by what it publishes, has begun to use TLS or Pulsar's tokens. */
+const isSecured = ({ serverTls, security }: JsonObject): boolean =>
+  serverTls !== undefined ||
+  pulsarSecurity.safeParse(security).data?.postures.some(({ accepts }) => Object.keys(accepts).length > 0) ===
+    true;
 
 export class OlderAgents {
   readonly #deps: OlderAgentsDeps;
@@ -60,6 +72,17 @@ export class OlderAgents {
     await Promise.allSettled(probes);
     this.#waiting -= 1;
     return isAllowed();
+  }
+
+  /** A cluster that release 0.2.0 or an earlier one has formed answered anybody, and goes on until it changes over to TLS. */
+  answersAnybody(): boolean {
+    const { facts } = this.#deps.agent;
+    const record = facts && lastKnown(facts.roles)?.value;
+    const own = Object.values(facts?.published ?? {});
+    if (record === undefined || own.length === 0 || own.some(isSecured)) return false;
+    if (record.opened.length > 0) return originOf(record) === undefined;
+    // Pulsar's record has no origin. Its services are kept from the instance metadata where a later release has set them up.
+    return (record.slots ?? []).length > 0 && own.every((fields) => fields['deniesMetadata'] !== true);
   }
 
   #note(answers: readonly PeerAnswer[], mono: number): void {

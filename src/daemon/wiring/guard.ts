@@ -9,6 +9,7 @@ import { type RenewalDeps, requestRenewal } from '../../failover/guard/renewal.t
 import type { PolledServer } from '../../failover/guard/writable-watch.ts';
 import { Prober } from '../../failover/guard/write-probe.ts';
 import { defaultTerms } from '../../failover/lease/terms.ts';
+import { lastReadingBy } from '../../host/fence/last-reading.ts';
 import { sqlFence } from '../../host/fence/sql.ts';
 import { withStopFence } from '../../host/fence/stop.ts';
 import { tmpfsLease } from '../../host/lease/tmpfs.ts';
@@ -78,7 +79,7 @@ export const guardOf = (
   const fencingPorts = {
     clock,
     fence: withStopFence(sqlFence(sql), adapters),
-    kill: serverKiller(units, processes),
+    kill: serverKiller(units, processes, lastReadingBy(sql)),
   };
   const terms = defaultTerms;
   const file = tmpfsLease(runtime);

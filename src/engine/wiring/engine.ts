@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { describeTicketHolder } from '../../cluster/restarts/tickets.ts';
 import { holdersToRemember, votersToRemember } from '../../cluster/voters/remembered.ts';
 import { serverKiller } from '../../failover/guard/kill.ts';
+import { lastReadingBy } from '../../host/fence/last-reading.ts';
 import { sqlFence } from '../../host/fence/sql.ts';
 import { withStopFence } from '../../host/fence/stop.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
@@ -118,7 +119,7 @@ export const createEngine = (options: EngineOptions): Engine => {
   const executors = makeExecutors({
     ...adapters,
     fence: withStopFence(sqlFence(adapters.sql), adapters),
-    kill: serverKiller(units, processes),
+    kill: serverKiller(units, processes, lastReadingBy(adapters.sql)),
     cloud: options.ports.cloud,
     store: storeOf(options),
     times: config.timing,

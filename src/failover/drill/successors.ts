@@ -66,6 +66,10 @@ export const successorsOf = (snapshot: SwitchoverSnapshot, settings: DrillSettin
   const why = new Map(others.map((voter) => [voter, unfit(snapshot, voter, settings.barred ?? [])]));
   const lag = ({ instance }: Voter): number =>
     publishedOf(snapshot, instance).lagSeconds ?? Number.POSITIVE_INFINITY;
+  const lacksOf = ({ instance }: Voter) => publishedOf(snapshot, instance).lacks;
+  if (others.some((voter) => why.get(voter) === undefined && lacksOf(voter).length === 0))
+    for (const voter of others.filter((one) => lacksOf(one).length > 0))
+      why.set(voter, why.get(voter) ?? `it lacks ${lacksOf(voter).join(', ')}`);
   const possible = others
     .filter((voter) => why.get(voter) === undefined)
     .toSorted((a, b) => {

@@ -3,7 +3,7 @@ import type { ClaimEntry } from '../../model/roles.ts';
 import { unionOf } from '../lossless/testimony.ts';
 import { receivedIn, type VoterReport, type VoterReports } from '../lossless/voter-reports.ts';
 import type { RoleInput } from '../role/types.ts';
-import { isGone, isLeaving, isPassive, peerOf, publishedBy } from '../role/voters.ts';
+import { isGone, isLeaving, isPassive, isUnequipped, peerOf, publishedBy } from '../role/voters.ts';
 
 const isPaused = (input: RoleInput, instance: string): boolean =>
   instance === input.self.instance ? input.paused === true : peerOf(input, instance)?.status?.paused === true;
@@ -60,6 +60,7 @@ export const candidatesOf = (
     [
       // A takeover that has put the others below a server may still make that server writable.
       !replicas.some((other) => other.replicatesFrom === one.voter.address && !other.durability?.witness),
+      isUnequipped(input, one.voter.instance),
       able.some((other) => (seriesOf(other.version) ?? 0) < (seriesOf(one.version) ?? 0)),
       !contains(holds(one), top.baseGtid),
       !complete.includes(one),

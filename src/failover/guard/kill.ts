@@ -7,15 +7,20 @@ import { OperatorError } from '../../model/errors.ts';
 import { hasEnded } from '../../model/units.ts';
 import type { FencePorts } from './fence.ts';
 
+/** Reads what the kill will erase, and returns what keeps that reading. */
+type LastReading = (...args: Parameters<FencePorts['kill']>) => Promise<() => void>;
+
 export const serverKiller =
-  (units: Units, processes: Processes): FencePorts['kill'] =>
-  async ({ unit, start }, limits) => {
+  (units: Units, processes: Processes, read?: LastReading): FencePorts['kill'] =>
+  async (server, limits) => {
+    const { unit, start } = server;
     const brief = { ...limits, deadlineMs: limits.deadlineMs / 2 };
     const [seen] = await units.states([unit], brief).catch(() => []);
     // A stopped server writes nothing. A restarted one is read-only, and may be in the middle of crash recovery.
     if (hasEnded(seen, start)) return;
+    const keep = await read?.(server, limits);
     const result = await processes.run(['systemctl', 'kill', '--signal=KILL', '--', unit], {}, limits);
-    if (succeeded(result)) return;
+    if (succeeded(result)) return keep?.();
     throw new OperatorError(
       'failed',
       `systemctl kill ${unit}: ${complaint(result)}`,

@@ -125,8 +125,8 @@ const verdictText = ({ kind, transactions }: LossVerdict): string =>
 const verdictLines = ({ verdict }: Failover): readonly string[] => {
   if (verdict === undefined) return [];
   const { because, saved } = verdict;
-  const file =
-    saved && `  never acknowledged: ${saved.transactions}; saved on ${saved.instance} in ${saved.file}`;
+  const label = verdict.kind === 'nothing-lost' ? 'never acknowledged' : 'possibly acknowledged';
+  const file = saved && `  ${label}: ${saved.transactions}; saved on ${saved.instance} in ${saved.file}`;
   return [...(file === undefined ? [] : [file]), `  verdict: ${verdictText(verdict)}; ${because}`];
 };
 

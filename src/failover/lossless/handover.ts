@@ -164,11 +164,13 @@ export const untilProved = (
 
 /** What `opened/<epoch>` says of the commits before it. */
 export const handoverOf = (
-  { local, gtid }: RoleInput,
+  { local, gtid, durability }: RoleInput,
   { opened, complete, primary }: Evidence,
   { unproved }: ClaimEntry,
 ): Handover => {
-  if (complete !== undefined) return { kind: 'complete', by: complete };
+  const isCancellable = complete === 'replicas' && durability?.cancellable === true;
+  if (complete !== undefined)
+    return { kind: 'complete', by: complete, ...(isCancellable && { cancellable: true }) };
   const lacks = primary?.executed && gtid.lacks(local.executed, primary.executed)?.join(', ');
   const why = opened.lossless === undefined ? 'async' : (unproved ?? 'takeover');
   // An entry of the role store has a size limit.

@@ -49,6 +49,8 @@ export interface LocalServer {
   readonly version?: string;
   /** Why the server acknowledges no commit, and is promoted only by an operator. */
   readonly passive?: string;
+  /** It lacks an extension, a plugin or the like that the primary has. */
+  readonly unequipped?: boolean;
   /** The id of the switchover that this host has given up. */
   readonly declined?: string;
 }
@@ -80,6 +82,8 @@ export interface OwnDurability {
   readonly origin?: Origin;
   /** This instance's epochs that are noted as over. */
   readonly released: readonly number[];
+  /** This kind of server reports success for a waiting commit that a client kills or cancels. */
+  readonly cancellable?: boolean;
 }
 
 export interface RoleInput {

@@ -24,6 +24,10 @@ export const publishedIn = (fields: JsonObject | undefined) => {
     const value = fields?.[name];
     return typeof value === 'boolean' ? value : undefined;
   };
+  const names = (name: string): readonly string[] => {
+    const value = fields?.[name];
+    return Array.isArray(value) ? value.map(String) : [];
+  };
   const { lagSeconds, delaySeconds, dataBytes, elects, port } = fields ?? {};
   return {
     dialect: text('dialect'),
@@ -59,6 +63,10 @@ export const publishedIn = (fields: JsonObject | undefined) => {
     leased: flag('leased') === true,
     /** Why it acknowledges no commit, and is promoted only by an operator. */
     passive: text('passive'),
+    /** What the data or the primary has, and this server cannot offer. It is promoted only if no other can be. */
+    lacks: names('lacks'),
+    /** The settings whose effective values are not the primary's. */
+    differs: names('differs'),
     /** How far it stays behind the primary on purpose. */
     delaySeconds: typeof delaySeconds === 'number' ? delaySeconds : undefined,
     /** It is an old primary that repairs itself. */
@@ -97,6 +105,11 @@ export const serverIn = (services: PeerStatus['services'] = {}) =>
 export const isPassive = (input: RoleInput, instance: string): boolean =>
   (instance === input.self.instance ? input.local : publishedBy(peerOf(input, instance), input.service))
     .passive !== undefined;
+
+export const isUnequipped = (input: RoleInput, instance: string): boolean =>
+  instance === input.self.instance
+    ? input.local.unequipped === true
+    : publishedBy(peerOf(input, instance), input.service).lacks.length > 0;
 
 /** The replication lag of a host's server, s. Infinite if its replication does not run. */
 export const lagOf = (services: PeerStatus['services']): number => {

@@ -32,13 +32,17 @@ const rankOf = (snapshot: SwitchoverSnapshot, voter: Voter): readonly number[] =
     list?.members.find(({ id }) => id === instance),
   );
   const isNew = own?.inServiceSince !== undefined && facts.at.wall - own.inServiceSince < registrationMs;
+  const { wants = [], scheduled } = statuses.get(voter.instance)?.governor ?? {};
   return [
+    Number(publishedOf(snapshot, voter.instance).lacks.length > 0),
     -(statuses.get(voter.instance)?.notice?.time ?? Number.MAX_SAFE_INTEGER),
     Number(list?.balanced === true && (own?.launching === true || isNew)),
     // An instance refresh replaces the hosts from before its start.
     ofPrimary?.lifecycle === 'leaving' ? -(own?.launched ?? 0) : 0,
     // The group may still abandon it.
     Number(own?.launching === true),
+    // As the primary, it would need another switchover for its restart.
+    Number(wants.length > 0 || scheduled === true),
     publishedOf(snapshot, voter.instance).lagSeconds ?? 0,
   ];
 };
@@ -151,6 +155,25 @@ const objection = (snapshot: SwitchoverSnapshot, voter: Voter): readonly Objecti
   return because === undefined ? [] : [{ because: `${nameOfVoter(voter)}: ${because}`, remedy }];
 };
 
+/** Objects only while another voter will do. */
+const unequipped = (snapshot: SwitchoverSnapshot, voter: Voter): readonly Objection[] => {
+  const lacksOf = ({ instance }: Voter) => publishedOf(snapshot, instance).lacks;
+  const better = snapshot.list.members.find(
+    (other) =>
+      other.instance !== snapshot.writer.instance &&
+      lacksOf(other).length === 0 &&
+      objection(snapshot, other).length === 0,
+  );
+  return lacksOf(voter).length === 0 || better === undefined
+    ? []
+    : [
+        {
+          because: `${nameOfVoter(voter)}: it lacks ${lacksOf(voter).join(', ')}`,
+          remedy: `install that there, or use --to ${better.instance}`,
+        },
+      ];
+};
+
 interface Refused {
   readonly reasons: readonly Objection[];
 }
@@ -172,7 +195,7 @@ const named = (snapshot: SwitchoverSnapshot, target: string): Voter | Refused =>
         { because: `${nameOfVoter(voter)} is already the primary`, remedy: 'name another host with --to' },
       ],
     };
-  const reasons = objection(snapshot, voter);
+  const reasons = [...objection(snapshot, voter), ...unequipped(snapshot, voter)];
   return reasons.length === 0 ? voter : { reasons };
 };
 

@@ -1,8 +1,10 @@
 /** The packages, accounts, directories and files of a described service. Pure. */
+
 import { dirname } from 'node:path';
 import { secretKeysIn, secretText } from '../../config/secret-text.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import type { DirectoryWant, FileWant, Want } from '../../model/want.ts';
+import { packageWants } from '../common/packages.ts';
 import { ownerOf } from '../common/places.ts';
 import type { Observed } from './observed.ts';
 import { foldersOf, type Input, pathOf } from './places.ts';
@@ -91,7 +93,7 @@ export const prerequisiteWants = (input: Input, groups: Groups): readonly Want[]
   const { packages, user } = input.options;
   const because = `${input.service} needs it`;
   const software: readonly Want[] = [
-    ...packages.map((one): Want => ({ kind: 'package', anyOf: [one].flat(), because })),
+    ...packageWants(packages, because),
     ...(user === undefined
       ? []
       : [{ kind: 'user', name: user, home: foldersOf(input).data, because } as const]),

@@ -1,10 +1,11 @@
 /** Writes the psql script that applies the files of a task. All that can refuse the task comes before its first file. Pure. */
 import { dirname } from 'node:path';
 import { baselineScript } from './sql/baseline.ts';
-import type { Migration } from './sql/migration.ts';
+import type { Migration, Refusal } from './sql/migration.ts';
 import { literal, quoted, refuse } from './sql/psql.ts';
 import {
   fileRows,
+  flatMark,
   insert,
   isOwn,
   isSameTarget,
@@ -19,6 +20,8 @@ interface Migrations {
   readonly task: string;
   readonly files: readonly Migration[];
   readonly hasBaseline: boolean;
+  /** Refuses the task, unless release 0.2.0 has applied it to this database. */
+  readonly unfit?: Refusal | undefined;
   /** A folder for the copy of a file without its undo part, under the file's whole path. The script makes and removes it. */
   readonly scratch: string;
   /** How to make the agent read the files again. */
@@ -63,6 +66,13 @@ const refuseDoubtful = refuse(
   'remedy',
   `FROM ${fileRows} WHERE because IS NOT NULL AND NOT EXISTS (SELECT FROM ${table} r WHERE ${isOwn} AND (r.file, r.sha256) = (f.file, f.sha256)) ORDER BY at`,
 );
+
+const refuseUnfit = ({ because, remedy }: Refusal): string =>
+  refuse(
+    literal(because),
+    literal(remedy),
+    `WHERE NOT EXISTS (SELECT FROM ${table} r WHERE ${isOwn} AND file = ${flatMark})`,
+  );
 
 /** Sets `hostkeel_path` to the file that will run. Only the text that was read and validated may run. */
 const locate = ({ scratch, reload }: Migrations, { path, sha256, undo }: Migration): string => {
@@ -143,7 +153,8 @@ export const sqlScript = (given: Migrations): string => `\\set ON_ERROR_STOP on
 SET client_min_messages = warning;
 ${lock}
 BEGIN;
-${openRecords(given.service, given.task)}
+${openRecords(given.service, given.task, given.unfit !== undefined)}
+${given.unfit ? refuseUnfit(given.unfit) : ''}
 ${refuseUnfinished}
 ${takeOver}
 ${refuseChanged}

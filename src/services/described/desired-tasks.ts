@@ -16,7 +16,6 @@ import { sqlScript } from './desired-sql.ts';
 import type { TaskContent, TasksSeen } from './observed.ts';
 import type { Task } from './options.ts';
 import { type Environment, environmentOf, foldersOf, type Input, runsAs, withSecrets } from './places.ts';
-import type { Migration } from './sql/migration.ts';
 
 /**
  * The folder that records finished tasks. It is with the data, so that tasks run again on an empty disk, and not on a disk
@@ -87,7 +86,7 @@ const targetOf = (environment: Environment): readonly string[] => [
 const psql = (
   input: Input,
   task: Task,
-  files: readonly Migration[],
+  { files, unfit }: Extract<TaskContent, { readonly kind: 'sql' }>,
   environment: Environment,
 ): Run | undefined => {
   if (environment['DATABASE_URL'] === undefined) return undefined;
@@ -100,6 +99,7 @@ const psql = (
         service: input.service,
         task: task.name,
         files,
+        unfit: unfit && { ...unfit, remedy: `${unfit.remedy}; then ${reloadOf(input)}` },
         hasBaseline: task.baseline !== undefined,
         scratch: `${doneFolder(input)}/up`,
         reload: reloadOf(input),
@@ -134,9 +134,7 @@ const wantsOf = (
   const secrets = lastKnown(facts.secrets)?.value;
   const environment = { ...environmentOf(input, secrets), ...withSecrets(task.environment ?? {}, secrets) };
   const run =
-    seen.kind === 'sql'
-      ? psql(input, task, seen.files, environment)
-      : { argv: task.command ?? [], environment };
+    seen.kind === 'sql' ? psql(input, task, seen, environment) : { argv: task.command ?? [], environment };
   if (run === undefined)
     return [
       cannot(
@@ -155,6 +153,7 @@ const wantsOf = (
     seen.files.map(({ name, sha256 }) => [name, sha256]),
     identitiesOf(input, facts).map(([, identity]) => identity),
     database,
+    ...(seen.kind === 'sql' && seen.unfit ? ['flat'] : []),
   ];
   // The service's folders count by their kind, so a new name for the service runs nothing again.
   const { data, settings } = foldersOf(input);

@@ -38,7 +38,9 @@ const treesOf = (task: Task): readonly Tree[] =>
 const read = async (files: Files, task: Task): Promise<TaskContent> => {
   if (task.sql === undefined) return { kind: 'inputs', files: await inputFiles(files, task.inputs ?? []) };
   const found = await readMigrations(files, task, task.sql);
-  return 'because' in found ? { kind: 'refused', ...found } : { kind: 'sql', files: found };
+  if (!('because' in found)) return { kind: 'sql', files: found };
+  const flat = await readMigrations(files, task, task.sql, true);
+  return 'because' in flat ? { kind: 'refused', ...found } : { kind: 'sql', files: flat, unfit: found };
 };
 
 /** The records of those of a service's tasks that are commands. */

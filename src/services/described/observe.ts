@@ -152,6 +152,26 @@ export const observe = async (
 
 const running = defineCheck('process', 'process', 'active', 'that it answers');
 
+const tasksRead = defineCheck('tasks', 'process', 'that all files of SQL tasks count', 'that they have run');
+
+/** Warns of a SQL task that has run on the files that release 0.2.0 saw. */
+const flatTaskVerdicts = async (input: Input, base: BaseFacts, { files }: ServicePorts) => {
+  const hasSql = input.options.tasks.some(({ sql }) => sql !== undefined);
+  if (!hasSql || base.state.stages[input.service]?.result !== 'completed') return [];
+  const contents = (await observeTasks(input, base, files)).files.map((one) => lastKnown(one)?.value);
+  const at = contents.findIndex((one) => one?.kind === 'sql' && one.unfit !== undefined);
+  const content = contents[at];
+  if (content?.kind !== 'sql' || content.unfit === undefined) return [];
+  const found = `the task ${input.options.tasks[at]?.name} runs only the .sql files directly in its folder, as release 0.2.0 did`;
+  const { because, remedy } = content.unfit;
+  return [
+    {
+      ...tasksRead('pass', found, because),
+      warning: { kind: 'limits' as const, because: `${found}: ${because}`, remedy },
+    },
+  ];
+};
+
 export const check: Check<Options> = async (input, base, ports, ctx) => {
   const unit = unitIn(input);
   const manager = input.config.foreground === undefined ? 'systemd' : 'agent up';
@@ -164,6 +184,7 @@ export const check: Check<Options> = async (input, base, ports, ctx) => {
       return [{ ...unitStateVerdict(running, seen, manager), ...(warning && { warning }) }];
     }),
     runChecks({ ...checked(input, base), unit, checks: input.options.checks }, base, ports, ctx),
+    timed(input.service, () => flatTaskVerdicts(input, base, ports)),
   ]);
   return verdicts.flat();
 };

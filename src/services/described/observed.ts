@@ -14,7 +14,8 @@ export interface TaskFile {
 
 export type TaskContent =
   | { readonly kind: 'inputs'; readonly files: readonly TaskFile[] }
-  | { readonly kind: 'sql'; readonly files: readonly Migration[] }
+  /** With `unfit`, the task runs only on a database where release 0.2.0 has applied it, and on the files that this saw. */
+  | { readonly kind: 'sql'; readonly files: readonly Migration[]; readonly unfit?: Refusal }
   | ({ readonly kind: 'refused' } & Refusal);
 
 export interface TasksSeen {

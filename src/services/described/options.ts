@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { envFileSchema } from '../../config/env-files.ts';
 import { duration, name, parsed, size } from '../../config/values.ts';
 import { defaultRestart, type Restart } from '../../model/program.ts';
+import { packageList } from '../common/packages.ts';
 import { checkSchema } from './checks/index.ts';
 import { mistakesOf } from './mistakes.ts';
 import { account, command, cpus, environment, folder, mode, path, policy, scalar, word } from './values.ts';
@@ -82,10 +83,6 @@ const unit = parsed(
   },
 );
 
-const packageName = z
-  .string()
-  .regex(/^[A-Za-z0-9][\w.+-]*$/, 'expected the name of one package, without a version');
-
 const task = z.strictObject({
   name: name('a name').describe('the name of the task, unique within the service'),
   command: command.optional().describe('the command that the task runs; a task has either command or sql'),
@@ -115,8 +112,7 @@ const task = z.strictObject({
 });
 
 const shape = z.strictObject({
-  packages: z
-    .array(z.union([packageName, z.array(packageName).min(1)]))
+  packages: packageList
     .default([])
     .describe(
       'packages to install; a nested list names alternatives, of which the first available is installed',

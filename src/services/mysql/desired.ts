@@ -20,7 +20,7 @@ import { isMember, isServing, serviceWants } from './desired/service-stage.ts';
 import { refuse } from './desired/steps.ts';
 import { chooseDialect, dialects } from './dialect/index.ts';
 import type { Observed } from './observed.ts';
-import type { MysqlOptions } from './options.ts';
+import { type MysqlOptions, packagesOf } from './options.ts';
 import { neededPurposes } from './replication/desired/accounts.ts';
 import { serverViewOf } from './replication/desired/role-input.ts';
 import { evidenceOf, fencingWants, resignStageWants, roleWants } from './replication/desired/role-stage.ts';
@@ -97,7 +97,7 @@ export const render = (
   { options, config }: ProfileInput<MysqlOptions>,
   { host, identity, incarnation }: SampleHost,
 ): readonly FileWant[] => {
-  const name = chooseDialect(options.dialect, { mariadb: false, mysql: false }, options.packages);
+  const name = chooseDialect(options.dialect, { mariadb: false, mysql: false }, packagesOf(options).server);
   // Without the option the mode depends on a record, which a sample host lacks.
   const mode = tlsModeOf(options, undefined) ?? 'off';
   return settingsFiles({

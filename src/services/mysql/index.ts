@@ -9,6 +9,7 @@ import { sourceKey } from '../../model/source.ts';
 import { upgradeUnit } from '../../model/upgrade.ts';
 import { actionAdvice } from '../common/replication/actions.ts';
 import { coordinatorStages } from '../common/replication/coordinator.ts';
+import { publishEquipment } from '../common/replication/equipment.ts';
 import { tagsOf } from '../common/replication/follow-up-options.ts';
 import { publishRewind } from '../common/replication/rewind.ts';
 import { dnsNameOf } from '../common/replication/route53.ts';
@@ -169,6 +170,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
     ...publishTls(input, facts, observed),
     ...publishElection(input, facts, observed),
     ...publishPassive(input, facts, lastKnown(observed.server)?.value),
+    ...publishEquipment(input.service, facts, observed.equipment, lastKnown(observed.server)?.value),
     ...publishSource(input.options, observed),
     ...publishRejoin(input, facts, observed),
     ...publishUpgrade(input.service, facts, observed, () => ({

@@ -27,9 +27,11 @@ import type { Dialect } from './dialect/dialect.ts';
 import { chooseDialect, dialects } from './dialect/index.ts';
 import { isPortTaken, observeConfinement, observePackage } from './observe-host.ts';
 import type { Observed, ServerState } from './observed.ts';
-import type { MysqlOptions } from './options.ts';
+import { type MysqlOptions, packagesOf } from './options.ts';
 import { observeTurn } from './readers/observe.ts';
+import { observeKilledCommits } from './rejoin/killed-commits.ts';
 import { observeApplierBlockers, observeBlockers } from './replication/blockers.ts';
+import { observeEquipment } from './replication/equipment.ts';
 import { observeWitness } from './replication/observe-witness.ts';
 import { watchedSince } from './replication/watched.ts';
 import { readServerState } from './server-state.ts';
@@ -67,7 +69,7 @@ export const observedDialect = async (ports: ServicePorts, options: MysqlOptions
     isThere(ports, dialects.mysql.binary),
   ]);
   const installed = { mariadb, mysql };
-  const name = chooseDialect(options.dialect, installed, options.packages);
+  const name = chooseDialect(options.dialect, installed, packagesOf(options).server);
   return { dialect: dialects[name], installed: installed[name] };
 };
 
@@ -225,6 +227,10 @@ export const observe = async (
           ...(blockers && { blockers }),
           ...(applierBlockers && { applierBlockers }),
           ...observeSourceServers(options, base, ports, whole.value),
+          ...(dialect.name === 'mariadb' && {
+            killedCommits: observeKilledCommits(ports.sql, options.socket, run.start, whole.value),
+          }),
+          ...(isMember && { equipment: observeEquipment(ports.sql, options.socket, base.at.mono) }),
           lacking: await observeLacking(input, base, ports),
           ...(marker?.kind === 'ok'
             ? await observeWitness(

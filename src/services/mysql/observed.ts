@@ -8,6 +8,7 @@ import type { Inquiry } from '../../model/switchover.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { UpgradeProgress } from '../../model/upgrade.ts';
 import type { Parsed } from '../common/marker-file.ts';
+import type { Equipment } from '../common/replication/equipment.ts';
 import type { Requirement } from './accounts/requirement.ts';
 import type { Contents } from './contents/observed.ts';
 import type { InitRecord, Marker } from './datadir/marker.ts';
@@ -251,6 +252,15 @@ export interface Blockers extends Blocking {
   readonly behind?: true;
 }
 
+/** What is known of the commits that the server answered without a replica, in its last start as the primary. */
+export interface KilledCommits {
+  /** What it had executed when their count last changed, or was first read. */
+  readonly upTo: string;
+  readonly hadSome: boolean;
+  /** Whether there were more after that. Absent if it died unasked. */
+  readonly later?: boolean;
+}
+
 export interface Observed {
   readonly dialect: DialectName;
   /** The server's program is there. */
@@ -317,6 +327,10 @@ export interface Observed {
   readonly applierBlockers?: Blocking;
   /** The content of the file that holds Orchestrator back. */
   readonly hold?: string;
+  /** Absent until it has been read. */
+  readonly equipment?: Equipment | undefined;
+  /** Only MariaDB, once this agent has seen it as the primary. */
+  readonly killedCommits?: KilledCommits | undefined;
   /** Events, tables and accounts in the server; absent while it does not answer. */
   readonly contents?: Contents;
   /** Messages about lines that must be removed from a server's option files before it is adopted. */

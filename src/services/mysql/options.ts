@@ -8,6 +8,7 @@ import type { AgentConfig } from '../../model/config.ts';
 import type { Elects } from '../../model/election.ts';
 import { docPage } from '../../model/remedies.ts';
 import { absolute, port } from '../common/options.ts';
+import { packageList } from '../common/packages.ts';
 import { followUpFields, namedTwice } from '../common/replication/follow-up-options.ts';
 import { windowOption } from '../common/replication/maintenance-option.ts';
 import { tlsOption } from '../common/tls-option.ts';
@@ -31,16 +32,22 @@ const probe = z.strictObject({
 
 const setting = z.union([z.string(), z.number(), z.boolean()]);
 
+const serverPackages = z.array(z.string().min(1)).min(1);
+
 export const optionsSchema = z.strictObject({
   dialect: z
     .enum(['auto', 'mariadb', 'mysql'])
     .default('auto')
     .describe('auto: what is installed, else what packages names, else MariaDB'),
   packages: z
-    .array(z.string().min(1))
-    .min(1)
+    .union([
+      serverPackages,
+      z.strictObject({ server: serverPackages.optional(), also: packageList.optional() }),
+    ])
     .optional()
-    .describe("server packages; the first one that the host's repositories have is installed"),
+    .describe(
+      "server packages, of which the first that the host's repositories have is installed; or { server: […], also: […] }, to install plugins beside it",
+    ),
   socket: absolute.default('/run/mysqld/mysqld.sock').describe("the server's Unix socket"),
   datadir: absolute
     .default('/var/lib/mysql')
@@ -128,6 +135,9 @@ export const optionsSchema = z.strictObject({
 });
 
 export type MysqlOptions = z.output<typeof optionsSchema>;
+
+export const packagesOf = ({ packages }: MysqlOptions) =>
+  Array.isArray(packages) ? { server: packages, also: [] } : { ...packages };
 
 /** The variable's name without its prefix. A prefix changes how the value is taken, not which variable it is. */
 const withoutPrefix = (key: string): string => variableName(key).replace(/^(loose|maximum)_/, '');

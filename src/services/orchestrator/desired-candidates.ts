@@ -100,6 +100,30 @@ const unfitness = (input: CandidatesInput, host: string): Unfit | undefined => {
   return { because: `no agent of ${peer?.instance ?? host} ${says}`, afterMs: unreachableMs };
 };
 
+/** A server that lacks something is barred while another replica will do. */
+const unequipped = (input: CandidatesInput, host: string): Unfit | undefined => {
+  const { facts, self, voters } = input;
+  const serverAt = (address: string) =>
+    serverIn(
+      address === self
+        ? facts.published
+        : facts.peers.find((peer) => peer.address === address)?.status?.services,
+    );
+  const { lacks } = serverAt(host);
+  const willDo = ({ address }: Voter): boolean => {
+    const other = serverAt(address);
+    return (
+      other.readOnly === true &&
+      Boolean(other.replicatesFrom) &&
+      other.lacks.length === 0 &&
+      !unfitness(input, address)
+    );
+  };
+  return lacks.length > 0 && voters.some(willDo)
+    ? { because: `${host} lacks ${lacks.join(', ')}`, afterMs: 0 }
+    : undefined;
+};
+
 const register = (
   { caller }: CandidatesInput,
   server: Pick<SeenServer, 'address'>,
@@ -123,7 +147,7 @@ const outcomeOf = (input: CandidatesInput, server: Pick<SeenServer, 'address'>):
   const { host, port } = server.address;
   const now = facts.at.wall;
   const before = notedOf(input, host);
-  const unfit = unfitness(input, host);
+  const unfit = unfitness(input, host) ?? unequipped(input, host);
   const seen = instances.find(({ Key }) => Key.Hostname === host && Key.Port === port);
   const rule = seen?.PromotionRule;
   if (unfit === undefined) {

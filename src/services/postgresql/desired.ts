@@ -7,6 +7,7 @@ import type { DesiredStage, FileWant, Want } from '../../model/want.ts';
 import { programWants } from '../common/desired-program.ts';
 import { ownStage, sideStage } from '../common/desired-stage.ts';
 import { note } from '../common/desired-steps.ts';
+import { packageWants } from '../common/packages.ts';
 import { ownerOf } from '../common/places.ts';
 import { refuse, waitFor } from '../common/wants.ts';
 import { beforeCreating } from './backup/desired.ts';
@@ -143,6 +144,9 @@ const readyWants = (own: Own): readonly Want[] => {
   return [...reloadWants(own), ...loginWants(input, facts, { binaries, marker, login, answer })];
 };
 
+const replacedText =
+  'its package was replaced, and new sessions would load libraries that do not fit the running server';
+
 const serverWants = (own: Own, lines: Lines): readonly Want[] => {
   const { input, facts, observed, disk, binaries } = own;
   const { state } = facts;
@@ -153,7 +157,16 @@ const serverWants = (own: Own, lines: Lines): readonly Want[] => {
   const { files, reads } = filesOf(input, disk, own.member?.lines?.(single) ?? single, unit);
   const program = programOf(input, binaries.bin);
   const asMember = own.member?.running?.(program, reads);
-  const running = asMember ?? programWants(input, { program, reads, bootId: facts.host.bootId });
+  const running =
+    asMember ??
+    programWants(input, { program, reads, bootId: facts.host.bootId }).map((want) =>
+      want.kind === 'unit' && observed.isReplaced
+        ? {
+            ...want,
+            again: { restart: want.restart, restartBecause: want.restartBecause, because: replacedText },
+          }
+        : want,
+    );
   // What was observed says nothing of a server that is about to restart, and its dependents must wait for it.
   const restarts =
     state.rejected?.[input.service] === undefined &&
@@ -181,6 +194,25 @@ const portWants = (input: Input, { isPortTaken }: Observed): readonly Want[] => 
   return isPortTaken ? [refuse(`another program listens on port ${port}`, remedy)] : [];
 };
 
+/** Installs `packages`. That is done in every pass, so the libraries are looked for again in the next. */
+export const extensionWants = (
+  { service, options }: Input,
+  { missingPreloads = [] }: Observed,
+): readonly Want[] => [
+  ...packageWants(options.packages ?? [], 'the option packages names it'),
+  ...missingPreloads.map((name): Want => {
+    const because = `shared_preload_libraries names ${name}, which is not installed`;
+    return options.packages === undefined
+      ? refuse(because, `add its package to services.${service}.options.packages`)
+      : waitFor(
+          'local',
+          `the library ${name} is installed`,
+          options.packages.flat(),
+          `${because}: is its package among these?`,
+        );
+  }),
+];
+
 /** New settings are checked in a stage of their own. While PostgreSQL refuses them, the server runs with the previous ones. */
 const ownStages = (own: Own): readonly DesiredStage[] => {
   const { input, facts, observed, disk, binaries } = own;
@@ -190,7 +222,12 @@ const ownStages = (own: Own): readonly DesiredStage[] => {
   const before = withoutTlsLines(input, parseWritten(disk.files.record.text)?.settings);
   const name = before === undefined ? service : `${service}/options`;
   const isNew = before === undefined || changedSettings(before, lines.settings).length > 0;
-  const check = isNew ? checkWants(input, name, facts, binaries, lines) : [];
+  const check = isNew
+    ? [
+        ...(observed.missingPreloads ? extensionWants(input, observed) : []),
+        ...checkWants(input, name, facts, binaries, lines),
+      ]
+    : [];
   if (before === undefined || check.length === 0)
     return [ownStage(input, [], [...first, ...check, ...serverWants(own, lines)])];
   const canWait =
@@ -209,6 +246,14 @@ const tlsStages = (input: Input, { tls }: Observed): readonly DesiredStage[] => 
   const { service } = input;
   const side = sideStage({ service, name: `${service}/tls`, timeoutMs: 60_000 }, problemWants(input, tls));
   return [{ ...side, required: ownStage(input, [], []).required }];
+};
+
+/** A package that cannot be installed does not keep a server from running. */
+const packageStages = (input: Input, observed: Observed): readonly DesiredStage[] => {
+  const [{ service }, wants] = [input, extensionWants(input, observed)];
+  return wants.length === 0
+    ? []
+    : [sideStage({ service, name: `${service}/packages`, timeoutMs: 60_000 }, wants)];
 };
 
 /** Three members that ran as single servers would be three primaries. */
@@ -251,11 +296,13 @@ export const desired = (
     return [
       ...ownStages({ input, facts, observed, disk, binaries, marker: ownership.marker, member }),
       ...tlsStages(input, observed),
+      ...packageStages(input, observed),
     ];
   const create = createWants(input, facts, binaries);
   return only(
     ...portWants(input, observed),
     ...groundWants(input, disk),
+    ...extensionWants(input, observed),
     ...checkWants(input, input.service, facts, binaries, linesOf(input, facts.host)),
     folderWant(input),
     ...(member?.creating(create) ?? beforeCreating(input, facts, observed.backups, create)),

@@ -8,6 +8,7 @@ import { lastKnown, unknown } from '../../model/reading.ts';
 import { attempt, listIf, missingOf, unitOf, within } from '../common/observe.ts';
 import { memberTlsMode, sslModeOf, tlsModeOf } from './desired-tls.ts';
 import { fileNames } from './edits.ts';
+import { missingPreloads } from './libraries.ts';
 import { type Login, usableLogin } from './login.ts';
 import { type Disk, type LoginAnswer, type Observed, parseDataMarker } from './observed.ts';
 import type { Input } from './options.ts';
@@ -161,6 +162,12 @@ const isListening = async (port: number, { lines }: ServicePorts, ctx: CallConte
   return !['refused', 'unreachable', 'unconnected'].includes(kind);
 };
 
+/** dpkg renames a new file over the program, and keeps the package's mtime. */
+const runsDeletedProgram = async (pid: number | undefined, files: Files): Promise<boolean> => {
+  const maps = pid === undefined ? undefined : await files.read(`/proc/${pid}/maps`).catch(() => undefined);
+  return /\/bin\/postgres \(deleted\)$/m.test(maps ?? '');
+};
+
 export const observe = async (
   input: Input,
   base: BaseFacts,
@@ -201,5 +208,20 @@ export const observe = async (
       ? logIn.bind(null, binaries, places.port, wanted, ports, ctx)
       : undefined;
   const login = await (ask && tls ? verifiedLogin(input, ask) : ask?.({ PGSSLMODE: 'allow' }));
-  return { unit, disk: { ...seen, value: disk }, binaries, others, isPortTaken, login, tls };
+  const isReplaced =
+    isUp &&
+    !input.options.replication &&
+    (await runsDeletedProgram(lastKnown(unit)?.value.mainPid, ports.files));
+  const absent = binaries && (await missingPreloads(input, binaries, ports, ctx));
+  return {
+    unit,
+    disk: { ...seen, value: disk },
+    binaries,
+    others,
+    isPortTaken,
+    login,
+    tls,
+    ...(isReplaced && { isReplaced }),
+    ...(absent?.length && { missingPreloads: absent }),
+  };
 };

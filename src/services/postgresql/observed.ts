@@ -82,6 +82,10 @@ export interface Observed {
   readonly others: readonly Binaries[];
   /** Another program listens on the port. */
   readonly isPortTaken: boolean;
+  /** A single server runs a program that has since been replaced on disk. */
+  readonly isReplaced?: boolean;
+  /** The entries of the setting shared_preload_libraries that are not installed. */
+  readonly missingPreloads?: readonly string[];
   /** Absent if no login was tried: the server is not up, or the secret has no usable login. */
   readonly login: LoginAnswer | undefined;
   /** Absent while TLS is off. */

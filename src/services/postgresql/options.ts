@@ -6,6 +6,7 @@ import { managedByAgent } from '../../config/profiles.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { docPage } from '../../model/remedies.ts';
 import { memory, port } from '../common/options.ts';
+import { packageList } from '../common/packages.ts';
 import { followUpFields } from '../common/replication/follow-up-options.ts';
 import { windowOption } from '../common/replication/maintenance-option.ts';
 import { tlsOption, tlsSettingsOf } from '../common/tls-option.ts';
@@ -54,6 +55,9 @@ export const optionsSchema = z.strictObject({
   ),
   directory: path.optional().describe('the folder or mount point that holds the data, in `data` below it'),
   bin: path.optional().describe('the folder of postgres, initdb and psql; no package is installed then'),
+  packages: packageList
+    .optional()
+    .describe('further packages to install, such as those of extensions; a nested list names alternatives'),
   locale: z
     .string()
     .regex(/^[\w.@-]+$/, 'the name of a locale')

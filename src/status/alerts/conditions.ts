@@ -1,6 +1,7 @@
 /** What is worth an alert, as one host sees it. The texts leave the cluster, so they quote no server and no program. Pure. */
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { activationOf, lastFailover } from '../../cluster/record/epochs.ts';
+import { verdictOf } from '../../cluster/record/verdict.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { freeRatioOf, lowFreeRatio } from '../../model/disk-space.ts';
 import type { Overview } from '../../model/overview.ts';
@@ -18,11 +19,22 @@ export interface HostView {
   /** The other instances whose agents answer. */
   readonly answering: readonly string[];
   readonly served: boolean;
+  /** When this host began to watch. What happened before is for the hosts that saw it. */
+  readonly since?: number | undefined;
   readonly wall: number;
 }
 
 export interface Condition extends Pick<Alert, 'key' | 'summary' | 'remedy' | 'service' | 'instance'> {
-  readonly kind: 'failover' | 'down' | 'quorum' | 'redundancy' | 'durability' | 'source' | 'backup' | 'disk';
+  readonly kind:
+    | 'failover'
+    | 'loss'
+    | 'down'
+    | 'quorum'
+    | 'redundancy'
+    | 'durability'
+    | 'source'
+    | 'backup'
+    | 'disk';
   readonly severity: 'warning' | 'critical';
   /** Undefined: an alert may neither fire nor end. */
   readonly holds: boolean | undefined;
@@ -31,16 +43,23 @@ export interface Condition extends Pick<Alert, 'key' | 'summary' | 'remedy' | 's
 }
 
 /** Any host can tell that these have ended. The others need the host that reported them. */
-export const clusterKinds: readonly string[] = ['failover', 'down', 'redundancy', 'durability'];
+export const clusterKinds: readonly string[] = ['failover', 'loss', 'down', 'redundancy', 'durability'];
 
 const nameOf = ({ overview }: HostView, id: string): string =>
   overview.members.find(({ instance }) => instance === id)?.name ?? id;
 
-/** An older failover is not sent when notifications are turned on. */
+/** An agent that was away for longer reports nothing of that time. */
 const recentMs = 3_600_000;
 
+const eventAt = (
+  { wall, since = 0 }: HostView,
+  number: number,
+  startedAt: number,
+): Pick<Condition, 'event'> =>
+  startedAt >= since && wall - startedAt < recentMs ? { event: { number, startedAt } } : {};
+
 const failover = (view: HostView): readonly Condition[] => {
-  const { record, overview, wall } = view;
+  const { record, overview } = view;
   const last = record && lastFailover(record);
   if (record === undefined || last === undefined) return [];
   const [from, to] = record.writers
@@ -49,7 +68,11 @@ const failover = (view: HostView): readonly Condition[] => {
     .slice(-2)
     .map(({ holder }) => nameOf(view, holder.instance));
   const [isComplete, startedAt] = [last.handover?.kind === 'complete', Date.parse(last.at)];
-  const commits = isComplete ? 'No acknowledged commit was lost.' : 'The last commits may be lost.';
+  const isCancellable = last.handover?.kind === 'complete' && last.handover.cancellable;
+  const kept = isCancellable
+    ? 'It has every commit that a replica had received.'
+    : 'No acknowledged commit was lost.';
+  const commits = isComplete ? kept : 'The last commits may be lost.';
   return [
     {
       key: `failover/${view.incarnation}`,
@@ -58,9 +81,51 @@ const failover = (view: HostView): readonly Condition[] => {
       summary: `The primary failed over from ${from} to ${to}. ${commits}`,
       remedy: 'agent failovers',
       holds: overview.outcome === 'pass' || overview.survives === true ? false : undefined,
-      ...(wall - startedAt < recentMs && { event: { number: last.epoch, startedAt } }),
+      ...eventAt(view, last.epoch, startedAt),
     },
   ];
+};
+
+/** How long an old primary may take to report, ms. */
+const verdictMs = 600_000;
+/** Nothing undoes a loss, so its alert ends by time, ms. */
+const lossAlertMs = 86_400_000;
+
+/** Verdicts that stay unknown, or that turn out worse than the failover's own alert has said. */
+const losses = (view: HostView): readonly Condition[] => {
+  const { record, wall } = view;
+  const newest = record?.writers.slice(-10) ?? [];
+  return newest.flatMap((claim): readonly Condition[] => {
+    const { epoch, holder } = claim;
+    const [opened, returned] = [
+      record && activationOf(record, epoch),
+      record?.returned?.find((one) => one.epoch === epoch),
+    ];
+    if (record === undefined || opened === undefined) return [];
+    const kind = verdictOf(record, claim)?.kind;
+    const due =
+      kind === 'unknown' ? Date.parse(opened.at) + verdictMs : Date.parse(returned?.at ?? opened.at);
+    const isNews = kind === 'unknown' || (kind === 'may-be-lost' && opened.handover?.kind === 'complete');
+    if (!isNews || (kind === 'unknown' && wall < due) || wall - due > lossAlertMs) return [];
+    const failed = `the failover to ${nameOf(view, holder.instance)}`;
+    const summary = returned?.cancelled
+      ? `Commits may be lost in ${failed}: clients had killed or cancelled commits that waited for a replica.`
+      : `Commits may be lost in ${failed}, if a client killed or cancelled one while it waited for a replica.`;
+    return [
+      {
+        key: `loss/${view.incarnation}/${epoch}`,
+        kind: 'loss',
+        severity: returned?.cancelled ? 'critical' : 'warning',
+        summary:
+          kind === 'unknown'
+            ? `It is not known whether ${failed} lost commits: the old primary has not reported.`
+            : summary,
+        remedy: 'agent failovers',
+        holds: undefined,
+        ...eventAt(view, kind === 'unknown' ? 1 : 2, due),
+      },
+    ];
+  });
 };
 
 /** How long a cluster may take from its first activation to its first commit. */
@@ -171,12 +236,13 @@ const ofVerdict = (view: HostView, verdict: Verdict): readonly Condition[] => {
   const summary = verdict.backupFailed
     ? `A backup of ${service} failed on ${host}.`
     : `${backupChecks[check]} of ${service} fail or are late (${found}).`;
-  const holds = outcome !== 'pass' || verdict.backupFailed === true;
+  const holds = verdict.backupFailed === true || ifKnown(outcome !== 'pass');
   return [{ ...common, kind: 'backup', severity: 'warning', summary, holds }];
 };
 
 export const conditionsOf = (view: HostView): readonly Condition[] => [
   ...failover(view),
+  ...losses(view),
   ...availability(view),
   ...(view.verdicts ?? []).flatMap((verdict) => ofVerdict(view, verdict)),
 ];

@@ -278,6 +278,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ...zoneWarnings(evaluation.zoneRisks),
     ...hosts.flatMap(hostWarnings),
     ...keyWarnings(input),
+    ...(evaluation.warnings ?? []),
     ...warned,
   ];
   const ages = hosts.flatMap(({ status }) => status?.about?.checkedMs ?? []);

@@ -66,7 +66,7 @@ export interface ZoneRisk extends Pick<Problem, 'because' | 'remedy'> {
 export interface ClusterEvaluation
   extends Pick<
     Overview,
-    'sentence' | 'epoch' | 'survives' | 'moving' | 'writerless' | 'durability' | 'remarks'
+    'sentence' | 'epoch' | 'survives' | 'moving' | 'writerless' | 'durability' | 'remarks' | 'warnings'
   > {
   readonly problems: readonly Finding[];
   readonly standby?: Pick<Overview, 'source' | 'withoutSource'>;

@@ -11,6 +11,7 @@ import { on } from './causes.ts';
 import { copyToolRemarks } from './copy-tool.ts';
 import { type DurabilityEvaluation, evaluateClusterDurability } from './durability.ts';
 import { remarksOf } from './durability-remarks.ts';
+import { equipmentProblems, settingWarnings } from './equipment.ts';
 import type { ClusterEvaluation, Host, OverviewInput } from './input.ts';
 import { asReader } from './readers.ts';
 import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
@@ -251,7 +252,12 @@ export const evaluateReplicated = (
       ...copyToolRemarks(hosts, input.details),
     ],
     rows: new Map(servers.map(({ host, row }) => [host.member.id, row])),
-    problems: [...reported.flatMap(({ problems }) => problems), ...whole.problems],
+    problems: [
+      ...reported.flatMap(({ problems }) => problems),
+      ...equipmentProblems(placed, service),
+      ...whole.problems,
+    ],
+    warnings: settingWarnings(placed, service),
     covers: coveredChecks.map((check) => `${service}/${check}`),
   };
 };

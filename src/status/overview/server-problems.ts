@@ -91,8 +91,8 @@ export const filling = (host: Host, service: string): ServerProblem | undefined 
     return problem(
       'rejoining',
       passive !== undefined
-        ? 'it undoes the transactions that the former primary never acknowledged, then replicates'
-        : 'this former primary is rejoining: it undoes the transactions that it never acknowledged, then replicates',
+        ? 'it undoes the transactions of the former primary that no voter acknowledged, then replicates'
+        : 'this former primary is rejoining: it undoes the transactions that no replica acknowledged, then replicates',
       'agent status --watch # no action is needed',
     );
   if (rebuilds === true) return problem('rebuilding', 'it is being rebuilt');

@@ -22,7 +22,7 @@ export interface Server {
   readonly row: Partial<OverviewMember>;
   /** A primary that clients can write to, or a replica that streams from it. */
   readonly serves: boolean;
-  /** Fit for promotion: it replicates, and has neither errant transactions nor a full disk. */
+  /** Fit for promotion: it replicates, lacks nothing, and has neither errant transactions nor a full disk. */
   readonly sound: boolean;
   readonly problems: readonly Finding[];
 }
@@ -113,7 +113,8 @@ export const replicaOf = (
   return {
     host,
     serves: true,
-    sound: !isErrant && !failsCheck(host, service, 'disk'),
+    sound:
+      !isErrant && !failsCheck(host, service, 'disk') && publishedByHost(host, service).lacks.length === 0,
     row: { parts, state, follows: primary.member.id, streams: true, lagSeconds, ...note },
     problems: [
       ...errantProblems,

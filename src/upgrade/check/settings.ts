@@ -5,7 +5,7 @@ import { complaint, succeeded } from '../../host/processes/failed.ts';
 import type { RunResult } from '../../host/processes/port.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { reloadAgent } from '../../model/remedies.ts';
-import { changedCollations, collationsVariable, keepsCollations } from '../collations.ts';
+import { remedyOf, undecidedDefaults } from '../changed-defaults.ts';
 import type { Asked } from './ask.ts';
 import type { ChangedDefault, Finding } from './report.ts';
 import type { Version } from './servers.ts';
@@ -126,16 +126,18 @@ export const compareSettings = async (
   });
   // The agent's file is read twice.
   const distinct = new Map(settings.map((one) => [`${one.from} ${lineOf(one)}`, one]));
-  const changesCollations =
-    after.has(collationsVariable) && !before.has(collationsVariable) && !keepsCollations(settings);
-  const findings = await refused([...distinct.values()]);
-  const collations: Finding = {
-    kind: 'setting',
-    severity: 'error',
-    subject: 'default collations',
-    ...changedCollations,
-  };
-  return { findings: changesCollations ? [...findings, collations] : findings, defaults };
+  const breaking = undecidedDefaults(settings)
+    .filter(({ name, keep }) => ![undefined, before.get(name) ?? (keep || 'none')].includes(after.get(name)))
+    .map(
+      (one): Finding => ({
+        kind: 'setting',
+        severity: 'error',
+        subject: one.subject,
+        because: one.because,
+        remedy: remedyOf([one]),
+      }),
+    );
+  return { findings: [...(await refused([...distinct.values()])), ...breaking], defaults };
 };
 
 /** Of a list such as optimizer_switch, only the entries that differ. */

@@ -18,7 +18,8 @@ const behaviourOf = async (ask: Ask): Promise<readonly string[]> => {
     "SELECT id FROM probe.t WHERE MATCH (t) AGAINST ('ox the' IN BOOLEAN MODE) ORDER BY 1",
     'SHOW CREATE TABLE probe.t',
   );
-  return answers.map((rows) => JSON.stringify(rows).replace(/ `ENCRYPTED`=YES/, ''));
+  // How pages are stored changes no answer.
+  return answers.map((rows) => JSON.stringify(rows).replace(/ `PAGE_COMPRESSED`='ON'/, ''));
 };
 
 export const playMovingIn = async (dialect: DialectName, seed: number): Promise<Played> => {

@@ -12,6 +12,7 @@ import type { BackupReport } from '../../report/backup.ts';
 import { type RepositoryCatalog, readRepositoryCatalog } from '../catalog.ts';
 import { fillGaps, walkArchive } from '../continuity.ts';
 import { notPrimary } from '../members.ts';
+import { readRanges } from '../ranges.ts';
 import { archiveNow, dueHere, isPrimary, type Kind, openRepositoryCatalog, takeBackup } from '../take.ts';
 import { leadsTo, readTimelines } from '../timelines.ts';
 import { whereOf } from '../tool.ts';
@@ -78,10 +79,8 @@ export const backUp = (open: OpenRepository, wanted: Kind | 'due'): Promise<Back
 
 export const listStored = async (open: OpenRepository): Promise<BackupReport> => {
   const catalog = await readRepositoryCatalog(open);
-  const [present, { proved, failed }] = [
-    (await readTimelines(open, catalog)).at(-1),
-    await readVerifyNotes(open),
-  ];
+  const [timelines, { proved, failed }] = [await readTimelines(open, catalog), await readVerifyNotes(open)];
+  const present = timelines.at(-1);
   const backups = catalog.backups.map((backup) => {
     const last = [failed, proved].find((one) => one?.id === backup.id);
     const verified = last && {
@@ -94,7 +93,12 @@ export const listStored = async (open: OpenRepository): Promise<BackupReport> =>
       line: { ...backup.line, ...(verified && { verified }), ...(isGivenUp && { givenUp: true }) },
     };
   });
-  return open.report(backups);
+  // pgBackRest gives out WAL only beside a data directory, which a new host may lack. The list is useful there too.
+  const reach = await readRanges(open, catalog, timelines).then(
+    (ranges) => ({ ranges }),
+    (error: unknown) => ({ rangesUnknown: messageOf(error) }),
+  );
+  return { ...open.report(backups), ...reach };
 };
 
 export const archive = async (open: OpenRepository): Promise<BackupReport> => {

@@ -4,6 +4,7 @@ import { decideVoters } from '../../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { decidePromotion } from '../../../failover/promotion/decide.ts';
 import type { RoleInput } from '../../../failover/role/types.ts';
+import { publishedIn } from '../../../failover/role/voters.ts';
 import type { Facts, Writability } from '../../../model/facts.ts';
 import type { PromotionDecision, PromotionRequest } from '../../../model/promotion.ts';
 import { pauseInForce } from '../../../model/state.ts';
@@ -24,7 +25,11 @@ export const roleInputOf = (input: ProfileInput<unknown>, facts: Facts, own: OfD
   at: facts.at,
   service: input.service,
   cluster: input.config.cluster.name,
-  local: { ...own.local, ...sinceOf(facts.writability?.[input.service]) },
+  local: {
+    ...own.local,
+    ...sinceOf(facts.writability?.[input.service]),
+    ...(publishedIn(facts.published?.[input.service]).lacks.length > 0 && { unequipped: true }),
+  },
   roles: facts.roles,
   voters: decideVoters(facts, input.config),
   members: facts.members,

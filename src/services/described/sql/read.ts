@@ -148,14 +148,17 @@ const withBaseline = (
   return listed.map((one, at) => ({ ...one, inBaseline: at <= last }));
 };
 
+/** `isFlat`: only the .sql files directly in the folder count, as they did for release 0.2.0. */
 export const readMigrations = async (
   files: Files,
   task: Task,
   path: string,
+  isFlat = false,
 ): Promise<readonly Migration[] | Refusal> => {
   const isFile = (await namesIn(files, path)) === undefined;
   const folder = isFile ? dirname(path) : path;
-  const paths = isFile ? [basename(path)] : await pathsBelow(files, sqlTree(path, task));
+  const all = isFile ? [basename(path)] : await pathsBelow(files, sqlTree(path, task));
+  const paths = isFlat ? all.filter((one) => isSql(one) && !one.includes('/')) : all;
   const source = { files, task, folder, paths };
   // A checkout with other line ends changes no migration.
   const textOf = async (name: string) => (await files.text(join(folder, name)))?.replaceAll('\r\n', '\n');

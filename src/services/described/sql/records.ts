@@ -13,6 +13,9 @@ export const table = 'public.hostkeel_migrations';
 /** In place of the hash, while a file runs that commits on its way. */
 export const unfinished = "'unfinished'";
 
+/** In place of a file: the task was applied by release 0.2.0, which ignored subfolders and other languages. */
+export const flatMark = "'/only the .sql files directly in the folder'";
+
 /** Conditions on the row `r`. Two roles may have different schemas without asking for one. */
 export const isOwn = "(r.service, r.task) = (:'hostkeel_service', :'hostkeel_task')";
 export const isSameTarget = `coalesce(r.target = :'hostkeel_target' AND (r.applied_by = :'hostkeel_role' OR r.applied_in = :'hostkeel_schema'), :'hostkeel_inherits')`;
@@ -26,9 +29,9 @@ export const record = (file: string, sha256: string): string =>
 
 /**
  * Sets the variables, and gives the task's rows of 0.2.0 their target. Such rows of other tasks count for every target but a
- * schema with nothing in it. 0.2.0 also recorded empty files.
+ * schema with nothing in it. 0.2.0 also recorded empty files. `marksFlat`: such rows leave `flatMark` behind.
  */
-export const openRecords = (service: string, task: string): string => `
+export const openRecords = (service: string, task: string, marksFlat = false): string => `
 SELECT ${literal(service)} AS service, concat_ws('@', ${literal(task)}, nullif(target, '')) AS task, target,
   current_user AS role, coalesce(current_schema(), target) AS schema,
   target = '' OR EXISTS (SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = current_schema()) AS inherits
@@ -42,6 +45,7 @@ SELECT 'ALTER TABLE ${table} ADD target text, ADD applied_by text, ADD applied_i
 WHERE NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = '${table}'::regclass AND attname = 'target') \\gexec
 DELETE FROM ${table} r WHERE service = :'hostkeel_service' AND (sha256 = encode(sha256(''), 'hex') OR ${isOwn} AND target IS NOT NULL
   AND file IN (SELECT file FROM ${table} WHERE (service, task) = (:'hostkeel_service', ${literal(task)}) AND target IS NULL));
+${marksFlat ? `${insert(flatMark, "'none'", `FROM ${table} WHERE (service, task) = (:'hostkeel_service', ${literal(task)}) AND target IS NULL LIMIT 1`)} DO NOTHING;` : ''}
 UPDATE ${table} SET task = :'hostkeel_task', target = :'hostkeel_target', applied_by = :'hostkeel_role', applied_in = :'hostkeel_schema'
 WHERE (service, task) = (:'hostkeel_service', ${literal(task)}) AND target IS NULL;`;
 

@@ -1,7 +1,7 @@
 /** Decides from what the members publish how strict the accounts can be, and which are no longer used. Pure. */
 import { beganWithData } from '../../../cluster/record/epochs.ts';
 import { isSecureByDefault } from '../../../failover/lossless/origin.ts';
-import { publishedBy } from '../../../failover/role/voters.ts';
+import { publishedBy, publishedIn } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { LoginRow } from '../observed.ts';
@@ -41,7 +41,16 @@ const provedBy = (member: Member): Requirement => {
   return tls.presents === undefined ? 'ssl' : 'x509';
 };
 
-/** It rises once every member is ready, and falls as soon as one says that it would be locked out. Silence changes nothing. */
+/** Only a server that is in the cluster has anything to lose. One that joins must meet what the others meet. */
+const hasJoined = (member: Member, service: string): boolean => {
+  const { readOnly, lagSeconds } = publishedIn(member?.[service]);
+  return readOnly === false || lagSeconds !== undefined;
+};
+
+/**
+ * It rises once every member is ready, and falls as soon as this host, the first, or one that has joined says that it would be
+ * locked out. Silence changes nothing.
+ */
 export const requirementFor = (
   members: readonly Member[],
   service: string,
@@ -49,7 +58,9 @@ export const requirementFor = (
 ): Requirement =>
   weakest([
     strictest([current, weakest(members.map(provedBy))]),
-    ...members.map((member) => allowedBy(member, service)),
+    ...members.map((member, at) =>
+      strictest([allowedBy(member, service), at === 0 || hasJoined(member, service) ? 'none' : current]),
+    ),
   ]);
 
 export const accountRules = (context: RoleContext): AccountRules => {

@@ -86,6 +86,13 @@ init_file = ${sqlFile}
 !include ${configPath}
 ${lastSettings.length === 0 ? '' : `[mysqld]\n${lastSettings.join('\n')}\n`}`;
 
+/** It sorts first, so that it drops only the package's lines. */
+const withoutStartScripts = `# Written by hostkeel.
+[Service]
+# debian-start would upgrade the system tables beside the applier, and the two can wait for each other for good.
+ExecStartPost=
+`;
+
 const because = 'the server must always start read-only, whatever other files set';
 
 const folder = (path: string): Want => directoryWant(path, 0o755, 'root', because);
@@ -105,6 +112,7 @@ export const bootWants = (dialect: Dialect, serviceLines = ''): readonly Want[] 
     file(lastFile, lastText(dialect)),
     file(guardFile, guardText),
     ...(dropIns === dirname(dialect.unitPath) ? [] : [folder(dropIns)]),
+    ...(dialect.name === 'mariadb' ? [file(`${dropIns}/00-hostkeel.conf`, withoutStartScripts)] : []),
     file(`${dropIns}/${bootDropIn}`, `${unitText(dialect)}${serviceLines}`),
   ];
 };

@@ -9,16 +9,16 @@ import { keptFolder } from '../datadir/marker.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { hasOrchestrator } from '../options.ts';
+import { hasOrchestrator, packagesOf } from '../options.ts';
 import { command, refuse, waitFor } from './steps.ts';
 
 /** The unit in every MySQL .rpm. Installations and upgrades enable it, and it reads none of the agent's settings. */
 export const packageUnit = 'mysqld.service';
 
-export const serverPackage = (dialect: Dialect, { packages }: MysqlOptions): PackageWant => ({
+export const serverPackage = (dialect: Dialect, options: MysqlOptions): PackageWant => ({
   kind: 'package',
-  anyOf: packages ?? dialect.packages,
-  ...(dialect.name === 'mysql' && packages === undefined
+  anyOf: packagesOf(options).server ?? dialect.packages,
+  ...(dialect.name === 'mysql' && packagesOf(options).server === undefined
     ? { source: "Percona's has percona-server-server: percona-release setup pdps-8.0" }
     : {}),
   because: 'it provides the server',

@@ -5,6 +5,7 @@ import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
+import { packageWants } from '../../common/packages.ts';
 import { directoryWant } from '../../common/wants.ts';
 import { copyPlace } from '../datadir/copies.ts';
 import { waitToAdopt } from '../datadir/desired/adoption.ts';
@@ -19,7 +20,7 @@ import { seedFrom } from '../datadir/desired/seed.ts';
 import type { Marker } from '../datadir/marker.ts';
 import { dialects } from '../dialect/index.ts';
 import type { DatadirState, Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import { type MysqlOptions, packagesOf } from '../options.ts';
 import { noteKeys } from '../replication/desired/role-input.ts';
 import { validationWant } from '../settings/server-validation.ts';
 import { certificateWants } from '../tls/desired.ts';
@@ -173,6 +174,7 @@ const setUp = (
     ...distributionWants(facts.host, dialect, input.options),
     ...beforePackage(observed, input.options.datadir),
     serverPackage(dialect, input.options),
+    ...packageWants(packagesOf(input.options).also ?? [], 'the option packages names it'),
     { kind: 'user', name: 'mysql', home: '/nonexistent', because: 'the server runs as this user' },
     ...certificateWants(tlsStateOf(input, facts, observed)?.plan),
   ];

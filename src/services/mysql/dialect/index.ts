@@ -14,7 +14,7 @@ export const dialects: { readonly [name in DialectName]: Dialect } = { mariadb, 
 export const chooseDialect = (
   configured: MysqlOptions['dialect'],
   installed: { readonly mariadb: boolean; readonly mysql: boolean },
-  packages: MysqlOptions['packages'] = [],
+  packages: readonly string[] = [],
 ): DialectName => {
   if (configured !== 'auto') return configured;
   const namesMysql = packages.length > 0 && packages.every((name) => /^(mysql|percona)-/.test(name));

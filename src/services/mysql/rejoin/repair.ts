@@ -1,5 +1,5 @@
 /**
- * Decides whether an old primary may be rebuilt automatically: its errant transactions were never acknowledged to a client,
+ * Decides whether an old primary may be rebuilt automatically: no replica has acknowledged its errant transactions,
  * and they are saved (the rejoin rule in docs/internals/protocol.md). Pure.
  */
 

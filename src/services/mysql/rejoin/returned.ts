@@ -18,7 +18,7 @@ export interface Returned extends Succession {
   readonly primaryHas: string | undefined;
   /** Undefined without `primaryHas`. */
   readonly errant: readonly Errant[] | undefined;
-  /** As far as is known, none of its errant transactions was acknowledged to a client. */
+  /** As far as is known, no replica has acknowledged any of its errant transactions. */
   readonly unacknowledged: boolean;
 }
 

@@ -82,7 +82,7 @@ const saveWants = (context: RoleContext, returned: Returned): readonly Want[] =>
     [savedKey(input.service)]: { server, executed, file },
     ...(wasPrimary(context, returned) && findingNote(context, returned, errant, file)),
   };
-  const because = `transactions that were never acknowledged to a client are saved in ${file}`;
+  const because = `transactions that no replica has acknowledged are saved in ${file}`;
   return [
     {
       kind: 'do',
@@ -126,13 +126,13 @@ export const repairWant = (context: RoleContext, refusal: RefuseWant): Want => {
   const origin = wasPrimary(context, returned)
     ? `its epoch ${held.epoch} as the primary`
     : `the primary of epoch ${held.epoch}`;
-  const what = `no client got an acknowledgement for ${names}, from ${origin}`;
+  const what = `no replica has acknowledged ${names}, from ${origin}`;
   const file = savedFile(context);
   if (file === undefined) {
     const failure = saveFailure(context, returned);
     return failure === undefined
       ? wait('its errant transactions are saved', what)
-      : cannot(`they were never acknowledged to a client, but they could not be saved: ${failure}`);
+      : cannot(`no replica has acknowledged them, but they could not be saved: ${failure}`);
   }
   const { rebuild: order } = context.facts;
   const { reasons = [], lasting = false } = (order?.kind === 'look' ? order.hindered : undefined) ?? {};

@@ -7,6 +7,7 @@ import { reasonsOf } from '../../../failover/drill/lossless.ts';
 import { isNewCluster } from '../../../failover/lossless/origin.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
+import { cancelledWarning } from '../../common/replication/cancelled-commits.ts';
 import type { RecordedRole } from '../../common/replication/recorded-role.ts';
 import type { Observed, SemiSyncState, ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
@@ -90,7 +91,7 @@ const withUnacknowledged = (verdict: CheckVerdict, { unacknowledged }: SemiSyncS
 export const durabilityVerdict = (
   input: Input,
   base: BaseFacts,
-  { server }: Observed,
+  { server, dialect }: Observed,
   role: RecordedRole,
 ): CheckVerdict => {
   const say = expecting('commits as configured');
@@ -105,5 +106,8 @@ export const durabilityVerdict = (
       ? ofLossy(server.value, reports)
       : ofLossless(server.value, reports, lossless.acks);
   const { semiSync } = server.value;
-  return semiSync === undefined ? verdict : withUnacknowledged(verdict, semiSync);
+  if (semiSync === undefined) return verdict;
+  const isKilling = lossless !== undefined && dialect === 'mariadb' && semiSync.unacknowledged > 0;
+  const what = `since its start the primary has answered ${semiSync.unacknowledged} commits without a replica, as it does after KILL QUERY`;
+  return { ...withUnacknowledged(verdict, semiSync), ...(isKilling && cancelledWarning(what)) };
 };

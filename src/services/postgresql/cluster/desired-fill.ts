@@ -37,17 +37,31 @@ const retryMs = 5_000;
 const fillScript = (input: Input): string => {
   const { order, member, fillError, role } = memberPlacesOf(input);
   return `set -eu
-bin=$1 method=$2 source=$3 kept=$4 order=${shellWord(order)}
+bin=$1 method=$2 source=$3 kept=$4 saved=\${5-} first=\${6-} last=\${7-} order=${shellWord(order)}
 cd ${shellWord(placesOf(input).folder)}
 [ -e "$order" ] || exit 0
 rm -f ${role}
 try() { "$@" 2>${fillError} || { cat ${fillError} >&2; return 1; }; }
 finish() { mv "$order" ${shellWord(member)}; sync .; rm -f .hostkeel-rewinding ${fillError}; exit 0; }
+if [ -n "$saved" ] && [ ! -e "$saved" ] && [ -d data/pg_wal ] && [ ! -e .hostkeel-rewinding ]; then
+  ls data/pg_wal | awk -v first="x$first" -v last="x$last" 'length == 24 && "x" $0 >= first && "x" $0 <= last' |
+    (umask 077; try tar --create --gzip --file="$saved.part" --directory=data/pg_wal --files-from=-)
+  sync "$saved.part"
+  mv "$saved.part" "$saved"
+  sync .
+fi
 if [ "$method" = rewind ] && [ ! -e .hostkeel-rewinding ]; then
   try "$bin/psql" -Xwq --dbname="$source" --command='SET statement_timeout = 0' --command=CHECKPOINT || { rm "$order"; exit 1; }
+  # pg_rewind brings the source's ALTER SYSTEM along.
+  cp data/postgresql.auto.conf .hostkeel-auto.conf || : >.hostkeel-auto.conf
   touch .hostkeel-rewinding
   sync .
-  ! try "$bin/pg_rewind" --target-pgdata=data --source-server="$source" || { echo 'rewound'; finish; }
+  ! try "$bin/pg_rewind" --target-pgdata=data --source-server="$source" || {
+    mv .hostkeel-auto.conf data/postgresql.auto.conf
+    sync data/postgresql.auto.conf data
+    echo 'rewound'
+    finish
+  }
 fi
 [ -z "$kept" ] || [ -e "$kept" ] || [ ! -e data ] || mv -T data "$kept"
 rm -rf data .hostkeel-copy
@@ -64,7 +78,7 @@ finish
 
 export const orderWants = (
   pass: Pass,
-  how: Pick<Fill, 'method' | 'keeps'>,
+  how: Pick<Fill, 'method' | 'keeps' | 'saves'>,
   because: string,
 ): readonly Want[] => {
   const { input, facts, observed } = pass;
@@ -157,7 +171,13 @@ export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: Membe
     noteStep(pass, key, { server, tries: tries + 1, at: facts.at.wall, from: origin }, because),
     ...runWants(
       pass,
-      [bin, rewinds ? 'rewind' : copy, `${conninfoOf(input, facts, from.address)} dbname=postgres`, kept],
+      [
+        bin,
+        rewinds ? 'rewind' : copy,
+        `${conninfoOf(input, facts, from.address)} dbname=postgres`,
+        kept,
+        ...(fill?.saves ? [fill.saves.file, fill.saves.first, fill.saves.last] : []),
+      ],
       because,
     ),
     waiting(because),

@@ -16,6 +16,7 @@ import type { Obstacle } from './rejoin.ts';
 import { deadEndOf, isFresh, obstacleOf } from './rejoin.ts';
 import type { HolderReport } from './reports.ts';
 import { holderReport, memberOf, otherWitnesses, reportBy, witnessNoteOf } from './reports.ts';
+import { returnedOf, returnedWants } from './returned.ts';
 import { draining, receivingFrom, settingSteps } from './role-settings.ts';
 import type { Pass } from './steps.ts';
 import { noteStep, removeStep, sqlStep, untilServer } from './steps.ts';
@@ -78,6 +79,7 @@ const repairWants = (context: Context, { kind, because }: Obstacle): readonly Wa
   const { unit, data } = placesOf(input);
   if (kind === 'errant')
     return [
+      ...returnedWants(context, false),
       ...settingSteps(context, {}, because),
       refuse(
         `this server cannot replicate: ${because}`,
@@ -94,7 +96,11 @@ const repairWants = (context: Context, { kind, because }: Obstacle): readonly Wa
     ];
   // Without another witness, this may be the only data besides the primary's.
   const keeps = kind === 'copy' && member.phase !== 'blank' && otherWitnesses(input, facts).length === 0;
-  return orderWants(context, { method: kind, keeps }, because);
+  const { saves } = returnedOf(input, facts, context.observed) ?? {};
+  return [
+    ...returnedWants(context, true),
+    ...orderWants(context, { method: kind, keeps, ...(saves && { saves }) }, because),
+  ];
 };
 
 export const fetchWants = (context: Context, { from, because }: Decided<'fetch'>): readonly Want[] => {
@@ -130,6 +136,7 @@ export const followWants = (context: Context, { writer, epoch }: Decided<'follow
       : repairWants(context, obstacle);
   const note = nextNote(context, primary);
   const steps = [
+    ...returnedWants(context, false),
     ...(note
       ? [
           noteStep(

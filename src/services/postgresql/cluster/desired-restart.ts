@@ -76,11 +76,14 @@ const whyAgain = (pass: Pass, server: ServerState): string | undefined => {
 
 const hourMs = 3_600_000;
 
-/** For a server that cannot load its libraries, each hour is a window: its clients fail until it restarts. */
+/** Each hour is a window for a server whose package was replaced. New sessions load the new libraries, which may not fit it. */
 const windowOf = ({ input, facts, observed }: Pass): WindowTimes | undefined => {
-  const { maintenance_window: option } = input.options;
-  const hourly = { period: hourMs, offset: 0, length: hourMs };
-  return option && windowAt(observed.cluster?.refusesLibraries ? hourly : option, facts.at.wall);
+  const [running, installed] = [serverOf(observed)?.version, observed.binaries?.version];
+  const isReplaced = running !== undefined && installed !== undefined && running !== installed;
+  const option = isReplaced
+    ? { period: hourMs, offset: 0, length: hourMs }
+    : input.options.maintenance_window;
+  return option && windowAt(option, facts.at.wall);
 };
 
 export const governed = (pass: Pass, unit: UnitWant): UnitWant => {

@@ -12,7 +12,7 @@ import { ownStage } from '../../common/desired-stage.ts';
 import { create as createEntry } from '../../common/desired-steps.ts';
 import { refuse, waitFor } from '../../common/wants.ts';
 import { beforeCreating } from '../backup/desired.ts';
-import { desired, groundWants } from '../desired.ts';
+import { desired, extensionWants, groundWants } from '../desired.ts';
 import { dataOwnership, uniqueOf } from '../desired-data.ts';
 import { softwareWants } from '../desired-software.ts';
 import { certificateWants } from '../desired-tls.ts';
@@ -98,6 +98,7 @@ const dataWants = (
       ? softwareWants(input, facts.host, input.options.version, observed.others)
       : [
           ...groundWants(input, disk),
+          ...extensionWants(input, observed),
           ...(tls ? certificateWants(input, tls) : []),
           ...memberCertificateWants(input, facts, observed),
           ...passwordFile(input, facts),

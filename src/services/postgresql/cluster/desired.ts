@@ -12,6 +12,7 @@ import { coordinatorStages } from '../../common/replication/coordinator.ts';
 import type { ReplicationDriver } from '../../common/replication/driver.ts';
 import { effectStages } from '../../common/replication/effects.ts';
 import { isSeenClosed, recordWants } from '../../common/replication/record-stage.ts';
+import { returnedStages } from '../../common/replication/returned.ts';
 import {
   closeStage,
   fencingStageWants,
@@ -134,6 +135,7 @@ export const memberStages = (input: Input, facts: Facts, observed: Observed): re
     ...(typeof present === 'string' ? [] : [slotStage(present), ...drillStages(present)]),
     ...coordinatorStages(input, facts),
     ...effectStages(input, facts, view),
+    ...returnedStages(input.service, facts),
     ...forgetStages(input, facts),
   ];
 };

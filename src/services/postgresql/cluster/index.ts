@@ -6,6 +6,8 @@ import { known } from '../../../model/reading.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { within } from '../../common/observe.ts';
 import { actionAdvice } from '../../common/replication/actions.ts';
+import { cancelledWarning } from '../../common/replication/cancelled-commits.ts';
+import { publishEquipment } from '../../common/replication/equipment.ts';
 import { tagsOf } from '../../common/replication/follow-up-options.ts';
 import { guardedOf } from '../../common/replication/guarded.ts';
 import { promotionOf } from '../../common/replication/role-input.ts';
@@ -17,6 +19,7 @@ import type { Observed } from '../observed.ts';
 import type { PostgresqlOptions } from '../options.ts';
 import { placesOf } from '../places.ts';
 import { verdicts } from '../verdicts.ts';
+import { cancelsLately } from './cancelled-commits.ts';
 import { memberStages } from './desired.ts';
 import { observeMember } from './observe.ts';
 import { parseMemberFile } from './observed.ts';
@@ -99,6 +102,7 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
   desired: memberStages,
   publish: (input, observed, facts) => ({
     ...publishMember(input, observed, facts),
+    ...publishEquipment(input.service, facts, observed.cluster?.equipment, serverOf(observed)),
     ...publishVerification(input, facts, observed),
   }),
   check: (input, base, ports, ctx, seen) =>
@@ -106,11 +110,27 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
       const observed = seen ?? (await observeMember(input, base, ports, ctx));
       const own = observed.login === undefined ? await observe(input, base, ports, ctx) : observed;
       const warning = verificationWarning(input, base, observed);
+      const server = serverOf(observed);
+      const isCancelling =
+        server?.readOnly === false &&
+        server.standbyNames !== '' &&
+        (await cancelsLately(
+          input,
+          ports,
+          ctx,
+          base.at.wall,
+          server.isStalled || server.acknowledgers === 0,
+        ));
+      const cancelled =
+        isCancelling &&
+        cancelledWarning('within the last day, clients have cancelled commits that waited for a replica');
       return [
         ...verdicts(input, base, own).map((one) =>
           one.check === 'tls' && warning ? { ...one, warning } : one,
         ),
-        ...memberVerdicts(input, base, observed),
+        ...memberVerdicts(input, base, observed).map((one) =>
+          one.check === 'durability' ? { ...one, ...cancelled } : one,
+        ),
         await checkDisk(ports.files, placesOf(input).data, 'fail'),
       ];
     }),

@@ -15,14 +15,17 @@ import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import type { Binaries } from '../places.ts';
 import { placesOf } from '../places.ts';
+import { wasCancelled } from './cancelled-commits.ts';
 import { conninfoOf } from './connection.ts';
+import { observeEquipment } from './equipment.ts';
 import type { MemberCertificate, MemberDisk, MemberSeen, PrimaryAnswer, ServerState } from './observed.ts';
 import { parseMemberFile } from './observed.ts';
 import { memberPlacesOf } from './places.ts';
 import { parseLsn } from './position.ts';
 import { needsAnswer } from './rejoin.ts';
 import { holderReport } from './reports.ts';
-import { readServerState, refusesLibraries } from './server-state.ts';
+import { returnedOf } from './returned.ts';
+import { readServerState } from './server-state.ts';
 import { certificateSource } from './verification.ts';
 
 const serverMs = 1_500;
@@ -126,13 +129,12 @@ export const observeMember = async (
   const isOther =
     single.unit.kind === 'known' &&
     (single.unit.value.active !== 'active' || (single.unit.value.startedAt ?? 0) > at.wall);
-  const [running, installed] = [lastKnown(first.server)?.value.version, single.binaries?.version];
-  const isReplaced = running !== undefined && installed !== undefined && running !== installed;
   const cluster = {
     files,
     isFilling,
     certificate: single.tls && (await readCertificate(input, base, ports.files)),
-    ...(isReplaced && { refusesLibraries: await refusesLibraries(input, ports, within(ctx, serverMs)) }),
+    equipment:
+      first.server.kind === 'known' && !isOther ? observeEquipment(input, ports, at.mono) : undefined,
     ...(isOther
       ? { server: unknown<ServerState>('it does not run, or has just started'), isDown: true }
       : first),
@@ -141,7 +143,10 @@ export const observeMember = async (
   if (holder === undefined || binaries === undefined || !needsAnswer(input, base, observed, holder))
     return observed;
   const primary = await attempt(at, () => askPrimary(input, base, binaries, holder.address, ports, ctx));
-  return { ...single, cluster: { ...cluster, primary } };
+  const cancelled = returnedOf(input, base, observed)?.saves && {
+    wasCancelled: await wasCancelled(input, ports, ctx),
+  };
+  return { ...single, cluster: { ...cluster, primary, ...cancelled } };
 };
 
 /** The application's login is tried only while no change of primary could have to wait for it. */

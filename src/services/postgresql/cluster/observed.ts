@@ -5,12 +5,15 @@ import type { Reading } from '../../../model/reading.ts';
 import type { MaterialProblem, TlsMaterial } from '../../../tls/sources.ts';
 import type { Parsed } from '../../common/marker-file.ts';
 import { markerReader } from '../../common/marker-file.ts';
+import type { Equipment } from '../../common/replication/equipment.ts';
 import type { Span } from './position.ts';
 export interface Fill {
   readonly method: 'rewind' | 'copy';
   /** The identity of the data before; empty if there was none. */
   readonly of: string;
   readonly keeps: boolean;
+  /** The segments of the old data's WAL that are archived into `file` first. */
+  readonly saves?: { readonly first: string; readonly last: string; readonly file: string };
   readonly epoch: number;
   /** ms since the Unix epoch. */
   readonly at: number;
@@ -60,6 +63,7 @@ export interface ServerState extends BasicState {
   /** The later timelines of which it has a history file. It tries to follow the last. */
   readonly later: readonly Span[];
   readonly oldestWal: bigint;
+  readonly segmentBytes: bigint;
   readonly receives: boolean;
   /** It has found no more WAL to replay, and no receiver runs. */
   readonly isWaiting: boolean;
@@ -129,8 +133,10 @@ export interface MemberSeen {
   /** It has let a login time out. */
   readonly isSilent?: boolean;
   readonly isFilling: boolean;
-  /** Another version is installed, whose libraries the running server cannot load. */
-  readonly refusesLibraries?: boolean;
+  /** Absent until it has been read, and while the server does not answer. */
+  readonly equipment?: Equipment | undefined;
+  /** Only a former primary that has WAL of its own: whether clients had cancelled waiting commits, if its log tells. */
+  readonly wasCancelled?: boolean | undefined;
   /** Asked after the server, and only if a decision needs it. */
   readonly primary?: Reading<PrimaryAnswer>;
 }

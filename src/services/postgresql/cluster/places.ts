@@ -8,6 +8,9 @@ export const memberName = '.hostkeel-member.json';
 /** Begins the name of data that a rebuild has kept. */
 export const keptPrefix = '.hostkeel-kept-';
 
+/** Begins the name of an archive with the WAL that only a former primary had. The agent never removes it. */
+export const savedPrefix = '.hostkeel-unacknowledged-';
+
 /** The role by which members log in to each other. */
 export const replicator = 'hostkeel_replication';
 

@@ -170,6 +170,7 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
       // No cluster is older than generation 3, though an adopted server may be.
       origin: { defaults: Math.max(3, defaultsOf(observed) ?? 0), adopted },
       released: closed?.incarnation === incarnation ? closed.epochs : [],
+      cancellable: true,
     },
   });
   return { ...seen, role };

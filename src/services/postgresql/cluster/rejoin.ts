@@ -62,7 +62,7 @@ export const obstacleOf = (
       return { kind: 'errant', because: `${because}, which may hold acknowledged commits` };
     return {
       kind: collide(server.executed, primary.executed) ? 'copy' : 'rewind',
-      because: `${because}, which was never acknowledged`,
+      because: `${because}, which no replica has acknowledged`,
     };
   }
   const deadEnd = deadEndOf(server, primary.executed);

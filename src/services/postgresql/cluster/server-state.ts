@@ -2,7 +2,6 @@
 
 import type { ServicePorts } from '../../../engine/profile/ports.ts';
 import type { Row } from '../../../host/sql/port.ts';
-import { messageOf } from '../../../lib/message.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { postgresqlLedgerSql } from '../../../model/drill-ledger.ts';
 import { listIf } from '../../common/observe.ts';
@@ -204,6 +203,7 @@ export const readServerState = async (
     history,
     later: later.flat(),
     oldestWal: segments.map((name) => segmentStart(name, BigInt(row['segment'] ?? 0))).reduce(earlier, end),
+    segmentBytes: BigInt(row['segment'] ?? 0),
     receives,
     isWaiting: isIdle(row),
     isDrained:
@@ -213,11 +213,3 @@ export const readServerState = async (
     hasStaleLedger: ledger?.['ended'] === 't',
   };
 };
-
-/** A new package's libraries may need functions that the running server lacks. Then no new session can run PL/pgSQL. */
-export const refusesLibraries = (input: Input, ports: ServicePorts, ctx: CallContext): Promise<boolean> =>
-  ask(input, ports, ctx, "LOAD 'plpgsql'").then(
-    () => false,
-    // The message is in the server's language, and has the file's path in each.
-    (error: unknown) => messageOf(error).includes('plpgsql.so'),
-  );

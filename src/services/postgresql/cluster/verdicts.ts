@@ -80,7 +80,8 @@ const lag = ({ server: { lagSeconds }, role }: Checked): Finding => {
 const errantWal = ({ role, errant, rejoins }: Checked): Finding => {
   if (role.kind === 'writer') return ['pass', 'the primary', `it holds epoch ${role.epoch}`];
   if (errant === undefined) return ['unknown', 'nothing to compare with', 'no writable primary answers'];
-  if (rejoins) return ['pass', 'nothing that was acknowledged', 'the agent rewinds or replaces this data'];
+  if (rejoins)
+    return ['pass', 'nothing that a replica has acknowledged', 'the agent rewinds or replaces this data'];
   return errant.length === 0
     ? ['pass', 'none', "compared with the primary's last report"]
     : ['fail', errant.join(', '), 'the primary does not have it: agent explain says what happens next'];

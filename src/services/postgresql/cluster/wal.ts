@@ -6,6 +6,11 @@ const header = { short: 24n, long: 40n };
 export const segmentStart = (name: string, segmentBytes: bigint): bigint =>
   (BigInt(`0x${name.slice(8, 16)}`) << 32n) + BigInt(`0x${name.slice(16, 24)}`) * segmentBytes;
 
+export const segmentName = (timeline: number, lsn: bigint, segmentBytes: bigint): string =>
+  [BigInt(timeline), lsn >> 32n, (lsn & 0xffff_ffffn) / segmentBytes]
+    .map((part) => part.toString(16).toUpperCase().padStart(8, '0'))
+    .join('');
+
 /** Where the record after `from` starts, and how many bytes of records there are until `to`, the end of a page. */
 export const nextRecord = (
   from: bigint,

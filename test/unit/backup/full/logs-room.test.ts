@@ -31,7 +31,12 @@ it('aborts while the server applies logs', async () => {
   const shrinking = room(20, 10, 4);
   const whileDoing = () => keepReserve(shrinking);
   await expect(
-    apply(mariadbApplier, { socket: '/s' }, gtid('0-1-9'), { sql, signal, doing, whileDoing }),
+    apply(
+      mariadbApplier,
+      { socket: '/s' },
+      { ...gtid('0-1-9'), at: 0, offset: 0 },
+      { sql, signal, doing, whileDoing },
+    ),
   ).rejects.toThrow('has only 4 GiB left');
   expect(sql.calls.filter(({ statements }) => statements.includes('SHOW SLAVE STATUS'))).toHaveLength(3);
 });

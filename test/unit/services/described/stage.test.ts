@@ -282,10 +282,12 @@ describe('tasks', () => {
     }
   });
 
-  it('of SQL refuse a folder that is not understood', async () => {
+  it('of SQL leave it to the database whether an earlier release has ignored a subfolder', async () => {
     const host = withSql();
     host.files.put('/sql/more/2.sql', 'a');
-    expect((await host.settle())['job']).toMatch(/^failed.*more is a subfolder with SQL/);
-    expect(host.ran).toEqual([]);
+    await host.settle();
+    const script = reveal(host.ran[0]?.input ?? []);
+    expect(script).toContain('more is a subfolder with SQL');
+    expect(script).not.toContain("'/sql/more/2.sql'");
   });
 });

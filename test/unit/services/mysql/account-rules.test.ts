@@ -33,8 +33,14 @@ it.each([
   ['opts out', member('none'), 'none', 'none'],
   ['runs its server without a certificate', member('x509', { ...verifying, serves: [] }), 'none', 'none'],
   ['runs Orchestrator without TLS', { ...ready, orchestrator: plainOrchestrator }, 'none', 'none'],
-  ['has an older agent, and no data yet', { mysql: { dialect: 'mariadb' } }, 'none', 'none'],
+  ['has an older agent', { mysql: { dialect: 'mariadb' } }, 'none', 'none'],
 ])('sets the requirement while a member %s', (_, third, fromNone, fromX509) => {
   expect(requirementFor([ready, ready, third], 'mysql', 'none')).toBe(fromNone);
-  expect(requirementFor([ready, ready, third], 'mysql', 'x509')).toBe(fromX509);
+  const joined = third && { ...third, mysql: { ...third.mysql, lagSeconds: 0 } };
+  expect(requirementFor([ready, ready, joined], 'mysql', 'x509')).toBe(fromX509);
+});
+
+it('keeps the requirement while a blank host joins, whose server has no certificate yet', () => {
+  const joining = member('x509', { ...verifying, serves: [] });
+  expect(requirementFor([ready, ready, joining], 'mysql', 'x509')).toBe('x509');
 });

@@ -31,6 +31,8 @@ describe('a host with a server', () => {
       [{ socket: '/run/db/s.sock' }, 4],
       // For its settings: not again within a minute.
       [{ socket: '/run/db/s.sock' }, 1],
+      // For its plugins and time zones.
+      [{ socket: '/run/db/s.sock' }, 5],
       // For its events and roles.
       [{ socket: '/run/db/s.sock' }, 7],
       [{ socket: '/run/db/s.sock' }, 4],

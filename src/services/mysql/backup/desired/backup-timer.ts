@@ -1,6 +1,7 @@
 /** The systemd timers on every host that make backups, verify them and archive binary logs (docs/backups.md). Pure. */
 
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
+import { backupUnit } from '../../../../model/backup-status.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { docPage } from '../../../../model/remedies.ts';
@@ -27,7 +28,7 @@ interface TimerJob {
 const pathOf = (unit: string, end: 'service' | 'timer'): string => `/etc/systemd/system/${unit}.${end}`;
 
 const backups: TimerJob = {
-  unit: 'hostkeel-backup',
+  unit: backupUnit,
   option: 'options.backup.every',
   what: "back up the cluster's data",
   due: "a backup of the cluster's data is due",

@@ -31,6 +31,7 @@ export interface Present {
   readonly start: string;
   readonly role: RoleInput;
   readonly applierBlockers?: Observed['applierBlockers'];
+  readonly killedCommits?: Observed['killedCommits'];
 }
 
 export { noteKeys };
@@ -88,6 +89,7 @@ const durabilityOf = (input: Input, facts: Facts, seen: Seen, incarnation: strin
     report: reportOf(input, facts, seen),
     ...(origin === undefined ? {} : { origin }),
     released: closed?.incarnation === incarnation ? closed.epochs : [],
+    cancellable: seen.dialect.name === 'mariadb',
   };
 };
 
@@ -121,7 +123,14 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
     fencing: input.options.fencing,
     durability: durabilityOf(input, facts, { dialect, marker, server }, incarnation),
   });
-  return { marker, server, start, role, applierBlockers: observed.applierBlockers };
+  return {
+    marker,
+    server,
+    start,
+    role,
+    applierBlockers: observed.applierBlockers,
+    killedCommits: observed.killedCommits,
+  };
 };
 
 /** Decides whether an operator may promote this server, from the same input (the claim rule in docs/internals/protocol.md). */

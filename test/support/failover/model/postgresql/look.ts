@@ -35,6 +35,7 @@ const stateOf = ({ pg, server, db }: Node): ServerState => {
       version: '17.2',
       system: '1',
       oldestWal: 0n,
+      segmentBytes: 16n * 1024n ** 2n,
       isMember: true,
       commitsWait: true,
       hasReplicator: true,

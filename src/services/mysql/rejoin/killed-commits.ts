@@ -1,0 +1,38 @@
+/** Watches whether MariaDB has answered commits without a replica, as it does when a client kills one that waits. */
+
+import type { Sql } from '../../../host/sql/port.ts';
+import { lastReadings } from '../../../model/last-reading.ts';
+import type { KilledCommits, ServerState } from '../observed.ts';
+import { perServer } from '../per-server.ts';
+
+interface Watched {
+  /** The last start of the server that took writes. */
+  readonly start: string;
+  readonly count: number;
+  /** What it had executed when that count was first seen. */
+  readonly executed: string;
+}
+
+const memoryOf = perServer<{ watched?: Watched }>(() => ({}));
+
+/** Undefined unless this agent has seen the server as a primary. */
+export const observeKilledCommits = (
+  sql: Sql,
+  socket: string,
+  start: string,
+  server: ServerState,
+): KilledCommits | undefined => {
+  const memory = memoryOf(sql, socket);
+  const { readOnly, executed, semiSync } = server;
+  const count = semiSync?.unacknowledged ?? 0;
+  const isNew = memory.watched?.start === start ? memory.watched.count !== count : !readOnly;
+  if (isNew) memory.watched = { start, count, executed };
+  const { watched } = memory;
+  if (watched === undefined) return undefined;
+  const last = [{ start, count }, lastReadings.get(sql)].find((one) => one?.start === watched.start)?.count;
+  return {
+    upTo: watched.executed,
+    hadSome: watched.count > 0,
+    ...(last !== undefined && { later: last > watched.count }),
+  };
+};
