@@ -1,4 +1,7 @@
 /** Which backups this host's server can restore. After a rolled-back upgrade, some are of a later series. */
+import type { Plan } from '../binlogs/plan.ts';
+import { isUpTo, parsePoint } from '../binlogs/point.ts';
+import { reachOf } from '../binlogs/route.ts';
 import { isLaterSeries } from '../servers/series.ts';
 import type { CatalogEntry } from './catalog.ts';
 import { serverKinds } from './kinds.ts';
@@ -19,15 +22,18 @@ export const withoutTooNew = async (
   return listing.filter(({ manifest }) => !refused.has(manifest?.serverVersion));
 };
 
-/**
- * Plans among the usable backups, if logs are replayed: without them an older backup would have less data. If none will do, the plan
- * with all backups leads to the refusal that names the series.
- */
-export const preferringUsable = async <T>(
+/** Plans from an earlier backup if the chosen one is too new, and the archive leads past that. Else the restore will name the series. */
+export const preferringUsable = async <T extends Pick<Plan, 'manifest' | 'steps'>>(
   listing: readonly CatalogEntry[],
-  { replays, signal }: { readonly replays: boolean; readonly signal: AbortSignal },
+  signal: AbortSignal,
   plan: (listing: readonly CatalogEntry[]) => Promise<T>,
 ): Promise<T> => {
-  const usable = replays ? await withoutTooNew(listing, signal) : listing;
-  return usable.length === listing.length ? plan(listing) : plan(usable).catch(() => plan(listing));
+  const chosen = await plan(listing);
+  if (!(await isTooNew(chosen.manifest, signal))) return chosen;
+  const earlier = await plan(await withoutTooNew(listing, signal)).catch(() => undefined);
+  const [needed, reached] = [
+    parsePoint(chosen.manifest.position),
+    earlier && reachOf(earlier.steps)?.position,
+  ];
+  return earlier && needed && reached && isUpTo(needed, reached) ? earlier : chosen;
 };

@@ -101,10 +101,8 @@ export const withChosenBackup = async <T>(
   const lock = await take(options);
   try {
     const listing = await readCatalog(catalog, signal);
-    const { manifest, isMore, ...plan } = await preferringUsable(
-      listing,
-      { replays: options.to !== undefined && settings.logs !== undefined, signal },
-      (some) => backupFor(options, target, some),
+    const { manifest, isMore, ...plan } = await preferringUsable(listing, signal, (some) =>
+      backupFor(options, target, some),
     );
     const { steps } = plan;
     await needTools(manifest.dialect);

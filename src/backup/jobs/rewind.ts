@@ -32,10 +32,8 @@ export const planFor = async (options: RewindOptions): Promise<RewindReport> => 
   const { catalog, settings, cluster } = target;
   if ((await currentEligibility(target)).is !== 'idle') await archiveFirst(target, options);
   const [incarnationId, listing] = [await target.incarnationId(), await readCatalog(catalog, signal)];
-  const { begin, ...plan } = await preferringUsable(
-    listing,
-    { replays: settings.logs !== undefined, signal },
-    (some) => planRewind(catalog, some, { ...options, incarnationId }, signal),
+  const { begin, ...plan } = await preferringUsable(listing, signal, (some) =>
+    planRewind(catalog, some, { ...options, incarnationId }, signal),
   );
   const { manifest, steps } = plan;
   const [kind, keys] = [serverKinds[manifest.dialect], await unattendedKeys(target)];

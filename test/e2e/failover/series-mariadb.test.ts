@@ -1,4 +1,5 @@
 /** MariaDB 10.11 to 11.8 under load, and back. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { startLoad } from '../../../lab/client/load.ts';
@@ -25,6 +26,7 @@ const collations = `services:
   mysql:
     options:
       settings:
+        loose_innodb_snapshot_isolation: "OFF"
         loose_character_set_collations: ""
         character_set_server: utf8mb4
         collation_server: utf8mb4_general_ci`;
@@ -55,9 +57,11 @@ describe(`MariaDB with Orchestrator, ${sakila ? 'with' : 'without'} sakila`, { t
     return printed;
   };
 
-  it('waits until the default collations are kept', async () => {
+  it('waits until the default collations and isolation are decided', async () => {
     const { hosts } = cluster;
-    expect(await operate(old, 'upgrade --to 11.8 --yes', 1)).toContain('loose_character_set_collations');
+    expect(await operate(old, 'upgrade --to 11.8 --yes', 1)).toMatch(
+      /loose_character_set_collations.*loose_innodb_snapshot_isolation/s,
+    );
     expect(await versionsOf(hosts)).toEqual(['10.11', '10.11', '10.11']);
     for (const host of hosts) {
       await host.writeFile('/etc/hostkeel/conf.d/collations.yaml', collations);
@@ -91,11 +95,17 @@ describe(`MariaDB with Orchestrator, ${sakila ? 'with' : 'without'} sakila`, { t
   });
 
   it('is taken back with what the new series wrote', async () => {
+    const primary = await primaryHostOf(cluster.hosts);
+    for (const line of ['backup logs', 'backup now --here']) await operate(primary, line);
+    await sleep(2_000);
+    const moment = `${new Date().toISOString().slice(0, 19)}Z`;
     expect(await underLoad('upgrade --rollback --yes')).toContain('was rolled back');
     expect(await versionsOf(cluster.hosts)).toEqual(['10.11', '10.11', '10.11']);
     // The odd schemas have tables that are not transactional.
     await untilAnswered(old, ['status'], 1, 'would be survived.');
-    await operate(old, 'backup verify --logs');
+    // The newest backup is of the new series, which no host has now.
+    for (const line of ['backup logs', `restore --into /srv/back --to ${moment}`, 'backup verify --logs'])
+      await operate(old, line);
   });
 
   it('says when the way back has ended, and finishes all the same', async () => {

@@ -47,8 +47,8 @@ const contents = `CREATE DATABASE shop; USE shop;
   CREATE VIEW few AS SELECT id FROM ticks;
   CREATE TRIGGER ticked BEFORE INSERT ON ticks FOR EACH ROW SET @ticked = 1;
   CREATE FUNCTION two() RETURNS INT DETERMINISTIC RETURN 2;
-  CREATE EVENT tick ON SCHEDULE EVERY 5 SECOND DO INSERT INTO ticks VALUES ();
-  SET GLOBAL event_scheduler = OFF;
+  CREATE EVENT tick ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' DO INSERT INTO ticks VALUES ();
+  SET GLOBAL event_scheduler = ON, GLOBAL sql_mode = 'NO_ENGINE_SUBSTITUTION' /*M! , GLOBAL gtid_domain_id = 7 */;
   CREATE ROLE reading; GRANT SELECT ON shop.* TO reading; CREATE USER ann IDENTIFIED BY 'x'; GRANT reading TO ann;
   CREATE TABLE mysql.rds_heartbeat2 (id INT PRIMARY KEY, value BIGINT); INSERT INTO mysql.rds_heartbeat2 VALUES (1, 0)`;
 
@@ -82,14 +82,39 @@ describe.each<ServerName>(['mariadb', 'mysql'])('moving in from %s', (server) =>
     await sql(plain, `PURGE BINARY LOGS TO '${newest}'; UPDATE mysql.rds_heartbeat2 SET value = value + 1`);
   };
 
-  it('is filled by a dump, stays read-only, and shows its lag', async () => {
+  it("waits for the source's variables, and prints the settings to add", async () => {
     await purge([plain]);
     await Promise.all(cluster.hosts.map((host) => host.boot('started')));
+    const printed = async (): Promise<string> => {
+      const said = await Promise.all(cluster.hosts.map((host) => agent(host, 'status')));
+      return said.map(({ stdout }) => stdout.replaceAll(/\s+/g, ' ')).join('\n');
+    };
+    const remedy = /add (settings: \{.*?\}) on all hosts/;
+    await until(
+      'a host prints the settings',
+      async () => remedy.test(await printed()),
+      printed,
+      240_000,
+      3_000,
+    );
+    const [, settings] = remedy.exec(await printed()) ?? [];
+    for (const host of cluster.hosts) {
+      await host.writeFile(
+        '/etc/hostkeel/conf.d/source.yaml',
+        `services: { mysql: { options: { ${settings} } } }`,
+      );
+      await host.run(['systemctl', 'reload', '--no-block', 'hostkeel']);
+    }
+  }, 400_000);
+
+  it('is filled by a dump, stays read-only, and shows its lag', async () => {
     primary = await standbyPrimaryOf(cluster.hosts, server);
     await purge(cluster.hosts);
     await untilConverged(cluster.hosts);
     expect(await writableHostsOf(cluster.hosts)).toEqual([]);
-    expect(await sql(primary, 'SELECT shop.two(), @@event_scheduler')).toBe('2\tOFF');
+    expect(await sql(primary, 'SELECT shop.two(), @@event_scheduler, @@sql_mode')).toBe(
+      '2\tOFF\tNO_ENGINE_SUBSTITUTION',
+    );
     console.log(await untilAnswered(primary, ['status'], 0, `is read-only and follows ${address} (`));
   }, 900_000);
 
@@ -137,6 +162,7 @@ describe.each<ServerName>(['mariadb', 'mysql'])('moving in from %s', (server) =>
       { because: `${address} is writable` },
     ]);
     await cutover(primary, 4, '--source-gone', '--yes');
+    await cutover(primary, 0, '--check', '--accept', 'shop.odd one');
     await change('NULL');
     expect((await cutover(primary, 0, '--check')).comparison?.tables).toBe(3);
   }, 400_000);
@@ -163,7 +189,7 @@ describe.each<ServerName>(['mariadb', 'mysql'])('moving in from %s', (server) =>
     expect(standstillMs(notes, primary)).toBeLessThan(5_000);
     expect((await cutover(primary, 0, '--yes')).result).toBe('unchanged');
     const scheduler = () => sql(primary, 'SELECT @@event_scheduler');
-    if (server === 'mysql') await until('events run', async () => (await scheduler()) === 'ON', scheduler);
+    await until('events run', async () => (await scheduler()) === 'ON', scheduler);
   }, 400_000);
 
   it('gets its Orchestrator once the option is removed', async () => {

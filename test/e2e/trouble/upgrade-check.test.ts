@@ -61,6 +61,7 @@ it(`names what would break, and leaves the host as it was (${sakila ? 'with' : '
   const { findings, defaults } = JSON.parse(stdout) as CheckReport;
   expect(findings.map(({ severity, subject }) => `${severity} ${subject}`).toSorted()).toEqual([
     'error default collations',
+    'error default isolation',
     'error event app.e',
     'error procedure app.p',
     'error setting debug_no_thread_alarm',

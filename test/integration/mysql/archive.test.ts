@@ -137,3 +137,32 @@ it('trusts no link and no changed manifest, fetches nothing plain by itself besi
     });
   }
 }, 300_000);
+
+it("restores to a moment on a server that has a source's GTID domain beside its own", async () => {
+  const { server, at, done, backUp, askRestored } = await backed();
+  const inDomain = (domain: number, id: number) =>
+    server.query([
+      `SET gtid_domain_id = ${domain}`,
+      `INSERT INTO shop.orders VALUES (${id})`,
+      'SET gtid_domain_id = 0',
+    ]);
+  await server.query(orders);
+  await inDomain(7, 1);
+  await backUp();
+  await inDomain(7, 2);
+  await done('backup', 'logs');
+  await inDomain(0, 3);
+  await nextSecond();
+  const moment = `${new Date().toISOString().slice(0, 19)}Z`;
+  await inDomain(0, 4);
+  await done('backup', 'logs');
+  for (const [to, name, ids] of [
+    [moment, 'then', '1,2,3'],
+    ['latest', 'now', '1,2,3,4'],
+  ] as const) {
+    await done('restore', '--into', at(name), '--to', to);
+    expect(await askRestored(name, 'SELECT GROUP_CONCAT(id ORDER BY id) AS ids FROM shop.orders')).toEqual([
+      [{ ids }],
+    ]);
+  }
+}, 300_000);

@@ -14,7 +14,7 @@ const moving = async (dialect: DialectName, settings: readonly string[] = []) =>
 
 const contents = [
   ...['CREATE DATABASE shop', 'USE shop', "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO'"],
-  `CREATE TABLE votes (id INT AUTO_INCREMENT PRIMARY KEY, r ENUM('👍','👎','ok') NOT NULL, d VARCHAR(8) NOT NULL DEFAULT '🙂',
+  `CREATE TABLE votes (id INT AUTO_INCREMENT PRIMARY KEY, r ENUM('👍','👎','ok') NOT NULL DEFAULT '👎', d VARCHAR(8) NOT NULL DEFAULT '🙂',
     born DATE, note TEXT, FULLTEXT (note)) CHARSET utf8mb4 COLLATE utf8mb4_bin`,
   "INSERT INTO votes (id, r, born, note) VALUES (0, '👎', '1980-00-00', 'a tv'), (1, 'none', '0000-00-00', NULL)",
   'CREATE TABLE readings (lat FLOAT, at TIMESTAMP NULL)',

@@ -11,6 +11,7 @@ import { ensurePackages } from '../../../lab/apt.ts';
 import { must } from '../../../lab/bed/run.ts';
 import { readRepositoryCatalog } from '../../../src/backup/pgbackrest/catalog.ts';
 import { fillGaps, walkArchive } from '../../../src/backup/pgbackrest/continuity.ts';
+import { readRanges } from '../../../src/backup/pgbackrest/ranges.ts';
 import { restoreWith } from '../../../src/backup/pgbackrest/restore.ts';
 import { primaryOptions } from '../../../src/backup/pgbackrest/standby.ts';
 import {
@@ -19,7 +20,7 @@ import {
   openRepositoryCatalog,
   takeBackup,
 } from '../../../src/backup/pgbackrest/take.ts';
-import { type End, routeTo } from '../../../src/backup/pgbackrest/timelines.ts';
+import { type End, readTimelines, routeTo } from '../../../src/backup/pgbackrest/timelines.ts';
 import { ask, runAsServer } from '../../../src/backup/pgbackrest/tool.ts';
 import { reveal } from '../../../src/host/reveal.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
@@ -145,6 +146,38 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
     });
     expect(await walk(c)).toEqual({});
     expect(await restored(a, 'latest')).toBe('1 2');
+  });
+
+  it('promises the seconds up to a gap and from the next backup on, across a failover, and restores the last of each', async () => {
+    const { a, b, c } = await backedUp();
+    const insertLater = async ({ sql }: ArchivingServer, n: number): Promise<string> => {
+      await sleep(2_000);
+      await sql(`INSERT INTO public.t VALUES (${n})`);
+      return sql('SELECT pg_walfile_name(pg_switch_wal())');
+    };
+    for (const n of [1, 2]) await insertLater(a, n);
+    const segment = await insertLater(a, 3);
+    await takeBackup(a.work, await readRepositoryCatalog(a.work), 'incr', undefined);
+    await insertLater(a, 4);
+    await a.run('pg_ctl', 'stop');
+    await b.promote();
+    await c.follow(b);
+    for (const n of [5, 6]) await insertLater(b, n);
+    await archiveNow(b.work);
+    const ranges = async () => {
+      const catalog = await readRepositoryCatalog(c.work);
+      return readRanges(c.work, catalog, await readTimelines(c.work, catalog));
+    };
+    expect(await ranges()).toHaveLength(1);
+    for (const path of globSync(`${a.home}/../repo/archive/**/${segment}-*`)) rmSync(path);
+    const [first, second] = await ranges();
+    expect([first?.stops, second?.stops]).toEqual([expect.stringContaining(segment), undefined]);
+    expect(await restored(c, { moment: Date.parse(first?.to ?? '') })).toBe('1');
+    await expect(restored(c, { moment: Date.parse(first?.to ?? '') + 1_000 })).rejects.toThrow(
+      'no transaction at or after',
+    );
+    expect(await restored(c, { moment: Date.parse(second?.from ?? '') })).toBe('1 2 3');
+    expect(await restored(c, { moment: Date.parse(second?.to ?? '') })).toBe('1 2 3 4 5');
   });
 
   it('has nothing of a timeline that no replica has, so that a successor can take its number', async () => {

@@ -227,4 +227,18 @@ describe('records', () => {
       expect([await migrate(inSchema(schema)), await sql(`TABLE ${schema}.p`)]).toEqual(['', '500']);
     },
   );
+
+  it('of 713d610 keep a task running that has a subfolder, which a new task may not have', async () => {
+    const texts = { '1.sql': table('a'), '2.sql': table('b'), 'scratch/9.sql': 'DROP TABLE b;' };
+    const [old, fresh] = [await project(texts), await project(texts)];
+    expect([await fresh.migrate(), await fresh.tables()]).toEqual([
+      expect.stringContaining('scratch is a subfolder with SQL'),
+      '',
+    ]);
+    await old.sql(`CREATE TABLE public.hostkeel_migrations (service text, task text, file text, sha256 text NOT NULL, applied_at timestamptz NOT NULL DEFAULT now(), PRIMARY KEY (service, task, file));
+      INSERT INTO public.hostkeel_migrations VALUES ('web', 'schema', '1.sql', '${createHash('sha256').update(table('a')).digest('hex')}')`);
+    expect(await old.migrate()).toBe('applied 2.sql');
+    old.write({ '3.sql': table('c') });
+    expect([await old.migrate(), await old.tables()]).toEqual(['applied 3.sql', 'b c']);
+  });
 });

@@ -34,7 +34,8 @@ export const layOldCluster = async (name: string, server: ServerName, yaml: stri
     ...cluster,
     withBackups: async (host) => {
       await disk.mountOn(host, cluster.aws);
-      const services = { mysql: { options: { backup: { target } } } };
+      const settings = server === 'mysql' ? { loose_restrict_fk_on_non_standard_key: 'OFF' } : {};
+      const services = { mysql: { options: { backup: { target }, settings } } };
       await host.writeFile('/etc/hostkeel/conf.d/backups.yaml', JSON.stringify({ services }));
     },
     down: () => disk.remove().finally(cluster.down),

@@ -42,8 +42,11 @@ describe('a primary that is cut off', () => {
     // They went on writing, so it had rows that it has given up.
     const waited = rows.filter((r) => r.host === before.address && r.outcome === 'in doubt');
     expect(waited.length).toBeGreaterThanOrEqual(6);
-    const told = (await failoversOutputOf(writer)).failovers.find(({ epoch }) => epoch === loss.epoch + 1);
-    expect(told).toMatchObject({ verdict: { kind: 'nothing-lost' } });
+    const told = async () =>
+      (await failoversOutputOf(writer)).failovers.find(({ epoch }) => epoch === loss.epoch + 1);
+    await expect
+      .poll(told, { timeout: 60_000, interval: 1_000 })
+      .toMatchObject({ verdict: { kind: 'nothing-lost' } });
   }, 300_000);
 
   it('from everything until a successor has claimed becomes a replica', async () => {

@@ -1,8 +1,9 @@
 /** A timed run that stores binary logs, and leaves to others what it cannot do. */
 import { afterEach, expect, it, vi } from 'vitest';
-import { binlogCatalog, writeEnd } from '../../../../src/backup/binlogs/catalog.ts';
+import { binlogCatalog, listLogs, writeEnd } from '../../../../src/backup/binlogs/catalog.ts';
+import { removeEntry } from '../../../../src/backup/full/catalog.ts';
 import { type BackupHostState, isTurnNow, publishHostState } from '../../../../src/backup/full/election.ts';
-import { type LogsRun, storeInTurn } from '../../../../src/backup/jobs/binlogs-scheduled.ts';
+import { type LogsRun, storeAndAudit, storeInTurn } from '../../../../src/backup/jobs/binlogs-scheduled.ts';
 import type { ArchiveJobStatus } from '../../../../src/model/archive-status.ts';
 import { backups } from '../../../support/data/backups.ts';
 import { gtid } from '../../../support/data/binlog.ts';
@@ -49,6 +50,27 @@ it('leaves logs that it lacks to a host that may have them, and stores the rest 
   const alone = runOf(run.target);
   expect(await storeInTurn(alone)).toMatchObject({ logs: 1, hole: { from: '0-1-5', to: '0-1-7' } });
   expect(alone.notes.now.hole).toMatchObject({ to: '0-1-7' });
+});
+
+it('finds a lost log within five minutes, and archives it again although it is not its turn', async () => {
+  await take();
+  const whole = () => server('0-1-8', ['0-1-4', '0-1-5', '0-1-6'], ['0-1-6', '0-1-7', '0-1-8'], ['0-1-8']);
+  await storeInTurn(runOf(whole()));
+  const [first] = await listLogs(logs, signal);
+  await removeEntry(logs, first?.id ?? '', signal);
+  const resting = {
+    audited: Date.now() - 300_000,
+    rests: Date.now() + every,
+    obstacles: { at: Date.now(), found: [] },
+  };
+  const walk = async (target: LogsRun['target']) => {
+    const run = runOf(target);
+    run.notes.now = { ...run.notes.now, ...resting };
+    await storeAndAudit(run);
+    return run.notes.now.hole;
+  };
+  expect(await walk(server('0-1-8', ['0-1-8']))).toMatchObject({ from: '0-1-5', to: '0-1-6' });
+  expect(await walk(whole())).toBeUndefined();
 });
 
 it('archives the logs after a gap on the second attempt: the other hosts have the same gap', async () => {

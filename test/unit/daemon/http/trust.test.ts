@@ -230,6 +230,39 @@ describe('an unsigned request', () => {
     expect(await cluster(peers, defaults).allowed()).toBe(addresses);
   });
 
+  it.each([
+    ['0.2.0 has formed', undefined, {}, true],
+    ['0.2.0 has formed, once it uses TLS', undefined, { serverTls: {} }, false],
+    ['a later release has formed', { defaults: 2, adopted: false }, {}, false],
+  ])('of anybody, in a cluster that %s', (_, origin, fields, isAnswered) => {
+    const { agent, agents } = cluster([]);
+    const record = by.record({
+      writers: [by.writerEntry(1, 'i-2', origin && { origin })],
+      opened: [by.openedEntry(1)],
+    });
+    agent.facts = { ...agent.latest, roles: known(record, by.now), published: { mysql: fields } };
+    expect(agents.answersAnybody()).toBe(isAnswered);
+  });
+
+  it('of anybody gets only what 0.2.0 told, and renews no lease', async () => {
+    const olderAgents = {
+      update: () => undefined,
+      mayAskFrom: async () => false,
+      answersAnybody: () => true,
+    };
+    const services = { mysql: { dialect: 'mariadb', readOnly: true, logins: {} } };
+    const { port, renewals } = await startListener({
+      olderAgents,
+      ownStatus: () => ({ ...fakeStatus('i-0a', '10.77.0.11'), services }),
+    });
+    const { status, body } = await ask({ port }, 'GET', `/peer?${query}`, { headers });
+    expect([status, JSON.parse(body).services, renewals]).toEqual([
+      200,
+      { mysql: { dialect: 'mariadb', readOnly: true } },
+      [],
+    ]);
+  });
+
   it('of an older primary is answered before the first pass, without a probe', async () => {
     const { agent, agents, network } = cluster([older('i-2')]);
     agent.facts = undefined;

@@ -1,0 +1,41 @@
+/** What moving in concludes from a source's zone, accounts and differences. */
+import { expect, it } from 'vitest';
+import { isAccepted, settingsToAdd } from '../../../../src/backup/source/accept.ts';
+import { privilegedWriters } from '../../../../src/backup/source/accounts.ts';
+
+it('accepts one difference by the name that an operator types, and no other', () => {
+  const names = ['`shop`.`orders`', '`shop`.`orders_old`', "'app'@'%'", 'default_time_zone'];
+  const accepted = names.filter((name) => isAccepted({ name }, ['shop.orders', 'app@%', 'time_zone']));
+  expect(accepted).toEqual(names.toSpliced(1, 1));
+});
+
+it('prints only the variables that a setting carries over, as YAML', () => {
+  const differences = [
+    { name: 'sql_mode', setting: '' },
+    { name: 'init_connect' },
+    { name: 'ft_min_word_len', setting: '2' },
+  ];
+  expect(settingsToAdd(differences)).toBe('settings: { sql_mode: "", ft_min_word_len: 2 }');
+});
+
+it('finds the accounts that write past read_only, also through the role of a role', () => {
+  const account = (name: string, grant: string, more = {}) => ({
+    name,
+    create: [''],
+    grants: [grant],
+    ...{ user: '', host: '', isRole: false, isAuroras: false },
+    ...more,
+  });
+  const accounts = [
+    account('`app`@`%`', 'GRANT SELECT ON *.* TO `app`@`%`'),
+    account('`admin`@`%`', 'GRANT `outer`@`%` TO `admin`@`%`'),
+    account('`outer`@`%`', 'GRANT `rds_superuser_role`@`%` TO `outer`@`%`', { isRole: true }),
+    account('`rds_superuser_role`@`%`', 'GRANT CONNECTION_ADMIN ON *.* TO `rds_superuser_role`@`%`', {
+      isRole: true,
+    }),
+    account('`left`@`%`', 'GRANT SUPER ON *.* TO `left`@`%`', {
+      create: ['CREATE USER `left`@`%` ACCOUNT LOCK'],
+    }),
+  ];
+  expect(privilegedWriters(accounts)).toEqual(['`admin`@`%`']);
+});
