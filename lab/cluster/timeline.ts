@@ -1,4 +1,5 @@
 /** A failover as `agent failovers` reports it. */
+import type { LossVerdict } from '../../src/cluster/record/verdict.ts';
 import type { TimelineEntry } from '../../src/failover/history/timeline.ts';
 import type { Host } from '../bed/index.ts';
 import { agent } from './look.ts';
@@ -6,6 +7,7 @@ import { agent } from './look.ts';
 export interface ReportedFailover {
   readonly epoch?: number;
   readonly timeline: readonly TimelineEntry[];
+  readonly verdict?: LossVerdict;
 }
 
 export interface FailoversOutput {

@@ -55,7 +55,7 @@ describe.each(['mariadb', 'postgresql'] as const)('%s', { timeout: 400_000 }, (s
 
   const verdictOn = async (host: Host) => {
     const { failovers } = await failoversOutputOf(host);
-    return failovers.flatMap((one) => ('verdict' in one && one.verdict) || []).at(-1);
+    return failovers.findLast(({ verdict }) => verdict)?.verdict;
   };
 
   /** The primary is cut off with one waiting commit, and comes back to a successor. */
