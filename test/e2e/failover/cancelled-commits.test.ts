@@ -24,7 +24,7 @@ const servers = {
   },
   postgresql: {
     yaml: postgresqlYaml,
-    client: 'runuser -u postgres -- psql -XAt shop -c',
+    client: 'runuser -u postgres -- psql -XAt -c',
     cancel: `ask "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"`,
     waiting: "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'",
     show: (file: string) => `tar -xzOf ${file} | grep -ao 'row-[a-z]*'`,
