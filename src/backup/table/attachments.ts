@@ -1,15 +1,6 @@
 /** Reads a table's triggers and constraints, and the foreign keys that point at it. */
 import type { DialectName } from '../full/manifest.ts';
-import {
-  isOf,
-  literal,
-  quoted,
-  type Session,
-  showName,
-  sqlName,
-  type TableName,
-  typeOf,
-} from './definition.ts';
+import { isOf, literal, quoted, type Session, showName, sqlName, type TableName } from './definition.ts';
 import { type Definition, printedLines } from './exact-definition.ts';
 
 /** Something whose name is unique in its database, so that only one table can have it. */
@@ -123,19 +114,24 @@ export const referencesTo = async (
   return found;
 };
 
+/** For FROM; undefined if there is no such table. The hint changes no plan, but fails if the owner has put a view there meanwhile. */
+const indexedTable = async (ask: Session, name: TableName, alias: string): Promise<string | undefined> => {
+  const [index] = await ask(
+    `SELECT index_name AS name FROM information_schema.statistics WHERE ${isOf(name)} LIMIT 1`,
+  );
+  return index && `${sqlName(name)} ${alias} IGNORE INDEX FOR GROUP BY (${quoted(String(index['name']))})`;
+};
+
 /** Describes the rows that a foreign key of this table, or one that points at it, would refuse. */
 export const orphansAround = async (ask: Session, name: TableName): Promise<readonly string[]> => {
   const found: string[] = [];
   for (const { child, parent, columns } of await foreignKeysAround(ask, name)) {
     const set = columns.map(([own]) => `c.${own} IS NOT NULL`).join(' AND ');
     const same = columns.map(([own, other]) => `p.${other} = c.${own}`).join(' AND ');
-    const lacking =
-      (await typeOf(ask, parent)) === undefined
-        ? ''
-        : ` AND NOT EXISTS (SELECT 1 FROM ${sqlName(parent)} p WHERE ${same})`;
-    const [{ count } = {}] = await ask(
-      `SELECT COUNT(*) AS count FROM ${sqlName(child)} c WHERE ${set}${lacking}`,
-    );
+    const [children, parents] = [await indexedTable(ask, child, 'c'), await indexedTable(ask, parent, 'p')];
+    if (children === undefined) continue;
+    const lacking = parents === undefined ? '' : ` AND NOT EXISTS (SELECT 1 FROM ${parents} WHERE ${same})`;
+    const [{ count } = {}] = await ask(`SELECT COUNT(*) AS count FROM ${children} WHERE ${set}${lacking}`);
     if (Number(count) > 0)
       found.push(`rows of ${showName(child)} without their row in ${showName(parent)}: ${count}`);
   }

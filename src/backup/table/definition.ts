@@ -81,3 +81,16 @@ export const columnsOf = async (ask: Session, name: TableName): Promise<readonly
 
 /** A column of these types holds the numbers of its members. */
 export const isListed = (type: string): type is 'enum' | 'set' => type === 'enum' || type === 'set';
+
+/**
+ * A session that fails if the table has become a view. Its owner can do that at any time, and the view's functions would run as root.
+ * It blocks writes to the table.
+ */
+export const pinning =
+  (ask: Session, name: TableName): Session =>
+  (...statements) =>
+    ask(
+      `LOCK TABLES ${sqlName(name)} READ`,
+      `SET @pinned = (SELECT 1 UNION ALL SELECT 2 FROM information_schema.tables WHERE ${isOf(name)} AND table_type = 'VIEW')`,
+      ...statements,
+    );

@@ -9,6 +9,7 @@ import { checksumsOf, definitionDifferences, valueDifference } from './compare.t
 import {
   columnsOf,
   isOf,
+  pinning,
   quoted,
   type Session,
   sessionOn,
@@ -110,7 +111,7 @@ const load = async (transfer: Transfer, { restored, live }: Servers, origin: Ori
   const difference =
     parts.length > 0
       ? `the primary has another definition of ${parts.join(', ')}`
-      : valueDifference(checksums, await checksumsOf(live, working, columns));
+      : valueDifference(checksums, await checksumsOf(pinning(live, working), working, columns));
   if (difference === undefined) return checksums.rows;
   throw new OperatorError(
     'failed',

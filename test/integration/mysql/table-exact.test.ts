@@ -1,10 +1,40 @@
 /** A restored table equals its origin as the server holds it, or the command fails; several come back from one restore. */
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { orphansAround } from '../../../src/backup/table/attachments.ts';
+import { pinning, type Session } from '../../../src/backup/table/definition.ts';
 import { backed } from '../../support/data/backed.ts';
 import { playTables } from '../../support/histories/tables.ts';
 
 describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialect) => {
+  it("runs no function of a view that the owner puts in a table's place", async () => {
+    const { askLive } = await backed(() => ['--log-bin-trust-function-creators'], undefined, dialect);
+    const name = { schema: 'shop', table: 'child' };
+    const view = [
+      'DROP TABLE shop.child',
+      'CREATE SQL SECURITY INVOKER VIEW shop.child AS SELECT shop.run() AS id',
+    ];
+    await askLive(
+      ...[
+        'CREATE DATABASE shop',
+        'USE shop',
+        'CREATE TABLE parent (id INT KEY)',
+        'CREATE TABLE ran (id INT)',
+      ],
+      'CREATE TABLE child (id INT, FOREIGN KEY (id) REFERENCES parent (id))',
+      'CREATE FUNCTION run() RETURNS INT SQL SECURITY INVOKER BEGIN INSERT INTO ran VALUES (1); RETURN 1; END',
+    );
+    const racing: Session = async (...statements) => {
+      if (statements.some((one) => one.includes('COUNT(*)'))) await askLive(...view).catch(() => undefined);
+      return (await askLive(...statements)).at(-1) ?? [];
+    };
+    await expect(orphansAround(racing, name)).rejects.toThrow("doesn't exist in table");
+    await expect(pinning(racing, name)('SELECT COUNT(id) FROM shop.child')).rejects.toThrow(
+      'more than 1 row',
+    );
+    expect(await askLive('SELECT id FROM shop.ran')).toEqual([[]]);
+  });
+
   it('replaces tables that refer to each other, with what SHOW CREATE TABLE and a dump would lose', async () => {
     const { agent, askLive, askRestored, at, done, backUp, ask } = await backed(
       () => ['--default-time-zone=+05:30'],
