@@ -55,6 +55,10 @@ describe.each(['mariadb', 'postgresql'] as const)('%s', { timeout: 400_000 }, (s
   });
 
   it('fails over to the other replica', async () => {
+    const journals = async () =>
+      (await Promise.all(cluster.hosts.map((host) => host.journal('hostkeel.service')))).join();
+    // Orchestrator learns of it in its leader's next cycle.
+    if (server === 'mariadb') await expect.poll(journals, patiently).toContain('/must_not');
     await primary.pullPlug();
     await expect.poll(() => writableHostsOf([lacking, equipped]), patiently).toHaveLength(1);
     expect(await writableHostsOf([lacking, equipped])).toEqual([equipped.name]);
