@@ -19,14 +19,19 @@ const own = [
   'work_mem',
 ];
 
+/** The agent's session hides the server's value of some, such as statement_timeout. Those are read from the files. */
+const effective = `SELECT name, setting FROM pg_settings
+    WHERE source IN ('configuration file', 'command line') AND setting IS DISTINCT FROM boot_val
+  UNION ALL SELECT s.name, f.setting FROM pg_settings s JOIN pg_file_settings f ON applied AND lower(f.name) = lower(s.name)
+    WHERE source IN ('client', 'session', 'database', 'user', 'database user', 'global')`;
+
 const serverQuery = `SELECT json_build_object(
   'databases', ARRAY(SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2),
   'folder', (SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'),
   'preloaded', concat_ws(',', current_setting('shared_preload_libraries'), current_setting('session_preload_libraries')),
   'zones', (SELECT count(*) FROM pg_timezone_names WHERE name !~ '^(posix|right)/'),
-  'settings', (SELECT coalesce(json_object_agg(name, setting), '{}') FROM pg_settings
-    WHERE source IN ('configuration file', 'command line') AND setting IS DISTINCT FROM boot_val
-      AND name !~ '^(hostkeel\\.|ssl|recovery_target|restore_command)' AND name NOT IN ('${own.join("', '")}'))) AS found`;
+  'settings', (SELECT coalesce(json_object_agg(name, setting), '{}') FROM (${effective}) effective
+    WHERE name !~ '^(hostkeel\\.|ssl|recovery_target|restore_command)' AND name NOT IN ('${own.join("', '")}'))) AS found`;
 
 /** Versions are compared by their numbers. An extension's functions may be newer than this host's library. */
 const numbersOf = (version: string): string =>
