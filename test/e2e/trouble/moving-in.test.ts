@@ -112,7 +112,7 @@ describe.each<ServerName>(['mariadb', 'mysql'])('moving in from %s', (server) =>
     await purge(cluster.hosts);
     await untilConverged(cluster.hosts);
     expect(await writableHostsOf(cluster.hosts)).toEqual([]);
-    expect(await sql(primary, 'SELECT shop.two(), @@event_scheduler, @@sql_mode')).toBe(
+    expect(await sql(primary, 'SELECT shop.two(), @@event_scheduler, @@global.sql_mode')).toBe(
       '2\tOFF\tNO_ENGINE_SUBSTITUTION',
     );
     console.log(await untilAnswered(primary, ['status'], 0, `is read-only and follows ${address} (`));
