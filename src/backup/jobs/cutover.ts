@@ -10,7 +10,7 @@ import { reloadAgent } from '../../model/remedies.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { runsEvents, type ServerState } from '../../services/standby.ts';
 import type { Comparison, CutoverReport } from '../report/cutover.ts';
-import { bareName, isAccepted } from '../source/accept.ts';
+import { bareName, sortDifferences } from '../source/accept.ts';
 import { privilegedWriters, readAccounts } from '../source/accounts.ts';
 import { compare, compareVariables, type Pair } from '../source/compare.ts';
 import { cutOver, demote, eventNotes, untilArrived, untilSuccessorReady } from '../source/cutover.ts';
@@ -48,23 +48,15 @@ const pairOf = (sides: Sides, source: Pair['source']): Pair => ({
   signal: sides.ctx.signal,
 });
 
-/** The first generation of defaults in which a variable that differs holds up a cutover. */
-const strictDefaults = 4;
-
 const judged = (
   found: Comparison,
   { accepts }: CutoverOptions,
   { source }: Sides,
   { origin }: ServerState,
-): Comparison => {
-  const names = [...accepts, ...(source.accept ?? [])];
-  const onlyWarns = (origin?.defaults ?? 0) < strictDefaults;
-  const groups = Object.groupBy(found.differences, (one) => {
-    if (isAccepted(one, names)) return 'accepted';
-    return one.kind === 'variable' && onlyWarns ? 'warnings' : 'differences';
-  });
-  return { ...found, differences: [], ...groups };
-};
+): Comparison => ({
+  ...found,
+  ...sortDifferences(found.differences, [...accepts, ...(source.accept ?? [])], origin?.defaults),
+});
 
 const check: Job = async (options, sides, own) => {
   if (own.standby === undefined)

@@ -15,6 +15,22 @@ export const bareName = (name: string): string =>
 export const isAccepted = ({ name }: Named, accepted: readonly string[] = []): boolean =>
   accepted.map(bareName).includes(bareName(name));
 
+/** The first generation of defaults in which a variable that differs holds up a cutover. */
+const strictDefaults = 4;
+
+/** `defaults`: the generation with which the standby was formed. */
+export const sortDifferences = <T extends Named & { readonly kind: string }>(
+  all: readonly T[],
+  accepted: readonly string[],
+  defaults = 0,
+) => ({
+  differences: [],
+  ...Object.groupBy(all, (one) => {
+    if (isAccepted(one, accepted)) return 'accepted';
+    return one.kind === 'variable' && defaults < strictDefaults ? 'warnings' : 'differences';
+  }),
+});
+
 /** In YAML. Empty if no setting can carry one of them over. */
 export const settingsToAdd = (differences: readonly Named[]): string => {
   const pairs = differences.flatMap(({ name, setting }) =>

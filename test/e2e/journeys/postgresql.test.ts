@@ -114,6 +114,9 @@ step('a table is read from before a mistake', async () => {
   const moment = await nextMoment();
   await sql(primary, 'ALTER TABLE leads RENAME TO mislaid', 'crm');
   await operate(primary, 'backup logs');
+  const [, from = '', to = ''] = /every second from (.+) to (.+) UTC/.exec(await operate(one, 'backup list')) ?? [];
+  const second = moment.slice(0, 19).replace('T', ' ');
+  expect([from, second, to].toSorted()).toEqual([from, second, to]);
   const printed = await one.run(['agent', 'restore', '--to', moment, '--into', '/srv/back'], {
     timeoutMs: 180_000,
   });
@@ -155,6 +158,7 @@ step(
     await bed.heal();
     const [successor] = await roles();
     expect((await fillsOf(old)).at(-1)).toBe('rewound');
+    await untilAnswered(successor, ['failovers'], 0, 'no client had killed or cancelled a commit');
     expect((await life.receiver.fires('failover')).text).toContain(successor.name);
   },
 );
