@@ -97,7 +97,7 @@ describe.each(['mariadb', 'postgresql'] as const)('%s', { timeout: 400_000 }, (s
         ),
       );
     await signal('STOP');
-    expect(await insert(primary, 'row-kept', `sleep 6; ${cancel}`)).toBe(true);
+    expect(await insert(primary, 'row-kept', cancel)).toBe(true);
     await signal('CONT');
     await expect
       .poll(async () => (await primary.exec(['agent', 'status'])).stdout.replaceAll(/\s+/g, ' '), patiently)

@@ -8,13 +8,13 @@ import { placesOf } from '../places.ts';
 const cancel = 'canceling wait for synchronous replication due to user request';
 const promotion = 'database system is ready to accept connections';
 
-/** Of this boot. Empty if there is none, or the journal is too slow. */
+/** Of this boot. Empty if there is none, and undefined if the journal is too slow. */
 const newestLine = async (
   input: Input,
   { processes }: ServicePorts,
   ctx: CallContext,
   ...filters: readonly string[]
-): Promise<string> => {
+): Promise<string | undefined> => {
   const argv = [
     'journalctl',
     '--quiet',
@@ -24,9 +24,8 @@ const newestLine = async (
     '--output=cat',
     `--unit=${placesOf(input).unit}`,
   ];
-  return (
-    (await processes.run([...argv, ...filters], {}, within(ctx, 1_000)).catch(() => undefined))?.stdout ?? ''
-  );
+  const result = await processes.run([...argv, ...filters], {}, ctx).catch(() => undefined);
+  return result?.timedOut ? undefined : result?.stdout;
 };
 
 /** For a former primary. Undefined unless the journal is whole from its promotion on, which it is not after a reboot. */
@@ -35,7 +34,8 @@ export const wasCancelled = async (
   ports: ServicePorts,
   ctx: CallContext,
 ): Promise<boolean | undefined> => {
-  const line = await newestLine(input, ports, ctx, `--grep=${cancel}|${promotion}|^Suppressed \\d+ messages`);
+  const pattern = `--grep=${cancel}|${promotion}|^Suppressed \\d+ messages`;
+  const line = (await newestLine(input, ports, within(ctx, 3_000), pattern)) ?? '';
   if (line.includes(cancel)) return true;
   const hidesWarnings = Object.keys(input.options.settings).some(
     (name) => name.toLowerCase() === 'log_min_messages',
@@ -44,11 +44,11 @@ export const wasCancelled = async (
 };
 
 const dayMs = 86_400_000;
-/** Between two searches, unless commits were seen to wait, ms. */
-const everyMs = 600_000;
+/** Between two searches, ms. */
+const everyMs = 60_000;
 
-/** By service, ms since 1970. */
-const searches = new Map<string, { readonly at: number; readonly foundAt: number }>();
+/** By service: when it last searched, from when on it has yet to, and when it last found one; ms since 1970. */
+const searches = new Map<string, { readonly at: number; readonly from: number; readonly foundAt: number }>();
 
 /** For the primary: whether that has happened within a day. Each search reads only what is new. */
 export const cancelsLately = async (
@@ -56,19 +56,13 @@ export const cancelsLately = async (
   ports: ServicePorts,
   ctx: CallContext,
   now: number,
-  isStalled: boolean,
 ): Promise<boolean> => {
-  let { at, foundAt } = searches.get(input.service) ?? { at: now - dayMs, foundAt: 0 };
-  if (Math.abs(now - at) >= everyMs || isStalled) {
-    const line = await newestLine(
-      input,
-      ports,
-      ctx,
-      `--grep=${cancel}`,
-      `--since=@${Math.floor(at / 1_000)}`,
-    );
-    [at, foundAt] = [now, line.includes(cancel) ? now : foundAt];
-    searches.set(input.service, { at, foundAt });
-  }
-  return now - foundAt < dayMs;
+  const { at, from, foundAt } = searches.get(input.service) ?? { at: 0, from: now - dayMs, foundAt: 0 };
+  if (Math.abs(now - at) < everyMs) return now - foundAt < dayMs;
+  const filters = [`--grep=${cancel}`, `--since=@${Math.floor(from / 1_000)}`];
+  const line = await newestLine(input, ports, within(ctx, 1_000), ...filters);
+  const found = line?.includes(cancel) ? now : foundAt;
+  // A search that took too long is tried again on the newer half.
+  searches.set(input.service, { at: now, from: line === undefined ? (from + now) / 2 : now, foundAt: found });
+  return now - found < dayMs;
 };

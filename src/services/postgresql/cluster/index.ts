@@ -114,13 +114,7 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
       const isCancelling =
         server?.readOnly === false &&
         server.standbyNames !== '' &&
-        (await cancelsLately(
-          input,
-          ports,
-          ctx,
-          base.at.wall,
-          server.isStalled || server.acknowledgers === 0,
-        ));
+        (await cancelsLately(input, ports, ctx, base.at.wall));
       const cancelled =
         isCancelling &&
         cancelledWarning('within the last day, clients have cancelled commits that waited for a replica');
