@@ -35,7 +35,7 @@ export const wasCancelled = async (
   ctx: CallContext,
 ): Promise<boolean | undefined> => {
   const pattern = `--grep=${cancel}|${promotion}|^Suppressed \\d+ messages`;
-  const line = (await newestLine(input, ports, within(ctx, 3_000), pattern)) ?? '';
+  const line = (await newestLine(input, ports, within(ctx, 8_000), pattern)) ?? '';
   if (line.includes(cancel)) return true;
   const hidesWarnings = Object.keys(input.options.settings).some(
     (name) => name.toLowerCase() === 'log_min_messages',
