@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { agentYaml, type Cluster, formedCluster, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
 import { agent, sql, writableHostsOf } from '../../../lab/cluster/look.ts';
+import { orchestratorApi } from '../../../lab/cluster/standing.ts';
 import { patiently, rolesOf } from '../../support/postgresql/cluster.ts';
 
 const servers = {
@@ -55,10 +56,9 @@ describe.each(['mariadb', 'postgresql'] as const)('%s', { timeout: 400_000 }, (s
   });
 
   it('fails over to the other replica', async () => {
-    const journals = async () =>
-      (await Promise.all(cluster.hosts.map((host) => host.journal('hostkeel.service')))).join();
+    const instances = async () => JSON.stringify(await orchestratorApi(primary, 'all-instances'));
     // Orchestrator learns of it in its leader's next cycle.
-    if (server === 'mariadb') await expect.poll(journals, patiently).toContain('/must_not');
+    if (server === 'mariadb') await expect.poll(instances, patiently).toContain('must_not');
     await primary.pullPlug();
     await expect.poll(() => writableHostsOf([lacking, equipped]), patiently).toHaveLength(1);
     expect(await writableHostsOf([lacking, equipped])).toEqual([equipped.name]);
