@@ -43,7 +43,7 @@ export const publishEquipment = (
   service: string,
   { roles, peers, published }: Facts,
   own: Equipment | undefined,
-  server: { readonly readOnly: boolean; readonly version: string } | undefined,
+  server: { readonly readOnly: boolean } | undefined,
 ): JsonObject => {
   const record = lastKnown(roles)?.value;
   const holder = record && lastActivated(record)?.holder.instance;
@@ -58,10 +58,10 @@ export const publishEquipment = (
       ...listed(own.missing),
       standard: { needs: [...own.needs], zones: own.zones, settings: digestsOf(own) },
     };
-  if (own === undefined || standard === undefined)
-    return listed([...(own?.missing ?? []), ...publishedIn(published?.[service]).lacks]);
+  const before = publishedIn(published?.[service]);
+  if (own === undefined || standard === undefined) return listed([...(own?.missing ?? []), ...before.lacks]);
   // Another series has other plugins and defaults.
-  if (seriesOf(server?.version) !== seriesOf(publishedIn(primary).version)) return listed(own.missing);
+  if (seriesOf(before.version) !== seriesOf(publishedIn(primary).version)) return listed(own.missing);
   const digests = digestsOf(own);
   return listed(
     [

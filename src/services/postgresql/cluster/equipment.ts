@@ -17,6 +17,8 @@ const own = [
   'effective_cache_size',
   'maintenance_work_mem',
   'work_mem',
+  'max_slot_wal_keep_size',
+  'wal_keep_size',
 ];
 
 /** The agent's session hides the server's value of some, such as statement_timeout. Those are read from the files. */
