@@ -34,14 +34,16 @@ export interface SchemaObject {
   readonly type: string;
   /** As SQL. */
   readonly name: string;
+  /** A stored program's statements, if the account may see them. Spaces and a last semicolon are left out, as a dump may change them. */
+  readonly body?: string;
 }
 
 export const objectsOn = async ({ ask }: Session): Promise<readonly SchemaObject[]> => {
   const questions = [
     "SELECT table_schema AS db, table_name AS name, table_type AS type FROM information_schema.tables WHERE table_type IN ('VIEW', 'SEQUENCE')",
-    "SELECT trigger_schema AS db, trigger_name AS name, 'trigger' AS type FROM information_schema.triggers",
-    "SELECT event_schema AS db, event_name AS name, 'event' AS type FROM information_schema.events",
-    'SELECT routine_schema AS db, routine_name AS name, routine_type AS type FROM information_schema.routines',
+    "SELECT trigger_schema AS db, trigger_name AS name, 'trigger' AS type, action_statement AS body FROM information_schema.triggers",
+    "SELECT event_schema AS db, event_name AS name, 'event' AS type, event_definition AS body FROM information_schema.events",
+    'SELECT routine_schema AS db, routine_name AS name, routine_type AS type, routine_definition AS body FROM information_schema.routines',
   ];
   const found: SchemaObject[] = [];
   for (const question of questions)
@@ -49,6 +51,7 @@ export const objectsOn = async ({ ask }: Session): Promise<readonly SchemaObject
       found.push({
         type: text(row, 'type').toLowerCase(),
         name: sqlName({ schema: text(row, 'db'), table: text(row, 'name') }),
+        ...(Boolean(row['body']) && { body: String(row['body']).replaceAll(/\s+/g, '').replace(/;$/, '') }),
       });
   return found;
 };

@@ -10,7 +10,7 @@ import { checksumsOf, definitionDifferences, differingColumns, valueDifference }
 import { type Column, columnsOf, readingStart, sqlName } from '../table/definition.ts';
 import { definitionOf } from '../table/exact-definition.ts';
 import { accountDifferences, readAccounts } from './accounts.ts';
-import { objectsOn, type Table, tablesOn } from './catalog.ts';
+import { objectsOn, type SchemaObject, type Table, tablesOn } from './catalog.ts';
 import { variableDifferences } from './variables.ts';
 
 export interface Pair {
@@ -121,7 +121,7 @@ export const compareVariables = (pair: Pair): Promise<readonly Difference[]> =>
 
 const listsOn = async (side: Session, { dialect }: Pair) => {
   const tables = (await tablesOn(side)).filter(({ schema }) => schema !== 'hostkeel');
-  const objects = [
+  const objects: readonly SchemaObject[] = [
     ...tables.map((table) => ({ type: 'table', name: sqlName(table) })),
     ...(await objectsOn(side)),
   ];
@@ -139,6 +139,13 @@ const onlyIn = (one: Lists, other: Lists, kind: Difference['kind'], who: string)
     other.objects.has(key) ? [] : { name, kind, because: `only ${who} has this ${type}` },
   );
 
+const bodyDifferences = (theirs: Lists, ours: Lists): readonly Difference[] =>
+  [...theirs.objects].flatMap(([key, { type, name, body }]) =>
+    body === undefined || (ours.objects.get(key)?.body ?? body) === body
+      ? []
+      : { name, kind: 'definition', because: `this ${type} has other statements` },
+  );
+
 export const compare = async (pair: Pair, doing: (line: string) => void): Promise<Comparison> => {
   const [theirs, ours] = await withBoth(pair, async (source, own) => {
     const lists = await listsOn(source, pair);
@@ -150,6 +157,7 @@ export const compare = async (pair: Pair, doing: (line: string) => void): Promis
     ...accountDifferences(theirs.accounts, ours.accounts),
     ...onlyIn(theirs, ours, 'missing', 'the source'),
     ...onlyIn(ours, theirs, 'extra', 'this cluster'),
+    ...bodyDifferences(theirs, ours),
   ];
   for (const table of theirs.tables.filter((one) => ours.objects.has(`table ${sqlName(one)}`))) {
     doing(`comparing ${sqlName(table)}`);

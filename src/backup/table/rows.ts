@@ -127,6 +127,8 @@ async function* batchesOf({ ask }: OpenSession, name: TableName): AsyncGenerator
   }
 }
 
+const inZone = (zone: string): string => `SET SESSION time_zone = ${literal(zone)}`;
+
 /** The private server logs each batch by inserting it into a table that is made as the live one was. */
 async function* statementsFor(
   copy: RowCopy,
@@ -139,8 +141,6 @@ async function* statementsFor(
     sessionStart,
     "SET SESSION sql_mode = 'NO_AUTO_VALUE_ON_ZERO' /*M! , check_constraint_checks = 0 */",
   );
-  // Generated columns are computed again, and may depend on it.
-  await ask(`SET SESSION time_zone = ${literal(String(zone))}`);
   const given = (await columnsOf(ask, name)).filter(({ kind }) => kind === 'given');
   const columns = given.map(({ column }) => column).join(', ');
   // By its text, a member would become the first that the collation takes for equal.
@@ -149,8 +149,10 @@ async function* statementsFor(
     .join(', ');
   for await (const condition of batchesOf(session, name)) {
     const drop = `DROP TABLE IF EXISTS ${sqlName(working)}`;
+    // The definition's times are in UTC. Generated columns are computed again, and may depend on the primary's zone.
+    const make = [inZone('+00:00'), create, inZone(String(zone))];
     const log = String(
-      (await ask(drop, create, 'FLUSH BINARY LOGS', 'SHOW BINARY LOGS')).at(-1)?.['Log_name'],
+      (await ask(drop, ...make, 'FLUSH BINARY LOGS', 'SHOW BINARY LOGS')).at(-1)?.['Log_name'],
     );
     const [inserted] = await ask(
       `PURGE BINARY LOGS TO '${log}'`,

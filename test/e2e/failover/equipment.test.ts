@@ -20,8 +20,12 @@ const servers = {
     files: '/usr/lib/postgresql/*/lib/hstore.so /usr/share/postgresql/*/extension/hstore.control',
     use: 'CREATE EXTENSION hstore',
     lack: 'extension hstore',
-    change: ["ALTER SYSTEM SET statement_timeout = '47min'", 'SELECT pg_reload_conf()'],
-    setting: 'statement_timeout',
+    change: [
+      "ALTER SYSTEM SET statement_timeout = '47min'",
+      "ALTER SYSTEM SET work_mem = '77MB'",
+      'SELECT pg_reload_conf()',
+    ],
+    setting: 'statement_timeout, work_mem',
   },
 } as const;
 

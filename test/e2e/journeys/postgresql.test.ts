@@ -114,7 +114,8 @@ step('a table is read from before a mistake', async () => {
   const moment = await nextMoment();
   await sql(primary, 'ALTER TABLE leads RENAME TO mislaid', 'crm');
   await operate(primary, 'backup logs');
-  const [, from = '', to = ''] = /every second from (.+) to (.+) UTC/.exec(await operate(one, 'backup list')) ?? [];
+  const [, from = '', to = ''] =
+    /every second from (.+) to (.+) UTC/.exec(await operate(one, 'backup list')) ?? [];
   const second = moment.slice(0, 19).replace('T', ' ');
   expect([from, second, to].toSorted()).toEqual([from, second, to]);
   const printed = await one.run(['agent', 'restore', '--to', moment, '--into', '/srv/back'], {

@@ -93,6 +93,7 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
           'REVOKE reading FROM ann',
           "ALTER USER reporter IDENTIFIED BY 'another-secret'",
           'DROP VIEW shop.recent',
+          'ALTER EVENT shop.nightly DO DELETE FROM shop.votes',
         ],
         ...["ALTER TABLE shop.votes ALTER d SET DEFAULT '🙃'", 'UPDATE shop.readings SET at = NULL'],
       );
@@ -100,6 +101,7 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
       expect(differences).toEqual({
         '`ann`@`%`': expect.stringMatching(/^only on the source: GRANT .*`reading`/),
         '`reporter`@`%`': 'its login or its limits differ',
+        '`shop`.`nightly`': 'this event has other statements',
         '`shop`.`recent`': 'only the source has this view',
         '`shop`.`readings`': 'the values of column `at` differ',
         '`shop`.`votes`': 'the definition differs in column `d`',

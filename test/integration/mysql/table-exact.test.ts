@@ -49,7 +49,7 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
       ...Array.from({ length: 17 }, (_, n) => `INSERT INTO people SELECT id + ${2 ** n} FROM people`),
       'INSERT INTO people VALUES (1)',
       `CREATE TABLE votes (id INT PRIMARY KEY, who BIGINT DEFAULT 1, r ENUM('👍','👎','ok') NOT NULL, d VARCHAR(8) DEFAULT '🙂',
-        lat FLOAT DEFAULT 52.5200066, since TIMESTAMP NULL DEFAULT '2026-01-01 00:00:00', day DATE AS (DATE(since)) STORED,
+        lat FLOAT DEFAULT 52.5200066, since TIMESTAMP NULL DEFAULT '2026-01-01 00:00:00', first TIMESTAMP NULL DEFAULT '1970-01-01 05:30:01', day DATE AS (DATE(since)) STORED,
         FOREIGN KEY (who) REFERENCES people (id), CONSTRAINT sober CHECK (d <> '🎉'))`,
       "INSERT INTO votes (id, r) VALUES (1, '👍'), (2, '👎'), (3, 'ok')",
     );

@@ -69,8 +69,8 @@ export const publishEquipment = (
       ...standard.needs.filter((item) => !own.offers.includes(item)),
       ...(own.zones < standard.zones * zoneShare ? ['time zones'] : []),
     ],
-    Object.keys({ ...digests, ...standard.settings }).filter(
-      (name) => digests[name] !== standard.settings[name],
-    ),
+    Object.keys({ ...digests, ...standard.settings })
+      .toSorted()
+      .filter((name) => digests[name] !== standard.settings[name]),
   );
 };

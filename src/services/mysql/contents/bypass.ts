@@ -46,6 +46,10 @@ export const evaluateBypass = (
   const revoke = revokeStatement(server, [...server.bypass.map(parseGrantee), ...roles]);
   return {
     counts: isNew || server.bypass.length > 0,
-    because: `${found}. Sessions keep a privilege until they reconnect. On the primary: ${revoke}`,
+    because: `${found}. Sessions keep a privilege until they reconnect. ${whereToWrite(server)}: ${revoke}`,
   };
 };
+
+/** Where a remedy's SQL is to run. A standby's own transaction would hold up its cutover. */
+export const whereToWrite = (server: Pick<ServerState, 'standby'> | undefined): string =>
+  server?.standby === undefined ? 'On the primary' : 'On the source, or on the primary after the cutover';

@@ -7,6 +7,7 @@ import { docPage } from '../../../model/remedies.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import type { RecordedRole } from '../../common/replication/recorded-role.ts';
 import type { Observed } from '../observed.ts';
+import { whereToWrite } from './bypass.ts';
 import { alterEvent, isMeantToRun } from './events.ts';
 import { qualified } from './names.ts';
 import type { Contents, SomeTables, TableName } from './observed.ts';
@@ -20,7 +21,7 @@ const listed = (names: readonly string[], count: number): string =>
 const tableList = ({ first, count }: SomeTables, show: (table: TableName) => string): string =>
   listed(first.map(show), count);
 
-const tablesVerdict = ({ tables }: Contents, weight: Weight): CheckVerdict => {
+const tablesVerdict = ({ tables }: Contents, weight: Weight, where: string): CheckVerdict => {
   const say = defineCheck(
     'tables',
     'self',
@@ -45,7 +46,7 @@ const tablesVerdict = ({ tables }: Contents, weight: Weight): CheckVerdict => {
       (table) => `ALTER TABLE ${qualified(table)} ENGINE=InnoDB ROW_FORMAT=DYNAMIC`,
     );
     because.push(
-      `a restart empties a MEMORY table, and a crash can leave other such tables different on each server; replication then stops. On the primary: ${alter.join('; ')}`,
+      `a restart empties a MEMORY table, and a crash can leave other such tables different on each server; replication then stops. ${where}: ${alter.join('; ')}`,
     );
   }
   if (found.length === 0) return say('pass', 'all are', 'the server was asked');
@@ -93,7 +94,10 @@ export const contentVerdicts = (
   const { readOnly, standby } = lastKnown(server)?.value ?? {};
   const isPrimary = role.kind === 'writer' && readOnly === false && standby === undefined;
   const weight = isPrimary && isNewCluster(lastKnown(base.roles)?.value) ? 'degraded' : 'pass';
-  const verdicts = [tablesVerdict(contents, weight), eventsVerdict(contents, isPrimary, weight)];
+  const verdicts = [
+    tablesVerdict(contents, weight, whereToWrite(lastKnown(server)?.value)),
+    eventsVerdict(contents, isPrimary, weight),
+  ];
   if (server.kind === 'known') return verdicts;
   return verdicts.map((one) => ({ ...one, outcome: 'unknown', found: 'not seen', because: server.because }));
 };

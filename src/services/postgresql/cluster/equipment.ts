@@ -9,21 +9,16 @@ import { socketOf } from '../places.ts';
 import { limitSettings } from './program.ts';
 import { roleSettings } from './role-settings.ts';
 
-/** These follow from a member's role, or from the size of its host. */
-const own = [
-  ...roleSettings,
-  ...limitSettings,
-  'shared_buffers',
-  'effective_cache_size',
-  'maintenance_work_mem',
-  'work_mem',
-  'max_slot_wal_keep_size',
-  'wal_keep_size',
-];
+/** These follow from a member's role, or from its free disk. */
+const ofRole = [...roleSettings, ...limitSettings, 'max_slot_wal_keep_size', 'wal_keep_size'];
+
+/** These follow from the size of its host, unless ALTER SYSTEM has set them. */
+const ofSize = ['shared_buffers', 'effective_cache_size', 'maintenance_work_mem', 'work_mem'];
 
 /** The agent's session hides the server's value of some, such as statement_timeout. Those are read from the files. */
 const effective = `SELECT name, setting FROM pg_settings
     WHERE source IN ('configuration file', 'command line') AND setting IS DISTINCT FROM boot_val
+      AND (name NOT IN ('${ofSize.join("', '")}') OR sourcefile LIKE '%.auto.conf')
   UNION ALL SELECT s.name, f.setting FROM pg_settings s JOIN pg_file_settings f ON applied AND lower(f.name) = lower(s.name)
     WHERE source IN ('client', 'session', 'database', 'user', 'database user', 'global')`;
 
@@ -33,7 +28,7 @@ const serverQuery = `SELECT json_build_object(
   'preloaded', concat_ws(',', current_setting('shared_preload_libraries'), current_setting('session_preload_libraries')),
   'zones', (SELECT count(*) FROM pg_timezone_names WHERE name !~ '^(posix|right)/'),
   'settings', (SELECT coalesce(json_object_agg(name, setting), '{}') FROM (${effective}) effective
-    WHERE name !~ '^(hostkeel\\.|ssl|recovery_target|restore_command)' AND name NOT IN ('${own.join("', '")}'))) AS found`;
+    WHERE name !~ '^(hostkeel\\.|ssl|recovery_target|restore_command)' AND name NOT IN ('${ofRole.join("', '")}'))) AS found`;
 
 /** Versions are compared by their numbers. An extension's functions may be newer than this host's library. */
 const numbersOf = (version: string): string =>

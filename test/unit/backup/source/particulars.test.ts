@@ -57,7 +57,10 @@ it.each([
   [
     '8.0.39',
     true,
-    ["rds_set_external_source_with_auto_position('h', 3306, 'u', 'PASSWORD', 1)", 'rds_set_binlog_source_ssl(1)'],
+    [
+      "rds_set_external_source_with_auto_position('h', 3306, 'u', 'PASSWORD', 1)",
+      'rds_set_binlog_source_ssl(1)',
+    ],
   ],
 ])('prints the way back for %s, on Aurora: %s', (version, isAurora, calls) => {
   const primary = { address: 'h', port: 3306, username: 'u', offersTls: true, position: '' };

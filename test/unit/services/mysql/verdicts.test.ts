@@ -103,6 +103,13 @@ describe('a verdict', () => {
     );
   });
 
+  it("on read_only sends a standby's operator to the source, because a write here would hold up the cutover", () => {
+    const standby = { table: 'hostkeel.standby' } as NonNullable<ServerState['standby']>;
+    expect(judge.readOnlyVerdict(seen({ bypass: ["'app'@'%'"], standby }), replica).because).toContain(
+      'On the source, or on the primary after the cutover: REVOKE',
+    );
+  });
+
   it('on the disk fails before it is full', () => {
     const of = (freeBytes: number) =>
       judge.diskVerdict(known({ freeBytes, totalBytes: 100 }, by.now), '/d').outcome;
