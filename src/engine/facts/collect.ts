@@ -98,9 +98,11 @@ const withElection = (memory: Memory, facts: Facts, askedAt: number): Facts => {
  * this agent to renew its lease, ms since boot.
  */
 const conclude = (memory: Memory, seen: Facts, services: readonly BoundService[], askedAt: number): Facts => {
-  const published = services.map((s) => [s.name, s.publish(seen)] as const);
+  const known = { ...seen, publishedBefore: memory.published };
+  const published = services.map((s) => [s.name, s.publish(known)] as const);
   memory.writability = trackWritability(memory.writability, published, seen.at.mono);
   const facts = { ...seen, published: Object.fromEntries(published), writability: memory.writability };
+  memory.published = facts.published;
   const arbiter = services.map((s) => s.arbiter(facts)).find((view) => view !== undefined);
   const servers = trackServers(memory.servers, arbiter, seen.roles, seen.at.mono);
   memory.servers = servers;

@@ -6,7 +6,7 @@ import type { Claimed } from '../../failover/lease/claimed.ts';
 import type { WritabilityBy } from '../../failover/role/writability.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
-import type { SeenServers } from '../../model/facts.ts';
+import type { Facts, SeenServers } from '../../model/facts.ts';
 import type { Identity, MemberList } from '../../model/membership.ts';
 import type { Known } from '../../model/reading.ts';
 import type { RoleRecord } from '../../model/roles.ts';
@@ -31,6 +31,7 @@ export interface Memory {
   listed: Listed | undefined;
   /** This agent's acknowledgement as the peers can currently see it. */
   publishedAck: AgentState['acknowledged'];
+  published: Facts['published'];
   writability: WritabilityBy;
   servers: SeenServers | undefined;
   election: Tracked | undefined;
@@ -46,6 +47,7 @@ export const newMemory = (clock: Clock, state: AgentState): Memory => ({
   claimed: undefined,
   listed: undefined,
   publishedAck: undefined,
+  published: undefined,
   writability: {},
   servers: undefined,
   election: undefined,

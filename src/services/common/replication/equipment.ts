@@ -41,7 +41,7 @@ const mostShown = 10;
  */
 export const publishEquipment = (
   service: string,
-  { roles, peers, published }: Facts,
+  { roles, peers, publishedBefore }: Facts,
   own: Equipment | undefined,
   server: { readonly readOnly: boolean } | undefined,
 ): JsonObject => {
@@ -58,7 +58,7 @@ export const publishEquipment = (
       ...listed(own.missing),
       standard: { needs: [...own.needs], zones: own.zones, settings: digestsOf(own) },
     };
-  const before = publishedIn(published?.[service]);
+  const before = publishedIn(publishedBefore?.[service]);
   if (own === undefined || standard === undefined) return listed([...(own?.missing ?? []), ...before.lacks]);
   // Another series has other plugins and defaults.
   if (seriesOf(before.version) !== seriesOf(publishedIn(primary).version)) return listed(own.missing);
