@@ -54,7 +54,7 @@ export interface Facts {
   readonly observed: { readonly [service: string]: unknown };
   /** What each service publishes to the other hosts, by service name. Any profile may read it, as it reads the peers'. */
   readonly published?: { readonly [service: string]: JsonObject };
-  /** What they published in the pass before. Only `publish` gets it. */
+  /** What they published in the pass before. */
   readonly publishedBefore?: Facts['published'];
   /** Orchestrator's view of the cluster, requested after `roles` was read. Absent if no service here is an arbiter. */
   readonly arbiter?: Reading<ArbiterView>;

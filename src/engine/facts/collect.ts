@@ -101,7 +101,7 @@ const conclude = (memory: Memory, seen: Facts, services: readonly BoundService[]
   const known = { ...seen, publishedBefore: memory.published };
   const published = services.map((s) => [s.name, s.publish(known)] as const);
   memory.writability = trackWritability(memory.writability, published, seen.at.mono);
-  const facts = { ...seen, published: Object.fromEntries(published), writability: memory.writability };
+  const facts = { ...known, published: Object.fromEntries(published), writability: memory.writability };
   memory.published = facts.published;
   const arbiter = services.map((s) => s.arbiter(facts)).find((view) => view !== undefined);
   const servers = trackServers(memory.servers, arbiter, seen.roles, seen.at.mono);
