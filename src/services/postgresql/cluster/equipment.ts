@@ -7,10 +7,17 @@ import { librariesIn } from '../libraries.ts';
 import type { Input } from '../options.ts';
 import { socketOf } from '../places.ts';
 import { limitSettings } from './program.ts';
-import { roleSettings } from './role-settings.ts';
+import { draining, roleSettings } from './role-settings.ts';
 
 /** These follow from a member's role, or from its free disk. */
-const ofRole = [...roleSettings, ...limitSettings, 'max_slot_wal_keep_size', 'wal_keep_size'];
+const ofRole = [
+  ...roleSettings,
+  ...limitSettings,
+  ...Object.keys(draining),
+  'wal_receiver_timeout',
+  'max_slot_wal_keep_size',
+  'wal_keep_size',
+];
 
 /** These follow from the size of its host, unless ALTER SYSTEM has set them. */
 const ofSize = ['shared_buffers', 'effective_cache_size', 'maintenance_work_mem', 'work_mem'];

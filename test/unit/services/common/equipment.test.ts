@@ -10,7 +10,12 @@ const roles = known(by.record({ writers: [by.writerEntry(1, 'i-2')], opened: [by
 
 const ofPrimary = (version: string): JsonObject => ({
   version,
-  ...publishEquipment('mysql', by.facts('i-2', { roles }), { ...bare, needs: ['plugin x'] }, { readOnly: false }),
+  ...publishEquipment(
+    'mysql',
+    by.facts('i-2', { roles }),
+    { ...bare, needs: ['plugin x'] },
+    { readOnly: false },
+  ),
 });
 
 const ofReplica = (primary: JsonObject | undefined, before: JsonObject, own = bare) => {
