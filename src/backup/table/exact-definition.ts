@@ -52,6 +52,8 @@ const membersOf = async (ask: Session, printed: PrintedColumn, size: string): Pr
 const defaultOf = async (ask: Session, printed: PrintedColumn, value: string): Promise<string> => {
   const read = async (list: string) =>
     (await ask(`SELECT ${list} FROM (${typedRow(printed)} LIMIT 1) typed`))[0];
+  // As an integer or a string, it would lose its sign.
+  if (/^'?-0'?$/.test(value) && /^(float|double)$/.test(printed.type)) return '-0e0';
   if (printed.type === 'float')
     return Number((await read('DEFAULT(held) * 1e0 AS value'))?.['value']).toExponential();
   if (!/^(enum|set|(var)?(char|binary))$/.test(printed.type)) return value;
