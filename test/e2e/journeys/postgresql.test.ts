@@ -159,7 +159,7 @@ step(
     await bed.heal();
     const [successor] = await roles();
     expect((await fillsOf(old)).at(-1)).toBe('rewound');
-    await untilAnswered(successor, ['failovers'], 0, `saved on ${old.name}`);
+    await untilAnswered(successor, ['failovers'], 0, 'no client had killed or cancelled a commit');
     expect((await life.receiver.fires('failover')).text).toContain(successor.name);
   },
 );

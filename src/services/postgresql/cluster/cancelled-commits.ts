@@ -1,6 +1,7 @@
 /** Finds in the journal whether clients have cancelled commits that waited. The server logs that before it reports their success. */
 import type { ServicePorts } from '../../../engine/profile/ports.ts';
 import type { CallContext } from '../../../model/call.ts';
+import type { Instant } from '../../../model/time.ts';
 import { within } from '../../common/observe.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
@@ -8,7 +9,7 @@ import { placesOf } from '../places.ts';
 const cancel = 'canceling wait for synchronous replication due to user request';
 const promotion = 'database system is ready to accept connections';
 
-/** Of this boot. Empty if there is none, and undefined if the journal is too slow. */
+/** Empty if there is none, and undefined if the journal is too slow. */
 const newestLine = async (
   input: Input,
   { processes }: ServicePorts,
@@ -18,7 +19,6 @@ const newestLine = async (
   const argv = [
     'journalctl',
     '--quiet',
-    '--boot',
     '--reverse',
     '--lines=1',
     '--output=cat',
@@ -33,9 +33,12 @@ export const wasCancelled = async (
   input: Input,
   ports: ServicePorts,
   ctx: CallContext,
+  { wall, mono }: Instant,
 ): Promise<boolean | undefined> => {
   const pattern = `--grep=${cancel}|${promotion}|^Suppressed \\d+ messages`;
-  const line = (await newestLine(input, ports, within(ctx, 8_000), pattern)) ?? '';
+  // --boot can find nothing in a container, where a service may see another boot id than the journal has.
+  const thisBoot = `--since=@${Math.ceil((wall - mono) / 1_000)}`;
+  const line = (await newestLine(input, ports, within(ctx, 8_000), pattern, thisBoot)) ?? '';
   if (line.includes(cancel)) return true;
   const hidesWarnings = Object.keys(input.options.settings).some(
     (name) => name.toLowerCase() === 'log_min_messages',

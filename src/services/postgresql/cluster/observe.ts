@@ -144,7 +144,7 @@ export const observeMember = async (
     return observed;
   const primary = await attempt(at, () => askPrimary(input, base, binaries, holder.address, ports, ctx));
   const cancelled = returnedOf(input, base, observed)?.saves && {
-    wasCancelled: await wasCancelled(input, ports, ctx),
+    wasCancelled: await wasCancelled(input, ports, ctx, at),
   };
   return { ...single, cluster: { ...cluster, primary, ...cancelled } };
 };
