@@ -81,6 +81,9 @@ const isIdle = (
   return String(status[state]).includes('has read all relay log') && !(Number(busy) > 0);
 };
 
+/** MySQL may fail to list its processes while a statement with an emoji is applied. */
+const cannotConvert = 3854;
+
 /** Applies the relay logs up to `last`, then shuts the server down. It uses its own account, because the logs may change root's. */
 export const apply = async (
   applier: Applier,
@@ -95,7 +98,8 @@ export const apply = async (
   const own = { socket, user: replayName };
   const poll = [[applier.status], [applier.position]];
   for (let [reportedAt, idle] = [performance.now(), 0]; ; await sleep(pollMs, undefined, { signal })) {
-    const [[status = {}] = [], [row = {}] = []] = await sql.query(own, poll, ctx);
+    const [[status = {}] = [], [row] = []] = await sql.query(own, poll, ctx, [cannotConvert]);
+    if (row === undefined) continue;
     const position = String(row['position']);
     if (applier.isReached(position, last)) break;
     idle = isIdle(applier, status, row) ? idle + 1 : 0;
