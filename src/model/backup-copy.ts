@@ -2,6 +2,7 @@
  * Tracks the local copy that a MySQL backup makes before it is stored. The copy's directory is noted beside the agent's
  * state before copying begins. The copy is as large as the data, so it must not be left behind after a kill or a power cut.
  */
+import { processlist } from './processlist.ts';
 import { encodeText } from './secret.ts';
 
 export interface CopyNote {
@@ -36,7 +37,7 @@ export const decodeCopyNote = (text: string | undefined): CopyNote | undefined =
  * some seconds after its connection was killed; then `id` is 0.
  */
 export const copyingTo = (directory: string): string =>
-  `SELECT COALESCE((SELECT p.id FROM information_schema.processlist p WHERE p.id = s.pid), 0) AS id
+  `SELECT COALESCE((SELECT process.id FROM ${processlist} WHERE process.id = s.pid), 0) AS id
    FROM performance_schema.clone_status s
    WHERE s.state = 'In Progress' AND LOCATE('${encodeText(directory, 'sql')}/', s.destination) = 1`;
 

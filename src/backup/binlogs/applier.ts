@@ -81,7 +81,7 @@ const isIdle = (
   return String(status[state]).includes('has read all relay log') && !(Number(busy) > 0);
 };
 
-/** MySQL may fail to list its processes while a statement with an emoji is applied. */
+/** Without the Performance Schema, MySQL cannot list its processes while a statement with an emoji is applied. */
 const cannotConvert = 3854;
 
 /** Applies the relay logs up to `last`, then shuts the server down. It uses its own account, because the logs may change root's. */

@@ -3,6 +3,7 @@
 import type { Sql } from '../../host/sql/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { processlist } from '../../model/processlist.ts';
 import { meansWritable } from '../../model/read-only.ts';
 import type { DialectName } from '../full/manifest.ts';
 
@@ -23,8 +24,8 @@ export interface SourceServer {
 
 const question = `SELECT @@global.version AS version, @@global.read_only AS closed,
   @@global.lower_case_table_names AS name_case,
-  (SELECT COUNT(*) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%') AS followers,
-  (SELECT COUNT(*) FROM information_schema.processlist WHERE command = 'clone') AS copies`;
+  (SELECT COUNT(*) FROM ${processlist} WHERE command LIKE 'Binlog Dump%') AS followers,
+  (SELECT COUNT(*) FROM ${processlist} WHERE command = 'clone') AS copies`;
 
 const stateOf = {
   mariadb: 'SELECT @@global.gtid_binlog_state AS state',
@@ -118,7 +119,7 @@ export const refuseStale = (part: SourceEligibility): void => {
 
 /** Whether a backup has been waiting for a lock for 60 s or more. */
 export const isHeldUp = async (sql: Sql, socket: string, ctx: CallContext): Promise<boolean> => {
-  const waiting = `SELECT COUNT(*) AS waiting FROM information_schema.processlist
+  const waiting = `SELECT COUNT(*) AS waiting FROM ${processlist}
     WHERE (info LIKE 'BACKUP STAGE %' OR info LIKE 'CLONE LOCAL %') AND state LIKE 'Waiting %' AND time >= 60`;
   const [[row = {}] = []] = await sql.query({ socket }, [[waiting]], ctx);
   return Number(row['waiting'] ?? 0) > 0;

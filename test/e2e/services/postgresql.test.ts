@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { useBed } from '../../../lab/bed/fixture.ts';
 import { blankImage, configure, once, secretPath, sql, writeSecret } from '../../support/postgresql/index.ts';
 
-const fixture = useBed('postgresql', blankImage, [{ name: 'pg1' }]);
+const fixture = useBed('postgresql', () => blankImage(['postgresql-15-cron']), [{ name: 'pg1' }]);
 const host = () => fixture.bed.host('pg1');
 const sh = async (script: string): Promise<string> => (await host().run(['sh', '-c', script])).trim();
 const patiently = { timeout: 60_000, interval: 200 };
@@ -169,6 +169,30 @@ describe('PostgreSQL on a host', { timeout: 300_000 }, () => {
       `${data}/postgresql.conf`,
     );
     await vi.waitFor(async () => expect(await story()).toMatch(/ok$/), patiently);
+  });
+
+  it('refuses to preload a library that it lacks, and installs it from `packages`', async () => {
+    const settings = { shared_preload_libraries: 'pg_cron', 'cron.database_name': 'shop' };
+    const before = await startedAt();
+    await configure(host(), services({ settings }));
+    const { code, said } = await once(host());
+    expect([code === 0, said, await startedAt()]).toEqual([
+      false,
+      expect.stringContaining('pg_cron'),
+      before,
+    ]);
+    await configure(host(), services({ settings, packages: ['postgresql-15-cron'] }));
+    await converge();
+    expect(await sql(host(), 'CREATE EXTENSION pg_cron; SELECT count(*) FROM cron.job', 'shop')).toMatch(
+      /0$/,
+    );
+  });
+
+  it('does not go on running a program that apt has replaced', async () => {
+    await sh('DEBIAN_FRONTEND=noninteractive apt-get install --yes --reinstall postgresql-15 2>&1');
+    await converge();
+    expect(await sh(`readlink /proc/$(head -1 ${data}/postmaster.pid)/exe`)).toMatch(/\/postgres$/);
+    expect(await converge()).toContain('converged: nothing to do');
   });
 
   it('refuses data that it did not make, and does not touch it', async () => {

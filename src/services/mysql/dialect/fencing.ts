@@ -6,6 +6,7 @@
  * The steps are stored in the lease file, where a program of an earlier release may find them. So they decide in SQL what is
  * safe.
  */
+import { processlist } from '../../../model/processlist.ts';
 import type { DialectName } from '../observed.ts';
 import { quote, when } from './conditional.ts';
 
@@ -19,7 +20,7 @@ const stopEvents = when("@@global.event_scheduler = 'ON'", 'SET GLOBAL event_sch
 
 /** All but the server's own threads, replicas, which write nothing and can still fetch what was committed, and `spared`. */
 const clients = (spared: readonly string[]): string =>
-  `FROM information_schema.processlist WHERE id <> CONNECTION_ID()
+  `FROM ${processlist} WHERE id <> CONNECTION_ID()
     AND CAST(user AS BINARY) NOT IN (${['system user', 'event_scheduler', ...spared].map(quote).join(', ')})
     AND command NOT IN ('Daemon', 'Binlog Dump', 'Binlog Dump GTID')`;
 

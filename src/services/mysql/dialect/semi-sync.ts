@@ -1,5 +1,7 @@
 /** The SQL of semi-synchronous replication in both dialects: how to switch its two sides, and how to read them. Pure. */
+
 import type { Row } from '../../../host/sql/port.ts';
+import { processlist } from '../../../model/processlist.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { DialectName, SemiSyncState } from '../observed.ts';
 import { when } from './conditional.ts';
@@ -90,7 +92,7 @@ export const semiSyncQueries: readonly Text[] = [
     " SUM(state LIKE 'Waiting for semi-sync ACK%' AND user = 'system user') AS waiting_appliers,",
     " MAX(IF(command = 'Killed' AND state = 'Waiting to finalize termination', time, NULL)) AS ending,",
     " MAX(IF(command = 'Slave_SQL', id, NULL)) AS applier, @@global.max_connections AS most",
-    ' FROM information_schema.processlist',
+    ` FROM ${processlist}`,
   ],
 ];
 

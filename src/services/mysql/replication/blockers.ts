@@ -7,6 +7,7 @@ import { highestClaim } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { Row } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
+import { processlist } from '../../../model/processlist.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Text } from '../../../model/secret.ts';
 import { stallSeconds } from '../../../model/switchover.ts';
@@ -20,7 +21,7 @@ type Ask = (
   harmless?: readonly number[],
 ) => Promise<readonly (readonly Row[])[]>;
 
-const clients = `FROM information_schema.processlist WHERE id <> CONNECTION_ID()
+const clients = `FROM ${processlist} WHERE id <> CONNECTION_ID()
   AND user NOT IN ('system user', 'event_scheduler', 'unauthenticated user')`;
 
 /** A commit that waits for a replica must never be killed: the others of its group would be answered with OK. */
@@ -96,7 +97,7 @@ const primaryBlockers = async (ask: Ask, { dialect }: Server): Promise<Found> =>
 const transactions = 'information_schema.innodb_trx';
 
 /** The applier waits for a row, or with DDL for a table that an open transaction has read, as a consistent dump has. */
-const applierWaits = `SELECT id FROM information_schema.processlist LEFT JOIN ${transactions} ON trx_mysql_thread_id = id
+const applierWaits = `SELECT id FROM ${processlist} LEFT JOIN ${transactions} ON trx_mysql_thread_id = id
   WHERE user = 'system user' AND (trx_state = 'LOCK WAIT' OR state REGEXP '^Waiting for .* lock')`;
 
 const openTransactions = `SELECT id ${clients} AND id IN (SELECT trx_mysql_thread_id FROM ${transactions})`;

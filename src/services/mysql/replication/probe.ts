@@ -1,5 +1,7 @@
 /** The write probe, which shows whether the server still commits: it writes one row, through the binary log and fsync. */
+
 import type { WriteProbe } from '../../../model/lease.ts';
+import { processlist } from '../../../model/processlist.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { AccountRow, ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
@@ -25,8 +27,7 @@ const write =
   'REPLACE INTO hostkeel.probe (cluster, at) SELECT cluster, UTC_TIMESTAMP(6) FROM hostkeel.identity';
 
 /** One commit waits for the acknowledgement. Those behind it, which may include the probe, show other states. */
-const waiting =
-  "SELECT id FROM information_schema.processlist WHERE state LIKE 'Waiting for semi-sync ACK%' LIMIT 1";
+const waiting = `SELECT id FROM ${processlist} WHERE state LIKE 'Waiting for semi-sync ACK%' LIMIT 1`;
 
 /** The probe's row in `hostkeel.account`. Changing `version` makes primaries recreate the role and the procedure. */
 const recorded = { purpose: 'probe', version: '1' };

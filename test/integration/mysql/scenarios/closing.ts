@@ -1,12 +1,15 @@
 /** Fencing a real primary that a client's lock keeps writable, the same for every dialect. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { readSourceServer } from '../../../../src/backup/servers/source.ts';
 import { fenceServer } from '../../../../src/failover/guard/fence.ts';
 import { Prober } from '../../../../src/failover/guard/write-probe.ts';
 import { systemClock } from '../../../../src/host/clock/system.ts';
+import { processlist } from '../../../../src/model/processlist.ts';
 import type { Text } from '../../../../src/model/secret.ts';
 import { dialects } from '../../../../src/services/mysql/dialect/index.ts';
 import { optionsSchema } from '../../../../src/services/mysql/options.ts';
 import { writeProbe } from '../../../../src/services/mysql/replication/probe.ts';
+import { readServerState } from '../../../../src/services/mysql/server-state.ts';
 import { guardedServer } from '../../../support/fakes/guard.ts';
 import { column, first, isReadOnly, until } from '../../../support/mysql/ask.ts';
 import { type LabHost, sqlPort } from '../../../support/mysql/host.ts';
@@ -21,13 +24,12 @@ const run = (host: LabHost, statements: readonly Text[], user = 'root') =>
   });
 
 const tries = (writeProbe(optionsSchema.parse({ write_probe: {} }))?.statements ?? []).map((s) => [s]);
-const sleeping =
-  "SELECT COUNT(*) AS n FROM information_schema.processlist WHERE user = 'app' AND info LIKE 'DO SLEEP%'";
-const dumping = "SELECT id FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%' ORDER BY id";
+const sleeping = `SELECT COUNT(*) AS n FROM ${processlist} WHERE user = 'app' AND info LIKE 'DO SLEEP%'`;
+const dumping = `SELECT id FROM ${processlist} WHERE command LIKE 'Binlog Dump%' ORDER BY id`;
 
-/** A client whose lock keeps the server from becoming read-only; `ended` is how its connection ended. */
+/** A client whose lock keeps the server from becoming read-only, and whose statement holds an emoji; `ended` is how its connection ended. */
 const hold = async (host: LabHost): Promise<{ readonly ended: Promise<unknown> }> => {
-  const ended = run(host, [['LOCK TABLES app.t WRITE'], ['DO SLEEP(60)']], 'app').then(
+  const ended = run(host, [['LOCK TABLES app.t WRITE'], ["DO SLEEP(60), '😀'"]], 'app').then(
     () => 'it went on',
     (error: unknown) => error,
   );
@@ -92,6 +94,18 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
       expect(await column(writer, dumping)).toEqual(replicas);
     });
 
+    it("is observed while a client's statement holds an emoji", async () => {
+      const { ended } = await hold(writer);
+      const ctx = { signal: new AbortController().signal, deadlineMs: 10_000 };
+      const server = { socket: writer.socket, start: 'a', boot: 'b' };
+      expect(await readServerState({ sql: sqlPort }, dialect, server, ctx)).toMatchObject({
+        readOnly: false,
+      });
+      expect(await readSourceServer(sqlPort, writer.socket, ctx)).toMatchObject({ followers: 2 });
+      await close();
+      await ended;
+    });
+
     it('is fenced by the full sequence, and clients may reconnect but not write', async () => {
       const { ended } = await hold(writer);
       await close();
@@ -116,7 +130,7 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
     });
 
     it('is not written to by a probe that waited behind the fencing statement', async () => {
-      const waiting = "SELECT info FROM information_schema.processlist WHERE state LIKE 'Waiting for%'";
+      const waiting = `SELECT info FROM ${processlist} WHERE state LIKE 'Waiting for%'`;
       const waits = (words: string) => async () =>
         (await column(writer, waiting)).some((one) => String(one).startsWith(words));
       const { ended } = await hold(writer);
@@ -128,10 +142,7 @@ export const describeClosing = (name: string, programs: () => Promise<Programs>)
       );
       await until('the probe waits', waits('REPLACE INTO hostkeel.probe'));
       expect(await executed()).toBe(before);
-      const [client] = await column(
-        writer,
-        "SELECT id FROM information_schema.processlist WHERE user = 'app'",
-      );
+      const [client] = await column(writer, `SELECT id FROM ${processlist} WHERE user = 'app'`);
       await run(writer, [[`KILL ${client}`]]);
       await closed;
       // Whichever of the two got the lock first: once the server is fenced, nothing comes.

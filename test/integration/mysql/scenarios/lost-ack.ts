@@ -64,7 +64,7 @@ const lose = async (pair: Pair) => {
   await attach(pair, third);
   relay.losing = true;
   const answers: string[] = [];
-  for (const statement of ["REPLACE INTO hostkeel.probe VALUES ('orders', NOW(6))", insert]) {
+  for (const statement of ["REPLACE INTO hostkeel.probe VALUES ('orders', NOW(6))", `${insert} /* 😀 */`]) {
     const before = relay.lost;
     void (await primary.connect('admin')).run(statement).then((answer) => answers.push(answer));
     await until('its acknowledgement is lost', async () => relay.lost > before);

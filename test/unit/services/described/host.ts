@@ -67,7 +67,7 @@ export class DescribedHost extends EngineHost {
     return { at, host, identity, secrets, state: this.state, published } as unknown as Facts;
   }
 
-  async cycle(): Promise<Outcome> {
+  async #bind() {
     const text = `secrets: { provider: file, credentials: /secret }\nservices:\n${this.services}`;
     const loaded = await loadConfig(main, profiles, sourceOf({ [main]: text, ...this.named }));
     const config = { ...loaded.config, ...(this.foreground && { foreground: this.foreground }) };
@@ -78,7 +78,16 @@ export class DescribedHost extends EngineHost {
       offer: (service: string) =>
         service === 'db' && this.offer ? { service, environment: this.offer } : undefined,
     }));
-    const services = bindServices(config, offering, names);
+    return bindServices(config, offering, names);
+  }
+
+  async check(service: string) {
+    const bound = (await this.#bind()).find(({ name }) => name === service);
+    return bound?.check(this.#facts(), this as unknown as ServicePorts, ctx);
+  }
+
+  async cycle(): Promise<Outcome> {
+    const services = await this.#bind();
     const base = this.#facts();
     const seen = services.map(async (one) => [
       one.name,

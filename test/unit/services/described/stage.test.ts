@@ -289,5 +289,8 @@ describe('tasks', () => {
     const script = reveal(host.ran[0]?.input ?? []);
     expect(script).toContain('more is a subfolder with SQL');
     expect(script).not.toContain("'/sql/more/2.sql'");
+    expect((await host.check('job'))?.flatMap(({ warning }) => warning?.because ?? [])).toEqual([
+      expect.stringContaining('the task a runs only the .sql files directly in its folder'),
+    ]);
   });
 });

@@ -167,6 +167,14 @@ describe('the packages', () => {
     );
   });
 
+  it('include the plugins of `also`, beside the default server', () => {
+    const lines = told(
+      wants(blank('mariadb'), by.facts(), { packages: { also: ['mariadb-plugin-spider'] } }),
+    );
+    expect(lines).toContain('package mariadb-server or MariaDB-server or mariadb1011-server');
+    expect(lines).toContain('package mariadb-plugin-spider');
+  });
+
   it('that brought no program yet are waited for by its path', () => {
     expect(waitOf(wants(blank('mysql')))).toMatchObject({
       scope: 'local',

@@ -2,8 +2,10 @@
  * Frees commits that wait for an acknowledgement which was lost on its way. A replica never repeats one, not even when it
  * reconnects. Pure.
  */
+
 import { durabilityIn } from '../../../../failover/lossless/report.ts';
 import { peerOf, publishedBy } from '../../../../failover/role/voters.ts';
+import { processlist } from '../../../../model/processlist.ts';
 import { encodeText } from '../../../../model/secret.ts';
 import type { Want } from '../../../../model/want.ts';
 import { note } from '../../desired/steps.ts';
@@ -15,7 +17,7 @@ const firstMs = 5_000;
 /** How long an attempt may hold up the pass, ms. */
 const attemptMs = 1_000;
 
-const waiting = "FROM information_schema.processlist WHERE state LIKE 'Waiting for semi-sync ACK%'";
+const isWaiting = "state LIKE 'Waiting for semi-sync ACK%'";
 
 interface Cure {
   /** Whether a replica that has executed `theirs` has the commit that waits. */
@@ -33,7 +35,7 @@ const cures: { readonly [dialect in DialectName]: Cure } = {
     has: ({ dialect, present: { server } }, theirs) =>
       dialect.behind(theirs, server.executed) === 0 && dialect.errant(theirs, server.executed)?.length === 0,
     statement: ({ present }) => `BEGIN NOT ATOMIC
-  DECLARE stuck BIGINT DEFAULT (SELECT MIN(query_id) ${waiting});
+  DECLARE stuck BIGINT DEFAULT (SELECT MIN(query_id) FROM information_schema.processlist WHERE ${isWaiting});
   IF stuck IS NOT NULL AND @@global.gtid_binlog_state = '${encodeText(present.server.executed, 'sql')}' THEN
     KILL QUERY ID stuck;
   END IF;
@@ -48,7 +50,8 @@ END`,
     has: ({ present: { role, server } }, theirs) =>
       (role.gtid.lacks(server.executed, theirs) ?? []).length > 0,
     statement: (_turn, attempt) => `REPLACE INTO hostkeel.probe (cluster, at)
-  SELECT 'lost acknowledgement ${attempt}', UTC_TIMESTAMP(6) ${waiting} AND NOT @@global.read_only LIMIT 1`,
+  SELECT 'lost acknowledgement ${attempt}', UTC_TIMESTAMP(6) FROM ${processlist}
+  WHERE ${isWaiting} AND NOT @@global.read_only LIMIT 1`,
   },
 };
 
