@@ -1,5 +1,5 @@
 /** An archived binary log is lost: a member archives it again, and if none has it, a backup starts at once. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { agentYaml, type Cluster, hurried } from '../../../lab/cluster/cluster.ts';
 import { agent, sql } from '../../../lab/cluster/look.ts';
@@ -30,7 +30,8 @@ const archived = async (): Promise<readonly string[]> =>
 const archiveRow = async (id: number): Promise<readonly string[]> => {
   const before = await archived().catch((): readonly string[] => []);
   await sql(primary, `INSERT INTO shop.orders VALUES (${id})`);
-  await expect.poll(async () => (await agent(primary, 'backup', 'logs', '--here')).code, patiently).toBe(0);
+  const archive = async () => expect((await agent(primary, 'backup', 'logs', '--here')).code).toBe(0);
+  await vi.waitFor(archive, patiently);
   return (await archived()).filter((folder) => !before.includes(folder));
 };
 
@@ -43,7 +44,7 @@ const walk = async (): Promise<void> => {
 beforeAll(async () => {
   cluster = await settledCluster({ name: 'archive-gap', yamlAtBoot: yaml, prepare: disk.mountOn });
   primary = await primaryHostOf(cluster.hosts);
-  await expect.poll(backups, patiently).toHaveLength(1);
+  await vi.waitFor(async () => expect(await backups()).toHaveLength(1), patiently);
   await sql(primary, 'CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY)');
   await archiveRow(1);
 }, 900_000);
